@@ -17,6 +17,6 @@ trap 'rm -r "$new"' EXIT
 if [[ ${1:-} != --check ]]; then
     cp "$new/picture.svg" "$picture"
 elif ! cmp -s "$new/picture.svg" "$picture"; then
-    echo "$picture is out of date: assets/pictures makes it anew" >&2
+    echo "$picture is out of date: scripts/update-readme-images.sh makes it anew" >&2
     exit 1
 fi

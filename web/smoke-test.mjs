@@ -1,4 +1,4 @@
-// Plays the browser edition in headless Chromium: `node try.mjs paxoscope.html [DIR for screenshots]`.
+// Plays the browser edition in headless Chromium: `node smoke-test.mjs paxoscope.html [DIR for screenshots]`.
 // Needs the npm package playwright-core (NODE_PATH says where it is), and Chromium on the path or in $CHROMIUM.
 import assert from "node:assert/strict"
 import { execSync } from "node:child_process"
