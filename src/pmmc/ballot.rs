@@ -6,7 +6,6 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use super::names::write_name;
 use super::{CommandId, LeaderId};
 
 /// A ballot number. It prints as on the slides, `seqnum.leader` (`0.1` is leader 1's first), and is compared by
@@ -22,7 +21,7 @@ pub struct Ballot {
 
 impl fmt::Display for Ballot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write_name(f, format_args!("{}.{}", self.seqnum, self.leader.0))
+        write!(f, "{}.{}", self.seqnum, self.leader.0)
     }
 }
 

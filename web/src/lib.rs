@@ -13,7 +13,6 @@ use paxoscope::app::{
     Settings,
 };
 use paxoscope::exam::Practice;
-use paxoscope::pmmc::with_names;
 use paxoscope::script::{Lesson as File, Scenario, is_lesson};
 use paxoscope::teach::{Moment, Progress, course, page_of};
 use paxoscope::ui::{self, ClickAreas, Look, narrow};
@@ -115,12 +114,7 @@ impl Page {
         effects
             .into_iter()
             .for_each(|effect| self.carry_out(effect, &mut answer));
-        let names = self
-            .app
-            .picture()
-            .map(|picture| picture.view.names)
-            .unwrap_or_default();
-        with_names(&names, || self.draw(&mut answer));
+        self.draw(&mut answer);
         answer
     }
 

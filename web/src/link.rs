@@ -44,7 +44,7 @@ mod tests {
     fn a_link_has_the_whole_file_in_it() {
         for text in [
             Scenario::default().to_ron(),
-            include_str!("../../../tests/lessons/small.ron").to_owned(),
+            include_str!("../../tests/lessons/small.ron").to_owned(),
         ] {
             let link = link(&text).unwrap();
             assert_eq!(text_of_link(&link).unwrap(), text);

@@ -124,7 +124,7 @@ fn what_two_tabs_have_solved_adds_up() {
 
 #[test]
 fn a_lesson_from_a_link_is_there_the_next_time() {
-    let link = link(include_str!("../../../tests/lessons/small.ron")).unwrap();
+    let link = link(include_str!("../../tests/lessons/small.ron")).unwrap();
     let mut browser = Browser::with_link(DESKTOP, &link);
     assert!(browser.text("screen").contains("Two elections"));
     let mut later = Browser::open(DESKTOP, &browser.saved, "");
