@@ -6,8 +6,8 @@
 use std::hint::black_box;
 use std::time::Instant;
 
-use paxoscope::pmmc::{ClientId, LeaderId, Op};
-use paxoscope::world::{Action, Setup, State, World};
+use paxoscope::protocol::{ClientId, LeaderId, Op};
+use paxoscope::sim::{Action, Setup, State, World};
 
 /// Requests to each cluster, which then gives way to a fresh one: its state stays small.
 const REQUESTS: usize = 20;
@@ -20,7 +20,7 @@ const MEASUREMENTS: usize = 9;
 fn run(begin: &World, step: &mut impl FnMut(&mut World, &Action)) -> usize {
     let mut world = begin.clone();
     let mut delivered = 0;
-    step(&mut world, &Action::Elect(LeaderId(0)));
+    step(&mut world, &Action::StartElection(LeaderId(0)));
     for _ in 0..=REQUESTS {
         loop {
             let next = world

@@ -3,11 +3,11 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use crate::exam::{Level, Paper};
+use crate::coursework::exam::{Difficulty, ExamSheet};
 
 use super::interactive;
 use super::options::Options;
-use super::output::{Failure, stdout};
+use super::output::{CliError, stdout};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -24,21 +24,21 @@ pub(crate) struct Args {
     hard: bool,
 }
 
-pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, Failure> {
+pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
     let Some(word) = &args.word else {
         return interactive::open_exam(options);
     };
     let level = match (args.easy, args.hard) {
-        (true, _) => Level::Easy,
-        (_, true) => Level::Hard,
-        _ => Level::Any,
+        (true, _) => Difficulty::Easy,
+        (_, true) => Difficulty::Hard,
+        _ => Difficulty::Any,
     };
-    let paper = Paper::new(word, level);
+    let paper = ExamSheet::new(word, level);
     write!(
         stdout(),
         "{}",
         if args.key {
-            paper.key()
+            paper.answer_key()
         } else {
             paper.to_markdown()
         }

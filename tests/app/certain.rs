@@ -1,17 +1,17 @@
 //! What the screen calls certain is certain: random runs in which a rule goes off and on hold it to that.
 
-use paxoscope::app::{Layer, Play, Purpose, sandbox};
-use paxoscope::pmmc::{Bug, Cluster, CommandId, Member, PValue, RuleChange, Slot};
-use paxoscope::rng::Rng;
-use paxoscope::script::parse_actions;
-use paxoscope::session::RunTree;
-use paxoscope::tell::{View, list};
-use paxoscope::ui::{self, Look};
-use paxoscope::world::{Action, Setup};
+use paxoscope::app::{Layer, RunMode, RunScreen, new_sandbox};
+use paxoscope::narration::{ViewOptions, join_with_and};
+use paxoscope::protocol::{Bug, Cluster, CommandId, OptionChange, PValue, SetChange, Slot};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, Setup};
+use paxoscope::syntax::parse_actions;
+use paxoscope::timeline::RunTree;
+use paxoscope::ui::{self, DisplayOptions};
 
-use crate::random::Schedule;
+use crate::common::random_run::Schedule;
+use crate::common::screen::Screen;
 use crate::rounds;
-use crate::screen::Screen;
 
 /// Slots with the one command that can ever be chosen there. It's true until the next rule goes off.
 type Certain = Vec<(Slot, CommandId)>;
@@ -25,8 +25,17 @@ fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
 
 /// The title names the winners, and only one of a slot is certain.
 fn check_screen(run: &RunTree, certain: &mut Certain) {
-    let play = Play::new("Sandbox", run.clone(), View::default(), Purpose::Sandbox);
-    let text = ui::text_of(&ui::screen(&Layer::Play(play), Look::default(), (140, 40)));
+    let play = RunScreen::new(
+        "Sandbox",
+        run.clone(),
+        ViewOptions::default(),
+        RunMode::Sandbox,
+    );
+    let text = ui::buffer_to_string(&ui::render_screen(
+        &Layer::Run(play),
+        DisplayOptions::default(),
+        (140, 40),
+    ));
     for (slot, command) in &*certain {
         assert_eq!(
             chosen(run, *slot),
@@ -36,7 +45,7 @@ fn check_screen(run: &RunTree, certain: &mut Certain) {
     }
     for slot in run.history().slots() {
         let winners = chosen(run, slot);
-        if run.is_chosen_for_ever() && !winners.is_empty() {
+        if run.is_chosen_final() && !winners.is_empty() {
             assert_eq!(winners.len(), 1, "{text}");
             certain.push((slot, winners[0]));
         }
@@ -46,11 +55,11 @@ fn check_screen(run: &RunTree, certain: &mut Certain) {
     };
     let names: Vec<String> = chosen(run, slot)
         .iter()
-        .map(|command| View::default().command(*command))
+        .map(|command| ViewOptions::default().command_name(*command))
         .collect();
     let last = format!(
         "slot {slot}: {} {} chosen",
-        list(&names),
+        join_with_and(&names),
         if names.len() > 1 { "are" } else { "is" }
     );
     // The groups of a cut network take its place.
@@ -69,23 +78,23 @@ fn ask(run: &RunTree, certain: &mut Certain) -> Option<String> {
         ..
     } = run.deciding_votes().next()?;
     let mut screen = Screen::run(run);
-    let Layer::List(questions) = screen.press("f").app.top() else {
+    let Layer::Picker(questions) = screen.press("f").app.top_layer() else {
         return None;
     };
     let place = questions
         .entries
         .iter()
-        .position(|question| question.text.ends_with(", too?"))?;
+        .position(|question| question.label.ends_with(", too?"))?;
     screen.press(&"down ".repeat(place)).press("enter");
-    match screen.app.top() {
-        Layer::Searching(search) => {
-            let answer = search.answer.clone()?;
+    match screen.app.top_layer() {
+        Layer::Search(search) => {
+            let answer = search.result_text.clone()?;
             certain.extend(answer.contains("for ever").then_some((slot, winner)));
             Some(answer)
         }
-        Layer::Play(play) if matches!(play.purpose, Purpose::Show(..)) => {
+        Layer::Run(play) if matches!(play.purpose, RunMode::Show(..)) => {
             let mut found = play.run.clone();
-            found.to_end();
+            found.jump_to_end();
             assert!(chosen(&found, slot).len() > 1, "{}", play.title);
             Some(play.title.clone())
         }
@@ -104,13 +113,13 @@ fn rules_go_off_and_on(runs: u64, ask_every: usize) {
         // In every second run no rule is ever off.
         let (off, on) = (rng.below(2 * STEPS), rng.below(STEPS));
         for step in 0..STEPS {
-            let broken = run.world().context().rules.broken.first().copied();
+            let broken = run.world().context().config.broken.first().copied();
             let change = match broken {
-                None if step == off => rng.pick(Bug::ALL).copied().map(Member::With),
-                Some(bug) if step >= off + on / 4 => Some(Member::Without(bug)),
+                None if step == off => rng.pick(Bug::ALL).copied().map(SetChange::Add),
+                Some(bug) if step >= off + on / 4 => Some(SetChange::Remove(bug)),
                 _ => None,
             };
-            let change = change.map(|change| Action::Rule(RuleChange::Broken(change)));
+            let change = change.map(|change| Action::SetOption(OptionChange::Broken(change)));
             // Some bugs need another cluster.
             let change = change.filter(|change| run.world().clone().apply(change).is_ok());
             if change.is_some() {
@@ -119,7 +128,7 @@ fn rules_go_off_and_on(runs: u64, ask_every: usize) {
             let Some(action) = change.or_else(|| schedule.next(run.world())) else {
                 break;
             };
-            run.act(action).unwrap();
+            run.apply(action).unwrap();
             check_screen(&run, &mut certain);
             said += certain.len();
             if rng.below(ask_every) == 0 {
@@ -146,14 +155,14 @@ fn played(lines: &str) -> RunTree {
 }
 
 fn played_in_sandbox(lines: &str) -> RunTree {
-    played_from(sandbox(Cluster::default()).unwrap().run, lines)
+    played_from(new_sandbox(Cluster::default()).unwrap().run, lines)
 }
 
 fn played_from(mut run: RunTree, lines: &str) -> RunTree {
     for line in lines.split("; ") {
         let steps = parse_actions(line, run.world()).unwrap();
         for step in steps {
-            run.act(step).unwrap();
+            run.apply(step).unwrap();
         }
     }
     run
@@ -177,9 +186,9 @@ fn a_rule_that_was_off_leaves_nothing_certain() {
 /// What `f` answers to a question with these words.
 fn answer(run: &RunTree, question: &str) -> String {
     let mut screen = Screen::run(run);
-    match screen.press("f").choose(question).app.top() {
-        Layer::Searching(search) => search.answer.clone().unwrap(),
-        Layer::Play(play) => play.title.clone(),
+    match screen.press("f").choose(question).app.top_layer() {
+        Layer::Search(search) => search.result_text.clone().unwrap(),
+        Layer::Run(play) => play.title.clone(),
         _ => panic!("{}", screen.text()),
     }
 }

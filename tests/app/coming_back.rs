@@ -1,9 +1,9 @@
 //! Nobody loses the page: not by a key too many, nor by a clicker, nor by a second start.
 
-use paxoscope::app::{Effect, Layer, Lesson};
-use paxoscope::teach::Progress;
+use paxoscope::app::{Effect, Layer, LessonScreen};
+use paxoscope::lesson::Progress;
 
-use crate::screen::{Screen, lesson};
+use crate::common::screen::{Screen, lesson};
 
 /// The lecture, begun on the first screen, at a page.
 fn lecture(page: &str) -> Screen {
@@ -62,9 +62,9 @@ fn a_second_start_forgets_nothing() {
     let screen = lecture("10");
     let progress = saved(&screen);
     let mut again = Screen::home(progress.clone());
-    let mut open = Lesson::resume(&lesson("lecture"), &progress[0]).unwrap();
+    let mut open = LessonScreen::resume(&lesson("lecture"), &progress[0]).unwrap();
     open.show_first_page();
-    again.effects = again.app.open(Layer::Lesson(open));
+    again.effects = again.app.open_layer(Layer::Lesson(open));
     again.wait(1_000);
     again.press("page-down").shows("1 of 25");
     let is_saved = |effect: &Effect| matches!(effect, Effect::Save(_));

@@ -1,10 +1,10 @@
 //! The lecture: what a slide writes in a box stands there on its page, at the two sizes that lecturers use most.
 
-use paxoscope::app::{Layer, Lesson};
-use paxoscope::pmmc::ProcessId;
-use paxoscope::ui::{self, Look};
+use paxoscope::app::{Layer, LessonScreen};
+use paxoscope::protocol::ProcessId;
+use paxoscope::ui::{self, DisplayOptions};
 
-use crate::screen::{Screen, lesson};
+use crate::common::screen::{Screen, lesson};
 
 use super::marks::text_in_box;
 
@@ -31,7 +31,7 @@ const VALUES: &str = "
 /// In one of the moments of the page: a press may lead there.
 #[test]
 fn each_value_of_a_slide_stands_on_its_page() {
-    let mut slides = Lesson::new(&lesson("slides")).unwrap();
+    let mut slides = LessonScreen::new(&lesson("slides")).unwrap();
     for line in VALUES.trim().lines() {
         let mut words = line.split_whitespace();
         let (slide, process): (usize, ProcessId) = (
@@ -40,11 +40,17 @@ fn each_value_of_a_slide_stands_on_its_page() {
         );
         let values: String = words.map(|word| word.replace(',', "")).collect();
         for size in [(80, 24), (100, 30)] {
-            let is_shown = (0..slides.moments().len()).any(|at| {
-                slides.go_to_moment(at);
-                let screen = || ui::screen(&Layer::Lesson(slides.clone()), Look::default(), size);
-                slides.now().page == slide
-                    && text_in_box(&ui::text_of(&screen()), process).starts_with(&values)
+            let is_shown = (0..slides.frames().len()).any(|at| {
+                slides.seek_to_frame(at);
+                let screen = || {
+                    ui::render_screen(
+                        &Layer::Lesson(slides.clone()),
+                        DisplayOptions::default(),
+                        size,
+                    )
+                };
+                slides.current_frame().page == slide
+                    && text_in_box(&ui::buffer_to_string(&screen()), process).starts_with(&values)
             });
             assert!(is_shown, "slide {slide}: {values}");
         }

@@ -4,8 +4,8 @@
 use std::fmt::Write;
 
 use paxoscope::app::ClickTarget;
-use paxoscope::ui::narrow::Part;
-use paxoscope::ui::{lines_in, pieces};
+use paxoscope::ui::narrow_layout::NarrowSection;
+use paxoscope::ui::{box_drawing_sides, same_style_runs};
 use ratatui::buffer::Cell;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier};
@@ -13,9 +13,9 @@ use ratatui::style::{Color, Modifier};
 /// A row: one piece for cells that look alike.
 pub fn row(cells: &[Cell]) -> String {
     let mut out = String::new();
-    for piece in pieces(cells) {
+    for piece in same_style_runs(cells) {
         let mut classes = classes(&piece[0]);
-        if let Some((sides, is_thick)) = lines_in(piece[0].symbol()) {
+        if let Some((sides, is_thick)) = box_drawing_sides(piece[0].symbol()) {
             classes.push_str(if is_thick { " line thick" } else { " line" });
             sides
                 .iter()
@@ -75,7 +75,7 @@ fn trimmed(cells: &[Cell]) -> &[Cell] {
 
 /// A part of the text, a piece for each paragraph, row of a table or button. Empty rows at its ends are left out, and of several
 /// between others all but one.
-pub fn part(part: &Part, targets: &mut Vec<ClickTarget>) -> Vec<String> {
+pub fn part(part: &NarrowSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
     let width = usize::from(part.rows.area.width).max(1);
     let rows: Vec<&[Cell]> = part.rows.content.chunks(width).collect();
     let is_empty = |y: usize| rows[y].iter().all(is_blank);

@@ -9,13 +9,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, BuildPaxos, ClickTarget, Effect, Home, HomeEntry, Kept, KeyLabel, Layer, Lesson, SavedRun,
-    Settings,
+    App, BuildPaxosScreen, ClickTarget, Effect, HomeEntry, HomeScreen, KeyLabel, Layer,
+    LessonScreen, SaveData, SavedRun, Settings,
 };
-use paxoscope::exam::Practice;
-use paxoscope::script::{Lesson as File, Scenario, is_lesson};
-use paxoscope::teach::{Moment, Progress, course, page_of};
-use paxoscope::ui::{self, ClickAreas, Look, narrow};
+use paxoscope::coursework::exam::PracticeHistory;
+use paxoscope::lesson::{LessonFrame, Progress, built_in_lessons, split_page_suffix};
+use paxoscope::syntax::{Lesson as File, Scenario, is_lesson_source};
+use paxoscope::ui::{self, ClickAreas, DisplayOptions, narrow_layout};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use serde::{Deserialize, Serialize};
@@ -77,15 +77,15 @@ struct Page {
     /// What can be clicked, by the numbers that the page knows.
     targets: Vec<ClickTarget>,
     /// What is to be saved, by name, until the page says what is saved there.
-    unsaved: BTreeMap<String, Kept>,
+    unsaved: BTreeMap<String, SaveData>,
 }
 
 impl Default for Page {
     fn default() -> Self {
         Self {
-            app: App::new(Home::default(), Settings::default()),
-            size: ui::SMALLEST,
-            shown: ui::SMALLEST,
+            app: App::new(HomeScreen::default(), Settings::default()),
+            size: ui::MIN_SCREEN_SIZE,
+            shown: ui::MIN_SCREEN_SIZE,
             text_width: None,
             targets: Vec::new(),
             unsaved: BTreeMap::new(),
@@ -127,11 +127,11 @@ impl Page {
                     answer,
                 );
             }
-            "key" => return Ok(self.app.press(rest)),
+            "key" => return Ok(self.app.handle_key(rest)),
             "tap" => {
                 let target = rest.parse().ok().and_then(|at: usize| self.targets.get(at));
                 return Ok(target
-                    .map(|target| self.app.click(target))
+                    .map(|target| self.app.handle_click(target))
                     .unwrap_or_default());
             }
             "link" => return self.open_link(rest, answer),
@@ -147,7 +147,7 @@ impl Page {
                 );
                 self.text_width = numbers.next();
             }
-            "type" => self.app.type_line(rest),
+            "type" => self.app.set_input_text(rest),
             "paste" => self.app.paste(rest),
             "saved" => {
                 let (name, saved) = rest.split_once('\n').unwrap_or((rest, ""));
@@ -169,26 +169,28 @@ impl Page {
             saved,
             open,
         } = start;
-        let mut home = Home::new(saved_runs(&saved), saved_progress(&saved));
+        let mut home = HomeScreen::new(saved_runs(&saved), saved_progress(&saved));
         for (name, text) in saved_as(LESSON, &saved) {
             if let Ok(lesson) = File::parse(name, text) {
                 home.add_lesson(lesson);
             }
         }
-        home.practice = saved.get(PRACTICE).and_then(|text| Practice::parse(text));
+        home.exam_practice = saved
+            .get(PRACTICE)
+            .and_then(|text| PracticeHistory::parse(text));
         self.app = App::new(
             home,
             Settings {
-                window: seed.to_string(),
-                is_calm,
+                window_id: seed.to_string(),
+                no_animation: is_calm,
                 ..Settings::default()
             },
         );
         match open {
-            name if name == PRACTICE => Ok(self.app.exam()),
+            name if name == PRACTICE => Ok(self.app.open_exam()),
             link if link.starts_with('#') => self.open_link(&link, answer),
             // For who is new, the first lesson is marked.
-            _ if saved.is_empty() => Ok(self.app.press("space")),
+            _ if saved.is_empty() => Ok(self.app.handle_key("space")),
             name => Ok(self.open_saved(&name)),
         }
     }
@@ -197,7 +199,7 @@ impl Page {
     fn open_saved(&mut self, name: &str) -> Vec<Effect> {
         let is_meant = |entry: &HomeEntry| match entry {
             HomeEntry::Lesson(lesson) => name.strip_prefix(PROGRESS) == Some(&lesson.id.text),
-            HomeEntry::Saved(run) => name.strip_prefix(RUN) == Some(&run.file),
+            HomeEntry::SavedRun(run) => name.strip_prefix(RUN) == Some(&run.file_stem),
             _ => false,
         };
         self.open_entry(is_meant)
@@ -206,9 +208,9 @@ impl Page {
     /// Opens the first such entry of the home screen.
     fn open_entry(&mut self, is_meant: impl Fn(&HomeEntry) -> bool) -> Vec<Effect> {
         for column in 0..3 {
-            let row = self.app.home().entries(column).position(&is_meant);
+            let row = self.app.home().section_entries(column).position(&is_meant);
             if let Some(row) = row {
-                return self.app.click(&ClickTarget::Choice(row, column));
+                return self.app.handle_click(&ClickTarget::Row(row, column));
             }
         }
         Vec::new()
@@ -223,34 +225,34 @@ impl Page {
         let layer = match link.trim_start_matches('#') {
             "exam" => {
                 self.app.go_home();
-                return Ok(self.app.exam());
+                return Ok(self.app.open_exam());
             }
             "sandbox" => {
                 self.app.go_home();
                 return Ok(self.open_entry(|entry| matches!(entry, HomeEntry::Sandbox)));
             }
-            "break" => Layer::BuildPaxos(BuildPaxos::paxos()),
-            "build" => Layer::BuildPaxos(BuildPaxos::default()),
+            "break" => Layer::BuildPaxos(BuildPaxosScreen::correct_paxos()),
+            "build" => Layer::BuildPaxos(BuildPaxosScreen::default()),
             name => match name.strip_prefix("build/") {
                 Some(rules) => Layer::BuildPaxos(rules.parse()?),
                 None => Layer::Lesson(self.lesson(name)?),
             },
         };
         self.app.go_home();
-        Ok(self.app.open(layer))
+        Ok(self.app.open_layer(layer))
     }
 
     /// `past/5` is a page, `past` the lesson where it was left.
-    fn lesson(&mut self, name: &str) -> Result<Lesson, String> {
-        let (id, page) = page_of(name);
+    fn lesson(&mut self, name: &str) -> Result<LessonScreen, String> {
+        let (id, page) = split_page_suffix(name);
         let home = self.app.home();
         let file = home
-            .lesson(id)
+            .find_lesson(id)
             .ok_or_else(|| format!("There is no lesson `{id}`: is the link whole?"))?;
         let Some(page) = page else {
             return home.open_lesson(file).map_err(|why| why.to_string());
         };
-        let mut lesson = Lesson::new(file).map_err(|why| why.to_string())?;
+        let mut lesson = LessonScreen::new(file).map_err(|why| why.to_string())?;
         if !lesson.go_to_page(page) {
             let count = file.pages.len();
             return Err(format!("{id} has no page {page}: expected 1 to {count}."));
@@ -260,14 +262,14 @@ impl Page {
 
     /// Opens the text of a file. A lesson is there the next time, too.
     fn open_file(&mut self, name: &str, text: &str, answer: &mut Answer) -> Vec<Effect> {
-        if is_lesson(text)
+        if is_lesson_source(text)
             && let Ok(lesson) = File::parse(name, text)
         {
             answer
                 .save
                 .insert(format!("{LESSON}{}", lesson.id), text.to_owned());
         }
-        self.app.open_shared(name, text)
+        self.app.open_file_contents(name, text)
     }
 
     /// The end of the address that leads to what is shown. What is too long for one becomes a file.
@@ -285,17 +287,17 @@ impl Page {
             Layer::BuildPaxos(page) => return Ok(format!("#build/{page}")),
             Layer::Exam(_) => return Ok("#exam".to_owned()),
             Layer::Lesson(lesson) => {
-                let Moment { lesson, page, .. } = lesson.now();
-                if course().iter().any(|known| known.id == lesson.id) {
+                let LessonFrame { lesson, page, .. } = lesson.current_frame();
+                if built_in_lessons().iter().any(|known| known.id == lesson.id) {
                     return Ok(format!("#{}/{page}", lesson.id));
                 }
             }
             _ => {}
         }
-        let Some(picture) = layer.picture() else {
+        let Some(picture) = layer.view_model() else {
             return Err("This has no address.".to_owned());
         };
-        let run = picture.session.saved(&layer.title(), &picture.view);
+        let run = picture.run.to_scenario(&layer.title(), &picture.view);
         let text = run.to_ron();
         if let Some(link) = link(&text) {
             return Ok(link);
@@ -311,36 +313,41 @@ impl Page {
                 answer.wants.push(name.clone());
                 self.unsaved.insert(name, *kept);
             }
-            Effect::Write(name, text) => {
+            Effect::WriteFile(name, text) => {
                 self.app.notice = Some(format!(
                     "{name} is among your downloads. To open it, drop it on this page."
                 ));
                 answer.file = Some((name, text));
             }
-            Effect::Leave => {
+            Effect::RequestQuit => {
                 self.app.notice = Some("Everything is saved: you can close this page.".to_owned())
             }
-            Effect::CheckFiles | Effect::RepaintAll | Effect::Suspend | Effect::Quit => {}
+            Effect::PollFiles | Effect::RepaintAll | Effect::Suspend | Effect::Quit => {}
         }
     }
 
     /// The screen, or the picture above the text of a small one, and what can be clicked in it.
     fn draw_screen(&mut self) -> (Buffer, ClickAreas) {
         if self.text_width.is_some() {
-            return narrow::picture(&self.app, self.size).unwrap_or_default();
+            return narrow_layout::picture(&self.app, self.size).unwrap_or_default();
         }
         let mut boxes = 0;
-        if let Some(picture) = self.app.picture() {
-            for role in picture.roles() {
+        if let Some(picture) = self.app.view_model() {
+            for role in picture.processes_by_role() {
                 boxes = boxes.max(role.len());
             }
         }
         // More than three boxes of a kind need more room.
         let boxes = boxes.clamp(3, 5) as u16;
         let most = (self.size.0 * boxes / 3, self.size.1 * boxes / 3);
-        self.shown = ui::size_of_slide(&self.app, self.shown, most);
+        self.shown = ui::fit_slide_size(&self.app, self.shown, most);
         let mut screen = Buffer::empty(Rect::new(0, 0, self.shown.0, self.shown.1));
-        let areas = ui::draw(&self.app, Look::default(), screen.area, &mut screen);
+        let areas = ui::draw(
+            &self.app,
+            DisplayOptions::default(),
+            screen.area,
+            &mut screen,
+        );
         (screen, areas)
     }
 
@@ -349,13 +356,13 @@ impl Page {
         answer.size = (screen.area.width, screen.area.height);
         let rows = screen.content.chunks(usize::from(screen.area.width).max(1));
         answer.parts.insert("screen", rows.map(html::row).collect());
-        answer.open = self.app.work().map(name_of).unwrap_or_default();
+        answer.open = self.app.last_saved().map(name_of).unwrap_or_default();
         if let Some(layer) = self.app.layers().get(1) {
             answer.title = layer.title();
         }
-        answer.is_moving = self.app.is_moving();
-        let picture = self.app.picture();
-        if picture.is_some_and(|picture| picture.flight.is_some()) {
+        answer.is_moving = self.app.needs_frequent_ticks();
+        let picture = self.app.view_model();
+        if picture.is_some_and(|picture| picture.animation_progress.is_some()) {
             // While a message flies, there is nothing new to read or to click.
             return;
         }
@@ -369,21 +376,22 @@ impl Page {
 
     /// What is read, with the eyes on a small screen, and with the ears on all.
     fn draw_text(&mut self, answer: &mut Answer) {
-        let top = self.app.top();
-        answer.typed = if let Layer::List(list) = top {
+        let top = self.app.top_layer();
+        answer.typed = if let Layer::Picker(list) = top {
             list.input().map(|input| input.value().to_owned())
         } else {
             None
         };
         self.targets.clear();
-        let parts = narrow::text(&self.app, self.text_width.unwrap_or(ui::SMALLEST.0));
+        let parts =
+            narrow_layout::text(&self.app, self.text_width.unwrap_or(ui::MIN_SCREEN_SIZE.0));
         let text = parts
             .iter()
             .flat_map(|part| html::part(part, &mut self.targets))
             .collect();
         let mut messages = Vec::new();
-        if let (Layer::Play(_), Some(picture)) = (top, self.app.picture()) {
-            messages = html::part(&narrow::messages(&picture), &mut self.targets);
+        if let (Layer::Run(_), Some(picture)) = (top, self.app.view_model()) {
+            messages = html::part(&narrow_layout::messages(&picture), &mut self.targets);
         }
         // It's what one learns most from, so it stands in no menu.
         if matches!(top, Layer::Exam(_))
@@ -408,9 +416,9 @@ impl Page {
 
     /// Back and what `space` does, always in the same places, and the rest.
     fn buttons(&mut self) -> [Vec<String>; 2] {
-        let keys = self.app.top().keys();
-        let (main, class, label) = main_button(self.app.top(), &keys);
-        let back = match self.app.top() {
+        let keys = self.app.top_layer().keys();
+        let (main, class, label) = main_button(self.app.top_layer(), &keys);
+        let back = match self.app.top_layer() {
             Layer::Home(_) => "<button disabled>←</button>".to_owned(),
             _ => self.key_button("page up", "", "←"),
         };
@@ -445,7 +453,7 @@ fn saved_as<'a>(
 fn saved_runs(saved: &BTreeMap<String, String>) -> Vec<SavedRun> {
     let mut runs = Vec::new();
     for (file, text) in saved_as(RUN, saved) {
-        if let Ok(run) = Scenario::outline(file, text) {
+        if let Ok(run) = Scenario::parse_summary(file, text) {
             runs.push(SavedRun::new(file.to_owned(), &run, text.to_owned()));
         }
     }
@@ -461,7 +469,7 @@ fn saved_progress(saved: &BTreeMap<String, String>) -> Vec<Progress> {
 /// Whether an address can lead there. A task in which nothing was done yet is still the lesson's page.
 fn has_address(layer: &Layer) -> bool {
     match layer {
-        Layer::Play(play) => play.solving().is_none() || play.run.step() > play.first,
+        Layer::Run(play) => play.solving().is_none() || play.run.step_number() > play.first,
         Layer::Lesson(_) | Layer::BuildPaxos(_) | Layer::Exam(_) => true,
         _ => false,
     }
@@ -484,7 +492,7 @@ fn main_button(top: &Layer, keys: &[KeyLabel]) -> (String, &'static str, String)
             ("space", "main unready", "choose an answer")
         }
         Layer::Exam(_) => ("space", "main unready", "choose an answer"),
-        Layer::Play(_) => ("space", "main unready", "choose a message"),
+        Layer::Run(_) => ("space", "main unready", "choose a message"),
         // The last page, and a list without lines.
         Layer::Lesson(_) => ("q", "main", "home"),
         _ => ("page up", "main", "close"),
@@ -493,17 +501,17 @@ fn main_button(top: &Layer, keys: &[KeyLabel]) -> (String, &'static str, String)
 }
 
 /// Under which name it's saved.
-fn name_of(kept: &Kept) -> String {
+fn name_of(kept: &SaveData) -> String {
     match kept {
-        Kept::Run(file, _) => format!("{RUN}{file}"),
-        Kept::Progress(progress) => format!("{PROGRESS}{}", progress.lesson),
-        Kept::Practice(_) => PRACTICE.to_owned(),
+        SaveData::Run(file, _) => format!("{RUN}{file}"),
+        SaveData::LessonProgress(progress) => format!("{PROGRESS}{}", progress.lesson),
+        SaveData::ExamPractice(_) => PRACTICE.to_owned(),
     }
 }
 
 /// Saves somebody's work, and all that is saved of it.
-fn add_to_saved(name: &str, kept: &Kept, saved: &str, answer: &mut Answer) {
-    let text = kept.added_to(saved).unwrap_or_else(|| {
+fn add_to_saved(name: &str, kept: &SaveData, saved: &str, answer: &mut Answer) {
+    let text = kept.merged_with(saved).unwrap_or_else(|| {
         if !saved.is_empty() {
             // Another version of the program may be able to read it.
             answer.save.insert(format!("old {name}"), saved.to_owned());

@@ -6,7 +6,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 
-use paxoscope::script::{FileError, Position};
+use paxoscope::syntax::{FileError, Position};
 
 /// What every link begins with. The number is the format's.
 const BEGINNING: &str = "#1,";
@@ -38,13 +38,13 @@ pub(crate) fn text_of_link(link: &str) -> Result<String, FileError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use paxoscope::script::Scenario;
+    use paxoscope::syntax::Scenario;
 
     #[test]
     fn a_link_has_the_whole_file_in_it() {
         for text in [
             Scenario::default().to_ron(),
-            include_str!("../../tests/lessons/small.ron").to_owned(),
+            include_str!("../../tests/lesson/small.ron").to_owned(),
         ] {
             let link = link(&text).unwrap();
             assert_eq!(text_of_link(&link).unwrap(), text);

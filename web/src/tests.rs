@@ -124,7 +124,7 @@ fn what_two_tabs_have_solved_adds_up() {
 
 #[test]
 fn a_lesson_from_a_link_is_there_the_next_time() {
-    let link = link(include_str!("../../tests/lessons/small.ron")).unwrap();
+    let link = link(include_str!("../../tests/lesson/small.ron")).unwrap();
     let mut browser = Browser::with_link(DESKTOP, &link);
     assert!(browser.text("screen").contains("Two elections"));
     let mut later = Browser::open(DESKTOP, &browser.saved, "");
@@ -168,8 +168,8 @@ fn what_is_shared_opens_as_it_was() {
 
     let mut run = Browser::with_link(DESKTOP, "");
     run.page.app.go_home();
-    run.page.app.open(Layer::Play(
-        paxoscope::app::sandbox(Default::default()).unwrap(),
+    run.page.app.open_layer(Layer::Run(
+        paxoscope::app::new_sandbox(Default::default()).unwrap(),
     ));
     (0..5).for_each(|_| run.tell("key space"));
     let mut other = Browser::with_link(DESKTOP, &share(&mut run));
@@ -221,6 +221,6 @@ fn exam_answers_in_two_tabs_add_up() {
     answer(&mut first);
     second.saved.clone_from(&first.saved);
     answer(&mut second);
-    let practice = Practice::parse(&second.saved[PRACTICE]).unwrap();
-    assert_eq!(practice.answered(), 4);
+    let practice = PracticeHistory::parse(&second.saved[PRACTICE]).unwrap();
+    assert_eq!(practice.answer_count(), 4);
 }

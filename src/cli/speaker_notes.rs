@@ -1,0 +1,97 @@
+//! `paxoscope lecture --notes`: a second window, for whoever gives the lecture.
+
+use std::process::ExitCode;
+use std::time::Duration;
+
+use crossterm::event::{self, KeyCode};
+use ratatui::widgets::{Paragraph, Wrap};
+
+use crate::lesson::{Progress, built_in_lessons};
+use crate::syntax::{Track, strip_markdown};
+use crate::terminal;
+
+use super::output::CliError;
+use super::storage;
+
+/// How often it looks whether the first window has turned the page.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Shows the notes of the page that another window has turned to last.
+pub(super) fn run() -> Result<ExitCode, CliError> {
+    terminal::ensure_terminal().map_err(CliError::Terminal)?;
+    let shown = ratatui::try_init().and_then(|mut terminal| {
+        loop {
+            let notes = storage::load_progress().iter().find_map(notes_for);
+            let notes =
+                notes.unwrap_or_else(|| "Open `paxoscope lecture` in another window.".to_owned());
+            let notes = Paragraph::new(notes).wrap(Wrap::default());
+            terminal.draw(|frame| frame.render_widget(notes, frame.area()))?;
+            if !event::poll(POLL_INTERVAL)? {
+                continue;
+            }
+            let key = event::read()?.as_key_event();
+            // With `c` ctrl-c, too. Others may be meant for the first window.
+            if key.is_some_and(|key| matches!(key.code, KeyCode::Char('q' | 'c') | KeyCode::Esc)) {
+                return Ok(ExitCode::SUCCESS);
+            }
+        }
+    });
+    ratatui::restore();
+    shown.map_err(CliError::Terminal)
+}
+
+/// The title and the notes of the page that is shown, the answer to its question, and the title of the next page.
+fn notes_for(progress: &Progress) -> Option<String> {
+    let lesson = built_in_lessons()
+        .iter()
+        .find(|lesson| lesson.id.text == progress.lesson)?;
+    if lesson.track != Some(Track::Lecture) {
+        return None;
+    }
+    let mut pages = lesson.pages.iter();
+    let page = pages.find(|page| page.title.text == progress.page)?;
+    let mut parts = vec![page.title.text.clone()];
+    if let Some(notes) = &page.notes {
+        parts.push(notes.text.clone());
+    }
+    if let Some(right) = page.choices.iter().find(|choice| choice.right) {
+        parts.push(format!(
+            "Answer: {} {}",
+            right.text,
+            strip_markdown(&right.why.text)
+        ));
+    }
+    let next = pages.next().map_or("the end", |next| &next.title.text);
+    parts.push(format!("Next: {next}"));
+    Some(parts.join("\n\n"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn progress(lesson: &str, page: &str) -> Progress {
+        Progress {
+            lesson: lesson.to_owned(),
+            page: page.to_owned(),
+            ..Progress::default()
+        }
+    }
+
+    #[test]
+    fn the_notes_follow_the_page_and_have_its_answer() {
+        let shown = notes_for(&progress("lecture", "How many of five?")).unwrap();
+        for part in [
+            "Fingers up",
+            "Answer: Three. That's a majority",
+            "Next: Two leaders",
+        ] {
+            assert!(shown.contains(part), "{part:?} isn't in {shown}");
+        }
+    }
+
+    #[test]
+    fn a_learner_has_no_notes() {
+        assert_eq!(notes_for(&progress("past", "Nobody knows")), None);
+    }
+}

@@ -1,0 +1,109 @@
+//! The thirteen mistakes that the questions find out, each with the rule of Paxos that it breaks.
+
+use serde::{Deserialize, Serialize};
+
+use crate::protocol::{Bug, ProtocolConfig, choice};
+
+choice! {
+    /// What somebody gets wrong. What is said of it is the true rule, so that nobody learns the mistake.
+    Misconception {
+        /// A leader proposes what it hears of, not what its client wants.
+        OwnValue = "own_value",
+        /// A leader takes the highest ballot, not the oldest.
+        Oldest = "oldest",
+        /// A leader takes the highest ballot, not what most acceptors report.
+        MostReported = "most_reported",
+        /// A leader decides each slot by itself.
+        NewestLog = "newest_log",
+        /// An acceptor may accept another value, in a higher ballot.
+        Bound = "bound",
+        /// An acceptor refuses to promise a lower ballot than before.
+        LowerPromise = "lower_promise",
+        /// An acceptor refuses to accept in a lower ballot, too.
+        LowerAccept = "lower_accept",
+        /// An acceptor remembers what it accepted when it promises again.
+        Forgets = "forgets",
+        /// A leader needs promises from a majority: one isn't enough.
+        OnePromise = "one_promise",
+        /// A majority is enough: nobody must wait for all acceptors.
+        AllMustAnswer = "all_must_answer",
+        /// A value needs a majority in one ballot: accepts in two don't add up.
+        AddsUp = "adds_up",
+        /// A value needs accepts from a majority: one isn't enough.
+        OneAccept = "one_accept",
+        /// A value isn't chosen because it was accepted last.
+        LastAccepted = "last_accepted",
+    }
+}
+
+impl Misconception {
+    /// What a wrong answer rests on, as it's said to whoever gave it.
+    pub const fn diagnosis(self) -> &'static str {
+        match self {
+            Self::OwnValue => "This answer lets the leader propose what its own client wants.",
+            Self::Oldest => {
+                "This answer takes the oldest value, not the one with the highest ballot."
+            }
+            Self::MostReported => {
+                "This answer takes what most acceptors report, not the highest ballot."
+            }
+            Self::NewestLog => {
+                "This answer copies all slots from one acceptor, but each slot counts by itself."
+            }
+            Self::Bound => "This answer lets an acceptor accept only one value, ever.",
+            Self::LowerPromise => {
+                "This answer lets an acceptor promise a lower ballot than before."
+            }
+            Self::LowerAccept => {
+                "This answer lets an acceptor accept in a lower ballot than it promised."
+            }
+            Self::Forgets => "This answer lets a new promise wipe what was accepted.",
+            Self::OnePromise => "This answer takes too few promises for enough.",
+            Self::OneAccept => "This answer takes too few accepts for enough.",
+            Self::AllMustAnswer => "This answer counts on all acceptors, but a majority is enough.",
+            Self::AddsUp => "This answer adds up accepts of different ballots.",
+            Self::LastAccepted => "This answer takes what was accepted last.",
+        }
+    }
+
+    /// How many acceptors and slots there must be, so that it can show.
+    pub(super) const fn min_acceptors_and_slots(self) -> (u8, u32) {
+        match self {
+            Self::MostReported => (5, 1),
+            Self::NewestLog => (3, 2),
+            _ => (3, 1),
+        }
+    }
+
+    /// The rules of a cluster that makes it. Two mistakes are only about reading a run: no process does anything wrong.
+    pub(super) fn config(self, acceptors: u8) -> ProtocolConfig {
+        let broken = |bug| ProtocolConfig {
+            broken: [bug].into(),
+            ..ProtocolConfig::default()
+        };
+        match self {
+            Self::OwnValue => broken(Bug::PreferOwnProposal),
+            Self::Oldest => broken(Bug::PmaxLowest),
+            Self::MostReported => broken(Bug::PmaxMostReported),
+            Self::NewestLog => broken(Bug::NewestLog),
+            Self::Bound => broken(Bug::KeepFirstAccepted),
+            Self::LowerPromise => broken(Bug::AdoptLower),
+            Self::LowerAccept => broken(Bug::AcceptLower),
+            Self::Forgets => broken(Bug::PromiseForgets),
+            Self::OnePromise => ProtocolConfig {
+                promises: Some(1),
+                ..ProtocolConfig::default()
+            },
+            Self::OneAccept => ProtocolConfig {
+                accepts: Some(1),
+                ..ProtocolConfig::default()
+            },
+            Self::AllMustAnswer => ProtocolConfig {
+                promises: Some(acceptors.into()),
+                accepts: Some(acceptors.into()),
+                ..ProtocolConfig::default()
+            },
+            Self::AddsUp | Self::LastAccepted => ProtocolConfig::default(),
+        }
+    }
+}

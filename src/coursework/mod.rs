@@ -1,0 +1,3 @@
+//! Tools for a course: the exam generator, and checks of students' own programs.
+
+pub mod exam;

@@ -1,0 +1,132 @@
+//! A process's fields, by the names that they have in the paper and on the slides: for narration, lessons and the page of all
+//! values. And which of them differ between two worlds.
+
+use std::fmt;
+
+use crate::protocol::{Acceptor, Client, Field, FieldValue, Leader, ProcessId, Replica};
+
+use super::{ProcessRef, World};
+
+/// The fields of a process, in a fixed order, the first being `up`; empty if there is no such process.
+pub fn process_fields(world: &World, process: ProcessId) -> Vec<Field> {
+    let own = match world.process(process) {
+        None => return Vec::new(),
+        Some(ProcessRef::Client(node)) => client_fields(&node.state),
+        Some(ProcessRef::Replica(node)) => replica_fields(&node.state),
+        Some(ProcessRef::Leader(node)) => leader_fields(&node.state),
+        Some(ProcessRef::Acceptor(node)) => acceptor_fields(&node.state),
+    };
+    let mut fields = vec![("up", FieldValue::Bool(world.is_up(process)))];
+    fields.extend(own);
+    fields
+}
+
+fn acceptor_fields(state: &Acceptor) -> Vec<Field> {
+    vec![
+        ("ballot_num", state.ballot_num.into()),
+        ("accepted", FieldValue::list(state.accepted.iter())),
+    ]
+}
+
+fn leader_fields(state: &Leader) -> Vec<Field> {
+    let mut scouts = Vec::new();
+    for (ballot, scout) in &state.scouts {
+        scouts.push(FieldValue::Thread {
+            asked: vec![("ballot", (*ballot).into())],
+            waitfor: scout.waitfor.iter().copied().collect(),
+        });
+    }
+    let mut commanders = Vec::new();
+    for (pvalue, commander) in &state.commanders {
+        commanders.push(FieldValue::Thread {
+            asked: vec![
+                ("ballot", pvalue.ballot.into()),
+                ("slot", pvalue.slot.into()),
+                ("command", pvalue.command.into()),
+            ],
+            waitfor: commander.waitfor.iter().copied().collect(),
+        });
+    }
+    vec![
+        ("active", FieldValue::Bool(state.active)),
+        // It has its first ballot from the start.
+        ("ballot_num", state.ballot_num.into()),
+        ("ran", FieldValue::Bool(state.has_scouted)),
+        (
+            "rival",
+            state.preempted_by.map_or(FieldValue::None, Into::into),
+        ),
+        ("proposals", FieldValue::by_slot(&state.proposals)),
+        ("scouts", FieldValue::list(scouts)),
+        ("commanders", FieldValue::list(commanders)),
+    ]
+}
+
+fn replica_fields(state: &Replica) -> Vec<Field> {
+    vec![
+        ("slot_in", state.slot_in.into()),
+        ("slot_out", state.slot_out.into()),
+        ("requests", FieldValue::list(state.requests.iter().copied())),
+        ("proposals", FieldValue::by_slot(&state.proposals)),
+        ("decisions", FieldValue::by_slot(&state.decisions)),
+        ("log", FieldValue::list(state.log.iter().copied())),
+        ("app", FieldValue::Map(state.app.clone())),
+    ]
+}
+
+fn client_fields(state: &Client) -> Vec<Field> {
+    let responses = state.responses.iter().map(|(command, result)| {
+        FieldValue::Tuple(vec![
+            ("command", (*command).into()),
+            ("result", FieldValue::Text(result.to_string())),
+        ])
+    });
+    vec![
+        ("pending", FieldValue::list(state.pending.iter().copied())),
+        ("responses", FieldValue::list(responses)),
+    ]
+}
+
+/// A field that differs, by the name that it has in the paper: `A0.ballot_num`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[allow(missing_docs)]
+pub struct FieldChange {
+    pub process: ProcessId,
+    pub field: &'static str,
+    pub before: FieldValue,
+    pub after: FieldValue,
+}
+
+impl fmt::Display for FieldChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.process, self.field)
+    }
+}
+
+/// The fields of processes that differ between two worlds of one cluster, in the fixed order of processes.
+pub fn changed_fields(before: &World, after: &World) -> Vec<FieldChange> {
+    let mut changes = Vec::new();
+    for process in after.cluster().processes() {
+        if before.process(process) == after.process(process) {
+            continue;
+        }
+        let fields = process_fields(before, process).into_iter();
+        for ((field, before), (_, after)) in fields.zip(process_fields(after, process)) {
+            if before != after {
+                changes.push(FieldChange {
+                    process,
+                    field,
+                    before,
+                    after,
+                });
+            }
+        }
+    }
+    changes
+}
+
+/// `A0, A1, A2`.
+pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    let items = items.into_iter().map(|item| item.to_string());
+    items.collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,196 @@
+//! One process handles one input.
+
+use std::sync::Arc;
+
+use crate::protocol::{
+    Acceptor, Client, CommandId, Context, Effects, Leader, LeaderStart,
+    LocalDelivery as LocalMessages, Message, ProcessId, Replica, Sabotaged,
+};
+
+use super::{Envelope, EnvironmentEvent, Event};
+
+/// A process with its state, up or down. A process that is down keeps only what is in stable storage.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[allow(missing_docs)]
+pub struct Process<T> {
+    pub up: bool,
+    /// Shared between worlds as long as it is the same: a step changes one process, and worlds are kept by the thousand.
+    pub state: Arc<T>,
+}
+
+impl<T: Clone> Process<T> {
+    pub(super) fn state_mut(&mut self) -> &mut T {
+        Arc::make_mut(&mut self.state)
+    }
+}
+
+/// What can come to a process in one step.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ProcessInput<'a> {
+    /// A message arrives.
+    Receive {
+        /// The sender.
+        from: ProcessId,
+        /// What it says.
+        message: &'a Message,
+    },
+    /// A client asks for this command.
+    Request(CommandId),
+    /// A leader runs for office.
+    StartElection,
+    /// A leader asks its rival whether it is still there.
+    Ping,
+    /// The process goes down.
+    Crash,
+    /// The process comes back, or crashes and comes back.
+    Restart,
+    /// The process sends again what was not answered.
+    Resend,
+}
+
+/// The process handles one input.
+pub(super) fn handle_input<R: Sabotaged>(
+    node: &mut Process<R>,
+    ctx: &Context,
+    input: &ProcessInput<'_>,
+    effects: &mut Effects,
+) {
+    match *input {
+        ProcessInput::Receive { from, message } => {
+            node.state_mut()
+                .handle_sabotaged(ctx, from, message, effects);
+            if ctx.config.local == LocalMessages::Instant {
+                deliver_local_messages(node.state_mut(), ctx, effects);
+            }
+        }
+        ProcessInput::Request(command) => node.state_mut().request(ctx, command, effects),
+        ProcessInput::StartElection => node.state_mut().run_sabotaged(ctx, effects),
+        ProcessInput::Ping => node.state.ping(effects),
+        ProcessInput::Crash => {
+            node.state_mut().lose_volatile_state(ctx);
+            node.up = false;
+        }
+        ProcessInput::Restart => {
+            // What a process that is down has lost, it lost when it crashed; with other rules since then it loses more.
+            node.state_mut().lose_volatile_state(ctx);
+            node.up = true;
+            if ctx.config.start == LeaderStart::Run {
+                node.state_mut().run_sabotaged(ctx, effects);
+            }
+        }
+        ProcessInput::Resend => node.state.resend(ctx, effects),
+    }
+}
+
+/// Adopted and preempted go from one part of a leader to another: handled at once, in the order sent.
+fn deliver_local_messages<R: Sabotaged>(role: &mut R, ctx: &Context, effects: &mut Effects) {
+    while let Some(at) = effects
+        .sent
+        .iter()
+        .position(|(_, message)| message.is_local())
+    {
+        let (to, message) = effects.sent.remove(at);
+        role.handle_sabotaged(ctx, to, &message, effects);
+    }
+}
+
+/// What happened in a step, in order: what the world did, the reasons, what was sent.
+pub(super) fn collect_events(
+    process: ProcessId,
+    input: &ProcessInput<'_>,
+    effects: Effects,
+) -> Vec<Event> {
+    let of_world = match input {
+        ProcessInput::Crash => Some(EnvironmentEvent::Crash(process)),
+        ProcessInput::Restart => Some(EnvironmentEvent::Restart),
+        ProcessInput::Resend => Some(EnvironmentEvent::Resend),
+        _ => None,
+    };
+    let mut events: Vec<_> = of_world.map(Event::Environment).into_iter().collect();
+    events.extend(effects.branches.into_iter().map(|reason| Event::Executed {
+        process,
+        branch: reason,
+    }));
+    let envelope = |(to, message)| {
+        Event::Sent(Envelope {
+            from: process,
+            to,
+            message,
+        })
+    };
+    events.extend(effects.sent.into_iter().map(envelope));
+    events
+}
+
+/// The state of one process, by itself.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[allow(missing_docs)]
+pub enum AnyProcess {
+    Client(Process<Client>),
+    Replica(Process<Replica>),
+    Leader(Process<Leader>),
+    Acceptor(Process<Acceptor>),
+}
+
+/// The state of one process, to be looked at.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[allow(missing_docs)]
+pub enum ProcessRef<'a> {
+    Client(&'a Process<Client>),
+    Replica(&'a Process<Replica>),
+    Leader(&'a Process<Leader>),
+    Acceptor(&'a Process<Acceptor>),
+}
+
+impl AnyProcess {
+    /// To be looked at.
+    pub fn as_ref(&self) -> ProcessRef<'_> {
+        match self {
+            Self::Client(node) => ProcessRef::Client(node),
+            Self::Replica(node) => ProcessRef::Replica(node),
+            Self::Leader(node) => ProcessRef::Leader(node),
+            Self::Acceptor(node) => ProcessRef::Acceptor(node),
+        }
+    }
+
+    /// The process handles one input: its state afterwards, and what happened.
+    #[must_use]
+    pub fn handle(
+        &self,
+        ctx: &Context,
+        process: ProcessId,
+        input: &ProcessInput<'_>,
+    ) -> (Self, Vec<Event>) {
+        let mut after = self.clone();
+        let mut effects = Effects::default();
+        match &mut after {
+            Self::Client(node) => handle_input(node, ctx, input, &mut effects),
+            Self::Replica(node) => handle_input(node, ctx, input, &mut effects),
+            Self::Leader(node) => handle_input(node, ctx, input, &mut effects),
+            Self::Acceptor(node) => handle_input(node, ctx, input, &mut effects),
+        }
+        (after, collect_events(process, input, effects))
+    }
+}
+
+impl ProcessRef<'_> {
+    /// A copy to keep.
+    pub fn to_owned(self) -> AnyProcess {
+        match self {
+            Self::Client(node) => AnyProcess::Client(node.clone()),
+            Self::Replica(node) => AnyProcess::Replica(node.clone()),
+            Self::Leader(node) => AnyProcess::Leader(node.clone()),
+            Self::Acceptor(node) => AnyProcess::Acceptor(node.clone()),
+        }
+    }
+
+    /// Whether the process is up.
+    pub fn is_up(self) -> bool {
+        match self {
+            Self::Client(node) => node.up,
+            Self::Replica(node) => node.up,
+            Self::Leader(node) => node.up,
+            Self::Acceptor(node) => node.up,
+        }
+    }
+}

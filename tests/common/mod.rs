@@ -1,0 +1,8 @@
+//! Helpers shared by all tests.
+
+pub(crate) mod binary;
+pub(crate) mod playback;
+#[cfg(unix)]
+pub(crate) mod pty;
+pub(crate) mod random_run;
+pub(crate) mod screen;

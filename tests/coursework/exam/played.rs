@@ -1,0 +1,118 @@
+//! Exam questions on the screen.
+
+use paxoscope::app::{ExamScreen, Layer};
+use paxoscope::coursework::exam::{ExamChoice, PracticeHistory};
+
+use crate::common::screen::Screen;
+
+fn open(seed: u64) -> Screen {
+    Screen::of(Layer::Exam(
+        ExamScreen::new(PracticeHistory::new(seed)).unwrap(),
+    ))
+}
+
+fn exam(screen: &Screen) -> &ExamScreen {
+    let Layer::Exam(exam) = screen.app.top_layer() else {
+        panic!("no exam:\n{}", screen.text())
+    };
+    exam
+}
+
+/// Presses the digit of a right or a wrong answer.
+fn answer(screen: &mut Screen, is_right: bool) {
+    let choice = exam(screen)
+        .question
+        .choices
+        .iter()
+        .position(|choice| {
+            choice.is_correct == is_right && (is_right || !choice.misconceptions.is_empty())
+        })
+        .unwrap();
+    screen.press(&(choice + 1).to_string());
+}
+
+/// Each word of a text stands on the screen, in its order.
+#[track_caller]
+fn shows_whole(screen: &Screen, text: &str) {
+    let words = |text: &str| {
+        text.replace("**", "")
+            .split_whitespace()
+            .map(str::to_owned)
+            .collect::<Vec<_>>()
+            .join(" ")
+    };
+    let shown = words(&screen.text());
+    assert!(
+        shown.contains(&words(text)),
+        "{text:?} is cut off:\n{}",
+        screen.text()
+    );
+}
+
+#[test]
+fn nothing_that_an_answer_needs_is_cut_off() {
+    for (seed, size) in [(1, (80, 24)), (2, (100, 30))] {
+        let mut screen = open(seed);
+        screen.size = size;
+        for _ in 0..12 {
+            shows_whole(&screen, &exam(&screen).text());
+            for choice in &exam(&screen).question.choices {
+                shows_whole(&screen, &choice.text);
+            }
+            let text = screen.text();
+            assert!(!text.rsplit_once('\n').unwrap().0.contains('…'), "{text}");
+            answer(&mut screen, false);
+            shows_whole(&screen, &exam(&screen).text());
+            screen.press("space");
+        }
+    }
+}
+
+/// Some wrong answers come from no known mistake: they are there so that nobody can guess.
+#[test]
+fn every_wrong_answer_is_corrected() {
+    let is_unexplained =
+        |choice: &ExamChoice| !choice.is_correct && choice.misconceptions.is_empty();
+    for seed in 0.. {
+        let mut screen = open(seed);
+        let question = exam(&screen).question.clone();
+        if let Some(choice) = question.choices.iter().position(is_unexplained) {
+            screen.press(&(choice + 1).to_string());
+            return shows_whole(&screen, &question.explanation);
+        }
+    }
+}
+
+#[test]
+fn a_clicker_shows_the_answer_and_then_the_next_question() {
+    let mut screen = open(1);
+    let first = exam(&screen).question.clone();
+    screen
+        .press("page-down")
+        .shows(&format!("✓ {}", first.correct_index() + 1));
+    assert_eq!(exam(&screen).practice.percent_mastered(), 0);
+    screen.press("page-down");
+    assert_ne!(exam(&screen).question, first);
+    assert!(!exam(&screen).is_answered);
+    screen.press("page-up");
+    assert!(matches!(screen.app.top_layer(), Layer::Home(_)));
+}
+
+#[test]
+fn a_paper_has_a_number_for_each_question_and_a_result() {
+    let mut screen = open(1);
+    while exam(&screen).mock_exam_question_number.is_none() {
+        answer(&mut screen, true);
+        screen.press("space");
+    }
+    for number in 1..=8 {
+        screen.shows(&format!("paper, question {number} of 8"));
+        answer(&mut screen, number != 8);
+        screen.press("space");
+    }
+    screen
+        .shows("The paper: 7 of 8")
+        .shows("repeat this:")
+        .press("space")
+        .shows("ready for the paper");
+}

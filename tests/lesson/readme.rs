@@ -1,0 +1,41 @@
+//! `lessons/README.md` lists the course as it is.
+
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::syntax::{Lesson, Track};
+
+/// A row of a table: lesson, minutes, idea, new words.
+fn row(lesson: &Lesson) -> String {
+    let words: Vec<&str> = lesson.words.iter().map(|word| word.text.as_str()).collect();
+    format!(
+        "| `{}` {} | {} | {} | {} |\n",
+        lesson.id,
+        lesson.title,
+        lesson.minutes,
+        lesson.about,
+        words.join(", ")
+    )
+}
+
+fn group(track: Track) -> impl Iterator<Item = &'static Lesson> {
+    built_in_lessons()
+        .iter()
+        .map(|lesson| &**lesson)
+        .filter(move |lesson| lesson.track == Some(track))
+}
+
+#[test]
+fn the_readme_lists_each_group_of_the_course() {
+    let readme = std::fs::read_to_string("lessons/README.md").unwrap();
+    for track in [Track::Learn, Track::Write, Track::Further] {
+        let table: String = group(track).map(row).collect();
+        assert!(
+            readme.contains(&table),
+            "lessons/README.md should have this table:\n\n{table}"
+        );
+    }
+    let minutes: u16 = group(Track::Learn).map(|lesson| lesson.minutes).sum();
+    assert!(
+        minutes <= 110
+            && readme.contains(&format!("{minutes} minutes, for whoever is new to Paxos"))
+    );
+}

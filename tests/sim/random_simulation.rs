@@ -1,0 +1,136 @@
+//! The correct variants of the protocol over many random runs.
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use paxoscope::protocol::{
+    Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolConfig,
+};
+use paxoscope::sim::{Action, ActionKind, Machine, Setup, State};
+
+use crate::common::random_run::{Plan, requests, unanswered};
+use crate::rounds;
+
+/// Every correct variant: 1 to 5 acceptors with every combination of the paper's choices.
+fn variants() -> Vec<Setup> {
+    let mut variants = Vec::new();
+    for acceptors in 1..=5 {
+        let cluster = Cluster {
+            acceptors,
+            leaders: 2 + acceptors % 2,
+            ..Cluster::default()
+        };
+        for (&p2a, &lower_p2b) in P2aRule::ALL
+            .iter()
+            .flat_map(|p2a| OnLowerP2b::ALL.iter().map(move |lower| (p2a, lower)))
+        {
+            for &on_preempted in OnPreempted::ALL {
+                let rules = ProtocolConfig {
+                    p2a,
+                    lower_p2b,
+                    on_preempted,
+                    ..ProtocolConfig::default()
+                };
+                variants.push(Setup {
+                    cluster,
+                    config: rules,
+                    ..Setup::default()
+                });
+            }
+        }
+    }
+    variants
+}
+
+/// 50 runs of 2,000 steps of each of the 40 variants, all faults:
+/// `cargo test --release simulate -- --ignored`. With `ROUNDS=20` in the environment, 1,000 runs
+/// of each.
+#[test]
+#[ignore = "takes a minute even with --release"]
+fn correct_variants_break_nothing_in_many_runs() {
+    let seeds = rounds(50);
+    let (variants, next) = (variants(), AtomicUsize::new(0));
+    let work = || {
+        let mut steps = 0;
+        while let Some(setup) = variants.get(next.fetch_add(1, Ordering::Relaxed)) {
+            let plan = Plan {
+                setup: setup.clone(),
+                steps: 2_000,
+                faults: ActionKind::ALL.to_vec(),
+                is_fair: false,
+            };
+            for seed in 0..seeds {
+                let (actions, end) = plan.play(seed);
+                assert_eq!(
+                    end.monitor.violations(),
+                    [],
+                    "seed {seed} of {:?} {:?}",
+                    setup.cluster,
+                    setup.config
+                );
+                steps += actions.len();
+            }
+        }
+        steps
+    };
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let steps: usize = std::thread::scope(|scope| {
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+        workers
+            .into_iter()
+            .map(|worker| worker.join().unwrap())
+            .sum()
+    });
+    println!(
+        "{} variants x {seeds} seeds: {steps} steps, no invariant violated",
+        variants.len()
+    );
+    assert_eq!(steps as u64, 2_000 * seeds * variants.len() as u64);
+}
+
+/// Whatever was lost: when everybody is back and sends again, and one leader is elected, every
+/// request is answered.
+#[test]
+fn correct_variants_answer_every_request_when_faults_stop() {
+    // Leaders that run again at once may duel for ever.
+    let waiting = variants()
+        .into_iter()
+        .filter(|setup| setup.config.on_preempted == OnPreempted::Wait);
+    for (seed, mut setup) in (0..).zip(waiting) {
+        setup.workload = requests(&setup, 10);
+        // As the paper has it, a client whose answers were all lost is never answered again.
+        setup.config.duplicate_request = OnDuplicateRequest::Answer;
+        let plan = Plan {
+            setup,
+            steps: 300,
+            faults: ActionKind::ALL.to_vec(),
+            is_fair: false,
+        };
+        let (_, State { mut world, .. }) = plan.play(seed);
+        let _ = world.apply(&Action::Heal);
+        for machine in Machine::all(world.cluster()).collect::<Vec<_>>() {
+            if !world.is_machine_up(machine) {
+                world.apply(&Action::Restart(machine)).unwrap();
+            }
+        }
+        for round in 0.. {
+            loop {
+                let next = world.deliverable().next().cloned();
+                let Some(envelope) = next else { break };
+                world.apply(&Action::Deliver(envelope)).unwrap();
+            }
+            if unanswered(&world).is_none() {
+                break;
+            }
+            assert!(
+                round < 20,
+                "seed {seed} of {:?}: {:?} has no answer",
+                plan.setup,
+                unanswered(&world)
+            );
+            let processes = world.cluster().processes().map(Action::Resend);
+            for action in processes.chain([Action::StartElection(LeaderId(0))]) {
+                let _ = world.apply(&action);
+            }
+        }
+    }
+}

@@ -1,0 +1,3 @@
+//! Tests of the action language and the file formats.
+
+pub(crate) mod actions;

@@ -1,0 +1,215 @@
+//! What is saved, by the real program: each change at once, and nothing else. Several windows may play the same lesson.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+use std::thread;
+use std::time::Duration;
+
+use paxoscope::coursework::exam::PracticeHistory;
+use paxoscope::lesson::Progress;
+use tempfile::tempdir;
+
+use crate::common::pty::Terminal;
+
+/// Two tasks that one step solves.
+const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", way: ["elect L0"], pages: [
+    Try(title: "First", say: "Words.", goal: BallotNum("A0", "0.0"), hints: ["x"], solution: ["deliver L0>A0 p1a"]),
+    Try(title: "Second", say: "Words.", goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"]),
+])"#;
+
+/// Waits until the program trusts the key: a double press was meant for the page before.
+fn press(terminal: &mut Terminal, key: &str) {
+    thread::sleep(Duration::from_millis(350));
+    terminal.type_keys(key);
+}
+
+fn page_down(terminal: &mut Terminal) {
+    press(terminal, "\x1b[6~");
+}
+
+/// A window with the lesson of two tasks.
+fn window(data: &Path) -> Terminal {
+    let file = data.join("own.ron");
+    if !file.exists() {
+        fs::write(&file, TASKS).unwrap();
+    }
+    let terminal = Terminal::start(data, &["lesson", file.to_str().unwrap()]);
+    terminal.wait_for("Words.");
+    terminal
+}
+
+/// All that was saved, by the names of the files.
+fn saved(data: &Path) -> BTreeMap<String, String> {
+    let folders = ["progress", "runs"].map(|folder| data.join("paxoscope").join(folder));
+    let files = folders
+        .iter()
+        .filter_map(|folder| fs::read_dir(folder).ok())
+        .flatten()
+        .map(|file| file.unwrap().path());
+    files
+        .map(|file| {
+            (
+                file.file_name().unwrap().display().to_string(),
+                fs::read_to_string(file).unwrap(),
+            )
+        })
+        .collect()
+}
+
+fn solved(data: &Path) -> Vec<String> {
+    let text = saved(data).remove("lesson-own.ron").unwrap_or_default();
+    Progress::parse("own", &text)
+        .map_or(Vec::new(), |progress| progress.solved.into_keys().collect())
+}
+
+/// Whatever is on the screen is on the disk.
+#[test]
+fn a_kill_loses_nothing_that_was_seen() {
+    for _ in 0..3 {
+        let data = tempdir().unwrap();
+        let mut terminal = window(data.path());
+        page_down(&mut terminal);
+        terminal.wait_for("Solved.");
+        terminal.kill();
+        assert_eq!(solved(data.path()), ["First"]);
+
+        let mut terminal = Terminal::start(data.path(), &["sandbox"]);
+        terminal.wait_for("C0 asks for A");
+        for (action, news) in [
+            ("crash A2", "A2 failed"),
+            ("restart A2", "A2 came back"),
+            ("crash A1", "A1 failed"),
+        ] {
+            terminal.type_keys(&format!(":{action}\r"));
+            terminal.wait_for(news);
+        }
+        terminal.kill();
+        assert!(
+            saved(data.path())
+                .values()
+                .any(|run| run.contains("\"crash A1\""))
+        );
+    }
+}
+
+#[test]
+fn what_two_windows_have_solved_adds_up() {
+    let data = tempdir().unwrap();
+    let mut windows = [window(data.path()), window(data.path())];
+    page_down(&mut windows[0]);
+    windows[0].wait_for("Solved.");
+    windows[1].type_keys("qJ2\r");
+    windows[1].wait_for("Second");
+    page_down(&mut windows[1]);
+    windows[1].wait_for("Solved.");
+    assert_eq!(solved(data.path()), ["First", "Second"]);
+}
+
+#[test]
+fn two_windows_on_one_deck_both_go_on() {
+    let data = tempdir().unwrap();
+    let mut windows = [0, 1].map(|_| Terminal::start(data.path(), &["lesson", "slides"]));
+    for page in ["2 of 39", "3 of 39"] {
+        for window in &mut windows {
+            while !window.contents().contains(page) {
+                page_down(window);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_window_that_changes_nothing_writes_nothing() {
+    let data = tempdir().unwrap();
+    let mut terminal = window(data.path());
+    terminal.type_keys("\x03");
+    terminal.ends(0);
+    let before = saved(data.path());
+    let mut forgotten = window(data.path());
+    let mut other = window(data.path());
+    page_down(&mut other);
+    other.wait_for("Solved.");
+    forgotten.type_keys("?");
+    forgotten.wait_for("All keys");
+    forgotten.type_keys("q\x03");
+    forgotten.ends(0);
+    assert_ne!(before, saved(data.path()));
+    assert_eq!(solved(data.path()), ["First"]);
+}
+
+/// The same saved run, opened behind the third door in two windows: both branches stay.
+#[test]
+fn what_two_windows_have_played_adds_up() {
+    let data = tempdir().unwrap();
+    let mut first = Terminal::start(data.path(), &["sandbox"]);
+    first.wait_for("C0 asks for A");
+    first.type_keys(":crash A2\r");
+    first.wait_for("A2 failed");
+    first.kill();
+    let mut windows = [0, 1].map(|_| {
+        let mut window = Terminal::start(data.path(), &[]);
+        window.wait_for("quit");
+        window.type_keys("3");
+        window.wait_for("step 1");
+        window
+    });
+    for (window, steps) in [
+        (1, ["crash A1", "restart A1"]),
+        (0, ["crash A0", "restart A0"]),
+    ] {
+        for step in steps {
+            windows[window].type_keys(&format!(":{step}\r"));
+        }
+        windows[window].wait_for("step 3");
+    }
+    for window in windows {
+        window.kill();
+    }
+    let runs = saved(data.path());
+    assert_eq!(runs.len(), 1);
+    for step in ["crash A2", "restart A1", "restart A0"] {
+        assert!(runs.values().all(|run| run.contains(step)), "{runs:?}");
+    }
+}
+
+#[test]
+fn exam_answers_in_two_windows_add_up() {
+    let data = tempdir().unwrap();
+    let answer = |window: &mut Terminal, number: usize| {
+        window.wait_for(&format!("question {number} "));
+        window.type_keys("1");
+        window.wait_for("next question");
+        press(window, " ");
+    };
+    let mut first = Terminal::start(data.path(), &["exam"]);
+    answer(&mut first, 1);
+    let mut second = Terminal::start(data.path(), &["exam"]);
+    answer(&mut second, 2);
+    answer(&mut first, 2);
+    answer(&mut first, 3);
+    first.kill();
+    answer(&mut second, 3);
+    second.kill();
+    let text = fs::read_to_string(data.path().join("paxoscope/exam.ron")).unwrap();
+    assert_eq!(PracticeHistory::parse(&text).unwrap().answer_count(), 5);
+}
+
+/// After a power cut the lecture is begun again: the page where it was is still known.
+#[test]
+fn a_lecture_that_is_only_opened_again_keeps_its_page() {
+    let data = tempdir().unwrap();
+    let mut lecture = Terminal::start(data.path(), &["lecture"]);
+    lecture.wait_for("1 of");
+    while !lecture.contents().contains("3 of") {
+        page_down(&mut lecture);
+    }
+    lecture.kill();
+    let before = saved(data.path());
+    let mut again = Terminal::start(data.path(), &["lecture"]);
+    again.wait_for("1 of");
+    again.type_keys("\x03");
+    again.ends(0);
+    assert!(before.contains_key("lesson-lecture.ron"));
+    assert_eq!(saved(data.path()), before);
+}
