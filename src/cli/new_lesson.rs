@@ -13,7 +13,7 @@ pub(crate) struct Args {
 }
 
 /// The lesson that it writes.
-pub(crate) const TEMPLATE: &str = include_str!("../../assets/lesson.ron");
+pub(crate) const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     write_new_file(&args.file, TEMPLATE)?;

@@ -8,7 +8,7 @@ use std::process::Command;
 use crate::common::binary::{Said, paxoscope, with_stdin};
 use tempfile::{TempDir, tempdir};
 
-const LESSON: &str = include_str!("../../assets/lesson.ron");
+const LESSON: &str = include_str!("../../assets/lesson-template.ron");
 
 /// Another text than any that the program would write, though it has its words in it.
 const NOTES: &str = "# My notes\nA file begins with `Scenario(`, a picture with `<svg `.\n";

@@ -8,7 +8,7 @@ use paxoscope::sim::{ActionKind, Invariant, MessagePattern, Predicate};
 use paxoscope::syntax::{Scenario, parse_actions};
 use paxoscope::timeline::RunTree;
 
-const TEXT: &str = include_str!("../../assets/files.txt");
+const TEXT: &str = include_str!("../../assets/file-formats.txt");
 
 /// Whether a line begins with this name.
 fn lists(name: &str) -> bool {

@@ -240,7 +240,7 @@ fn a_deep_comment_is_a_comment() {
     let comment = format!("{}{}", "/*".repeat(100_000), "*/".repeat(100_000));
     fs::write(
         &file,
-        format!("{comment}{}", include_str!("../../assets/lesson.ron")),
+        format!("{comment}{}", include_str!("../../assets/lesson-template.ron")),
     )
     .unwrap();
     assert_eq!(
@@ -380,7 +380,7 @@ fn an_argument_can_be_any_bytes() {
 fn a_lesson_that_turns_hostile_is_told_of_in_place() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("my.ron");
-    let good = include_str!("../../assets/lesson.ron");
+    let good = include_str!("../../assets/lesson-template.ron");
     fs::write(&file, good).unwrap();
     let mut terminal = Terminal::start(folder.path(), &["lesson", file.to_str().unwrap()]);
     terminal.wait_for("A leader runs");

@@ -6,7 +6,7 @@ mod command_line;
 mod readme;
 mod review;
 
-const TEMPLATE: &str = include_str!("../../assets/lesson.ron");
+const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
 /// Two leaders run, and one promise is on its way to L1. Nobody can make it the leader.
 const DARE: &str = r#"
