@@ -12,10 +12,10 @@ use super::output::{CliError, stdout};
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// A number or any word, such as 8, prints a paper: the same one gives the same paper. Without it you practise
-    word: Option<String>,
+    seed: Option<String>,
     /// Print the key: the right answers, and the mistake behind each wrong one
-    #[arg(long, requires = "word")]
-    key: bool,
+    #[arg(long, requires = "seed")]
+    answer_key: bool,
     /// Only easy questions
     #[arg(long)]
     easy: bool,
@@ -25,7 +25,7 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
-    let Some(word) = &args.word else {
+    let Some(seed) = &args.seed else {
         return interactive::open_exam(options);
     };
     let level = match (args.easy, args.hard) {
@@ -33,11 +33,11 @@ pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> 
         (_, true) => Difficulty::Hard,
         _ => Difficulty::Any,
     };
-    let paper = ExamSheet::new(word, level);
+    let paper = ExamSheet::new(seed, level);
     write!(
         stdout(),
         "{}",
-        if args.key {
+        if args.answer_key {
             paper.answer_key()
         } else {
             paper.to_markdown()

@@ -283,7 +283,8 @@ mod tests {
 
     /// The lesson that `new lesson` writes, on paper.
     fn printed(reader: Audience) -> String {
-        let file = File::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
+        let file =
+            File::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
         render(&mut LessonScreen::new(&Arc::new(file)).unwrap(), reader)
     }
 

@@ -1,4 +1,4 @@
-//! `paxoscope new FILE`: a commented lesson to begin with.
+//! `paxoscope new-lesson FILE`: a commented lesson to begin with.
 
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -28,7 +28,7 @@ fn typed(folder: &Path, args: &[&str], lines: &str) -> Said {
 /// Every way to write a file that the user names: the arguments, and what is typed then.
 const WRITERS: [(&[&str], &str); 2] = [
     (&["--plain", "sandbox"], "\nsave FILE\n"),
-    (&["new", "FILE"], ""),
+    (&["new-lesson", "FILE"], ""),
 ];
 
 fn write_with(folder: &Path, (args, lines): (&[&str], &str), file: &str) -> Said {
@@ -139,7 +139,7 @@ fn a_run_opens_up_to_its_mistake() {
         "{said:?}"
     );
     assert!(said.out.contains("A0 promised"), "{said:?}");
-    let said = paxoscope(folder.path(), &["export", "run.ron", "--text"]);
+    let said = paxoscope(folder.path(), &["export", "run.ron", "--format=text"]);
     assert!(
         said.code == Some(2) && said.err.contains("action 3, `deliver L1>A0`"),
         "{said:?}"
@@ -148,7 +148,7 @@ fn a_run_opens_up_to_its_mistake() {
         said.out,
         paxoscope(
             folder.path(),
-            &["export", "run.ron", "--text", "--step", "2"]
+            &["export", "run.ron", "--format=text", "--step", "2"]
         )
         .out
     );

@@ -1,4 +1,4 @@
-//! `paxoscope help check` lists all that files can say, and what it says works.
+//! `paxoscope help formats` lists all that files can say, and what it says works.
 
 use std::path::Path;
 
@@ -82,7 +82,7 @@ fn every_step_and_message_that_is_shown_is_understood() {
 #[test]
 fn the_programs_help_names_the_list() {
     let said = paxoscope(Path::new("."), &["--help"]);
-    assert!(said.out.contains("paxoscope help check"), "{}", said.out);
-    let said = paxoscope(Path::new("."), &["help", "check"]);
+    assert!(said.out.contains("paxoscope help formats"), "{}", said.out);
+    let said = paxoscope(Path::new("."), &["help", "formats"]);
     assert!(said.out.contains(TEXT.trim()), "{}", said.out);
 }

@@ -240,7 +240,10 @@ fn a_deep_comment_is_a_comment() {
     let comment = format!("{}{}", "/*".repeat(100_000), "*/".repeat(100_000));
     fs::write(
         &file,
-        format!("{comment}{}", include_str!("../../assets/lesson-template.ron")),
+        format!(
+            "{comment}{}",
+            include_str!("../../assets/lesson-template.ron")
+        ),
     )
     .unwrap();
     assert_eq!(
@@ -340,7 +343,7 @@ fn a_files_name_is_harmless() {
         .path()
         .join(OsStr::from_bytes(b"a\x1b[2J\x07\xff.ron"));
     for (args, code) in [
-        (&["new".as_ref(), file.as_os_str()][..], 0),
+        (&["new-lesson".as_ref(), file.as_os_str()][..], 0),
         (&["check".as_ref(), file.as_os_str()], 0),
         (&["lesson".as_ref(), file.as_os_str()], 2),
         (

@@ -74,7 +74,7 @@ fn a_broken_promise_is_told() {
 #[test]
 fn what_plays_by_itself_is_played() {
     says_all(
-        &says(&["build"], "g\n"),
+        &says(&["build-paxos"], "g\n"),
         &["started an election", "L1 had heard only from A2"],
     );
 }

@@ -53,7 +53,7 @@ fn a_page_of_a_file_is_named_like_one_of_the_course() {
     std::fs::write(&file, TEMPLATE).unwrap();
     for name in ["past", file.to_str().unwrap()] {
         let page = format!("{name}/3");
-        let screen = paxoscope(&["export", &page, "--text", "--part", "screen"]).1;
+        let screen = paxoscope(&["export", &page, "--format=text", "--view", "screen"]).1;
         assert!(screen.contains("3 of "), "{page}: {screen}");
     }
 }
@@ -79,15 +79,15 @@ fn pictures_and_links_are_what_was_asked_for() {
 
     for (part, expected) in [
         ("cluster", "╭ A0 "),
-        ("board", "─ Slot 1: accepted by ─"),
-        ("time", "promise 0.0?"),
+        ("votes", "─ Slot 1: accepted by ─"),
+        ("sequence", "promise 0.0?"),
         ("screen", "go on"),
     ] {
-        let figure = paxoscope(&["export", "past", "--text", "--part", part]).1;
+        let figure = paxoscope(&["export", "past", "--format=text", "--view", part]).1;
         assert!(figure.contains(expected), "{part}: {figure}");
     }
 
-    let moving = at(&["--step", "0", "--to", "2"]);
+    let moving = at(&["--step", "0", "--end-step", "2"]);
     assert!(moving.contains("@keyframes"), "{moving}");
 }
 

@@ -94,7 +94,10 @@ fn the_program_prints_a_paper_and_its_key() {
     let print = |arguments: &[&str]| paxoscope(Path::new("."), arguments).out;
     let paper = ExamSheet::new("8", Difficulty::Hard);
     assert_eq!(print(&["exam", "8", "--hard"]), paper.to_markdown());
-    assert_eq!(print(&["exam", "8", "--hard", "--key"]), paper.answer_key());
+    assert_eq!(
+        print(&["exam", "8", "--hard", "--answer-key"]),
+        paper.answer_key()
+    );
 }
 
 #[test]
