@@ -306,8 +306,8 @@ fn preemptions(picture: &RunViewModel<'_>) -> Vec<Shortcut> {
 /// An acceptor comes back without what it has written.
 fn lost_disks(picture: &RunViewModel<'_>) -> Vec<Shortcut> {
     let world = picture.run.world();
-    let is_off = world.context().config.broken(Bug::Amnesia);
-    let rule = |change| Action::SetOption(OptionChange::Broken(change));
+    let is_off = world.context().config.has_bug(Bug::Amnesia);
+    let rule = |change| Action::SetOption(OptionChange::Bugs(change));
     let mut acts = Vec::new();
     for acceptor in acceptors(picture) {
         let restart = Action::Restart(Machine::hosting(acceptor, world.cluster()));
@@ -377,12 +377,12 @@ fn rules(picture: &RunViewModel<'_>) -> Vec<Shortcut> {
     let rules = &picture.run.world().context().config;
     let mut acts = Vec::new();
     for (bug, number) in RULES.into_iter().zip(1..) {
-        let change = if rules.broken(bug) {
+        let change = if rules.has_bug(bug) {
             SetChange::Remove(bug)
         } else {
             SetChange::Add(bug)
         };
-        let step = Action::SetOption(OptionChange::Broken(change));
+        let step = Action::SetOption(OptionChange::Bugs(change));
         acts.push(Shortcut::one(format!("u{number}"), picture, step));
     }
     acts

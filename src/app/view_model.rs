@@ -136,10 +136,10 @@ impl<'a> RunViewModel<'a> {
     fn step_to_narrate(&self) -> Option<&'a Step> {
         let mut steps = self.run.past_steps().map(|(_, step)| step);
         let last = steps.next()?;
-        let Action::SetOption(OptionChange::Broken(SetChange::Remove(back))) = &last.action else {
+        let Action::SetOption(OptionChange::Bugs(SetChange::Remove(back))) = &last.action else {
             return Some(last);
         };
-        let out = Action::SetOption(OptionChange::Broken(SetChange::Add(*back)));
+        let out = Action::SetOption(OptionChange::Bugs(SetChange::Add(*back)));
         match (steps.next(), steps.next()) {
             (Some(between), Some(first)) if first.action == out => Some(between),
             _ => Some(last),

@@ -133,7 +133,7 @@ impl Query {
         if fields.any(|field| !rules.is_stable(field)) {
             faults = faults.with(ActionKind::Restart, Some(1));
         }
-        if rules.broken(Bug::CountDuplicates) {
+        if rules.has_bug(Bug::CountDuplicates) {
             faults = faults.with(ActionKind::Duplicate, Some(1));
         }
         if goal.needs_resend(start) {

@@ -105,7 +105,7 @@ impl HtmlWriter {
             let text = match moment.kind {
                 // The words above it were said already.
                 FrameKind::Alternative(Some(at)) => {
-                    let future = &moment.page().futures[at];
+                    let future = &moment.page().alternatives[at];
                     format!("**{}:** {}", future.name, future.say)
                 }
                 _ => moment.text.clone(),

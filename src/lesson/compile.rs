@@ -17,7 +17,7 @@ pub(super) struct CompiledPage {
     pub(super) run_index: usize,
     /// The run up to its beginning.
     pub(super) start: RunTree,
-    /// How many steps of the run come before its own, which begin with those of `prepare`.
+    /// How many steps of the run come before its own, which begin with those of `setup`.
     pub(super) inherited_steps: u32,
     /// Where it can end: one state, or one for each future.
     pub(super) ends: Vec<RunTree>,
@@ -53,7 +53,7 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FileE
         lesson,
         description: "the way".to_owned(),
     };
-    let mut now = start_run(&header, &lesson.title, lesson.setup(), &lesson.way)?;
+    let mut now = start_run(&header, &lesson.title, lesson.run_setup(), &lesson.setup)?;
     let mut run = 0;
     let mut runs = 1;
     let mut steps = 0;
@@ -66,11 +66,11 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FileE
         }
         if let Some(start) = &page.start {
             let part = part.nested("`start`");
-            now = start_run(&part, &page.title, start.setup(), &start.way)?;
+            now = start_run(&part, &page.title, start.run_setup(), &start.setup)?;
             run = runs;
             runs += 1;
         }
-        let start = apply_lines(&part.nested("`prepare`"), &now, &page.prepare)?;
+        let start = apply_lines(&part.nested("`setup`"), &now, &page.setup)?;
         let planned = CompiledPage {
             run_index: run,
             inherited_steps: now.step_number(),
@@ -128,10 +128,10 @@ fn compile_page(
     let mut ends = Vec::new();
     if let Some(rules) = &rules {
         ends.push(rules.replay_solution(part, page, &start)?);
-    } else if page.futures.is_empty() {
+    } else if page.alternatives.is_empty() {
         ends.push(apply_lines(part, &start, &page.actions)?);
     } else {
-        for future in &page.futures {
+        for future in &page.alternatives {
             let part = part.nested(&format!("future \"{}\"", future.name));
             ends.push(apply_lines(&part, &start, &future.actions)?);
         }
@@ -139,7 +139,10 @@ fn compile_page(
     let then = match &page.then {
         Some(then) if rules.is_none() => {
             let Some(future) = page.alternative_index(then) else {
-                let names = page.futures.iter().map(|future| future.name.text.as_str());
+                let names = page
+                    .alternatives
+                    .iter()
+                    .map(|future| future.name.text.as_str());
                 let what = format!(
                     "no future is called \"{then}\"{}",
                     suggestion(&then.text, names)

@@ -145,7 +145,7 @@ impl PageFrames<'_> {
             all.extend(self.task_frames(task));
         } else if let Some(press) = &page.press {
             all.extend(self.step_frames(&press.text));
-        } else if !page.futures.is_empty() {
+        } else if !page.alternatives.is_empty() {
             all.extend(self.alternative_frames());
         } else if self.compiled.choices.is_empty() {
             all.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
@@ -242,7 +242,7 @@ impl PageFrames<'_> {
                 &page.say.text,
             ));
         }
-        for (index, future) in page.futures.iter().enumerate() {
+        for (index, future) in page.alternatives.iter().enumerate() {
             let text = format!("{}\n\n{}", page.say.text, future.say.text);
             let kind = FrameKind::Alternative(Some(index));
             all.push(self.frame(kind, self.run_at_end(index), text.trim()));

@@ -189,7 +189,7 @@ impl TaskRules {
         };
         let mut conditions = vec![goal];
         conditions.extend(&task.ends);
-        conditions.extend(task.lost.iter().map(|lost| &lost.when));
+        conditions.extend(task.dead_ends.iter().map(|lost| &lost.when));
         for condition in conditions {
             if let Err(why) = condition.predicate.check_processes_exist(world) {
                 return Err(part.error(&condition.line, &why.to_string()));
@@ -198,7 +198,7 @@ impl TaskRules {
         Ok(Some(Self {
             goal: task.ends.as_ref().unwrap_or(goal).predicate.clone(),
             allowed: parse_allowed_actions(part, task)?,
-            lost: task.lost.clone(),
+            lost: task.dead_ends.clone(),
             continues_from_start: from_start,
         }))
     }
@@ -446,7 +446,7 @@ fn parse_allowed_actions(
     for line in &task.without {
         allowed.remove(&parse_action_kind(part, line, &line.text)?);
     }
-    if let Some(most) = task.at_most
+    if let Some(most) = task.max_deliveries
         && let Some(times) = allowed.get_mut(&ActionKind::Deliver)
     {
         *times = Some(most.value.into());

@@ -77,7 +77,7 @@ impl Validator<'_> {
         let part = &ErrorContext::for_page(self.lesson, index);
         let page = &self.lesson.pages[index];
         self.check_assertions(part, &page.expect, &planned.ends[planned.continue_from]);
-        for (future, end) in page.futures.iter().zip(&planned.ends) {
+        for (future, end) in page.alternatives.iter().zip(&planned.ends) {
             let part = part.nested(&format!("future \"{}\"", future.name));
             self.check_assertions(&part, &future.expect, end);
         }

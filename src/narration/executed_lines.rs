@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn conditions_are_shown_as_they_were() {
         let mut setup = Setup::default();
-        setup.config.broken.insert(Bug::AdoptLower);
+        setup.config.bugs.insert(Bug::AdoptLower);
         let mut state = State::new(&setup).unwrap();
         let mut notes = Vec::new();
         for leader in [1, 0].map(LeaderId) {

@@ -129,7 +129,7 @@ impl ViewOptions {
         }
         let rules = &context.config;
         let mut bugs_of_acceptors = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
-        let has_bug = bugs_of_acceptors.any(|bug| rules.broken(*bug));
+        let has_bug = bugs_of_acceptors.any(|bug| rules.has_bug(*bug));
         let has_disk = rules.is_stable(StableField::AcceptorBallotNum)
             && rules.is_stable(StableField::AcceptorAccepted);
         has_disk && !has_bug

@@ -86,7 +86,7 @@ pub struct ConfigOption {
 impl ConfigOption {
     /// Whether it says how a run begins, and can't change later.
     pub fn is_fixed_at_start(&self) -> bool {
-        ["first_slot", "start", "promises", "accepts"].contains(&self.name)
+        ["first_slot", "start", "phase1_quorum", "phase2_quorum"].contains(&self.name)
     }
 }
 
@@ -124,7 +124,7 @@ macro_rules! rules {
         pub enum OptionChange { $($change($value)),+ }
 
         impl fmt::Display for OptionChange {
-            /// As the action language has it: `on_preempted rescout`, `broken +ignore_pvals`.
+            /// As the action language has it: `on_preempted rescout`, `bugs +ignore_pvals`.
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 match self { $(Self::$change(to) => write!(f, "{} {to}", stringify!($rule))),+ }
             }
@@ -179,26 +179,26 @@ rules! {
     /// What a replica does with a request that it has already performed.
     duplicate_request: OnDuplicateRequest = OnDuplicateRequest::Propose => DuplicateRequest(OnDuplicateRequest);
     /// How many acceptors must promise a ballot before its leader leads. Without it, a majority.
-    promises: Option<u32> = None => Promises(u32);
+    phase1_quorum: Option<u32> = None => Phase1Quorum(u32);
     /// How many acceptors must accept a command to choose it. Without it, a majority.
-    accepts: Option<u32> = None => Accepts(u32);
+    phase2_quorum: Option<u32> = None => Phase2Quorum(u32);
     /// Whether what a replica has proposed survives a crash, too. In the paper it doesn't, and needn't.
     keeps_proposals: bool = false => KeepsProposals(bool);
     /// What is on disk, and survives a crash.
     stable: BTreeSet<StableField> = StableField::ALL.into() => Stable(SetChange<StableField>);
     /// Deliberate bugs. Each switches off one rule of Paxos.
-    broken: BTreeSet<Bug> = BTreeSet::new() => Broken(SetChange<Bug>);
+    bugs: BTreeSet<Bug> = BTreeSet::new() => Bugs(SetChange<Bug>);
 }
 
 impl ProtocolConfig {
     /// Whether this bug is played.
-    pub fn broken(&self, bug: Bug) -> bool {
-        self.broken.contains(&bug)
+    pub fn has_bug(&self, bug: Bug) -> bool {
+        self.bugs.contains(&bug)
     }
 
     /// Whether this field survives a crash.
     pub fn is_stable(&self, field: StableField) -> bool {
         let lost = |bug: &Bug| bug.volatile_fields().contains(&field);
-        self.stable.contains(&field) && !self.broken.iter().any(lost)
+        self.stable.contains(&field) && !self.bugs.iter().any(lost)
     }
 }

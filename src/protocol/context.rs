@@ -35,8 +35,8 @@ impl Context {
     /// How many acceptors are enough to elect a leader, or to choose a command.
     pub fn quorum_size(&self, phase: Phase) -> usize {
         let own = match phase {
-            Phase::One => self.config.promises,
-            Phase::Two => self.config.accepts,
+            Phase::One => self.config.phase1_quorum,
+            Phase::Two => self.config.phase2_quorum,
         };
         match own {
             Some(size) => size as usize,
@@ -55,7 +55,7 @@ impl Context {
     /// Whether no rule of Paxos is switched off.
     pub fn is_correct_paxos(&self) -> bool {
         self.own.is_none()
-            && self.config.broken.is_empty()
+            && self.config.bugs.is_empty()
             && self.config.stable.len() == StableField::ALL.len()
             && self.quorums_intersect()
     }
@@ -66,9 +66,9 @@ impl Context {
             Phase::One => Bug::ScoutQuorum1,
             Phase::Two => Bug::CommanderQuorum1,
         };
-        if self.config.broken(one_suffices) {
+        if self.config.has_bug(one_suffices) {
             1
-        } else if self.config.broken(Bug::HalfQuorum) {
+        } else if self.config.has_bug(Bug::HalfQuorum) {
             usize::from(self.cluster.acceptors).div_ceil(2)
         } else {
             self.quorum_size(phase)

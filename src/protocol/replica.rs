@@ -160,7 +160,7 @@ impl Replica {
         let Some(proposed) = self.proposals.remove(&self.slot_out) else {
             return;
         };
-        let is_lost = ctx.config.broken(Bug::NoRepropose);
+        let is_lost = ctx.config.has_bug(Bug::NoRepropose);
         if proposed == decided || self.requests.contains(&proposed) || is_lost {
             return;
         }
@@ -179,7 +179,7 @@ impl Replica {
         self.slot_out = slot.next();
         // Invariant R3: the state is that of every decided command applied once.
         if let Some(earlier) = self.earlier_slot_of(slot, command)
-            && !ctx.config.broken(Bug::NoDedup)
+            && !ctx.config.has_bug(Bug::NoDedup)
         {
             effects.record_branch(HandlerBranch::SkipDuplicate {
                 slot,

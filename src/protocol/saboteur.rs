@@ -48,28 +48,29 @@ impl Sabotaged for Acceptor {
         {
             return own.handle(self, from, message, effects);
         }
-        if ctx.config.broken.is_empty() {
+        if ctx.config.bugs.is_empty() {
             return self.handle(ctx, from, message, effects);
         }
         let promised = self.ballot_num;
         match message {
             // It doesn't know that it has promised anything.
-            Message::P1a { .. } if ctx.config.broken(Bug::AdoptLower) => {
+            Message::P1a { .. } if ctx.config.has_bug(Bug::AdoptLower) => {
                 self.ballot_num = None;
                 self.handle(ctx, from, message, effects);
             }
             Message::P1a { ballot }
-                if ctx.config.broken(Bug::PromiseForgets) && Some(*ballot) > promised =>
+                if ctx.config.has_bug(Bug::PromiseForgets) && Some(*ballot) > promised =>
             {
                 self.accepted = Arc::default();
                 self.handle(ctx, from, message, effects);
             }
             // It doesn't hear of any other.
             Message::P2a { pvalue }
-                if ctx.config.broken(Bug::KeepFirstAccepted) && self.has_other(pvalue) => {}
+                if ctx.config.has_bug(Bug::KeepFirstAccepted) && self.has_other(pvalue) => {}
             // While it answers, it believes that it has promised this ballot.
             Message::P2a { pvalue }
-                if ctx.config.broken(Bug::AcceptLower) && Some(pvalue.ballot) < self.ballot_num =>
+                if ctx.config.has_bug(Bug::AcceptLower)
+                    && Some(pvalue.ballot) < self.ballot_num =>
             {
                 self.ballot_num = Some(pvalue.ballot);
                 self.handle(ctx, from, message, effects);
@@ -77,7 +78,7 @@ impl Sabotaged for Acceptor {
             }
             _ => self.handle(ctx, from, message, effects),
         }
-        if ctx.config.broken(Bug::HideAccepted) {
+        if ctx.config.has_bug(Bug::HideAccepted) {
             for (_, answer) in &mut effects.sent {
                 if let Message::P1b { accepted, .. } = answer {
                     *accepted = Arc::default();
@@ -120,13 +121,13 @@ impl Sabotaged for Leader {
             };
             return self.handle(ctx, from, &adopted, effects);
         }
-        if ctx.config.broken.is_empty() {
+        if ctx.config.bugs.is_empty() {
             return self.handle(ctx, from, message, effects);
         }
         let mut told = message.clone();
         let mut teller = from;
         match &mut told {
-            Message::Propose { slot, .. } if ctx.config.broken(Bug::OverwriteProposal) => {
+            Message::Propose { slot, .. } if ctx.config.has_bug(Bug::OverwriteProposal) => {
                 self.proposals.remove(slot);
             }
             Message::P1b {
@@ -178,7 +179,7 @@ impl Leader {
     /// Does this; with the bug `no_tiebreak` it takes itself for the first leader meanwhile.
     fn with_its_ballots(&mut self, ctx: &Context, act: impl FnOnce(&mut Self)) {
         let id = self.id;
-        if ctx.config.broken(Bug::NoTiebreak) {
+        if ctx.config.has_bug(Bug::NoTiebreak) {
             self.id.0 = 0;
         }
         act(self);
@@ -192,14 +193,14 @@ impl Leader {
         accepted: &mut Arc<BTreeSet<PValue>>,
         to: &mut Ballot,
     ) {
-        if ctx.config.broken(Bug::StaleP1b)
+        if ctx.config.has_bug(Bug::StaleP1b)
             && let Some((&newest, _)) = self.scouts.last_key_value()
             && *ballot_num <= Some(newest)
         {
             *ballot_num = Some(newest);
             *to = newest;
         }
-        if ctx.config.broken(Bug::PmaxFirst)
+        if ctx.config.has_bug(Bug::PmaxFirst)
             && let Some(scout) = self.scouts.get(to)
         {
             let known: BTreeSet<Slot> = scout.pvalues.iter().map(|known| known.slot).collect();
@@ -222,14 +223,14 @@ impl Leader {
             return;
         };
         let newest = |log: &BTreeSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
-        if ctx.config.broken(Bug::NewestLog) {
+        if ctx.config.has_bug(Bug::NewestLog) {
             if newest(accepted) > newest(&scout.pvalues) {
                 scout.pvalues = Arc::default();
             } else {
                 *accepted = Arc::default();
             }
         }
-        if ctx.config.broken(Bug::PmaxMostReported)
+        if ctx.config.has_bug(Bug::PmaxMostReported)
             && let ProcessId::Acceptor(from) = from
         {
             scout.reports.insert(from, std::mem::take(accepted));
@@ -244,7 +245,7 @@ impl Leader {
         ballot_num: &mut Option<Ballot>,
         to: &mut PValue,
     ) {
-        if ctx.config.broken(Bug::StaleP2b) {
+        if ctx.config.has_bug(Bug::StaleP2b) {
             for pvalue in self.commanders.keys() {
                 if pvalue.slot == to.slot && Some(pvalue.ballot) == *ballot_num {
                     *to = *pvalue;
@@ -252,10 +253,10 @@ impl Leader {
                 }
             }
         }
-        if ctx.config.broken(Bug::RejectionIsVote) {
+        if ctx.config.has_bug(Bug::RejectionIsVote) {
             *ballot_num = Some(to.ballot);
         }
-        if ctx.config.broken(Bug::CountDuplicates)
+        if ctx.config.has_bug(Bug::CountDuplicates)
             && *ballot_num == Some(to.ballot)
             && let ProcessId::Acceptor(acceptor) = *from
             && let Some(commander) = self.commanders.get(to)
@@ -268,13 +269,13 @@ impl Leader {
 
     /// Takes away what the leader would have to take over.
     fn hide_accepted(&self, ctx: &Context, pvalues: &mut BTreeSet<PValue>) {
-        if ctx.config.broken(Bug::IgnorePvalues) {
+        if ctx.config.has_bug(Bug::IgnorePvalues) {
             pvalues.clear();
         }
-        if ctx.config.broken(Bug::PreferOwnProposal) {
+        if ctx.config.has_bug(Bug::PreferOwnProposal) {
             pvalues.retain(|pvalue| !self.proposals.contains_key(&pvalue.slot));
         }
-        if ctx.config.broken(Bug::PmaxLowest) {
+        if ctx.config.has_bug(Bug::PmaxLowest) {
             *pvalues = lowest(&*pvalues);
         }
     }

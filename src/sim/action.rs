@@ -116,7 +116,7 @@ choice! {
         Ping = "ping",
         /// A leader gives up on the one that preempted it, and starts an election: `timeout L1`.
         Timeout = "timeout",
-        /// A rule changes from here on: `rule window 3`. With `rule broken +ignore_pvals` a bug begins, with `-ignore_pvals`
+        /// A rule changes from here on: `rule window 3`. With `rule bugs +ignore_pvals` a bug begins, with `-ignore_pvals`
         /// it ends.
         Rule = "rule",
     }

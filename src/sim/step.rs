@@ -134,11 +134,11 @@ impl Step {
             return None;
         }
         context.own = None;
-        context.config.broken.clear();
+        context.config.bugs.clear();
         context.config.stable = StableField::ALL.into();
         // Those that promise don't always share an acceptor with those that accept: any majorities do.
         if !context.is_correct_paxos() {
-            (context.config.promises, context.config.accepts) = (None, None);
+            (context.config.phase1_quorum, context.config.phase2_quorum) = (None, None);
         }
         let right = before.step(self.action.clone()).ok()?;
         let [right_world, world] = [&right, self].map(|step| step.after.world.without_reports());

@@ -366,9 +366,11 @@ fn check_cluster(cluster: Cluster) -> Result<(), SetupError> {
 pub(super) fn check_config(cluster: Cluster, rules: &ProtocolConfig) -> Result<(), SetupError> {
     let refuse = |why: &str| Err(SetupError(why.to_owned()));
     let possible = 1..=u32::from(cluster.acceptors);
-    for size in rules.promises.iter().chain(&rules.accepts) {
+    for size in rules.phase1_quorum.iter().chain(&rules.phase2_quorum) {
         if !possible.contains(size) {
-            return refuse("promises and accepts must be from 1 to the number of acceptors");
+            return refuse(
+                "phase1_quorum and phase2_quorum must be from 1 to the number of acceptors",
+            );
         }
     }
     if rules.window == 0 {
@@ -378,7 +380,7 @@ pub(super) fn check_config(cluster: Cluster, rules: &ProtocolConfig) -> Result<(
     if rules.first_slot.0 > 1_000_000_000 {
         return refuse("first_slot must be 1000000000 at most");
     }
-    if rules.broken(Bug::HalfQuorum) && !cluster.acceptors.is_multiple_of(2) {
+    if rules.has_bug(Bug::HalfQuorum) && !cluster.acceptors.is_multiple_of(2) {
         return refuse(
             "half_quorum needs an even number of acceptors, like 4: otherwise half or more is always a majority",
         );

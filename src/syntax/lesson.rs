@@ -45,7 +45,7 @@ pub struct Lesson {
     pub minutes: u16,
     /// The new words that it explains.
     #[serde(default)]
-    pub words: Vec<SourceLine>,
+    pub new_terms: Vec<SourceLine>,
     /// What commands are called, in the order of their first request.
     #[serde(default)]
     pub labels: Vec<SourceLine>,
@@ -66,7 +66,7 @@ pub struct Lesson {
     pub rules: Spanned<ProtocolConfig>,
     /// The actions that lead to where the first page begins.
     #[serde(default)]
-    pub way: Vec<SourceLine>,
+    pub setup: Vec<SourceLine>,
     /// Its pages.
     pub pages: Vec<Page>,
 }
@@ -128,7 +128,7 @@ impl Lesson {
     }
 
     fn check_header(&self) -> Result<(), FileError> {
-        let setup = self.setup();
+        let setup = self.run_setup();
         if let Err(error) = World::new(&setup) {
             let at = setup_error_position(&setup, self.cluster.position, self.rules.position);
             return Err(FileError::new(&self.file, at, error.to_string()));
@@ -149,7 +149,7 @@ impl Lesson {
     }
 
     /// How its run begins.
-    pub fn setup(&self) -> Setup {
+    pub fn run_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster.value,
             config: self.rules.value.clone(),

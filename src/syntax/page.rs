@@ -35,7 +35,7 @@ pub struct Page {
     /// A new run begins here.
     pub start: Option<RunStart>,
     /// Steps that are taken before it, without a word.
-    pub prepare: Vec<SourceLine>,
+    pub setup: Vec<SourceLine>,
     /// What is in sight, if it is something else than in the whole lesson; see
     /// [`crate::narration::View`].
     pub shows: Option<Vec<SourceLine>>,
@@ -59,7 +59,7 @@ pub struct Page {
     /// the rule in.
     pub puts_rule_back: bool,
     /// The run forks: two futures or more.
-    pub futures: Vec<Alternative>,
+    pub alternatives: Vec<Alternative>,
     /// From where the lesson goes on: the name of a future (the first one), or of a task
     /// `solution` (the default) or `start`.
     pub then: Option<SourceLine>,
@@ -83,9 +83,9 @@ pub struct Page {
     /// The verbs that may not be used.
     pub without: Vec<SourceLine>,
     /// How many deliveries it may take.
-    pub at_most: Option<Spanned<u16>>,
+    pub max_deliveries: Option<Spanned<u16>>,
     /// Where the goal can't be reached any more, and why.
-    pub lost: Vec<DeadEnd>,
+    pub dead_ends: Vec<DeadEnd>,
     /// Given one by one; the last one is nearly the solution.
     pub hints: Vec<SourceLine>,
 }
@@ -134,12 +134,14 @@ impl Page {
 
     /// Whether its words come before its futures, so that one can guess what happens.
     pub fn has_intro_before_alternatives(&self) -> bool {
-        !self.futures.is_empty() && !self.say.text.is_empty()
+        !self.alternatives.is_empty() && !self.say.text.is_empty()
     }
 
     /// Which of its futures has this name.
     pub fn alternative_index(&self, name: &SourceLine) -> Option<usize> {
-        self.futures.iter().position(|future| future.name == *name)
+        self.alternatives
+            .iter()
+            .position(|future| future.name == *name)
     }
 
     /// What is missing, if it has a part that means nothing alone.
@@ -159,8 +161,9 @@ impl Page {
 
     /// Whether it has something that only a task has, besides its goal.
     fn has_task_fields(&self) -> bool {
-        let has_lines = !self.hints.is_empty() || !self.allow.is_empty() || !self.lost.is_empty();
-        has_lines || self.ends.is_some() || self.at_most.is_some()
+        let has_lines =
+            !self.hints.is_empty() || !self.allow.is_empty() || !self.dead_ends.is_empty();
+        has_lines || self.ends.is_some() || self.max_deliveries.is_some()
     }
 }
 
@@ -173,14 +176,14 @@ pub struct RunStart {
     /// The rules at the beginning.
     pub rules: ProtocolConfig,
     /// The actions that lead to where its first page begins.
-    pub way: Vec<SourceLine>,
+    pub setup: Vec<SourceLine>,
     /// What commands are called in this run, if not as in the whole lesson.
     pub labels: Vec<SourceLine>,
 }
 
 impl RunStart {
     /// The state before its first action.
-    pub fn setup(&self) -> Setup {
+    pub fn run_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster,
             config: self.rules.clone(),

@@ -25,7 +25,7 @@ impl FixedReplay {
         let mut run = harm.clone();
         run.jump(after);
         run.back();
-        let broken = &run.world().context().config.broken;
+        let broken = &run.world().context().config.bugs;
         let rule = broken.first().map_or("", |bug| bug.violated_rule());
         // It may have been taken out right before.
         while matches!(run.last_action(), Some(Action::SetOption(_))) {
@@ -53,8 +53,8 @@ impl FixedReplay {
 fn actions_to_disable_bugs(world: &World) -> Vec<Action> {
     let rules = &world.context().config;
     let mut repairs = Vec::new();
-    for bug in &rules.broken {
-        let change = OptionChange::Broken(SetChange::Remove(*bug));
+    for bug in &rules.bugs {
+        let change = OptionChange::Bugs(SetChange::Remove(*bug));
         repairs.push(Action::SetOption(change));
     }
     for field in StableField::ALL {

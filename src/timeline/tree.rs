@@ -559,7 +559,7 @@ mod tests {
                 BTreeSet::from([Bug::AcceptLower])
             };
             let rules = ProtocolConfig {
-                broken,
+                bugs: broken,
                 ..ProtocolConfig::default()
             };
             let mut tree = RunTree::new(Setup {

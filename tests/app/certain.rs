@@ -113,13 +113,13 @@ fn rules_go_off_and_on(runs: u64, ask_every: usize) {
         // In every second run no rule is ever off.
         let (off, on) = (rng.below(2 * STEPS), rng.below(STEPS));
         for step in 0..STEPS {
-            let broken = run.world().context().config.broken.first().copied();
+            let broken = run.world().context().config.bugs.first().copied();
             let change = match broken {
                 None if step == off => rng.pick(Bug::ALL).copied().map(SetChange::Add),
                 Some(bug) if step >= off + on / 4 => Some(SetChange::Remove(bug)),
                 _ => None,
             };
-            let change = change.map(|change| Action::SetOption(OptionChange::Broken(change)));
+            let change = change.map(|change| Action::SetOption(OptionChange::Bugs(change)));
             // Some bugs need another cluster.
             let change = change.filter(|change| run.world().clone().apply(change).is_ok());
             if change.is_some() {
@@ -177,7 +177,7 @@ fn a_rule_that_was_off_leaves_nothing_certain() {
     assert!(answer.contains("A is chosen, for ever."), "{answer}");
     let forgets = chosen.replace(
         "restart A1",
-        "rule broken +amnesia; restart A1; rule broken -amnesia",
+        "rule bugs +amnesia; restart A1; rule bugs -amnesia",
     );
     let answer = ask(&played(&forgets), &mut Certain::new()).unwrap();
     assert!(answer.starts_with("Yes"), "{answer}");

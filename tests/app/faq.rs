@@ -16,7 +16,7 @@ fn a_promised_run_is_played_to_its_end_by_page_down_alone() {
         (
             36,
             "p 0",
-            "rule broken +ignore_pvals",
+            "rule bugs +ignore_pvals",
             "one slot gets two commands",
         ),
         (38, "m 0", "", "one slot gets two commands"),
@@ -206,9 +206,9 @@ fn a_leader_is_elected_in_as_few_steps_as_possible() {
         "elect L0",
         "deliver L0>A0 p1a(0.0)",
         "deliver L0>A1 p1a(0.0)",
-        "rule broken +amnesia",
+        "rule bugs +amnesia",
         "restart A0",
-        "rule broken -amnesia",
+        "rule bugs -amnesia",
     ]);
     screen
         .press("f")
@@ -220,9 +220,9 @@ fn a_leader_is_elected_in_as_few_steps_as_possible() {
 fn no_search_is_needed_where_a_leader_reaches_no_majority() {
     let mut screen = sandbox_after(&[
         "request C0 put k v",
-        "rule broken +amnesia",
+        "rule bugs +amnesia",
         "restart A0",
-        "rule broken -amnesia",
+        "rule bugs -amnesia",
         "crash A1",
         "crash A2",
     ]);

@@ -204,7 +204,7 @@ fn scenario(rng: &mut Rng) -> Scenario {
     }
     for _ in 0..rng.below(3) {
         let plain = scenario.setup.clone();
-        scenario.setup.config.broken.insert(some(rng, Bug::ALL));
+        scenario.setup.config.bugs.insert(some(rng, Bug::ALL));
         if World::new(&scenario.setup).is_err() {
             scenario.setup = plain;
         }
@@ -254,8 +254,8 @@ fn rule(rng: &mut Rng) -> String {
         2 => format!("rule local {}", some(rng, LocalDelivery::ALL).name()),
         3 => format!("rule window {}", 1 + rng.below(5)),
         4 => format!("rule stable {sign}{}", some(rng, &StableField::ALL).name()),
-        5 => format!("rule broken -{}", some(rng, Bug::ALL).name()),
-        _ => format!("rule broken +{}", some(rng, Bug::ALL).name()),
+        5 => format!("rule bugs -{}", some(rng, Bug::ALL).name()),
+        _ => format!("rule bugs +{}", some(rng, Bug::ALL).name()),
     }
 }
 

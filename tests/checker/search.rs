@@ -174,7 +174,7 @@ fn a_schedule_shows_one_leader_after_the_other() {
 fn quorums_may_be_smaller_if_they_meet() {
     let find = |promises: u32| {
         let text = format!(
-            "(format: 1, cluster: (acceptors: 2, replicas: 1), rules: (promises: {promises}, accepts: 1),
+            "(format: 1, cluster: (acceptors: 2, replicas: 1), rules: (phase1_quorum: {promises}, phase2_quorum: 1),
               proposals: [\"L0 1 put k A\", \"L1 1 put k B\"])"
         );
         (
@@ -189,7 +189,7 @@ fn quorums_may_be_smaller_if_they_meet() {
 #[test]
 fn an_answer_to_a_ballot_that_is_used_again_is_not_dead() {
     let text = "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1, clients: 0),
-        rules: (broken: [reuse_ballot]), proposals: [\"L0 1 put k A\"],
+        rules: (bugs: [reuse_ballot]), proposals: [\"L0 1 put k A\"],
         actions: [\"elect L0\", \"deliver L0>A0 p1a(0.0)\", \"deliver A0>L0 p1b(0.0, [])\",
             \"deliver L0>A0 p2a(0.0, 1, A)\", \"restart L0\"])";
     // elect, p1a, p1b, then the old p2b, decision.
@@ -287,7 +287,7 @@ fn limits_end_it_and_say_so() {
 #[test]
 fn a_third_election_finds_what_two_do_not() {
     let start = end(
-        r#"(format: 1, cluster: (replicas: 1), rules: (broken: [pmax_lowest]),
+        r#"(format: 1, cluster: (replicas: 1), rules: (bugs: [pmax_lowest]),
         proposals: ["L0 1 put k A", "L1 1 put k B"], actions: [
             "elect L0", "deliver L0>A0 p1a", "deliver L0>A1 p1a", "deliver A0>L0 p1b", "deliver A1>L0 p1b", "deliver L0>A0 p2a",
             "elect L1", "deliver L1>A1 p1a", "deliver L1>A2 p1a", "deliver A1>L1 p1b", "deliver A2>L1 p1b", "deliver L1>A1 p2a",

@@ -37,7 +37,7 @@ fn start(rng: &mut Rng) -> Scenario {
     };
     let text = |bug: &str| {
         format!(
-            "(format: 1, cluster: (acceptors: {acceptors}, replicas: {replicas}), rules: (local: {local}, broken: [{bug}]),
+            "(format: 1, cluster: (acceptors: {acceptors}, replicas: {replicas}), rules: (local: {local}, bugs: [{bug}]),
               workload: [\"C0 put k A\", \"C0 put k B\"])"
         )
     };
@@ -51,7 +51,7 @@ fn start(rng: &mut Rng) -> Scenario {
 /// A state after some steps, and the steps.
 fn some_state(rng: &mut Rng) -> (State, Vec<String>) {
     let mut state = State::new(&start(rng).setup).unwrap();
-    let mut steps = vec![format!("{:?}", state.world.context().config.broken)];
+    let mut steps = vec![format!("{:?}", state.world.context().config.bugs)];
     for _ in 0..rng.below(MOST_STEPS as usize) {
         let enabled = state.world.enabled();
         let likely: Vec<&Action> = enabled

@@ -64,7 +64,7 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
         ),
         (
             "huge limit",
-            task("Up(_), at_most: 18446744073709551616"),
+            task("Up(_), max_deliveries: 18446744073709551616"),
             "",
         ),
         ("huge slot", task("Chosen(18446744073709551615, \"A\")"), ""),

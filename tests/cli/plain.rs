@@ -64,7 +64,7 @@ fn an_action_may_begin_as_on_the_whole_screen() {
 /// On the screen it's a red line.
 #[test]
 fn a_broken_promise_is_told() {
-    let lines = "rule broken +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\nrule broken +amnesia\ncrash A0\n";
+    let lines = "rule bugs +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\nrule bugs +amnesia\ncrash A0\n";
     says_all(
         &says(&["sandbox"], lines),
         &["A0's ballot_num went from 0.1 to 0."],

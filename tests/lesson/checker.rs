@@ -44,17 +44,17 @@ fn claims(lesson: &Lesson) -> Vec<&SourceLine> {
     let mut all: Vec<&SourceLine> = Vec::new();
     for page in &lesson.pages {
         all.extend(&page.expect);
-        all.extend(page.futures.iter().flat_map(|one| &one.expect));
+        all.extend(page.alternatives.iter().flat_map(|one| &one.expect));
     }
     all
 }
 
 /// Every action.
 fn played(lesson: &Lesson) -> Vec<&SourceLine> {
-    let mut all: Vec<&SourceLine> = lesson.way.iter().collect();
+    let mut all: Vec<&SourceLine> = lesson.setup.iter().collect();
     for page in &lesson.pages {
-        all.extend(&page.prepare);
-        all.extend(page.futures.iter().flat_map(|future| &future.actions));
+        all.extend(&page.setup);
+        all.extend(page.alternatives.iter().flat_map(|future| &future.actions));
         all.extend(&page.actions);
     }
     all
@@ -221,7 +221,7 @@ fn a_changed_task_is_told(text: &str, task: &Page) -> bool {
     for new in ["All([])", "Any([])"] {
         is_told(&with_value(text, goal.position, new), goal);
     }
-    let Some(limit) = task.at_most else {
+    let Some(limit) = task.max_deliveries else {
         return false;
     };
     let deliveries = task

@@ -10,7 +10,7 @@ const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
 /// Two leaders run, and one promise is on its way to L1. Nobody can make it the leader.
 const DARE: &str = r#"
-    way: ["elect L0", "elect L1", "deliver L1>A0 p1a(0.1)", "drop L1>A1 p1a(0.1)", "drop L1>A2 p1a(0.1)"],
+    setup: ["elect L0", "elect L1", "deliver L1>A0 p1a(0.1)", "drop L1>A1 p1a(0.1)", "drop L1>A2 p1a(0.1)"],
     pages: [Dare(
         title: "Make L1 the leader with one promise",
         say: "L1's messages to A1 and A2 are lost.",
@@ -23,7 +23,7 @@ const DARE: &str = r#"
     )],
 "#;
 
-/// A lesson of which only this matters: `way: […], pages: […]`.
+/// A lesson of which only this matters: `setup: […], pages: […]`.
 fn lesson(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
 }

@@ -5,7 +5,11 @@ use paxoscope::syntax::{Lesson, Track};
 
 /// A row of a table: lesson, minutes, idea, new words.
 fn row(lesson: &Lesson) -> String {
-    let words: Vec<&str> = lesson.words.iter().map(|word| word.text.as_str()).collect();
+    let words: Vec<&str> = lesson
+        .new_terms
+        .iter()
+        .map(|word| word.text.as_str())
+        .collect();
     format!(
         "| `{}` {} | {} | {} | {} |\n",
         lesson.id,

@@ -102,11 +102,11 @@ fn later_words(lesson: &File) -> Vec<(String, String)> {
         .map_or(built_in_lessons().len(), |at| at + 1);
     let known: Vec<&str> = built_in_lessons()[..at]
         .iter()
-        .flat_map(|one| &one.words)
+        .flat_map(|one| &one.new_terms)
         .map(|word| word.text.as_str())
         .collect();
     let words = |one: &File| {
-        one.words
+        one.new_terms
             .iter()
             .map(|word| (word.text.clone(), one.title.text.clone()))
             .collect::<Vec<_>>()
@@ -131,7 +131,7 @@ fn texts(moment: &LessonFrame) -> Vec<String> {
         texts.extend(choices.iter().map(|one| one.feedback.clone()));
     }
     texts.extend(page.hints.iter().map(|hint| hint.text.clone()));
-    texts.extend(page.lost.iter().map(|lost| lost.say.text.clone()));
+    texts.extend(page.dead_ends.iter().map(|lost| lost.say.text.clone()));
     texts
 }
 

@@ -268,7 +268,7 @@ fn servers_that_fail() {
         partition S0 | S1 S2 => The network is cut like this: S0 | S1 S2.",
     );
     tells(
-        "cluster: (servers: 3), rules: (broken: [forget_accepted])",
+        "cluster: (servers: 3), rules: (bugs: [forget_accepted])",
         "",
         "crash S0 => S0 failed.",
     );
@@ -404,7 +404,7 @@ fn what_a_lesson_hides_is_not_mentioned() {
 
 #[test]
 fn what_a_wrong_rule_changes_is_told_unless_it_is_to_be_found() {
-    let fields = format!("{RIVALS}, rules: (broken: [ignore_pvals])");
+    let fields = format!("{RIVALS}, rules: (bugs: [ignore_pvals])");
     let before = format!("{L0_LEADS}; deliver L0>A0 p2a; deliver L0>A1 p2a; {ELECTS_L1}");
     let happened = "L1 has two promises and leads: it asked A0, A1 and A2 to accept Bob.";
     let mut play = Play::new(&fields, &before);
@@ -447,7 +447,7 @@ fn rules() -> Vec<String> {
                 .join(", ")
         )
     };
-    let broken = |bug: &Bug| format!("broken: [{}]", bug.name());
+    let broken = |bug: &Bug| format!("bugs: [{}]", bug.name());
     let odd = [
         "",
         "on_preempted: rescout",

@@ -184,7 +184,7 @@ fn every_bug_that_breaks_safety_has_a_scenario() {
         .filter(|bug| ![Bug::NoRepropose, Bug::KeepFirstAccepted].contains(bug))
         .collect();
     for row in &ROWS {
-        let played = scenario(row.name).setup.config.broken;
+        let played = scenario(row.name).setup.config.bugs;
         missing.retain(|bug| !played.contains(bug));
     }
     assert_eq!(missing, []);
@@ -193,7 +193,7 @@ fn every_bug_that_breaks_safety_has_a_scenario() {
 /// The same rules without any bug.
 fn repaired(rules: &ProtocolConfig) -> ProtocolConfig {
     ProtocolConfig {
-        broken: [].into(),
+        bugs: [].into(),
         stable: StableField::ALL.into(),
         lower_p2b: OnLowerP2b::Ignore,
         ..rules.clone()
@@ -311,7 +311,7 @@ fn the_published_listing_hangs_and_ignoring_lower_answers_does_not() {
 
 #[test]
 fn without_its_rule_an_acceptor_accepts_lower_ballots_but_no_higher_ones() {
-    let text = r#"Scenario(format: 1, rules: (broken: [accept_lower]), proposals: ["L0 1 put k A", "L1 1 put k B"], actions: [
+    let text = r#"Scenario(format: 1, rules: (bugs: [accept_lower]), proposals: ["L0 1 put k A", "L1 1 put k B"], actions: [
         "elect L0", "deliver L0>A0 p1a(0.0)", "deliver L0>A1 p1a(0.0)", "deliver A0>L0 p1b", "deliver A1>L0 p1b",
         "elect L1", "deliver L1>A1 p1a(0.1)", "deliver L1>A2 p1a(0.1)", "deliver A1>L1 p1b", "deliver A2>L1 p1b",
         "deliver L0>A1 p2a(0.0, 1, A)", "deliver L1>A0 p2a(0.1, 1, B)",

@@ -32,7 +32,7 @@ fn broken_variants() -> Vec<Setup> {
         .map(|&bug| {
             let acceptors = if bug == Bug::HalfQuorum { 4 } else { 3 };
             let rules = ProtocolConfig {
-                broken: [bug].into(),
+                bugs: [bug].into(),
                 ..ProtocolConfig::default()
             };
             with(
@@ -57,7 +57,7 @@ fn random_schedules_find_most_bugs_that_break_safety() {
         Bug::PmaxFirst,
         Bug::PmaxMostReported,
     ];
-    let can_be_found = |setup: &Setup| !not_found.iter().any(|bug| setup.config.broken(*bug));
+    let can_be_found = |setup: &Setup| !not_found.iter().any(|bug| setup.config.has_bug(*bug));
     for setup in broken_variants().into_iter().filter(can_be_found) {
         let is_found = (0..60).any(|seed| {
             let mut is_broken = false;

@@ -13,7 +13,7 @@ use tempfile::tempdir;
 use crate::common::pty::Terminal;
 
 /// Two tasks that one step solves.
-const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", way: ["elect L0"], pages: [
+const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", setup: ["elect L0"], pages: [
     Try(title: "First", say: "Words.", goal: BallotNum("A0", "0.0"), hints: ["x"], solution: ["deliver L0>A0 p1a"]),
     Try(title: "Second", say: "Words.", goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"]),
 ])"#;

@@ -78,7 +78,7 @@ impl Misconception {
     /// The rules of a cluster that makes it. Two mistakes are only about reading a run: no process does anything wrong.
     pub(super) fn config(self, acceptors: u8) -> ProtocolConfig {
         let broken = |bug| ProtocolConfig {
-            broken: [bug].into(),
+            bugs: [bug].into(),
             ..ProtocolConfig::default()
         };
         match self {
@@ -91,16 +91,16 @@ impl Misconception {
             Self::LowerAccept => broken(Bug::AcceptLower),
             Self::Forgets => broken(Bug::PromiseForgets),
             Self::OnePromise => ProtocolConfig {
-                promises: Some(1),
+                phase1_quorum: Some(1),
                 ..ProtocolConfig::default()
             },
             Self::OneAccept => ProtocolConfig {
-                accepts: Some(1),
+                phase2_quorum: Some(1),
                 ..ProtocolConfig::default()
             },
             Self::AllMustAnswer => ProtocolConfig {
-                promises: Some(acceptors.into()),
-                accepts: Some(acceptors.into()),
+                phase1_quorum: Some(acceptors.into()),
+                phase2_quorum: Some(acceptors.into()),
                 ..ProtocolConfig::default()
             },
             Self::AddsUp | Self::LastAccepted => ProtocolConfig::default(),

@@ -165,7 +165,7 @@ impl RunBuilder {
     pub(super) fn lose_disk(self, id: AcceptorId) -> Self {
         let rules = self.world.context().config.clone();
         let mut broken = rules.clone();
-        broken.broken.insert(Bug::Amnesia);
+        broken.bugs.insert(Bug::Amnesia);
         let mut run = self.with_config(broken);
         run.apply(Action::Restart(Machine::Process(id.into())));
         run.with_config(rules)

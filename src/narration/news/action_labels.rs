@@ -36,7 +36,7 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
         Action::Resend(process) => format!("{process}'s timer fires"),
         Action::Partition(partition) => cut_off(view, partition),
         Action::Heal => "The network is whole again".to_owned(),
-        Action::SetOption(OptionChange::Broken(SetChange::Add(bug))) => {
+        Action::SetOption(OptionChange::Bugs(SetChange::Add(bug))) => {
             format!("Rule off: {}", bug.violated_rule())
         }
         Action::SetOption(change) => faults::rule(*change).trim_end_matches('.').to_owned(),

@@ -81,7 +81,7 @@ pub(super) fn is_back(words: Phrases<'_>, step: &Step, machine: Machine) -> Stri
 
 /// `, with ballot_num 0.1.`: the end of the sentence about an acceptor that comes back.
 fn still_has(words: Phrases<'_>, after: &World, id: AcceptorId) -> String {
-    if after.context().config.broken(Bug::Amnesia) {
+    if after.context().config.has_bug(Bug::Amnesia) {
         return " without its disk.".to_owned();
     }
     match acceptor_has(words, after, id).as_str() {
@@ -125,7 +125,7 @@ fn is_client(machine: Machine) -> bool {
 
 pub(super) fn rule(change: OptionChange) -> String {
     match change {
-        OptionChange::Broken(SetChange::Add(bug)) => {
+        OptionChange::Bugs(SetChange::Add(bug)) => {
             let missing = is_missing(bug.violated_rule());
             if bug.volatile_fields().is_empty() {
                 return missing;
@@ -133,7 +133,7 @@ pub(super) fn rule(change: OptionChange) -> String {
             format!("{missing} Let one fail, and come back.")
         }
         OptionChange::Stable(SetChange::Remove(field)) => is_missing(field.rule()),
-        OptionChange::Broken(SetChange::Remove(bug)) => is_in_again(bug.violated_rule()),
+        OptionChange::Bugs(SetChange::Remove(bug)) => is_in_again(bug.violated_rule()),
         OptionChange::Stable(SetChange::Add(field)) => is_in_again(field.rule()),
         _ => format!("The rules have changed: {change}."),
     }
