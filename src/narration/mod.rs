@@ -6,6 +6,7 @@ mod executed_lines;
 mod guarantees;
 mod news;
 mod own;
+mod protocol_help;
 pub mod pseudocode;
 mod view_options;
 mod visible_fields;

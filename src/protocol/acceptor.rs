@@ -1,39 +1,46 @@
-//! The acceptor (paper, Fig. 4; slides "Acceptors"): votes on leaders, remembers what it accepted.
+//! The acceptor (Figure 4): the fault-tolerant memory of Paxos.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{
-    Ballot, Context, Effects, HandlerBranch, LeaderId, Message, P2aRule, PValue, ProcessId, Role,
-    StableField,
-};
+use super::ballot::{Ballot, PValue};
+use super::bug::Bug;
+use super::config::P2aRule;
+use super::context::Context;
+use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
+use super::message::Message;
+use super::process::ProcessId;
+use super::role::Role;
+use super::stable_field::StableField;
 
-/// An acceptor's state: two variables.
+/// The state of an acceptor (Figure 4).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Acceptor {
-    /// The highest ballot that it promised; `None` (printed `0`) before the first.
+    /// The highest ballot adopted so far. `None` is the paper's ⊥, which is below every ballot.
     pub ballot_num: Option<Ballot>,
-    /// Every pvalue that it ever accepted.
+    /// The pvalues accepted so far.
     pub accepted: Arc<BTreeSet<PValue>>,
-    /// Under which number somebody's own program knows it, with all that it remembers.
+    /// The id of this state inside a student program. Not part of the paper.
     pub number: u32,
 }
 
 impl Role for Acceptor {
-    /// One step: handles one message from a leader's scout or commander.
     fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
-        match (message, from) {
-            (Message::P1a { ballot }, ProcessId::Leader(leader)) => {
-                self.on_p1a(leader, *ballot, effects);
-            }
-            (Message::P2a { pvalue }, ProcessId::Leader(leader)) => {
-                self.on_p2a(ctx, leader, *pvalue, effects);
+        if let Some(own) = &ctx.own
+            && !own.0.leads()
+        {
+            return own.handle(self, from, message, effects);
+        }
+        match *message {
+            Message::P1a { ballot } => self.on_p1a(ctx, from, ballot, effects),
+            Message::P2a { pvalue } if !self.ignores_p2a(ctx, pvalue) => {
+                self.on_p2a(ctx, from, pvalue, effects);
             }
             _ => {}
         }
     }
 
-    /// A crash: what is not in stable storage is gone.
     fn lose_volatile_state(&mut self, ctx: &Context) {
         if !ctx.config.is_stable(StableField::AcceptorBallotNum) {
             self.ballot_num = None;
@@ -44,68 +51,102 @@ impl Role for Acceptor {
     }
 }
 
+// The handlers of Figure 4.
 impl Acceptor {
-    /// A scout asks for a promise. The answer always comes and always tells the truth.
-    fn on_p1a(&mut self, scout: LeaderId, ballot: Ballot, effects: &mut Effects) {
+    /// Adopts `ballot` if it is higher than `ballot_num`, and replies in either case.
+    fn on_p1a(&mut self, ctx: &Context, scout: ProcessId, ballot: Ballot, effects: &mut Effects) {
         let before = self.ballot_num;
-        // Invariant A1: ballot_num only grows. A vote for a lower ballot is no longer possible after the answer (D4).
-        if Some(ballot) > self.ballot_num {
-            self.ballot_num = Some(ballot);
+        if self.may_adopt(ctx, ballot) {
+            self.adopt(ctx, ballot);
             effects.record_branch(HandlerBranch::P1aAdopt { ballot, before });
         } else {
-            effects.record_branch(HandlerBranch::P1aReject {
-                ballot,
-                ballot_num: before,
-            });
+            let ballot_num = self.ballot_num;
+            effects.record_branch(HandlerBranch::P1aReject { ballot, ballot_num });
         }
-        let accepted = Arc::clone(&self.accepted);
-        effects.send(
-            scout,
-            Message::P1b {
-                ballot_num: self.ballot_num,
-                accepted,
-                to: ballot,
-            },
-        );
+        let p1b = Message::P1b {
+            ballot_num: self.ballot_num,
+            accepted: self.reported_pvalues(ctx),
+            to: ballot,
+        };
+        effects.send(scout, p1b);
     }
 
-    /// A commander asks for a vote.
+    /// Accepts `pvalue` if its ballot is the adopted one, and replies in either case. The commander
+    /// reads a reply that carries its own ballot as a vote.
     fn on_p2a(
         &mut self,
         ctx: &Context,
-        commander: LeaderId,
+        commander: ProcessId,
         pvalue: PValue,
         effects: &mut Effects,
     ) {
         let before = self.ballot_num;
-        if self.may_accept(ctx, pvalue.ballot) {
-            // With the rule `at_least` a vote is a promise, too.
-            self.ballot_num = Some(pvalue.ballot);
-            // Invariant A3: what was accepted is never removed.
-            if !self.accepted.contains(&pvalue) {
-                Arc::make_mut(&mut self.accepted).insert(pvalue);
-            }
+        let ballot_num = if self.may_accept(ctx, pvalue.ballot) {
+            self.accept(pvalue);
             effects.record_branch(HandlerBranch::P2aAccept { pvalue, before });
+            Some(pvalue.ballot)
         } else {
-            effects.record_branch(HandlerBranch::P2aReject {
-                pvalue,
-                ballot_num: before,
-            });
+            let ballot_num = self.ballot_num;
+            effects.record_branch(HandlerBranch::P2aReject { pvalue, ballot_num });
+            ballot_num
+        };
+        let to = pvalue;
+        effects.send(commander, Message::P2b { ballot_num, to });
+    }
+}
+
+// The lines of Figure 4 that an option or a bug can change.
+impl Acceptor {
+    /// `b > ballot_num`. Invariant A1: an acceptor adopts strictly increasing ballots.
+    fn may_adopt(&self, ctx: &Context, ballot: Ballot) -> bool {
+        if ctx.has_bug(Bug::AdoptLower) {
+            return true;
         }
-        effects.send(
-            commander,
-            Message::P2b {
-                ballot_num: self.ballot_num,
-                to: pvalue,
-            },
-        );
+        Some(ballot) > self.ballot_num
     }
 
-    /// Invariant A2: only values of the current ballot are accepted.
+    /// `ballot_num := b`
+    fn adopt(&mut self, ctx: &Context, ballot: Ballot) {
+        if ctx.has_bug(Bug::PromiseForgets) {
+            self.accepted = Arc::default();
+        }
+        self.ballot_num = Some(ballot);
+    }
+
+    /// The `accepted` in `⟨p1b, self(), ballot_num, accepted⟩`.
+    fn reported_pvalues(&self, ctx: &Context) -> Arc<BTreeSet<PValue>> {
+        if ctx.has_bug(Bug::HideAccepted) {
+            return Arc::default();
+        }
+        Arc::clone(&self.accepted)
+    }
+
+    /// A correct acceptor replies to every `p2a`.
+    fn ignores_p2a(&self, ctx: &Context, pvalue: PValue) -> bool {
+        if ctx.has_bug(Bug::KeepFirstAccepted) {
+            let mut same_slot = self.accepted.iter().filter(|old| old.slot == pvalue.slot);
+            return same_slot.any(|old| old.command != pvalue.command);
+        }
+        false
+    }
+
+    /// `b = ballot_num`. Invariant A2: an acceptor accepts only in the ballot it has adopted.
     fn may_accept(&self, ctx: &Context, ballot: Ballot) -> bool {
+        if ctx.has_bug(Bug::AcceptLower) && Some(ballot) < self.ballot_num {
+            return true;
+        }
         match ctx.config.p2a {
-            P2aRule::Equal => Some(ballot) == self.ballot_num,
             P2aRule::AtLeast => Some(ballot) >= self.ballot_num,
+            P2aRule::Equal => Some(ballot) == self.ballot_num,
+        }
+    }
+
+    /// `accepted := accepted ∪ {⟨b, s, c⟩}`. Invariant A3: no pvalue is ever removed.
+    fn accept(&mut self, pvalue: PValue) {
+        // Under `P2aRule::AtLeast`, accepting a higher ballot also adopts it.
+        self.ballot_num = self.ballot_num.max(Some(pvalue.ballot));
+        if !self.accepted.contains(&pvalue) {
+            Arc::make_mut(&mut self.accepted).insert(pvalue);
         }
     }
 }

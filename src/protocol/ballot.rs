@@ -1,21 +1,22 @@
-//! Ballots, slots and pvalues (paper, section 2; slides: "Ballots (or proposal #s) in PMMC").
+//! Ballots, slots and pvalues (section 2).
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::num::ParseIntError;
-use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use super::{CommandId, LeaderId};
+use super::command::CommandId;
+use super::process::LeaderId;
 
-/// A ballot number. It prints as on the slides, `seqnum.leader` (`0.1` is leader 1's first), and is compared by
-/// `seqnum` first, then by leader, so that no two leaders ever share one. "No ballot yet" (the paper's ⊥) is `None` of
-/// an `Option<Ballot>`, which is below every ballot.
+/// A ballot number, written `seqnum.leader`: `0.1` is the first ballot of leader 1.
+///
+/// Ballots are ordered by `seqnum`, then by `leader`, so no two leaders share one. The paper's ⊥ is
+/// `None` in an `Option<Ballot>`, which sorts below every ballot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Ballot {
-    /// The round: a leader that runs again takes the highest that it has seen, plus one.
+    /// The round number.
     pub seqnum: u32,
-    /// Whose ballot it is.
+    /// The leader that owns the ballot.
     pub leader: LeaderId,
 }
 
@@ -25,23 +26,7 @@ impl fmt::Display for Ballot {
     }
 }
 
-impl FromStr for Ballot {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<Self, ()> {
-        let parts = text.split_once('.').and_then(|(seqnum, leader)| {
-            Some(Self {
-                seqnum: seqnum.parse().ok()?,
-                leader: LeaderId(leader.parse().ok()?),
-            })
-        });
-        parts
-            .filter(|Self { seqnum, leader }| format!("{seqnum}.{}", leader.0) == text)
-            .ok_or(())
-    }
-}
-
-/// A slot of the replicated log (the slides' "Op1" is slot 1).
+/// A position in the replicated log.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
@@ -49,7 +34,7 @@ impl FromStr for Ballot {
 pub struct Slot(pub u32);
 
 impl Slot {
-    /// The slot after this one. Slots end at `u32::MAX`, which no run reaches.
+    /// Returns the following slot, saturating at `u32::MAX`.
     #[must_use]
     pub fn next(self) -> Self {
         Self(self.0.saturating_add(1))
@@ -62,20 +47,77 @@ impl fmt::Display for Slot {
     }
 }
 
-impl FromStr for Slot {
-    type Err = ParseIntError;
+/// The triple `⟨ballot, slot, command⟩` that acceptors vote for.
+///
+/// Pvalues are ordered by slot, then by ballot, so those of one slot are adjacent in a set.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct PValue {
+    /// The slot that the command is proposed for.
+    pub slot: Slot,
+    /// The ballot in which it is proposed.
+    pub ballot: Ballot,
+    /// The proposed command.
+    pub command: CommandId,
+}
 
-    fn from_str(text: &str) -> Result<Self, ParseIntError> {
-        text.parse().map(Self)
+impl fmt::Display for PValue {
+    /// Writes `(0.1, 1, A)`, or `⟨0.1, 1, A⟩` with the `#` flag.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (open, close) = if f.alternate() {
+            ('⟨', '⟩')
+        } else {
+            ('(', ')')
+        };
+        let Self {
+            slot,
+            ballot,
+            command,
+        } = self;
+        write!(f, "{open}{ballot}, {slot}, {command}{close}")
     }
 }
 
-/// A pvalue `⟨ballot, slot, command⟩` (paper, section 2.1). Lists of them are sorted by slot, then ballot: the fields
-/// stand in that order so that the derived order is it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[allow(missing_docs)]
-pub struct PValue {
-    pub slot: Slot,
-    pub ballot: Ballot,
-    pub command: CommandId,
+/// Returns the pvalue with the highest ballot for each slot: the paper's `pmax`.
+///
+/// The result is unique because a ballot has at most one command per slot (invariant A4).
+pub fn pmax(pvalues: &BTreeSet<PValue>) -> BTreeMap<Slot, PValue> {
+    last_per_slot(pvalues.iter())
+}
+
+/// Returns the pvalue with the lowest ballot for each slot. Only bugs use this.
+pub(super) fn pmin(pvalues: &BTreeSet<PValue>) -> BTreeMap<Slot, PValue> {
+    last_per_slot(pvalues.iter().rev())
+}
+
+fn last_per_slot<'a>(pvalues: impl Iterator<Item = &'a PValue>) -> BTreeMap<Slot, PValue> {
+    pvalues.map(|pvalue| (pvalue.slot, *pvalue)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn pvalue(seqnum: u32, leader: u8, slot: u32, command: u16) -> PValue {
+        PValue {
+            slot: Slot(slot),
+            ballot: Ballot {
+                seqnum,
+                leader: LeaderId(leader),
+            },
+            command: CommandId(command),
+        }
+    }
+
+    #[test]
+    fn pmax_takes_the_highest_ballot_of_each_slot() {
+        let pvalues = BTreeSet::from([
+            pvalue(0, 0, 1, 0),
+            pvalue(0, 1, 1, 1),
+            pvalue(0, 0, 2, 1),
+            pvalue(1, 0, 2, 2),
+        ]);
+        let expected =
+            BTreeMap::from([(Slot(1), pvalue(0, 1, 1, 1)), (Slot(2), pvalue(1, 0, 2, 2))]);
+        assert_eq!(pmax(&pvalues), expected);
+    }
 }

@@ -1,103 +1,118 @@
-//! The deliberate bugs, each with the invariant that it breaks first. What they do to a process stands in `saboteur`.
+//! Deliberate bugs, each of which removes one rule of Paxos.
 
 use serde::{Deserialize, Serialize};
+use strum::{Display, IntoStaticStr, VariantArray};
 
-use super::StableField;
-use super::config_value::choice;
+use super::stable_field::StableField;
 
-choice! {
-    /// A deliberate bug, by the name that it has in files, on the command line and on screen.
-    Bug {
-        /// An acceptor restarts knowing nothing. It breaks A1 and A3.
-        Amnesia = "amnesia",
-        /// An acceptor forgets in a crash what it accepted. It breaks A3.
-        ForgetAccepted = "forget_accepted",
-        /// An acceptor forgets in a crash what it promised. It breaks A1.
-        ForgetBallot = "forget_ballot",
-        /// An acceptor's promise doesn't tell what it accepted. It breaks D4.
-        HideAccepted = "hide_accepted",
-        /// An acceptor that promises a ballot forgets what it accepted. It breaks A3.
-        PromiseForgets = "promise_forgets",
-        /// One reply suffices for scouts. It breaks D6 and D9.
-        ScoutQuorum1 = "scout_quorum_1",
-        /// One reply suffices for commanders. It breaks D1.
-        CommanderQuorum1 = "cmdr_quorum_1",
-        /// Half of the replies suffices, which differs from a majority with an even number of acceptors. It breaks D6.
-        HalfQuorum = "half_quorum",
-        /// A leader ignores what the answers to its scout say was accepted. It breaks C2 and D9.
-        IgnorePvalues = "ignore_pvals",
-        /// A leader's own proposals win over what was accepted. It breaks C2 and D9.
-        PreferOwnProposal = "own_first",
-        /// Of what was accepted in a slot, a leader takes the lowest ballot's. It breaks C2 and D9.
-        PmaxLowest = "pmax_lowest",
-        /// Of what was accepted in a slot, a leader takes what it heard first. It breaks C2 and D9.
-        PmaxFirst = "pmax_first",
-        /// Of what was accepted in a slot, a leader takes what most promises report. It breaks C2 and D9.
-        PmaxMostReported = "pmax_most",
-        /// A leader takes all slots from the acceptor with the newest accept, as in Raft. It breaks C2 and D9.
-        NewestLog = "newest_log",
-        /// An acceptor adopts lower ballots, too. It breaks A1.
-        AdoptLower = "adopt_lower",
-        /// An acceptor also accepts pvalues of lower ballots than it has promised. It breaks A2.
-        AcceptLower = "accept_lower",
-        /// An acceptor that has accepted a command for a slot accepts no other there. It breaks no invariant, but a slot can stay
-        /// open for ever.
-        KeepFirstAccepted = "keep_first",
-        /// A commander takes every answer for a vote, also one of another ballot. It breaks D1.
-        RejectionIsVote = "lower_p2b_is_vote",
-        /// A commander counts answers, not acceptors. It breaks D1.
-        CountDuplicates = "count_dups",
-        /// Ballots do not end with their leader, so two leaders can share one. It breaks D7.
-        NoTiebreak = "no_tiebreak",
-        /// A leader restarts with its first ballot. It breaks D7 and C1.
-        ReuseBallot = "reuse_ballot",
-        /// A proposal for a taken slot replaces the one there. It breaks C1.
-        OverwriteProposal = "overwrite",
-        /// A scout counts any answer of its own or a lower ballot, also answers to older scouts. It breaks C2.
-        StaleP1b = "stale_p1b",
-        /// A commander counts any answer about its slot in its ballot, also a refusal of an older p2a. It breaks D1.
-        StaleP2b = "stale_p2b",
-        /// A replica performs a command as often as it is decided. It breaks R3.
-        NoDedup = "no_dedup",
-        /// A replica forgets a command that lost its slot to another. It breaks no invariant, but a request can stay open.
-        NoRepropose = "no_repropose",
-    }
+/// A deliberate bug, documented with the invariants that it violates first.
+///
+/// To read a bug's code, search this module for its name.
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Debug,
+    Serialize,
+    Deserialize,
+    Display,
+    IntoStaticStr,
+    VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Bug {
+    /// An acceptor loses both of its variables in a crash (A1, A3).
+    Amnesia,
+    /// An acceptor loses `accepted` in a crash (A3).
+    ForgetAccepted,
+    /// An acceptor loses `ballot_num` in a crash (A1).
+    ForgetBallot,
+    /// An acceptor reports no pvalues in its `p1b` (D4).
+    HideAccepted,
+    /// An acceptor clears `accepted` when it adopts a ballot (A3).
+    PromiseForgets,
+    /// A scout needs only one promise (D6, D9).
+    #[serde(rename = "scout_quorum_1")]
+    #[strum(serialize = "scout_quorum_1")]
+    ScoutQuorum1,
+    /// A commander needs only one vote (D1).
+    #[serde(rename = "cmdr_quorum_1")]
+    #[strum(serialize = "cmdr_quorum_1")]
+    CommanderQuorum1,
+    /// Exactly half of an even number of acceptors counts as a quorum (D6).
+    HalfQuorum,
+    /// A leader ignores the pvalues that its scout collected (C2, D9).
+    #[serde(rename = "ignore_pvals")]
+    #[strum(serialize = "ignore_pvals")]
+    IgnorePvalues,
+    /// A leader prefers its own proposals to `pmax`: the operands of `◁` are swapped (C2, D9).
+    #[serde(rename = "own_first")]
+    #[strum(serialize = "own_first")]
+    PreferOwnProposal,
+    /// A leader picks the pvalue with the lowest ballot in each slot (C2, D9).
+    PmaxLowest,
+    /// A leader picks the first pvalue reported for each slot (C2, D9).
+    PmaxFirst,
+    /// A leader picks the command that most acceptors report for each slot (C2, D9).
+    #[serde(rename = "pmax_most")]
+    #[strum(serialize = "pmax_most")]
+    PmaxMostReported,
+    /// A leader takes every slot from the acceptor with the newest pvalue, as if it were choosing
+    /// a log in Raft (C2, D9).
+    NewestLog,
+    /// An acceptor adopts any ballot, even a lower one (A1).
+    AdoptLower,
+    /// An acceptor accepts pvalues from ballots below its `ballot_num` (A2).
+    AcceptLower,
+    /// An acceptor ignores a `p2a` if it has accepted another command for the slot. This is safe,
+    /// but the slot may never be decided.
+    #[serde(rename = "keep_first")]
+    #[strum(serialize = "keep_first")]
+    KeepFirstAccepted,
+    /// A commander counts every `p2b` as a vote, whatever its ballot (D1).
+    #[serde(rename = "lower_p2b_is_vote")]
+    #[strum(serialize = "lower_p2b_is_vote")]
+    RejectionIsVote,
+    /// A commander counts `p2b` messages instead of distinct acceptors (D1).
+    #[serde(rename = "count_dups")]
+    #[strum(serialize = "count_dups")]
+    CountDuplicates,
+    /// Ballots do not include the leader's id, so two leaders can use the same one (D7).
+    NoTiebreak,
+    /// A leader loses `ballot_num` in a crash and starts again from its first ballot (D7, C1).
+    ReuseBallot,
+    /// A leader lets a later proposal for a slot replace the first (C1).
+    #[serde(rename = "overwrite")]
+    #[strum(serialize = "overwrite")]
+    OverwriteProposal,
+    /// A leader counts replies to its earlier scouts as promises for the newest one (C2).
+    StaleP1b,
+    /// A leader matches a `p2b` to a commander by slot and ballot alone, so the rejection of an
+    /// earlier `p2a` can count as a vote (D1).
+    StaleP2b,
+    /// A replica performs a command once for every slot in which it is decided (R3).
+    NoDedup,
+    /// A replica drops a proposal that lost its slot. This is safe, but the command may never be
+    /// performed.
+    NoRepropose,
 }
 
 impl Bug {
-    /// The rule that it switches off. Whatever speaks of a rule of Paxos uses this sentence.
-    pub const fn violated_rule(self) -> &'static str {
-        match self {
-            Self::Amnesia => "an acceptor forgets nothing",
-            Self::ForgetAccepted => StableField::AcceptorAccepted.rule(),
-            Self::ForgetBallot => StableField::AcceptorBallotNum.rule(),
-            Self::HideAccepted => "a promise tells what was accepted",
-            Self::PromiseForgets => "an acceptor that promises forgets nothing",
-            Self::ScoutQuorum1 => "a majority must promise",
-            Self::CommanderQuorum1 => "a majority must accept in one ballot",
-            Self::HalfQuorum => "half of the acceptors is no majority",
-            Self::IgnorePvalues => "a new leader respects the past",
-            Self::PreferOwnProposal => "what was accepted wins over a leader's own proposal",
-            Self::PmaxLowest => "the highest ballot counts",
-            Self::PmaxFirst => "the highest ballot counts, not the first answer",
-            Self::PmaxMostReported => "the highest ballot counts, not what most promises report",
-            Self::NewestLog => "each slot is decided by itself",
-            Self::AdoptLower => "acceptors promise no lower ballot",
-            Self::AcceptLower => "acceptors accept in the ballot promised last",
-            Self::KeepFirstAccepted => "an acceptor may accept another command in a higher ballot",
-            Self::RejectionIsVote => "a refusal isn't an accept",
-            Self::CountDuplicates => "acceptors are counted, not answers",
-            Self::NoTiebreak => "no two leaders share a ballot",
-            Self::ReuseBallot => StableField::LeaderBallotNum.rule(),
-            Self::OverwriteProposal => "the first proposal for a slot stays",
-            Self::StaleP1b => "a scout counts only answers to itself",
-            Self::StaleP2b => "a commander counts only answers to itself",
-            Self::NoDedup => "a command is performed once",
-            Self::NoRepropose => "a command that lost its slot is proposed again",
-        }
+    /// All bugs, in declaration order.
+    pub const ALL: &[Self] = Self::VARIANTS;
+
+    /// Returns the bug's name, such as `forget_ballot`.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 
-    /// The fields that are not in stable storage while it is played. Four bugs are nothing else.
+    /// Returns the fields that this bug takes out of stable storage. A bug that has any consists of
+    /// nothing else.
     pub const fn volatile_fields(self) -> &'static [StableField] {
         match self {
             Self::Amnesia => &[

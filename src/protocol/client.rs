@@ -1,21 +1,27 @@
-//! The client (paper, section 1): asks all replicas, uses the first response.
+//! The client (section 1): sends each command to all replicas and uses the first response.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{CommandId, Context, Effects, HandlerBranch, Message, OpResult, ProcessId, Role};
+use super::command::{CommandId, OpResult};
+use super::context::Context;
+use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
+use super::message::Message;
+use super::process::ProcessId;
+use super::role::Role;
 
-/// A client's state.
+/// The state of a client.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Client {
-    /// Requested and not answered yet.
+    /// The commands that have been requested and have no response yet.
     pub pending: BTreeSet<CommandId>,
-    /// The first response to each command.
+    /// The first response received for each command.
     pub responses: BTreeMap<CommandId, OpResult>,
 }
 
-impl Role for Client {
-    /// Sends the request to every replica; the same command may be sent again.
-    fn request(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
+impl Client {
+    /// Sends a request for `command` to every replica. A command may be requested more than once.
+    pub fn request(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
         if !self.responses.contains_key(&command) {
             self.pending.insert(command);
         }
@@ -23,30 +29,29 @@ impl Role for Client {
         effects.broadcast(ctx.cluster.replicas(), &Message::Request { command });
     }
 
-    /// One step: handles one message from a replica.
-    fn handle(&mut self, _: &Context, _: ProcessId, message: &Message, effects: &mut Effects) {
-        let Message::Response { command, result } = message else {
-            return;
-        };
-        let first = !self.responses.contains_key(command);
-        if first {
-            self.pending.remove(command);
-            self.responses.insert(*command, result.clone());
-        }
-        effects.record_branch(HandlerBranch::ClientResponse {
-            command: *command,
-            first,
-        });
-    }
-
-    /// Sends its unanswered requests again.
-    fn resend(&self, ctx: &Context, effects: &mut Effects) {
+    /// Retransmits every pending request.
+    pub fn resend(&self, ctx: &Context, effects: &mut Effects) {
         for &command in &self.pending {
             effects.broadcast(ctx.cluster.replicas(), &Message::Request { command });
         }
     }
+}
 
-    /// A crash: a client keeps nothing in stable storage but its identity, and forgets what it waited for.
+impl Role for Client {
+    fn handle(&mut self, _: &Context, _: ProcessId, message: &Message, effects: &mut Effects) {
+        let Message::Response { command, result } = message else {
+            return;
+        };
+        let command = *command;
+        let first = !self.responses.contains_key(&command);
+        if first {
+            self.pending.remove(&command);
+            self.responses.insert(command, result.clone());
+        }
+        effects.record_branch(HandlerBranch::ClientResponse { command, first });
+    }
+
+    /// A client has no stable storage.
     fn lose_volatile_state(&mut self, _: &Context) {
         *self = Self::default();
     }

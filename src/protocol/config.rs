@@ -1,204 +1,226 @@
-//! The rules: where the sources differ, which reading is played; what is switched on; and what is broken on purpose.
+//! Protocol options: the points on which published versions differ, quorum sizes, stable storage
+//! and deliberate bugs.
 
 use std::collections::BTreeSet;
-use std::fmt;
 
-use serde::ser::SerializeStruct;
-use serde::{Deserialize, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
+use strum::{Display, VariantArray};
 
-use super::config_value::{ApplyChange, ConfigValue, choice};
-use super::{Bug, SetChange, Slot, StableField};
+use super::ballot::Slot;
+use super::bug::Bug;
+use super::stable_field::StableField;
 
-choice! {
-    /// What a preempted leader does.
-    OnPreempted {
-        /// It waits until it is run again, as on the slides.
-        Wait = "wait",
-        /// It runs again at once, as in the paper's listing.
-        Rescout = "rescout",
-    }
+/// The variant of the protocol to run. The default is correct Paxos.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct ProtocolConfig {
+    /// A leader's reaction to being preempted.
+    pub on_preempted: OnPreempted,
+    /// The condition under which an acceptor accepts a `p2a`.
+    pub p2a: P2aRule,
+    /// A commander's reaction to a `p2b` whose ballot is lower than its own.
+    pub lower_p2b: OnLowerP2b,
+    /// The first slot of the log: 1 in the paper.
+    pub first_slot: Slot,
+    /// The paper's `WINDOW`: the number of slots, starting at `slot_out`, in which a replica may
+    /// propose. At least 1.
+    pub window: u32,
+    /// Whether a leader spawns a scout as soon as it starts.
+    pub start: LeaderStart,
+    /// The delivery of `adopted` and `preempted` messages.
+    pub local: LocalDelivery,
+    /// A replica's reaction to a request that it has already performed.
+    pub duplicate_request: OnDuplicateRequest,
+    /// The number of promises that a scout needs. `None` means a majority.
+    pub phase1_quorum: Option<u32>,
+    /// The number of votes that a commander needs. `None` means a majority.
+    pub phase2_quorum: Option<u32>,
+    /// Whether a replica's `proposals` and `slot_in` survive a crash. Safety does not require it.
+    pub keeps_proposals: bool,
+    /// The fields in stable storage.
+    pub stable: BTreeSet<StableField>,
+    /// The enabled bugs.
+    pub bugs: BTreeSet<Bug>,
 }
 
-choice! {
-    /// When an acceptor accepts a p2a.
-    P2aRule {
-        /// If the ballot is its `ballot_num` (paper, slides).
-        Equal = "equal",
-        /// If the ballot is its `ballot_num` or higher; then it raises `ballot_num` (the 2011 report, the TLA+
-        /// specifications).
-        AtLeast = "at_least",
-    }
-}
-
-choice! {
-    /// What a commander does with a p2b of a ballot below its own.
-    OnLowerP2b {
-        /// It ignores it.
-        Ignore = "ignore",
-        /// It gives up, as the paper's listing literally says. The slot can then stay open for ever.
-        Exit = "exit",
-    }
-}
-
-choice! {
-    /// Whether leaders run for office before step 1.
-    LeaderStart {
-        /// They wait for `elect`.
-        Idle = "idle",
-        /// They run, as in the paper.
-        Run = "run",
-    }
-}
-
-choice! {
-    /// How adopted and preempted reach the leader whose scout or commander sent them.
-    LocalDelivery {
-        /// In the step that sent them.
-        Instant = "instant",
-        /// As messages in flight, which can't be lost or duplicated.
-        Stepped = "stepped",
-    }
-}
-
-choice! {
-    /// What a replica does with a request that it has already performed.
-    OnDuplicateRequest {
-        /// It proposes it again, as in the paper, but won't perform it twice.
-        Propose = "propose",
-        /// It answers from its table of results, and doesn't propose it.
-        Answer = "answer",
-    }
-}
-
-/// A rule, as the program lists it.
-#[derive(Clone, Copy, Debug)]
-pub struct ConfigOption {
-    /// Its name, in files and in the action language.
-    pub name: &'static str,
-    /// What it is about, in a sentence or two.
-    pub help: &'static str,
-    /// All that it can be changed to; empty if that is a number.
-    pub possible_changes: fn() -> Vec<OptionChange>,
-    /// What it can be changed to, from its text.
-    pub parse_value: fn(&str) -> Option<OptionChange>,
-}
-
-impl ConfigOption {
-    /// Whether it says how a run begins, and can't change later.
-    pub fn is_fixed_at_start(&self) -> bool {
-        ["first_slot", "start", "phase1_quorum", "phase2_quorum"].contains(&self.name)
-    }
-}
-
-/// Makes everything that lists the rules from one list: name, type and default, and what it can be changed to.
-macro_rules! rules {
-    ($($(#[doc = $about:literal])+ $rule:ident: $type:ty = $default:expr => $change:ident($value:ty);)+) => {
-        /// The rules of a run. Every field has a default; the defaults are the lecture's.
-        #[derive(Clone, PartialEq, Eq, Hash, Debug, Deserialize)]
-        #[serde(deny_unknown_fields, default)]
-        pub struct ProtocolConfig { $($(#[doc = $about])+ pub $rule: $type),+ }
-
-        impl Default for ProtocolConfig {
-            fn default() -> Self {
-                Self { $($rule: $default),+ }
-            }
+impl Default for ProtocolConfig {
+    fn default() -> Self {
+        Self {
+            on_preempted: OnPreempted::Wait,
+            p2a: P2aRule::Equal,
+            lower_p2b: OnLowerP2b::Ignore,
+            first_slot: Slot(1),
+            window: 5,
+            start: LeaderStart::Idle,
+            local: LocalDelivery::Instant,
+            duplicate_request: OnDuplicateRequest::Propose,
+            phase1_quorum: None,
+            phase2_quorum: None,
+            keeps_proposals: false,
+            stable: StableField::ALL.into(),
+            bugs: BTreeSet::new(),
         }
-
-        impl Serialize for ProtocolConfig {
-            /// Only what differs from the default, so that an older program reads the file unless it lacks a rule that is
-            /// used.
-            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                let default = Self::default();
-                let count = [$(self.$rule != default.$rule),+].into_iter().filter(|is_changed| *is_changed).count();
-                let mut out = serializer.serialize_struct("ProtocolConfig", count)?;
-                $(if self.$rule != default.$rule {
-                    out.serialize_field(stringify!($rule), &self.$rule)?;
-                })+
-                out.end()
-            }
-        }
-
-        /// One rule that changes in the middle of a run.
-        #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-        #[allow(missing_docs)]
-        pub enum OptionChange { $($change($value)),+ }
-
-        impl fmt::Display for OptionChange {
-            /// As the action language has it: `on_preempted rescout`, `bugs +ignore_pvals`.
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                match self { $(Self::$change(to) => write!(f, "{} {to}", stringify!($rule))),+ }
-            }
-        }
-
-        impl OptionChange {
-            /// The new value alone, as the action language has it: `rescout`.
-            pub fn value(self) -> String {
-                match self { $(Self::$change(to) => to.to_string()),+ }
-            }
-
-            /// What the new value means, in a sentence; empty if its name says it.
-            pub fn about(self) -> &'static str {
-                match self { $(Self::$change(to) => to.about()),+ }
-            }
-        }
-
-        impl ProtocolConfig {
-            /// Changes one rule.
-            pub fn change(&mut self, change: OptionChange) {
-                match change { $(OptionChange::$change(to) => self.$rule.change(to)),+ }
-            }
-        }
-
-        impl ConfigOption {
-            /// All rules.
-            pub const ALL: &[Self] = &[$(Self {
-                name: stringify!($rule),
-                help: concat!($($about),+),
-                possible_changes: || <$value>::all().into_iter().map(OptionChange::$change).collect(),
-                parse_value: |text| <$value>::read(text).map(OptionChange::$change),
-            }),+];
-        }
-    };
-}
-
-rules! {
-    /// What a leader does when a higher ballot preempts it.
-    on_preempted: OnPreempted = OnPreempted::Wait => OnPreempted(OnPreempted);
-    /// When an acceptor accepts a p2a.
-    p2a: P2aRule = P2aRule::Equal => P2a(P2aRule);
-    /// What a commander does with a p2b of a ballot below its own. The paper's listing treats it like a higher one.
-    lower_p2b: OnLowerP2b = OnLowerP2b::Ignore => LowerP2b(OnLowerP2b);
-    /// The number of the first slot.
-    first_slot: Slot = Slot(1) => FirstSlot(Slot);
-    /// How many slots a replica may propose ahead of those that it has performed: 1 or more (paper: WINDOW).
-    window: u32 = 5 => Window(u32);
-    /// Whether leaders run for office before step 1.
-    start: LeaderStart = LeaderStart::Idle => Start(LeaderStart);
-    /// How a leader hears from its own scouts and commanders (`adopted`, `preempted`).
-    local: LocalDelivery = LocalDelivery::Instant => Local(LocalDelivery);
-    /// What a replica does with a request that it has already performed.
-    duplicate_request: OnDuplicateRequest = OnDuplicateRequest::Propose => DuplicateRequest(OnDuplicateRequest);
-    /// How many acceptors must promise a ballot before its leader leads. Without it, a majority.
-    phase1_quorum: Option<u32> = None => Phase1Quorum(u32);
-    /// How many acceptors must accept a command to choose it. Without it, a majority.
-    phase2_quorum: Option<u32> = None => Phase2Quorum(u32);
-    /// Whether what a replica has proposed survives a crash, too. In the paper it doesn't, and needn't.
-    keeps_proposals: bool = false => KeepsProposals(bool);
-    /// What is on disk, and survives a crash.
-    stable: BTreeSet<StableField> = StableField::ALL.into() => Stable(SetChange<StableField>);
-    /// Deliberate bugs. Each switches off one rule of Paxos.
-    bugs: BTreeSet<Bug> = BTreeSet::new() => Bugs(SetChange<Bug>);
+    }
 }
 
 impl ProtocolConfig {
-    /// Whether this bug is played.
+    /// Returns `true` if `bug` is enabled.
     pub fn has_bug(&self, bug: Bug) -> bool {
         self.bugs.contains(&bug)
     }
 
-    /// Whether this field survives a crash.
+    /// Returns `true` if `field` survives a crash: it is in stable storage, and no bug loses it.
     pub fn is_stable(&self, field: StableField) -> bool {
-        let lost = |bug: &Bug| bug.volatile_fields().contains(&field);
-        self.stable.contains(&field) && !self.bugs.iter().any(lost)
+        let loses_field = |bug: &Bug| bug.volatile_fields().contains(&field);
+        self.stable.contains(&field) && !self.bugs.iter().any(loses_field)
+    }
+
+    /// Changes one option. The new value is not validated.
+    pub fn apply(&mut self, change: OptionChange) {
+        match change {
+            OptionChange::OnPreempted(value) => self.on_preempted = value,
+            OptionChange::P2a(value) => self.p2a = value,
+            OptionChange::LowerP2b(value) => self.lower_p2b = value,
+            OptionChange::FirstSlot(slot) => self.first_slot = slot,
+            OptionChange::Window(slots) => self.window = slots,
+            OptionChange::Start(value) => self.start = value,
+            OptionChange::Local(value) => self.local = value,
+            OptionChange::DuplicateRequest(value) => self.duplicate_request = value,
+            OptionChange::Phase1Quorum(size) => self.phase1_quorum = Some(size),
+            OptionChange::Phase2Quorum(size) => self.phase2_quorum = Some(size),
+            OptionChange::KeepsProposals(value) => self.keeps_proposals = value,
+            OptionChange::Stable(change) => change.apply_to(&mut self.stable),
+            OptionChange::Bugs(change) => change.apply_to(&mut self.bugs),
+        }
+    }
+}
+
+/// A leader's reaction to being preempted.
+#[derive(
+    Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, Display, VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum OnPreempted {
+    /// Stay passive until told to run again, so that leaders do not duel (section 3).
+    Wait,
+    /// Spawn a scout for a higher ballot at once, as in Figure 7.
+    Rescout,
+}
+
+/// The condition under which an acceptor accepts a `p2a` for ballot `b`.
+#[derive(
+    Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, Display, VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum P2aRule {
+    /// `b = ballot_num`, as in Figure 4.
+    Equal,
+    /// `b ≥ ballot_num`, which also adopts `b`, as in the 2011 technical report and Lamport's TLA+
+    /// specification.
+    AtLeast,
+}
+
+/// A commander's reaction to a `p2b` whose ballot is lower than its own.
+///
+/// Under [`P2aRule::Equal`], an acceptor sends one when a `p2a` overtakes its `p1a`.
+#[derive(
+    Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, Display, VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum OnLowerP2b {
+    /// Keep waiting for votes.
+    Ignore,
+    /// Report `preempted` and exit, as Figure 6a does. The leader ignores the lower ballot and
+    /// stays active, so the slot may never be decided.
+    Exit,
+}
+
+/// A leader's behavior when it starts or restarts.
+#[derive(
+    Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, Display, VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum LeaderStart {
+    /// Stay passive until told to run for office.
+    Idle,
+    /// Spawn a scout, as in Figure 7.
+    Run,
+}
+
+/// The delivery of `adopted` and `preempted`, which never leave the leader's process.
+#[derive(
+    Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, Display, VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum LocalDelivery {
+    /// The leader handles the message in the step that sends it.
+    Instant,
+    /// The leader handles the message in a later step. It is never lost or duplicated.
+    Stepped,
+}
+
+/// A replica's reaction to a request that it has already performed.
+#[derive(
+    Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize, Display, VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum OnDuplicateRequest {
+    /// Propose it again, as in Figure 1. `perform` will skip it and send no response.
+    Propose,
+    /// Resend the stored result, so that a client can recover from a lost response.
+    Answer,
+}
+
+/// A new value for one field of [`ProtocolConfig`].
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum OptionChange {
+    /// Sets [`ProtocolConfig::on_preempted`].
+    OnPreempted(OnPreempted),
+    /// Sets [`ProtocolConfig::p2a`].
+    P2a(P2aRule),
+    /// Sets [`ProtocolConfig::lower_p2b`].
+    LowerP2b(OnLowerP2b),
+    /// Sets [`ProtocolConfig::first_slot`].
+    FirstSlot(Slot),
+    /// Sets [`ProtocolConfig::window`].
+    Window(u32),
+    /// Sets [`ProtocolConfig::start`].
+    Start(LeaderStart),
+    /// Sets [`ProtocolConfig::local`].
+    Local(LocalDelivery),
+    /// Sets [`ProtocolConfig::duplicate_request`].
+    DuplicateRequest(OnDuplicateRequest),
+    /// Sets [`ProtocolConfig::phase1_quorum`].
+    Phase1Quorum(u32),
+    /// Sets [`ProtocolConfig::phase2_quorum`].
+    Phase2Quorum(u32),
+    /// Sets [`ProtocolConfig::keeps_proposals`].
+    KeepsProposals(bool),
+    /// Moves a field into or out of [`ProtocolConfig::stable`].
+    Stable(SetChange<StableField>),
+    /// Enables or disables a bug in [`ProtocolConfig::bugs`].
+    Bugs(SetChange<Bug>),
+}
+
+/// The addition or removal of one element of a set.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum SetChange<T> {
+    /// Adds the element.
+    Add(T),
+    /// Removes the element.
+    Remove(T),
+}
+
+impl<T: Ord> SetChange<T> {
+    fn apply_to(self, set: &mut BTreeSet<T>) {
+        match self {
+            Self::Add(element) => set.insert(element),
+            Self::Remove(element) => set.remove(&element),
+        };
     }
 }

@@ -1,58 +1,49 @@
-//! What a handler knows besides its own state, and what it leaves behind.
+//! The read-only input that all handlers share, and the quorum arithmetic.
 
-use super::{
-    Bug, Cluster, Command, CommandId, HandlerBranch, Message, ProcessId, ProtocolConfig,
-    StableField, StudentProgram,
-};
+use super::bug::Bug;
+use super::cluster::Cluster;
+use super::command::{Command, CommandId};
+use super::config::ProtocolConfig;
+use super::handler_branch::Tally;
+use super::stable_field::StableField;
+use super::student_program::StudentProgram;
 
-/// What a leader needs acceptors for.
+/// A phase of the Synod protocol (section 2.2).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Phase {
-    /// They promise it a ballot, and so elect it.
+    /// A scout gets a ballot adopted, with `p1a` and `p1b` messages.
     One,
-    /// They accept a command, and so choose it.
+    /// A commander gets a pvalue accepted, with `p2a` and `p2b` messages.
     Two,
 }
 
-/// What every process knows: the cluster, the rules that are played, and the table of the run's commands.
+/// The information that every process has besides its own state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[allow(missing_docs)]
 pub struct Context {
+    /// The processes that exist.
     pub cluster: Cluster,
+    /// The protocol variant in use.
     pub config: ProtocolConfig,
-    /// By [`CommandId`], in order of first request.
+    /// Every command requested so far, indexed by [`CommandId`], so that messages and process
+    /// state can carry an id instead of the whole command.
     pub commands: Vec<Command>,
-    /// Who plays the acceptors or the leaders, if not the paper's.
+    /// The student program that replaces the acceptors or the leaders, if any.
     pub own: Option<StudentProgram>,
 }
 
 impl Context {
-    /// The command of this name, if it was ever requested or proposed in this run.
+    /// Returns the command that `id` stands for, or `None` if there is none.
     pub fn command(&self, id: CommandId) -> Option<&Command> {
         self.commands.get(usize::from(id.0))
     }
 
-    /// How many acceptors are enough to elect a leader, or to choose a command.
-    pub fn quorum_size(&self, phase: Phase) -> usize {
-        let own = match phase {
-            Phase::One => self.config.phase1_quorum,
-            Phase::Two => self.config.phase2_quorum,
-        };
-        match own {
-            Some(size) => size as usize,
-            // More than half (paper, section 2.2: `|waitfor| < n/2` says the same).
-            None => usize::from(self.cluster.acceptors) / 2 + 1,
-        }
+    /// Returns `true` if `bug` is enabled.
+    pub fn has_bug(&self, bug: Bug) -> bool {
+        self.config.has_bug(bug)
     }
 
-    /// Whether those that promise and those that accept always share an acceptor. Any majorities do, and Flexible Paxos needs
-    /// no more.
-    fn quorums_intersect(&self) -> bool {
-        self.quorum_size(Phase::One) + self.quorum_size(Phase::Two)
-            > usize::from(self.cluster.acceptors)
-    }
-
-    /// Whether no rule of Paxos is switched off.
+    /// Returns `true` if no bug is enabled, all stable fields survive a crash, and quorums
+    /// intersect.
     pub fn is_correct_paxos(&self) -> bool {
         self.own.is_none()
             && self.config.bugs.is_empty()
@@ -60,56 +51,52 @@ impl Context {
             && self.quorums_intersect()
     }
 
-    /// For how many acceptors a leader waits: enough of them, unless a deliberate bug makes do with fewer.
-    pub fn effective_quorum_size(&self, phase: Phase) -> usize {
-        let one_suffices = match phase {
-            Phase::One => Bug::ScoutQuorum1,
-            Phase::Two => Bug::CommanderQuorum1,
+    /// Returns the quorum size for `phase`, in acceptors.
+    ///
+    /// This is a majority (the paper's `|waitfor| < |acceptors| / 2`) unless the configuration sets
+    /// another size, as in Flexible Paxos. It ignores bugs; [`Self::effective_quorum_size`] applies
+    /// them.
+    pub fn quorum_size(&self, phase: Phase) -> usize {
+        let configured = match phase {
+            Phase::One => self.config.phase1_quorum,
+            Phase::Two => self.config.phase2_quorum,
         };
-        if self.config.has_bug(one_suffices) {
-            1
-        } else if self.config.has_bug(Bug::HalfQuorum) {
-            usize::from(self.cluster.acceptors).div_ceil(2)
-        } else {
-            self.quorum_size(phase)
+        match configured {
+            Some(size) => size as usize,
+            None => usize::from(self.cluster.acceptors) / 2 + 1,
         }
     }
 
-    /// How many more acceptors must answer until `needed` of them have, while so many haven't.
-    pub fn replies_still_needed(&self, needed: usize, waiting: usize) -> usize {
-        (needed + waiting).saturating_sub(self.cluster.acceptors.into())
-    }
-}
-
-/// What one step of one process produces besides its new state: the reasons of what it did, in the order executed, and
-/// the messages to put in flight.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Effects {
-    /// Receiver and message, in the order sent.
-    pub sent: Vec<(ProcessId, Message)>,
-    /// The rules that fired.
-    pub branches: Vec<HandlerBranch>,
-}
-
-impl Effects {
-    /// Sends a message at the end of the step.
-    pub fn send(&mut self, to: impl Into<ProcessId>, message: Message) {
-        self.sent.push((to.into(), message));
-    }
-
-    /// Sends the same message to each of them.
-    pub fn broadcast<P: Into<ProcessId>>(
-        &mut self,
-        to: impl IntoIterator<Item = P>,
-        message: &Message,
-    ) {
-        for process in to {
-            self.send(process, message.clone());
+    /// Returns the number of acceptors that a leader actually waits for in `phase`, which a bug can
+    /// make smaller than [`Self::quorum_size`].
+    pub fn effective_quorum_size(&self, phase: Phase) -> usize {
+        match phase {
+            Phase::One if self.has_bug(Bug::ScoutQuorum1) => 1,
+            Phase::Two if self.has_bug(Bug::CommanderQuorum1) => 1,
+            _ if self.has_bug(Bug::HalfQuorum) => usize::from(self.cluster.acceptors).div_ceil(2),
+            _ => self.quorum_size(phase),
         }
     }
 
-    /// Notes which rule fired, with the values that its guard saw.
-    pub fn record_branch(&mut self, reason: HandlerBranch) {
-        self.branches.push(reason);
+    /// Returns how many more replies complete a quorum of `quorum_size` while `waitfor_len`
+    /// acceptors have yet to reply.
+    pub fn replies_still_needed(&self, quorum_size: usize, waitfor_len: usize) -> usize {
+        (quorum_size + waitfor_len).saturating_sub(self.cluster.acceptors.into())
+    }
+
+    /// Returns the progress towards a quorum in `phase` after a reply has been counted.
+    pub(super) fn tally(&self, phase: Phase, is_new: bool, waitfor_len: usize) -> Tally {
+        let quorum_size = self.effective_quorum_size(phase);
+        Tally {
+            is_new,
+            waitfor_len: waitfor_len as u8,
+            still_needed: self.replies_still_needed(quorum_size, waitfor_len) as u8,
+        }
+    }
+
+    /// Safety needs only that every phase 1 quorum shares an acceptor with every phase 2 quorum.
+    fn quorums_intersect(&self) -> bool {
+        self.quorum_size(Phase::One) + self.quorum_size(Phase::Two)
+            > usize::from(self.cluster.acceptors)
     }
 }

@@ -1,103 +1,348 @@
-//! Why a process did what it did: which rule fired, with the values that its guard saw.
+//! A trace of the path that a handler took.
 
-use super::{AcceptorId, Ballot, CommandId, PValue, Slot};
+use strum::{IntoStaticStr, VariantNames};
 
-/// How an answer counted.
+use super::ballot::{Ballot, PValue, Slot};
+use super::command::CommandId;
+use super::process::AcceptorId;
+
+/// The progress of a scout or commander towards a quorum, after it has counted a reply.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tally {
-    /// Whether it is the first of its acceptor: answers are counted by acceptor.
+    /// Whether the reply shrank `waitfor`. A duplicate does not.
     pub is_new: bool,
-    /// How many acceptors have not answered: the paper's `|waitfor|`.
+    /// The paper's `|waitfor|`.
     pub waitfor_len: u8,
-    /// How many more make a majority.
+    /// The number of further replies needed for a quorum.
     pub still_needed: u8,
 }
 
-/// Declares the reasons, each with the id of its rule and the values that its guard saw.
-macro_rules! reasons {
-    ($($(#[$doc:meta])* $name:ident $rule:literal { $($values:tt)* })+) => {
-        /// One executed rule. Small and `Copy`, so that a search pays nothing for it; `tell` turns it into
-        /// a sentence. The process that executed it is known from where the reason is kept.
-        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        #[allow(missing_docs)]
-        pub enum HandlerBranch { $($(#[$doc])* $name { $($values)* }),+ }
-
-        impl HandlerBranch {
-            /// The ids of all rules.
-            pub const RULES: &[&str] = &[$($rule),+];
-
-            /// The rule's id: one of a closed list, `role.event.branch`.
-            pub const fn rule(&self) -> &'static str {
-                match self { $(Self::$name { .. } => $rule),+ }
-            }
-        }
-    };
+impl Tally {
+    /// Returns `true` if a quorum has replied: the paper's `|waitfor| < |acceptors| / 2`.
+    pub const fn is_quorum(self) -> bool {
+        self.still_needed == 0
+    }
 }
 
-reasons! {
-    ClientRequest "client.request" { command: CommandId }
-    ClientResponse "client.response" { command: CommandId, first: bool }
-    RequestQueued "replica.request.new" {
+/// A branch of a handler that ran, with the values that it saw.
+///
+/// Observers use these records to check invariants and to explain a step.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
+pub enum HandlerBranch {
+    /// A client sends a request to all replicas.
+    #[strum(serialize = "client.request")]
+    ClientRequest {
+        /// The requested command.
         command: CommandId,
-        /// The next slot without a decision.
+    },
+    /// A client receives a response.
+    #[strum(serialize = "client.response")]
+    ClientResponse {
+        /// The command that was performed.
+        command: CommandId,
+        /// Whether this is the first response for the command.
+        first: bool,
+    },
+    /// A replica adds a command to `requests`.
+    #[strum(serialize = "replica.request.new")]
+    RequestQueued {
+        /// The requested command.
+        command: CommandId,
+        /// The next undecided slot at or after `slot_in`.
         slot_in: Slot,
+        /// The replica's `slot_out`.
         slot_out: Slot,
-        /// Whether it has to wait until `slot_out` moves on.
+        /// Whether the command must wait for `slot_out` to advance.
         window_full: bool,
-    }
-    RequestAlreadyQueued "replica.request.known" { command: CommandId }
-    /// With the rule `duplicate_request: answer`.
-    RequestAlreadyPerformed "replica.request.performed" { command: CommandId }
-    ReplicaPropose "replica.propose" { slot: Slot, command: CommandId }
-    DecisionNew "replica.decision.new" { slot: Slot, command: CommandId }
-    DecisionKnown "replica.decision.known" { slot: Slot, command: CommandId, known: CommandId }
-    Perform "replica.perform" { slot: Slot, command: CommandId }
-    SkipDuplicate "replica.skip" { slot: Slot, command: CommandId, earlier: Slot }
-    /// Another command has the slot of this one, which the replica proposes again.
-    ProposalDisplaced "replica.displaced" { slot: Slot, command: CommandId, by: CommandId }
-    Learn "replica.learn" { slot: Slot, known: Option<CommandId> }
-    SpawnScout "leader.elect" { ballot: Ballot }
-    ProposeNew "leader.propose.new" { slot: Slot, command: CommandId, active: bool }
-    ProposeSlotTaken "leader.propose.known" { slot: Slot, command: CommandId, kept: CommandId }
-    Adopted "leader.adopted" { ballot: Ballot }
-    /// In one slot, what was accepted takes the place of what the leader wanted, if it wanted anything; it may be the same.
-    Pmax "leader.pmax" { accepted: PValue, own: Option<CommandId> }
-    AdoptedStale "leader.adopted.stale" { ballot: Ballot, ballot_num: Ballot }
-    Preempted "leader.preempted" { by: Option<Ballot>, ballot_num: Ballot }
-    PreemptedStale "leader.preempted.stale" { by: Option<Ballot>, ballot_num: Ballot }
-    PingSent "leader.ping" { rival: Ballot }
-    PingAnswered "leader.ping.answer" { ballot: Ballot }
-    PongReceived "leader.pong" { ballot: Ballot, rival: Option<Ballot> }
-    SpawnCommander "leader.spawn_commander" { pvalue: PValue }
-    P1bCounted "scout.p1b.count" {
+    },
+    /// A replica receives a request that is already in `requests`.
+    #[strum(serialize = "replica.request.known")]
+    RequestAlreadyQueued {
+        /// The requested command.
+        command: CommandId,
+    },
+    /// A replica answers a repeated request from its stored results.
+    #[strum(serialize = "replica.request.performed")]
+    RequestAlreadyPerformed {
+        /// The requested command.
+        command: CommandId,
+    },
+    /// A replica sends a proposal to all leaders.
+    #[strum(serialize = "replica.propose")]
+    ReplicaPropose {
+        /// The slot of the proposal.
+        slot: Slot,
+        /// The proposed command.
+        command: CommandId,
+    },
+    /// A replica learns a decision.
+    #[strum(serialize = "replica.decision.new")]
+    DecisionNew {
+        /// The decided slot.
+        slot: Slot,
+        /// The decided command.
+        command: CommandId,
+    },
+    /// A replica receives a decision for a slot that already has one.
+    #[strum(serialize = "replica.decision.known")]
+    DecisionKnown {
+        /// The decided slot.
+        slot: Slot,
+        /// The command in the message.
+        command: CommandId,
+        /// The command in `decisions`. It differs only if agreement is violated.
+        known: CommandId,
+    },
+    /// A replica applies a command to its state.
+    #[strum(serialize = "replica.perform")]
+    Perform {
+        /// The slot performed.
+        slot: Slot,
+        /// The command decided in that slot.
+        command: CommandId,
+    },
+    /// A replica skips a command that it has already performed.
+    #[strum(serialize = "replica.skip")]
+    SkipDuplicate {
+        /// The slot skipped.
+        slot: Slot,
+        /// The command decided in that slot.
+        command: CommandId,
+        /// The first slot in which the command was decided.
+        earlier: Slot,
+    },
+    /// A replica returns a proposal to `requests` because another command took its slot.
+    #[strum(serialize = "replica.displaced")]
+    ProposalDisplaced {
+        /// The contested slot.
+        slot: Slot,
+        /// The command that the replica proposed.
+        command: CommandId,
+        /// The command that was decided.
+        by: CommandId,
+    },
+    /// A replica is asked for a decision by another replica.
+    #[strum(serialize = "replica.learn")]
+    Learn {
+        /// The slot asked about.
+        slot: Slot,
+        /// Its decision, if the replica knows it.
+        known: Option<CommandId>,
+    },
+    /// A leader starts phase 1 for a new ballot.
+    #[strum(serialize = "leader.elect")]
+    SpawnScout {
+        /// The new ballot.
         ballot: Ballot,
-        from: AcceptorId,
-        /// What the answer carries; only a broken rule counts another than its own.
-        ballot_num: Option<Ballot>,
-        count: Tally,
-    }
-    P1bQuorum "scout.p1b.majority" { ballot: Ballot }
-    P1bPreempted "scout.p1b.preempted" { ballot: Ballot, from: AcceptorId, by: Option<Ballot> }
-    P1bWithoutScout "scout.gone" { ballot: Ballot, from: AcceptorId }
-    P2bCounted "commander.p2b.count" {
+    },
+    /// A leader records a proposal.
+    #[strum(serialize = "leader.propose.new")]
+    ProposeNew {
+        /// The slot of the proposal.
+        slot: Slot,
+        /// The proposed command.
+        command: CommandId,
+        /// Whether the leader is active, and so spawns a commander.
+        active: bool,
+    },
+    /// A leader ignores a proposal because it already has one for the slot.
+    #[strum(serialize = "leader.propose.known")]
+    ProposeSlotTaken {
+        /// The slot of the proposal.
+        slot: Slot,
+        /// The ignored command.
+        command: CommandId,
+        /// The command in `proposals`.
+        kept: CommandId,
+    },
+    /// A leader learns that its current ballot has been adopted.
+    #[strum(serialize = "leader.adopted")]
+    Adopted {
+        /// The adopted ballot.
+        ballot: Ballot,
+    },
+    /// A leader updates one slot of `proposals` from `pmax`.
+    #[strum(serialize = "leader.pmax")]
+    Pmax {
+        /// The pvalue selected for the slot.
+        accepted: PValue,
+        /// The leader's previous proposal for the slot, which may be the same command.
+        own: Option<CommandId>,
+    },
+    /// A leader ignores the adoption of an earlier ballot.
+    #[strum(serialize = "leader.adopted.stale")]
+    AdoptedStale {
+        /// The adopted ballot.
+        ballot: Ballot,
+        /// The leader's current ballot.
+        ballot_num: Ballot,
+    },
+    /// A leader becomes passive because of a higher ballot.
+    #[strum(serialize = "leader.preempted")]
+    Preempted {
+        /// The higher ballot.
+        by: Option<Ballot>,
+        /// The leader's current ballot.
+        ballot_num: Ballot,
+    },
+    /// A leader ignores a preemption by a ballot that is not higher than its own.
+    #[strum(serialize = "leader.preempted.stale")]
+    PreemptedStale {
+        /// The ballot in the message.
+        by: Option<Ballot>,
+        /// The leader's current ballot.
+        ballot_num: Ballot,
+    },
+    /// A leader pings the leader that it monitors.
+    #[strum(serialize = "leader.ping")]
+    PingSent {
+        /// The ballot of the monitored leader.
+        rival: Ballot,
+    },
+    /// A leader replies to a ping.
+    #[strum(serialize = "leader.ping.answer")]
+    PingAnswered {
+        /// The ballot in the ping.
+        ballot: Ballot,
+    },
+    /// A leader receives the reply to a ping.
+    #[strum(serialize = "leader.pong")]
+    PongReceived {
+        /// The ballot in the pong.
+        ballot: Ballot,
+        /// The ballot of the leader that it monitors now, if any.
+        rival: Option<Ballot>,
+    },
+    /// A leader starts phase 2 for a proposal.
+    #[strum(serialize = "leader.spawn_commander")]
+    SpawnCommander {
+        /// The commander's pvalue.
         pvalue: PValue,
+    },
+    /// A scout counts a promise.
+    #[strum(serialize = "scout.p1b.count")]
+    P1bCounted {
+        /// The scout's ballot.
+        ballot: Ballot,
+        /// The acceptor that replied.
         from: AcceptorId,
-        /// What the answer carries; only a broken rule counts another than its own.
+        /// The ballot in the reply. It differs from `ballot` only under a bug.
         ballot_num: Option<Ballot>,
+        /// The progress towards a quorum.
         count: Tally,
-    }
-    P2bQuorum "commander.p2b.majority" { pvalue: PValue }
-    P2bPreempted "commander.p2b.preempted" { pvalue: PValue, from: AcceptorId, by: Option<Ballot> }
-    P2bLower "commander.p2b.lower" {
-        pvalue: PValue,
+    },
+    /// A scout has a quorum of promises, reports `adopted` and exits.
+    #[strum(serialize = "scout.p1b.majority")]
+    P1bQuorum {
+        /// The scout's ballot.
+        ballot: Ballot,
+    },
+    /// A scout sees a higher ballot, reports `preempted` and exits.
+    #[strum(serialize = "scout.p1b.preempted")]
+    P1bPreempted {
+        /// The scout's ballot.
+        ballot: Ballot,
+        /// The acceptor that replied.
         from: AcceptorId,
+        /// The higher ballot.
+        by: Option<Ballot>,
+    },
+    /// A `p1b` arrives after its scout has exited.
+    #[strum(serialize = "scout.gone")]
+    P1bWithoutScout {
+        /// The scout's ballot.
+        ballot: Ballot,
+        /// The acceptor that replied.
+        from: AcceptorId,
+    },
+    /// A commander counts a vote.
+    #[strum(serialize = "commander.p2b.count")]
+    P2bCounted {
+        /// The commander's pvalue.
+        pvalue: PValue,
+        /// The acceptor that replied.
+        from: AcceptorId,
+        /// The ballot in the reply. It differs from the pvalue's only under a bug.
         ballot_num: Option<Ballot>,
-        /// Whether the commander is done: the sources differ.
+        /// The progress towards a quorum.
+        count: Tally,
+    },
+    /// A commander has a quorum of votes, sends the decision and exits.
+    #[strum(serialize = "commander.p2b.majority")]
+    P2bQuorum {
+        /// The commander's pvalue.
+        pvalue: PValue,
+    },
+    /// A commander sees a higher ballot, reports `preempted` and exits.
+    #[strum(serialize = "commander.p2b.preempted")]
+    P2bPreempted {
+        /// The commander's pvalue.
+        pvalue: PValue,
+        /// The acceptor that replied.
+        from: AcceptorId,
+        /// The higher ballot.
+        by: Option<Ballot>,
+    },
+    /// A commander receives a reply with a ballot below its own.
+    #[strum(serialize = "commander.p2b.lower")]
+    P2bLower {
+        /// The commander's pvalue.
+        pvalue: PValue,
+        /// The acceptor that replied.
+        from: AcceptorId,
+        /// The lower ballot.
+        ballot_num: Option<Ballot>,
+        /// Whether the commander exits; see [`super::OnLowerP2b`].
         exits: bool,
+    },
+    /// A `p2b` arrives after its commander has exited.
+    #[strum(serialize = "commander.gone")]
+    P2bWithoutCommander {
+        /// The commander's pvalue.
+        pvalue: PValue,
+        /// The acceptor that replied.
+        from: AcceptorId,
+    },
+    /// An acceptor adopts a ballot.
+    #[strum(serialize = "acceptor.p1a.adopt")]
+    P1aAdopt {
+        /// The adopted ballot.
+        ballot: Ballot,
+        /// The previous `ballot_num`.
+        before: Option<Ballot>,
+    },
+    /// An acceptor keeps its ballot, which is at least as high as that of the `p1a`.
+    #[strum(serialize = "acceptor.p1a.refuse")]
+    P1aReject {
+        /// The ballot in the `p1a`.
+        ballot: Ballot,
+        /// The acceptor's ballot.
+        ballot_num: Option<Ballot>,
+    },
+    /// An acceptor accepts a pvalue.
+    #[strum(serialize = "acceptor.p2a.accept")]
+    P2aAccept {
+        /// The accepted pvalue.
+        pvalue: PValue,
+        /// The previous `ballot_num`.
+        before: Option<Ballot>,
+    },
+    /// An acceptor rejects a pvalue.
+    #[strum(serialize = "acceptor.p2a.refuse")]
+    P2aReject {
+        /// The rejected pvalue.
+        pvalue: PValue,
+        /// The acceptor's ballot.
+        ballot_num: Option<Ballot>,
+    },
+}
+
+impl HandlerBranch {
+    /// The ids of all branches.
+    pub const IDS: &[&str] = Self::VARIANTS;
+
+    /// Returns the id of this branch, in the form `role.event.outcome`.
+    pub fn id(&self) -> &'static str {
+        self.into()
     }
-    P2bWithoutCommander "commander.gone" { pvalue: PValue, from: AcceptorId }
-    P1aAdopt "acceptor.p1a.adopt" { ballot: Ballot, before: Option<Ballot> }
-    P1aReject "acceptor.p1a.refuse" { ballot: Ballot, ballot_num: Option<Ballot> }
-    P2aAccept "acceptor.p2a.accept" { pvalue: PValue, before: Option<Ballot> }
-    P2aReject "acceptor.p2a.refuse" { pvalue: PValue, ballot_num: Option<Ballot> }
 }

@@ -1,64 +1,50 @@
-//! The leader with its scouts and commanders (paper, Figs. 6 and 7; slides "Leader: Getting Elected", "Leader:
-//! Handling proposals"). Scouts and commanders live inside their leader's process, each with its own state; several
-//! scouts of one leader can be alive at once, and old ones keep running after the leader moved on.
+//! The leader (Figure 7): gets a ballot adopted, then gets its proposals accepted in that ballot.
+//!
+//! In the paper, scouts and commanders are threads with addresses of their own. Here they are part
+//! of their leader's state, and the leader routes each reply by the request that it echoes.
 
-use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
-use super::{
-    AcceptorId, Ballot, CommandId, Context, Effects, HandlerBranch, LeaderId, Message, OnLowerP2b,
-    OnPreempted, PValue, Phase, ProcessId, Role, Slot, StableField, Tally,
-};
+use super::ballot::{Ballot, PValue, Slot, pmax, pmin};
+use super::bug::Bug;
+use super::command::CommandId;
+use super::commander::Commander;
+use super::config::OnPreempted;
+use super::context::Context;
+use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
+use super::message::Message;
+use super::process::{AcceptorId, LeaderId, ProcessId};
+use super::role::{Role, ThreadStatus};
+use super::scout::Scout;
+use super::stable_field::StableField;
 
-/// A leader's state.
+/// The state of a leader (Figure 7), including its scouts and commanders.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Leader {
-    /// The last part of all its ballots.
+    /// The leader's id, which is also the second component of its ballots.
     pub id: LeaderId,
-    /// Elected, as far as it knows: two leaders may believe it at the same time.
+    /// Whether `ballot_num` has been adopted and, as far as the leader knows, not preempted.
+    /// Several leaders can be active at once.
     pub active: bool,
-    /// The ballot that it ran with last; its first one if it never ran.
+    /// The ballot of the latest election. Initially `(0, id)`.
     pub ballot_num: Ballot,
-    /// Whether it ever ran for office.
+    /// Whether a scout has been spawned for `ballot_num`, so that the next election needs a higher
+    /// ballot.
     pub has_scouted: bool,
-    /// The highest ballot above its own that preempted it since its last run.
+    /// The highest ballot that has preempted `ballot_num`, if any. Its owner is the leader to
+    /// monitor (section 3).
     pub preempted_by: Option<Ballot>,
-    /// What it wants decided, at most one command a slot.
+    /// The command proposed for each slot.
     pub proposals: BTreeMap<Slot, CommandId>,
-    /// Scouts at work, by their ballot.
+    /// The running scouts, by ballot. Those of earlier ballots keep running until they exit.
     pub scouts: BTreeMap<Ballot, Scout>,
-    /// Commanders at work, by their pvalue.
+    /// The running commanders, by pvalue. Those of earlier ballots keep running until they exit.
     pub commanders: BTreeMap<PValue, Commander>,
 }
 
-/// A scout: one attempt to get its ballot adopted by a majority (phase 1).
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Scout {
-    /// Acceptors that have not answered yet.
-    pub waitfor: Arc<BTreeSet<AcceptorId>>,
-    /// All that the answers said was accepted.
-    pub pvalues: Arc<BTreeSet<PValue>>,
-    /// What each promise reported. Only the bug `pmax_most` remembers it.
-    pub reports: BTreeMap<AcceptorId, Arc<BTreeSet<PValue>>>,
-}
-
-/// A commander: one attempt to get its pvalue accepted by a majority (phase 2).
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Commander {
-    /// Acceptors that have not voted yet.
-    pub waitfor: Arc<BTreeSet<AcceptorId>>,
-}
-
-/// What becomes of a scout or commander after a message.
-#[derive(PartialEq, Eq)]
-enum ThreadStatus {
-    Running,
-    Exited,
-}
-
 impl Leader {
-    /// A leader before its first run: passive, knowing nothing.
+    /// Creates a passive leader that has not yet spawned a scout.
     pub fn new(id: LeaderId) -> Self {
         Self {
             id,
@@ -69,15 +55,58 @@ impl Leader {
             ..Self::default()
         }
     }
+
+    /// Starts phase 1 by spawning a scout for a new ballot.
+    ///
+    /// Figure 7 does this at startup and on every preemption. Here the caller decides when, unless
+    /// the configuration says [`OnPreempted::Rescout`].
+    pub fn run_for_office(&mut self, ctx: &Context, effects: &mut Effects) {
+        self.start_phase1(ctx, self.next_ballot(ctx), effects);
+    }
+
+    /// Becomes passive and spawns a scout for `ballot`.
+    ///
+    /// For safety, `ballot` must belong to this leader and be higher than any it has used.
+    pub fn start_phase1(&mut self, ctx: &Context, ballot: Ballot, effects: &mut Effects) {
+        self.active = false;
+        self.ballot_num = ballot;
+        self.has_scouted = true;
+        self.preempted_by = None;
+        effects.record_branch(HandlerBranch::SpawnScout { ballot });
+        let scout = Scout::spawn(ctx, ballot, effects);
+        self.scouts.insert(ballot, scout);
+    }
+
+    /// Pings the leader that preempted this one, if any (section 3).
+    pub fn ping(&self, effects: &mut Effects) {
+        if let Some(rival) = self.preempted_by {
+            effects.record_branch(HandlerBranch::PingSent { rival });
+            effects.send(rival.leader, Message::Ping { ballot: rival });
+        }
+    }
+
+    /// Retransmits the `p1a` of each scout and the `p2a` of each commander to the acceptors that
+    /// have not replied. The paper assumes reliable channels instead.
+    pub fn resend(&self, effects: &mut Effects) {
+        for (&ballot, scout) in &self.scouts {
+            scout.send_p1a(ballot, effects);
+        }
+        for (&pvalue, commander) in &self.commanders {
+            commander.send_p2a(pvalue, effects);
+        }
+    }
 }
 
 impl Role for Leader {
-    /// Handles one message, also of its own scouts and commanders.
     fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
         match (message, from) {
-            (Message::Propose { slot, command }, _) => {
-                self.on_propose(ctx, *slot, *command, effects);
+            (&Message::Propose { slot, command }, _) => {
+                self.on_propose(ctx, slot, command, effects);
             }
+            (Message::Adopted { ballot, pvalues }, _) => {
+                self.on_adopted(ctx, *ballot, pvalues, effects);
+            }
+            (&Message::Preempted { ballot }, _) => self.on_preempted(ctx, ballot, effects),
             (
                 Message::P1b {
                     ballot_num,
@@ -85,98 +114,37 @@ impl Role for Leader {
                     to,
                 },
                 ProcessId::Acceptor(acceptor),
-            ) => {
-                self.on_p1b(ctx, *to, acceptor, *ballot_num, accepted, effects);
+            ) => self.route_p1b(ctx, *to, acceptor, *ballot_num, accepted, effects),
+            (&Message::P2b { ballot_num, to }, ProcessId::Acceptor(acceptor)) => {
+                self.route_p2b(ctx, to, acceptor, ballot_num, effects);
             }
-            (Message::P2b { ballot_num, to }, ProcessId::Acceptor(acceptor)) => {
-                self.on_p2b(ctx, *to, acceptor, *ballot_num, effects);
+            (&Message::Ping { ballot }, _) => {
+                effects.record_branch(HandlerBranch::PingAnswered { ballot });
+                effects.send(from, Message::Pong { ballot });
             }
-            (Message::Ping { ballot }, _) => {
-                effects.record_branch(HandlerBranch::PingAnswered { ballot: *ballot });
-                effects.send(from, Message::Pong { ballot: *ballot });
+            // A pong only postpones a timeout, and timers belong to the caller.
+            (&Message::Pong { ballot }, _) => {
+                let rival = self.preempted_by;
+                effects.record_branch(HandlerBranch::PongReceived { ballot, rival });
             }
-            // What a pong is good for is a matter of time, which the protocol does not know.
-            (Message::Pong { ballot }, _) => {
-                effects.record_branch(HandlerBranch::PongReceived {
-                    ballot: *ballot,
-                    rival: self.preempted_by,
-                });
-            }
-            (Message::Adopted { ballot, pvalues }, _) => {
-                self.on_adopted(ctx, *ballot, pvalues, effects);
-            }
-            (Message::Preempted { ballot }, _) => self.on_preempted(ctx, *ballot, effects),
             _ => {}
         }
     }
 
-    /// Runs for office: a new scout with a ballot above all that this leader has seen. Proposals, commanders and older
-    /// scouts stay.
-    fn run_for_office(&mut self, ctx: &Context, effects: &mut Effects) {
-        self.active = false;
-        // D7: ballot_num only grows, and no two scouts share a ballot.
-        let highest = self.preempted_by.unwrap_or(self.ballot_num);
-        let seqnum = if self.has_scouted {
-            highest.seqnum.saturating_add(1)
-        } else {
-            0
-        };
-        self.ballot_num = Ballot {
-            seqnum,
-            leader: self.id,
-        };
-        self.has_scouted = true;
-        self.preempted_by = None;
-        effects.record_branch(HandlerBranch::SpawnScout {
-            ballot: self.ballot_num,
-        });
-        self.scouts.insert(self.ballot_num, Scout::start(ctx));
-        effects.broadcast(
-            ctx.cluster.acceptors(),
-            &Message::P1a {
-                ballot: self.ballot_num,
-            },
-        );
-    }
-
-    /// Asks the leader that preempted it whether it is still there (paper, section 3).
-    fn ping(&self, effects: &mut Effects) {
-        if let Some(rival) = self.preempted_by {
-            effects.record_branch(HandlerBranch::PingSent { rival });
-            effects.send(rival.leader, Message::Ping { ballot: rival });
-        }
-    }
-
-    /// Scouts and commanders at work send again to the acceptors that they wait for.
-    fn resend(&self, _: &Context, effects: &mut Effects) {
-        for (&ballot, scout) in &self.scouts {
-            effects.broadcast(scout.waitfor.iter().copied(), &Message::P1a { ballot });
-        }
-        for (&pvalue, commander) in &self.commanders {
-            effects.broadcast(commander.waitfor.iter().copied(), &Message::P2a { pvalue });
-        }
-    }
-
-    /// A crash: scouts, commanders and wishes are gone; `ballot_num` survives if it is in stable storage.
     fn lose_volatile_state(&mut self, ctx: &Context) {
-        let fresh = Self::new(self.id);
-        *self = if ctx.config.is_stable(StableField::LeaderBallotNum) {
-            Self {
-                ballot_num: self.ballot_num,
-                has_scouted: self.has_scouted,
-                ..fresh
-            }
-        } else {
-            fresh
-        };
+        let old = std::mem::replace(self, Self::new(self.id));
+        if ctx.config.is_stable(StableField::LeaderBallotNum) {
+            self.ballot_num = old.ballot_num;
+            self.has_scouted = old.has_scouted;
+        }
     }
 }
 
+// The handlers of Figure 7.
 impl Leader {
-    /// A replica wants this command in this slot.
+    /// Records the first proposal for `slot` and, if the leader is active, starts phase 2 for it.
     fn on_propose(&mut self, ctx: &Context, slot: Slot, command: CommandId, effects: &mut Effects) {
-        // Invariant C1: one command a slot and ballot, so the first proposal for a slot stays.
-        if let Some(&kept) = self.proposals.get(&slot) {
+        if let Some(kept) = self.existing_proposal(ctx, slot) {
             effects.record_branch(HandlerBranch::ProposeSlotTaken {
                 slot,
                 command,
@@ -195,8 +163,10 @@ impl Leader {
         }
     }
 
-    /// A majority promised this ballot. A leader that waits after a preemption may hear of it late, and leads again: that's
-    /// safe, as acceptors go on refusing it. In the paper it has a higher ballot by then.
+    /// Becomes active and starts phase 2 for every proposal, after merging in `pvalues`.
+    ///
+    /// Under [`OnPreempted::Wait`] a preempted leader keeps its ballot, so a late `adopted` can
+    /// still activate it. That is safe: acceptors that have moved on reject its commanders.
     fn on_adopted(
         &mut self,
         ctx: &Context,
@@ -204,45 +174,33 @@ impl Leader {
         pvalues: &BTreeSet<PValue>,
         effects: &mut Effects,
     ) {
-        if ballot != self.ballot_num {
-            effects.record_branch(HandlerBranch::AdoptedStale {
-                ballot,
-                ballot_num: self.ballot_num,
-            });
+        let ballot_num = self.ballot_num;
+        if ballot != ballot_num {
+            effects.record_branch(HandlerBranch::AdoptedStale { ballot, ballot_num });
             return;
         }
         effects.record_branch(HandlerBranch::Adopted { ballot });
-        self.merge_pmax(pvalues, effects);
-        self.active = true;
-        for (slot, command) in self.proposals.clone() {
-            self.spawn_commander(ctx, slot, command, effects);
-        }
-    }
-
-    /// The paper's `proposals ◁ pmax`. C2: what a majority may already have chosen takes the place of what this leader
-    /// wanted in the same slot.
-    fn merge_pmax(&mut self, pvalues: &BTreeSet<PValue>, effects: &mut Effects) {
-        for (slot, accepted) in pmax(pvalues) {
+        // proposals := proposals ◁ pmax(pvals)
+        for (slot, accepted) in self.pvalues_to_repropose(ctx, pvalues) {
             let own = self.proposals.insert(slot, accepted.command);
             effects.record_branch(HandlerBranch::Pmax { accepted, own });
         }
+        for (slot, command) in self.proposals.clone() {
+            self.spawn_commander(ctx, slot, command, effects);
+        }
+        self.active = true;
     }
 
-    /// Another leader has a higher ballot.
+    /// Becomes passive if `by` is higher than `ballot_num`.
     fn on_preempted(&mut self, ctx: &Context, by: Option<Ballot>, effects: &mut Effects) {
-        if by <= Some(self.ballot_num) {
-            effects.record_branch(HandlerBranch::PreemptedStale {
-                by,
-                ballot_num: self.ballot_num,
-            });
+        let ballot_num = self.ballot_num;
+        if by <= Some(ballot_num) {
+            effects.record_branch(HandlerBranch::PreemptedStale { by, ballot_num });
             return;
         }
         self.active = false;
         self.preempted_by = self.preempted_by.max(by);
-        effects.record_branch(HandlerBranch::Preempted {
-            by,
-            ballot_num: self.ballot_num,
-        });
+        effects.record_branch(HandlerBranch::Preempted { by, ballot_num });
         if ctx.config.on_preempted == OnPreempted::Rescout {
             self.run_for_office(ctx, effects);
         }
@@ -261,11 +219,14 @@ impl Leader {
             command,
         };
         effects.record_branch(HandlerBranch::SpawnCommander { pvalue });
-        self.commanders.insert(pvalue, Commander::start(ctx));
-        effects.broadcast(ctx.cluster.acceptors(), &Message::P2a { pvalue });
+        let commander = Commander::spawn(ctx, pvalue, effects);
+        self.commanders.insert(pvalue, commander);
     }
+}
 
-    fn on_p1b(
+// Delivery of replies to scouts and commanders.
+impl Leader {
+    fn route_p1b(
         &mut self,
         ctx: &Context,
         to: Ballot,
@@ -274,19 +235,18 @@ impl Leader {
         accepted: &BTreeSet<PValue>,
         effects: &mut Effects,
     ) {
-        // D4 holds only if an answer counts for none but the scout that it answers.
-        let Some(scout) = self.scouts.get_mut(&to) else {
-            effects.record_branch(HandlerBranch::P1bWithoutScout { ballot: to, from });
+        let ballot = self.addressed_scout(ctx, to, ballot_num);
+        let Some(scout) = self.scouts.get_mut(&ballot) else {
+            effects.record_branch(HandlerBranch::P1bWithoutScout { ballot, from });
             return;
         };
-        if scout.on_p1b(ctx, (self.id, to), from, ballot_num, accepted, effects)
-            == ThreadStatus::Exited
-        {
-            self.scouts.remove(&to);
+        let status = scout.on_p1b(ctx, (self.id, ballot), from, ballot_num, accepted, effects);
+        if status == ThreadStatus::Exited {
+            self.scouts.remove(&ballot);
         }
     }
 
-    fn on_p2b(
+    fn route_p2b(
         &mut self,
         ctx: &Context,
         to: PValue,
@@ -294,191 +254,89 @@ impl Leader {
         ballot_num: Option<Ballot>,
         effects: &mut Effects,
     ) {
-        // D1 holds only if an answer counts for none but the commander that it answers.
-        let Some(commander) = self.commanders.get_mut(&to) else {
-            effects.record_branch(HandlerBranch::P2bWithoutCommander { pvalue: to, from });
+        let pvalue = self.addressed_commander(ctx, to, ballot_num);
+        let Some(commander) = self.commanders.get_mut(&pvalue) else {
+            effects.record_branch(HandlerBranch::P2bWithoutCommander { pvalue, from });
             return;
         };
-        if commander.on_p2b(ctx, (self.id, to), from, ballot_num, effects) == ThreadStatus::Exited {
-            self.commanders.remove(&to);
+        let status = commander.on_p2b(ctx, (self.id, pvalue), from, ballot_num, effects);
+        if status == ThreadStatus::Exited {
+            self.commanders.remove(&pvalue);
         }
     }
 }
 
-/// For each slot what was accepted under the highest ballot (paper, section 2.3). At most one command a ballot and slot:
-/// A4.
-pub fn pmax(pvalues: &BTreeSet<PValue>) -> BTreeMap<Slot, PValue> {
-    // Sorted by slot, then ballot: the last entry of a slot, its highest ballot, is what stays in the map.
-    pvalues
-        .iter()
-        .map(|pvalue| (pvalue.slot, *pvalue))
-        .collect()
-}
-
-impl Scout {
-    fn start(ctx: &Context) -> Self {
-        let waitfor = Arc::new(ctx.cluster.acceptors().collect());
-        Self {
-            waitfor,
-            pvalues: Arc::default(),
-            reports: BTreeMap::new(),
+// The lines of Figure 7, and of the routing above, that a bug can change.
+impl Leader {
+    /// `(r' + 1, self())`, or `(0, self())` for the first election. No ballot is ever used twice
+    /// (invariant D7).
+    fn next_ballot(&self, ctx: &Context) -> Ballot {
+        let highest = self.preempted_by.unwrap_or(self.ballot_num);
+        let seqnum = if self.has_scouted {
+            highest.seqnum.saturating_add(1)
+        } else {
+            0
+        };
+        if ctx.has_bug(Bug::NoTiebreak) {
+            let leader = LeaderId(0);
+            return Ballot { seqnum, leader };
         }
+        let leader = self.id;
+        Ballot { seqnum, leader }
     }
 
-    fn on_p1b(
-        &mut self,
+    /// `∃c' : ⟨s, c'⟩ ∈ proposals`. Invariant C1: at most one commander per ballot and slot.
+    fn existing_proposal(&self, ctx: &Context, slot: Slot) -> Option<CommandId> {
+        if ctx.has_bug(Bug::OverwriteProposal) {
+            return None;
+        }
+        self.proposals.get(&slot).copied()
+    }
+
+    /// `pmax(pvals)`. Invariant C2: a command that may have been chosen in a lower ballot replaces
+    /// the leader's own proposal for that slot.
+    fn pvalues_to_repropose(
+        &self,
         ctx: &Context,
-        (leader, ballot): (LeaderId, Ballot),
-        from: AcceptorId,
-        ballot_num: Option<Ballot>,
-        accepted: &BTreeSet<PValue>,
-        effects: &mut Effects,
-    ) -> ThreadStatus {
-        match ballot_num.cmp(&Some(ballot)) {
-            Ordering::Equal => {
-                Arc::make_mut(&mut self.pvalues).extend(accepted);
-                // Answers are counted by acceptor, so that a duplicate counts once.
-                let first = Arc::make_mut(&mut self.waitfor).remove(&from);
-                let count = tally(ctx, first, &self.waitfor, Phase::One);
-                effects.record_branch(HandlerBranch::P1bCounted {
-                    ballot,
-                    from,
-                    ballot_num,
-                    count,
-                });
-                if !has_quorum(ctx, &self.waitfor, Phase::One) {
-                    return ThreadStatus::Running;
-                }
-                effects.record_branch(HandlerBranch::P1bQuorum { ballot });
-                effects.send(
-                    leader,
-                    Message::Adopted {
-                        ballot,
-                        pvalues: Arc::clone(&self.pvalues),
-                    },
-                );
-                ThreadStatus::Exited
-            }
-            Ordering::Greater => {
-                effects.record_branch(HandlerBranch::P1bPreempted {
-                    ballot,
-                    from,
-                    by: ballot_num,
-                });
-                effects.send(leader, Message::Preempted { ballot: ballot_num });
-                ThreadStatus::Exited
-            }
-            // An acceptor that answers p1a(b) has at least b.
-            Ordering::Less => ThreadStatus::Running,
+        pvalues: &BTreeSet<PValue>,
+    ) -> BTreeMap<Slot, PValue> {
+        if let Some(own) = &ctx.own
+            && own.0.leads()
+        {
+            return pmax(&own.chosen(&self.proposals, pvalues));
         }
-    }
-}
-
-impl Commander {
-    fn start(ctx: &Context) -> Self {
-        Self {
-            waitfor: Arc::new(ctx.cluster.acceptors().collect()),
+        if ctx.has_bug(Bug::IgnorePvalues) {
+            return BTreeMap::new();
         }
-    }
-
-    fn on_p2b(
-        &mut self,
-        ctx: &Context,
-        (leader, pvalue): (LeaderId, PValue),
-        from: AcceptorId,
-        ballot_num: Option<Ballot>,
-        effects: &mut Effects,
-    ) -> ThreadStatus {
-        match ballot_num.cmp(&Some(pvalue.ballot)) {
-            Ordering::Equal => {
-                // Votes are counted by acceptor, too.
-                let first = Arc::make_mut(&mut self.waitfor).remove(&from);
-                let count = tally(ctx, first, &self.waitfor, Phase::Two);
-                effects.record_branch(HandlerBranch::P2bCounted {
-                    pvalue,
-                    from,
-                    ballot_num,
-                    count,
-                });
-                if !has_quorum(ctx, &self.waitfor, Phase::Two) {
-                    return ThreadStatus::Running;
-                }
-                effects.record_branch(HandlerBranch::P2bQuorum { pvalue });
-                let decision = Message::Decision {
-                    slot: pvalue.slot,
-                    command: pvalue.command,
-                };
-                effects.broadcast(ctx.cluster.replicas(), &decision);
-                ThreadStatus::Exited
-            }
-            Ordering::Greater => {
-                effects.record_branch(HandlerBranch::P2bPreempted {
-                    pvalue,
-                    from,
-                    by: ballot_num,
-                });
-                effects.send(leader, Message::Preempted { ballot: ballot_num });
-                ThreadStatus::Exited
-            }
-            // The paper's `else` exits here, too: a p2a overtook the p1a that should have raised ballot_num.
-            Ordering::Less => {
-                let exits = ctx.config.lower_p2b == OnLowerP2b::Exit;
-                effects.record_branch(HandlerBranch::P2bLower {
-                    pvalue,
-                    from,
-                    ballot_num,
-                    exits,
-                });
-                if !exits {
-                    return ThreadStatus::Running;
-                }
-                effects.send(leader, Message::Preempted { ballot: ballot_num });
-                ThreadStatus::Exited
-            }
+        let mut selected = if ctx.has_bug(Bug::PmaxLowest) {
+            pmin(pvalues)
+        } else {
+            pmax(pvalues)
+        };
+        if ctx.has_bug(Bug::PreferOwnProposal) {
+            selected.retain(|slot, _| !self.proposals.contains_key(slot));
         }
+        selected
     }
-}
 
-/// How an answer counted, and how many more the leader waits for.
-fn tally(ctx: &Context, first: bool, waitfor: &BTreeSet<AcceptorId>, phase: Phase) -> Tally {
-    let missing = ctx.replies_still_needed(ctx.effective_quorum_size(phase), waitfor.len()) as u8;
-    Tally {
-        is_new: first,
-        waitfor_len: waitfor.len() as u8,
-        still_needed: missing,
-    }
-}
-
-/// Whether so many answered that those waited for are fewer than half: the paper's `|waitfor| < n/2`.
-fn has_quorum(ctx: &Context, waitfor: &BTreeSet<AcceptorId>, phase: Phase) -> bool {
-    ctx.replies_still_needed(ctx.effective_quorum_size(phase), waitfor.len()) == 0
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn pvalue(seqnum: u32, leader: u8, slot: u32, command: u16) -> PValue {
-        PValue {
-            slot: Slot(slot),
-            ballot: Ballot {
-                seqnum,
-                leader: LeaderId(leader),
-            },
-            command: CommandId(command),
+    /// A `p1b` counts only for the scout whose `p1a` it answers.
+    fn addressed_scout(&self, ctx: &Context, to: Ballot, ballot_num: Option<Ballot>) -> Ballot {
+        if ctx.has_bug(Bug::StaleP1b)
+            && let Some((&newest, _)) = self.scouts.last_key_value()
+            && ballot_num <= Some(newest)
+        {
+            return newest;
         }
+        to
     }
 
-    #[test]
-    fn pmax_takes_the_highest_ballot_of_each_slot() {
-        let pvalues = BTreeSet::from([
-            pvalue(0, 0, 1, 0),
-            pvalue(0, 1, 1, 1),
-            pvalue(0, 0, 2, 1),
-            pvalue(1, 0, 2, 2),
-        ]);
-        let expected =
-            BTreeMap::from([(Slot(1), pvalue(0, 1, 1, 1)), (Slot(2), pvalue(1, 0, 2, 2))]);
-        assert_eq!(pmax(&pvalues), expected);
+    /// A `p2b` counts only for the commander whose `p2a` it answers.
+    fn addressed_commander(&self, ctx: &Context, to: PValue, ballot_num: Option<Ballot>) -> PValue {
+        if ctx.has_bug(Bug::StaleP2b) {
+            let is_match =
+                |other: &PValue| other.slot == to.slot && Some(other.ballot) == ballot_num;
+            return self.commanders.keys().copied().find(is_match).unwrap_or(to);
+        }
+        to
     }
 }

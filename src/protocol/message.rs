@@ -1,116 +1,163 @@
-//! What processes say to each other (paper, sections 2 and 3).
+//! The messages that processes exchange (sections 2 and 3).
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::str::FromStr;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
-use super::config_value::choice;
-use super::{Ballot, CommandId, Field, FieldValue, OpResult, PValue, Slot};
+use super::ballot::{Ballot, PValue, Slot};
+use super::command::{CommandId, OpResult};
 
-/// A message. Scouts and commanders are part of their leader's process and have no address of their own, so what
-/// answers one carries which: `p1b` the scout's ballot, `p2b` the commander's pvalue (the field `to`).
+/// A protocol message. The sender and recipient are not part of it.
+///
+/// Scouts and commanders have no addresses of their own here, so `p1b` and `p2b` have a field that
+/// the paper's do not: `to` echoes the request, and identifies the scout or commander that sent it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[allow(missing_docs)]
 pub enum Message {
-    /// Client to replica: please perform this.
-    Request { command: CommandId },
-    /// Replica to client: performed, and this came out.
-    Response {
+    /// From a client to a replica: perform a command.
+    Request {
+        /// The command to perform.
         command: CommandId,
+    },
+    /// From a replica to a client: a command has been performed.
+    Response {
+        /// The command that was performed.
+        command: CommandId,
+        /// Its result.
         result: OpResult,
     },
-    /// Replica to leader: "Op`slot` should be `command`".
-    Propose { slot: Slot, command: CommandId },
-    /// Commander to replica: "Op`slot` is `command`".
-    Decision { slot: Slot, command: CommandId },
-    /// Replica to replica: tell me the decision of this slot if you know it.
-    Learn { slot: Slot },
-    /// Leader to the leader that preempted it with this ballot: are you still there?
-    Ping { ballot: Ballot },
-    /// The answer to a ping.
-    Pong { ballot: Ballot },
-    /// Scout to acceptor: prepare.
-    P1a { ballot: Ballot },
-    /// Acceptor to scout: the promise, or the higher ballot that forbids it; and all that was accepted.
+    /// From a replica to a leader: try to get a command decided in a slot.
+    Propose {
+        /// The slot to fill.
+        slot: Slot,
+        /// The proposed command.
+        command: CommandId,
+    },
+    /// From a commander, or a replica answering `learn`, to a replica: a slot has been decided.
+    Decision {
+        /// The decided slot.
+        slot: Slot,
+        /// The decided command.
+        command: CommandId,
+    },
+    /// From a replica to another replica: resend a decision. Not in the paper.
+    Learn {
+        /// The slot whose decision the sender is missing.
+        slot: Slot,
+    },
+    /// From a passive leader to the leader that it monitors (section 3).
+    Ping {
+        /// The ballot of the monitored leader.
+        ballot: Ballot,
+    },
+    /// The reply to a `ping`.
+    Pong {
+        /// The ballot in the `ping`.
+        ballot: Ballot,
+    },
+    /// From a scout to an acceptor: adopt a ballot. Lamport's *prepare* request.
+    P1a {
+        /// The scout's ballot.
+        ballot: Ballot,
+    },
+    /// From an acceptor to a scout: a promise if `ballot_num` is `to`, otherwise a rejection.
     P1b {
+        /// The acceptor's ballot after handling the `p1a`.
         ballot_num: Option<Ballot>,
+        /// The pvalues that the acceptor has accepted.
         accepted: Arc<BTreeSet<PValue>>,
+        /// The ballot of the `p1a`.
         to: Ballot,
     },
-    /// Commander to acceptor: accept this.
-    P2a { pvalue: PValue },
-    /// Acceptor to commander: its `ballot_num`; equal to the commander's, it is a vote.
+    /// From a commander to an acceptor: accept a pvalue. Lamport's *accept* request.
+    P2a {
+        /// The commander's pvalue.
+        pvalue: PValue,
+    },
+    /// From an acceptor to a commander: a vote if `ballot_num` is the ballot of `to`, otherwise a
+    /// rejection.
     P2b {
+        /// The acceptor's ballot after handling the `p2a`.
         ballot_num: Option<Ballot>,
+        /// The pvalue of the `p2a`.
         to: PValue,
     },
-    /// Scout to its own leader: elected, and this is what a majority had accepted.
+    /// From a scout to its leader: a quorum has adopted the ballot.
     Adopted {
+        /// The scout's ballot.
         ballot: Ballot,
+        /// The union of the pvalues that the quorum reported.
         pvalues: Arc<BTreeSet<PValue>>,
     },
-    /// Scout or commander to its own leader: there is a higher ballot (`None` only with `lower_p2b: exit`).
-    Preempted { ballot: Option<Ballot> },
+    /// From a scout or commander to its leader: an acceptor has adopted another ballot.
+    Preempted {
+        /// The acceptor's ballot. It can be `None` only under [`super::OnLowerP2b::Exit`].
+        ballot: Option<Ballot>,
+    },
 }
 
-choice! {
-    /// The kinds of messages, by the paper's names.
-    MessageKind {
-        /// A client asks a replica to perform a command: `request(A)`.
-        Request = "request",
-        /// A replica answers a client: `response(A, v1)`.
-        Response = "response",
-        /// A replica asks a leader to give a slot to a command: `propose(1, A)`.
-        Propose = "propose",
-        /// A leader, or another replica, tells a replica which command a slot has: `decision(1, A)`.
-        Decision = "decision",
-        /// A replica asks another one which command a slot has: `learn(1)`.
-        Learn = "learn",
-        /// A leader asks the one that preempted it whether it is still there: `ping(0.1)`.
-        Ping = "ping",
-        /// The other leader answers: `pong(0.1)`.
-        Pong = "pong",
-        /// A leader asks an acceptor for a promise: `p1a(0.0)`.
-        P1a = "p1a",
-        /// The acceptor answers with its ballot and all that it has accepted: `p1b(0.0, [(0.0, 1, A)])`. If that is the ballot
-        /// that it was asked with, it has promised. Otherwise it refuses: `p1b(0.1, [], to 0.0)`.
-        P1b = "p1b",
-        /// A leader asks an acceptor to accept a command for a slot: `p2a(0.0, 1, A)`.
-        P2a = "p2a",
-        /// The acceptor answers with its ballot: `p2b(0.0, 1)`. If that is the ballot that it was asked with, it has accepted.
-        /// Otherwise it refuses: `p2b(0.1, 1, to 0.0)`.
-        P2b = "p2b",
-        /// A scout tells its leader that a majority has promised: `adopted(0.0, [(0.0, 1, A)])`. In flight only with the rule
-        /// `local stepped`.
-        Adopted = "adopted",
-        /// A scout or a commander tells its leader of a higher ballot: `preempted(0.1)`. In flight only with the rule
-        /// `local stepped`.
-        Preempted = "preempted",
-    }
+/// The kind of a [`Message`], without its fields.
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Debug,
+    Serialize,
+    Deserialize,
+    Display,
+    EnumString,
+    IntoStaticStr,
+    VariantArray,
+)]
+#[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
+pub enum MessageKind {
+    /// [`Message::Request`]
+    Request,
+    /// [`Message::Response`]
+    Response,
+    /// [`Message::Propose`]
+    Propose,
+    /// [`Message::Decision`]
+    Decision,
+    /// [`Message::Learn`]
+    Learn,
+    /// [`Message::Ping`]
+    Ping,
+    /// [`Message::Pong`]
+    Pong,
+    /// [`Message::P1a`]
+    P1a,
+    /// [`Message::P1b`]
+    P1b,
+    /// [`Message::P2a`]
+    P2a,
+    /// [`Message::P2b`]
+    P2b,
+    /// [`Message::Adopted`]
+    Adopted,
+    /// [`Message::Preempted`]
+    Preempted,
 }
 
-impl FromStr for MessageKind {
-    /// What was expected.
-    type Err = String;
+impl MessageKind {
+    /// All kinds, in declaration order.
+    pub const ALL: &[Self] = Self::VARIANTS;
 
-    fn from_str(name: &str) -> Result<Self, String> {
-        let found = Self::ALL.iter().find(|kind| kind.name() == name);
-        let names = || {
-            Self::ALL
-                .iter()
-                .map(|kind| kind.name())
-                .collect::<Vec<_>>()
-                .join(", ")
-        };
-        found.copied().ok_or_else(|| format!("one of {}", names()))
+    /// Returns the paper's name for this kind of message, such as `p1a`.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 
 impl Message {
-    /// Which kind of message it is.
+    /// Returns the kind of this message.
     pub const fn kind(&self) -> MessageKind {
         match self {
             Self::Request { .. } => MessageKind::Request,
@@ -129,75 +176,7 @@ impl Message {
         }
     }
 
-    /// What it carries, in the order in which it is written. `to` is left out where it goes without saying.
-    pub fn fields(&self) -> Vec<Field> {
-        let answered = |to: Ballot, ballot_num: Option<Ballot>| {
-            (Some(to) != ballot_num).then(|| ("to", to.into()))
-        };
-        match self {
-            Self::Request { command } => vec![("command", (*command).into())],
-            Self::Response { command, result } => {
-                vec![
-                    ("command", (*command).into()),
-                    ("result", FieldValue::Text(result.to_string())),
-                ]
-            }
-            Self::Propose { slot, command } | Self::Decision { slot, command } => {
-                vec![("slot", (*slot).into()), ("command", (*command).into())]
-            }
-            Self::Learn { slot } => vec![("slot", (*slot).into())],
-            Self::Ping { ballot } | Self::Pong { ballot } | Self::P1a { ballot } => {
-                vec![("ballot", (*ballot).into())]
-            }
-            Self::P1b {
-                ballot_num,
-                accepted,
-                to,
-            } => {
-                let parts = [
-                    ("ballot_num", (*ballot_num).into()),
-                    ("accepted", FieldValue::list(accepted.iter())),
-                ];
-                parts
-                    .into_iter()
-                    .chain(answered(*to, *ballot_num))
-                    .collect()
-            }
-            Self::P2a {
-                pvalue:
-                    PValue {
-                        ballot,
-                        slot,
-                        command,
-                    },
-            } => {
-                vec![
-                    ("ballot", (*ballot).into()),
-                    ("slot", (*slot).into()),
-                    ("command", (*command).into()),
-                ]
-            }
-            Self::P2b { ballot_num, to } => {
-                let parts = [
-                    ("ballot_num", (*ballot_num).into()),
-                    ("slot", to.slot.into()),
-                ];
-                parts
-                    .into_iter()
-                    .chain(answered(to.ballot, *ballot_num))
-                    .collect()
-            }
-            Self::Adopted { ballot, pvalues } => {
-                vec![
-                    ("ballot", (*ballot).into()),
-                    ("pvalues", FieldValue::list(pvalues.iter())),
-                ]
-            }
-            Self::Preempted { ballot } => vec![("ballot", (*ballot).into())],
-        }
-    }
-
-    /// The command that it speaks of.
+    /// Returns the command that the message is about, if it is about exactly one.
     pub const fn command(&self) -> Option<CommandId> {
         match self {
             Self::Request { command }
@@ -209,7 +188,7 @@ impl Message {
         }
     }
 
-    /// The slot that it speaks of.
+    /// Returns the slot that the message is about, if it is about exactly one.
     pub const fn slot(&self) -> Option<Slot> {
         match self {
             Self::Propose { slot, .. } | Self::Decision { slot, .. } | Self::Learn { slot } => {
@@ -220,7 +199,8 @@ impl Message {
         }
     }
 
-    /// The ballot that it carries; an acceptor's answer carries its `ballot_num`.
+    /// Returns the ballot that the message carries, if any. For an acceptor's reply, this is the
+    /// acceptor's `ballot_num`.
     pub const fn ballot(&self) -> Option<Ballot> {
         match self {
             Self::P1a { ballot }
@@ -234,7 +214,8 @@ impl Message {
         }
     }
 
-    /// The ballot of the attempt that it belongs to: an answer belongs to the one that it answers, whatever it carries.
+    /// Returns the ballot of the exchange that the message belongs to. For an acceptor's reply,
+    /// this is the ballot of the request, even if the reply is a rejection.
     pub const fn request_ballot(&self) -> Option<Ballot> {
         match self {
             Self::P1b { to, .. } => Some(*to),
@@ -244,7 +225,8 @@ impl Message {
         }
     }
 
-    /// Whether its sender can send it again, in most cases because it waits for an answer.
+    /// Returns `true` if the sender can repeat the message on a timer. Replies are only ever
+    /// repeated in answer to a repeated request.
     pub const fn is_retransmittable(&self) -> bool {
         matches!(
             self,
@@ -257,33 +239,67 @@ impl Message {
         )
     }
 
-    /// Whether it goes from a scout or commander to its own leader, inside one machine: never lost, never duplicated.
+    /// Returns `true` if the message stays within a leader's process, where it cannot be lost or
+    /// duplicated.
     pub const fn is_local(&self) -> bool {
         matches!(self, Self::Adopted { .. } | Self::Preempted { .. })
     }
 }
 
 impl fmt::Display for Message {
-    /// `p1b(0.1, [(0.0, 1, A)], to 0.0)`, and with `{:#}` with the slides' brackets.
+    /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, ⊥ is written
+    /// `0`, and the `#` flag puts pvalues in angle brackets.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}(", self.kind().name())?;
-        for (nth, (name, value)) in self.fields().into_iter().enumerate() {
-            let name = if name == "to" {
-                format!("{name} ")
-            } else {
-                String::new()
-            };
-            write!(f, "{}{name}", if nth > 0 { ", " } else { "" })?;
-            value.fmt(f)?;
+        write!(f, "{}(", self.kind())?;
+        match self {
+            Self::Request { command } => write!(f, "{command}")?,
+            Self::Response { command, result } => write!(f, "{command}, {result}")?,
+            Self::Propose { slot, command } | Self::Decision { slot, command } => {
+                write!(f, "{slot}, {command}")?;
+            }
+            Self::Learn { slot } => write!(f, "{slot}")?,
+            Self::Ping { .. } | Self::Pong { .. } | Self::P1a { .. } | Self::Preempted { .. } => {
+                write_ballot(f, self.ballot())?;
+            }
+            Self::P1b {
+                accepted: pvalues, ..
+            }
+            | Self::Adopted { pvalues, .. } => {
+                write_ballot(f, self.ballot())?;
+                f.write_str(", ")?;
+                write_pvalues(f, pvalues)?;
+            }
+            Self::P2a { pvalue } => {
+                write!(f, "{}, {}, {}", pvalue.ballot, pvalue.slot, pvalue.command)?;
+            }
+            Self::P2b { ballot_num, to } => {
+                write_ballot(f, *ballot_num)?;
+                write!(f, ", {}", to.slot)?;
+            }
+        }
+        if let Some(to) = self.request_ballot()
+            && Some(to) != self.ballot()
+        {
+            write!(f, ", to {to}")?;
         }
         f.write_str(")")
     }
 }
 
-/// The words of a message, and the brackets of its lists. It makes no difference what else stands between them.
-pub(crate) fn message_tokens(text: &str) -> impl Iterator<Item = &str> {
-    let words = text
-        .split([' ', ',', '(', ')', '⟨', '⟩'])
-        .flat_map(|word| word.split_inclusive(['[', ']']));
-    words.filter(|word| !word.is_empty())
+fn write_ballot(f: &mut fmt::Formatter<'_>, ballot: Option<Ballot>) -> fmt::Result {
+    match ballot {
+        Some(ballot) => write!(f, "{ballot}"),
+        None => f.write_str("0"),
+    }
+}
+
+fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &BTreeSet<PValue>) -> fmt::Result {
+    f.write_str("[")?;
+    for (index, pvalue) in pvalues.iter().enumerate() {
+        if index > 0 {
+            f.write_str(", ")?;
+        }
+        fmt::Display::fmt(pvalue, f)?;
+    }
+    f.write_str("]")
 }

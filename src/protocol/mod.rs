@@ -1,14 +1,26 @@
-//! The protocol and nothing else: Paxos Made Moderately Complex (van Renesse and Altinbuken, ACM Computing Surveys
-//! 47(3), 2015), role by role, as pure handlers that read like the paper's listing.
+//! The protocol of *Paxos Made Moderately Complex* (van Renesse and Altınbüken, ACM Computing
+//! Surveys 47(3), 2015), as deterministic message handlers.
 //!
-//! A role is a plain struct, and [`Role`] says what it can be asked to do. A handler takes the [`Context`] (rules, cluster,
-//! table of commands), one message, and an [`Effects`] that collects what the process sends and the [`HandlerBranch`]s of what it
-//! did, in the order executed. The same state and message always give the same new state, messages and reasons.
+//! | Type          | Paper     | Invariants |
+//! |---------------|-----------|------------|
+//! | [`Client`]    | section 1 |            |
+//! | [`Replica`]   | Figure 1  | R1 to R5   |
+//! | [`Acceptor`]  | Figure 4  | A1 to A5   |
+//! | [`Commander`] | Figure 6a | C1, C2     |
+//! | [`Scout`]     | Figure 6b |            |
+//! | [`Leader`]    | Figure 7  |            |
 //!
-//! Deliberate bugs stand beside the roles: a [`Sabotaged`] role runs the same handlers, but is told something wrong.
+//! Each role is a plain struct with the paper's variables. Its handlers ([`Role::handle`]) take a
+//! read-only [`Context`] and one [`Message`], update the struct, and append to [`Effects`] the
+//! messages to send and the [`HandlerBranch`]es taken. There is no network, clock or randomness
+//! here; the caller decides which message is delivered next.
 //!
-//! Architecture invariant: no network, no crash, no clock and no randomness is known here, and of text only names, and how
-//! values and messages are written.
+//! [`ProtocolConfig`] selects between published variants of the protocol and can enable deliberate
+//! [`Bug`]s. The handlers follow the figures line by line and do not mention bugs. A line that a
+//! bug can change is a small method of its own, which handles the bug first and ends with the
+//! paper's version.
+//!
+//! Invariants with a `D` (derived) code are not numbered in the paper, but follow from it.
 
 mod acceptor;
 mod ballot;
@@ -16,41 +28,39 @@ mod bug;
 mod client;
 mod cluster;
 mod command;
+mod commander;
 mod config;
-mod config_value;
 mod context;
-mod field;
+mod effects;
 mod handler_branch;
 mod leader;
 mod message;
 mod process;
 mod replica;
 mod role;
-mod saboteur;
+mod scout;
 mod stable_field;
 mod student_program;
 
 pub use acceptor::Acceptor;
-pub use ballot::{Ballot, PValue, Slot};
+pub use ballot::{Ballot, PValue, Slot, pmax};
 pub use bug::Bug;
 pub use client::Client;
-pub use cluster::{Cluster, ClusterSpec};
+pub use cluster::Cluster;
 pub use command::{AppState, Command, CommandId, Op, OpResult};
+pub use commander::Commander;
 pub use config::{
-    ConfigOption, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted,
-    OptionChange, P2aRule, ProtocolConfig,
+    LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, OptionChange, P2aRule,
+    ProtocolConfig, SetChange,
 };
-pub use config_value::SetChange;
-pub(crate) use config_value::{ConfigValue, choice};
-pub use context::{Context, Effects, Phase};
-pub use field::{Field, FieldValue};
+pub use context::{Context, Phase};
+pub use effects::Effects;
 pub use handler_branch::{HandlerBranch, Tally};
-pub use leader::{Commander, Leader, Scout, pmax};
-pub(crate) use message::message_tokens;
+pub use leader::Leader;
 pub use message::{Message, MessageKind};
 pub use process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 pub use replica::Replica;
 pub use role::Role;
-pub use saboteur::Sabotaged;
+pub use scout::Scout;
 pub use stable_field::StableField;
 pub use student_program::{Choice, Program, StudentProgram, Turn};

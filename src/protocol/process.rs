@@ -1,27 +1,17 @@
-//! The processes: clients `C0…`, replicas `R0…`, leaders `L0…`, acceptors `A0…`.
+//! Process identifiers.
 
 use std::fmt;
-use std::str::FromStr;
 
+/// Declares the id type of one role: a zero-based index, written after the role's letter.
 macro_rules! process_id {
-    ($name:ident, $letter:literal, $doc:literal $(, $variant:ident)?) => {
-        #[doc = $doc]
+    ($(#[$doc:meta])* $name:ident = $letter:literal $(, ProcessId::$variant:ident)?) => {
+        $(#[$doc])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
         pub struct $name(pub u8);
 
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 write!(f, concat!($letter, "{}"), self.0)
-            }
-        }
-
-        impl FromStr for $name {
-            type Err = ();
-
-            /// Exactly as it prints: no leading zeros, no other case.
-            fn from_str(text: &str) -> Result<Self, ()> {
-                let digits = text.strip_prefix($letter).ok_or(())?;
-                digits.parse().ok().filter(|number: &u8| number.to_string() == digits).map(Self).ok_or(())
             }
         }
 
@@ -39,43 +29,42 @@ macro_rules! process_id {
     };
 }
 
-process_id!(ClientId, "C", "A client, `C0` the first.", Client);
-process_id!(
-    ReplicaId,
-    "R",
-    "A replica, `R0` the first: it keeps the log and the state machine (the slides: like a learner).",
-    Replica
-);
-process_id!(
-    LeaderId,
-    "L",
-    "A leader, `L0` the first: it gets elected and drives the protocol (the slides: like a proposer).",
-    Leader
-);
-process_id!(
-    AcceptorId,
-    "A",
-    "An acceptor, `A0` the first: it votes on leaders.",
-    Acceptor
-);
-process_id!(
-    ServerId,
-    "S",
-    "A server, `S0` the first: it runs `R0`, `L0` and `A0` (paper, section 4.4)."
-);
+process_id! {
+    /// The id of a client: `C0`, `C1`, …
+    ClientId = "C", ProcessId::Client
+}
+process_id! {
+    /// The id of a replica (Lamport's *learner*): `R0`, `R1`, …
+    ReplicaId = "R", ProcessId::Replica
+}
+process_id! {
+    /// The id of a leader (Lamport's *proposer*): `L0`, `L1`, …
+    LeaderId = "L", ProcessId::Leader
+}
+process_id! {
+    /// The id of an acceptor: `A0`, `A1`, …
+    AcceptorId = "A", ProcessId::Acceptor
+}
+process_id! {
+    /// The id of a server in a colocated cluster (section 4.4): `S0` runs `R0`, `L0` and `A0`.
+    ServerId = "S"
+}
 
-/// Any process of the cluster. The order (clients, replicas, leaders, acceptors) is the fixed order of every list.
+/// The id of any process. Ids are ordered by role, as listed here, and then by index.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[allow(missing_docs)]
 pub enum ProcessId {
+    /// A client.
     Client(ClientId),
+    /// A replica.
     Replica(ReplicaId),
+    /// A leader, including its scouts and commanders.
     Leader(LeaderId),
+    /// An acceptor.
     Acceptor(AcceptorId),
 }
 
 impl ProcessId {
-    /// Its number among the processes of its role.
+    /// Returns the zero-based index of the process among those of its role.
     pub const fn index(self) -> u8 {
         match self {
             Self::Client(id) => id.0,
@@ -93,22 +82,6 @@ impl fmt::Display for ProcessId {
             Self::Replica(id) => id.fmt(f),
             Self::Leader(id) => id.fmt(f),
             Self::Acceptor(id) => id.fmt(f),
-        }
-    }
-}
-
-impl FromStr for ProcessId {
-    type Err = ();
-
-    fn from_str(text: &str) -> Result<Self, ()> {
-        if let Ok(client) = text.parse() {
-            Ok(Self::Client(client))
-        } else if let Ok(replica) = text.parse() {
-            Ok(Self::Replica(replica))
-        } else if let Ok(leader) = text.parse() {
-            Ok(Self::Leader(leader))
-        } else {
-            text.parse().map(Self::Acceptor)
         }
     }
 }

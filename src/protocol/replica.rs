@@ -1,37 +1,44 @@
-//! The replica (paper, Fig. 1; slides "Roles in PMMC"): keeps the log of commands and the state machine.
+//! The replica (Figure 1): proposes client commands and performs decided ones in slot order.
 
 use std::collections::BTreeMap;
 
-use super::{
-    AppState, Bug, CommandId, Context, Effects, HandlerBranch, Message, OnDuplicateRequest,
-    OpResult, ProcessId, ReplicaId, Role, Slot, StableField,
-};
+use super::ballot::Slot;
+use super::bug::Bug;
+use super::command::{AppState, CommandId, OpResult};
+use super::config::OnDuplicateRequest;
+use super::context::Context;
+use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
+use super::message::Message;
+use super::process::{ProcessId, ReplicaId};
+use super::role::Role;
+use super::stable_field::StableField;
 
-/// A replica's state.
+/// The state of a replica (Figure 1).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Replica {
-    /// Its name.
+    /// The replica's id.
     pub id: ReplicaId,
-    /// The next slot for which it has no proposal and knows no decision.
+    /// The next slot in which the replica has not yet proposed a command.
     pub slot_in: Slot,
-    /// The next slot whose decision it needs before it can perform more.
+    /// The next slot to perform. All earlier slots are in `decisions` (invariant R2).
     pub slot_out: Slot,
-    /// Requested, not proposed yet; first in, first out.
+    /// The commands that have been requested but not yet proposed, oldest first.
     pub requests: Vec<CommandId>,
-    /// What it proposed, per slot, and has not seen decided.
+    /// The outstanding proposals, by slot.
     pub proposals: BTreeMap<Slot, CommandId>,
-    /// What was decided, as far as it learned.
+    /// The decisions learned so far, by slot.
     pub decisions: BTreeMap<Slot, CommandId>,
-    /// What it performed, in order.
+    /// The commands performed so far, in order. Not in the paper; used to check invariant R3.
     pub log: Vec<CommandId>,
-    /// The state machine's state.
+    /// The application state: the paper's `state`.
     pub app: AppState,
-    /// What each performed command gave back.
+    /// The result of each performed command, for [`OnDuplicateRequest::Answer`]. Not in the paper.
     pub results: BTreeMap<CommandId, OpResult>,
 }
 
 impl Replica {
-    /// A replica that knows nothing yet.
+    /// Creates a replica in its initial state.
     pub fn new(id: ReplicaId, ctx: &Context) -> Self {
         Self {
             id,
@@ -43,68 +50,43 @@ impl Replica {
 }
 
 impl Role for Replica {
-    /// One step: handles one message.
     fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
-        match (message, from) {
-            (Message::Request { command }, _) => self.on_request(ctx, *command, effects),
-            (Message::Decision { slot, command }, _) => {
-                self.on_decision(ctx, *slot, *command, effects);
-            }
-            (Message::Learn { slot }, _) => self.on_learn(from, *slot, effects),
+        match *message {
+            Message::Request { command } => self.on_request(ctx, command, effects),
+            Message::Decision { slot, command } => self.on_decision(ctx, slot, command, effects),
+            Message::Learn { slot } => self.on_learn(from, slot, effects),
             _ => {}
         }
     }
 
-    /// Proposes again what it proposed and has not seen decided, and asks the other replicas for decisions it missed.
-    fn resend(&self, ctx: &Context, effects: &mut Effects) {
-        for (&slot, &command) in &self.proposals {
-            if !self.decisions.contains_key(&slot) {
-                effects.broadcast(ctx.cluster.leaders(), &Message::Propose { slot, command });
-            }
-        }
-        let last_decided = self
-            .decisions
-            .keys()
-            .next_back()
-            .copied()
-            .unwrap_or_default();
-        let is_missed = |slot: &Slot| !self.decisions.contains_key(slot);
-        for slot in (self.slot_out.0..self.slot_in.max(last_decided).0)
-            .map(Slot)
-            .filter(is_missed)
-        {
-            effects.broadcast(self.other_replicas(ctx), &Message::Learn { slot });
-        }
-    }
-
-    /// A crash: requests, proposals and `slot_in` are gone, unless a rule keeps proposals; the rest survives as far as it is in stable storage.
     fn lose_volatile_state(&mut self, ctx: &Context) {
-        let stable = |field| ctx.config.is_stable(field);
-        let fresh = Self::new(self.id, ctx);
-        let old = std::mem::replace(self, fresh);
-        if stable(StableField::ReplicaDecisions) {
+        let is_stable = |field| ctx.config.is_stable(field);
+        let old = std::mem::replace(self, Self::new(self.id, ctx));
+        if is_stable(StableField::ReplicaDecisions) {
             self.decisions = old.decisions;
         }
-        if stable(StableField::ReplicaApp) {
+        if is_stable(StableField::ReplicaApp) {
             self.app = old.app;
             self.log = old.log;
         }
-        if stable(StableField::ReplicaSlotOut) {
+        if is_stable(StableField::ReplicaSlotOut) {
             self.slot_out = old.slot_out;
         }
-        if stable(StableField::ReplicaResults) {
+        if is_stable(StableField::ReplicaResults) {
             self.results = old.results;
         }
-        self.slot_in = self.slot_out;
         if ctx.config.keeps_proposals {
             self.proposals = old.proposals;
             self.slot_in = old.slot_in;
+        } else {
+            self.slot_in = self.slot_out;
         }
     }
 }
 
+// The handlers and functions of Figure 1.
 impl Replica {
-    /// A client wants this command performed.
+    /// Queues `command` and proposes it if the window allows.
     fn on_request(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
         if ctx.config.duplicate_request == OnDuplicateRequest::Answer
             && self.results.contains_key(&command)
@@ -118,18 +100,17 @@ impl Replica {
         } else {
             self.requests.push(command);
             let slot_in = self.next_undecided_slot(ctx);
-            let window_full = !self.is_within_window(ctx, slot_in);
             effects.record_branch(HandlerBranch::RequestQueued {
                 command,
                 slot_in,
                 slot_out: self.slot_out,
-                window_full,
+                window_full: !self.is_within_window(ctx, slot_in),
             });
         }
         self.propose(ctx, effects);
     }
 
-    /// A slot's command was decided.
+    /// Records the decision and performs every command that is now ready.
     fn on_decision(
         &mut self,
         ctx: &Context,
@@ -137,7 +118,7 @@ impl Replica {
         command: CommandId,
         effects: &mut Effects,
     ) {
-        // Invariant R1: a slot has one decision, so the one known stays.
+        // By invariant R1, a second decision for a slot can only repeat the first.
         if let Some(&known) = self.decisions.get(&slot) {
             effects.record_branch(HandlerBranch::DecisionKnown {
                 slot,
@@ -149,38 +130,40 @@ impl Replica {
             effects.record_branch(HandlerBranch::DecisionNew { slot, command });
         }
         while let Some(&decided) = self.decisions.get(&self.slot_out) {
-            self.requeue_if_displaced(ctx, decided, effects);
+            if let Some(proposed) = self.proposals.remove(&self.slot_out)
+                && self.must_repropose(ctx, proposed, decided)
+            {
+                self.requests.push(proposed);
+                effects.record_branch(HandlerBranch::ProposalDisplaced {
+                    slot: self.slot_out,
+                    command: proposed,
+                    by: decided,
+                });
+            }
             self.perform(ctx, decided, effects);
         }
         self.propose(ctx, effects);
     }
 
-    /// If another command took `slot_out`, what this replica wanted there needs a new slot.
-    fn requeue_if_displaced(&mut self, ctx: &Context, decided: CommandId, effects: &mut Effects) {
-        let Some(proposed) = self.proposals.remove(&self.slot_out) else {
-            return;
-        };
-        let is_lost = ctx.config.has_bug(Bug::NoRepropose);
-        if proposed == decided || self.requests.contains(&proposed) || is_lost {
-            return;
+    /// Moves requests into undecided slots for as long as the window allows.
+    fn propose(&mut self, ctx: &Context, effects: &mut Effects) {
+        while self.is_within_window(ctx, self.slot_in) && !self.requests.is_empty() {
+            let slot = self.slot_in;
+            if !self.decisions.contains_key(&slot) {
+                let command = self.requests.remove(0);
+                self.proposals.insert(slot, command);
+                effects.record_branch(HandlerBranch::ReplicaPropose { slot, command });
+                effects.broadcast(ctx.cluster.leaders(), &Message::Propose { slot, command });
+            }
+            self.slot_in = slot.next();
         }
-        // Liveness: without this the displaced command would never be performed.
-        self.requests.push(proposed);
-        effects.record_branch(HandlerBranch::ProposalDisplaced {
-            slot: self.slot_out,
-            command: proposed,
-            by: decided,
-        });
     }
 
-    /// Performs the command of `slot_out`, once: decided in two slots, it changes the state in the first only.
+    /// Applies `command`, the decision of `slot_out`, unless an earlier slot has already done so.
     fn perform(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
         let slot = self.slot_out;
         self.slot_out = slot.next();
-        // Invariant R3: the state is that of every decided command applied once.
-        if let Some(earlier) = self.earlier_slot_of(slot, command)
-            && !ctx.config.has_bug(Bug::NoDedup)
-        {
+        if let Some(earlier) = self.earlier_slot_of(ctx, slot, command) {
             effects.record_branch(HandlerBranch::SkipDuplicate {
                 slot,
                 command,
@@ -198,52 +181,20 @@ impl Replica {
         self.respond(ctx, command, effects);
     }
 
-    fn earlier_slot_of(&self, slot: Slot, command: CommandId) -> Option<Slot> {
-        self.decisions
-            .range(..slot)
-            .find(|(_, decided)| **decided == command)
-            .map(|(earlier, _)| *earlier)
-    }
-
     fn respond(&self, ctx: &Context, command: CommandId, effects: &mut Effects) {
         let client = ctx.command(command).and_then(|known| known.client);
         if let (Some(client), Some(result)) = (client, self.results.get(&command)) {
-            effects.send(
-                client,
-                Message::Response {
-                    command,
-                    result: result.clone(),
-                },
-            );
+            let result = result.clone();
+            effects.send(client, Message::Response { command, result });
         }
     }
 
-    /// Moves requests to free slots, as long as the window allows (paper, Fig. 1: `propose()`).
-    fn propose(&mut self, ctx: &Context, effects: &mut Effects) {
-        while !self.requests.is_empty() && self.is_within_window(ctx, self.slot_in) {
-            if !self.decisions.contains_key(&self.slot_in) {
-                let command = self.requests.remove(0);
-                self.proposals.insert(self.slot_in, command);
-                effects.record_branch(HandlerBranch::ReplicaPropose {
-                    slot: self.slot_in,
-                    command,
-                });
-                let propose = Message::Propose {
-                    slot: self.slot_in,
-                    command,
-                };
-                effects.broadcast(ctx.cluster.leaders(), &propose);
-            }
-            self.slot_in = self.slot_in.next();
-        }
-    }
-
-    /// Invariant R5: no proposal for a slot beyond the window.
+    /// `slot < slot_out + WINDOW` (invariant R5)
     fn is_within_window(&self, ctx: &Context, slot: Slot) -> bool {
         slot.0 < self.slot_out.0.saturating_add(ctx.config.window)
     }
 
-    /// Where `propose` goes on: the next slot without a decision, or the one where the window ends.
+    /// Returns the slot that `propose` will fill next, or the first one past the window.
     fn next_undecided_slot(&self, ctx: &Context) -> Slot {
         let mut slot = self.slot_in;
         while self.is_within_window(ctx, slot) && self.decisions.contains_key(&slot) {
@@ -251,18 +202,55 @@ impl Replica {
         }
         slot
     }
+}
 
-    /// Another replica missed a decision.
+// The lines of Figure 1 that a bug can change.
+impl Replica {
+    /// `c'' ≠ c'`: a proposal that lost its slot needs another one, or it is never performed.
+    fn must_repropose(&self, ctx: &Context, proposed: CommandId, decided: CommandId) -> bool {
+        if ctx.has_bug(Bug::NoRepropose) {
+            return false;
+        }
+        proposed != decided && !self.requests.contains(&proposed)
+    }
+
+    /// `∃s : s < slot_out ∧ ⟨s, c⟩ ∈ decisions`. Invariant R3: a command that is decided in several
+    /// slots is applied once.
+    fn earlier_slot_of(&self, ctx: &Context, slot: Slot, command: CommandId) -> Option<Slot> {
+        if ctx.has_bug(Bug::NoDedup) {
+            return None;
+        }
+        let mut earlier = self.decisions.range(..slot);
+        earlier.find_map(|(&slot, &decided)| (decided == command).then_some(slot))
+    }
+}
+
+// Recovery from lost messages. The paper assumes reliable channels instead.
+impl Replica {
+    /// Retransmits every undecided proposal, and asks the other replicas for missing decisions.
+    pub fn resend(&self, ctx: &Context, effects: &mut Effects) {
+        for (&slot, &command) in &self.proposals {
+            if !self.decisions.contains_key(&slot) {
+                effects.broadcast(ctx.cluster.leaders(), &Message::Propose { slot, command });
+            }
+        }
+        let last_decided = self.decisions.keys().next_back().copied();
+        let end = self.slot_in.max(last_decided.unwrap_or_default());
+        for slot in (self.slot_out.0..end.0).map(Slot) {
+            if !self.decisions.contains_key(&slot) {
+                let others = ctx.cluster.replicas().filter(|&other| other != self.id);
+                effects.broadcast(others, &Message::Learn { slot });
+            }
+        }
+    }
+
+    /// Sends the decision of `slot` to the replica that asked for it, if it is known.
     fn on_learn(&self, from: ProcessId, slot: Slot, effects: &mut Effects) {
         let known = self.decisions.get(&slot).copied();
         effects.record_branch(HandlerBranch::Learn { slot, known });
         if let Some(command) = known {
             effects.send(from, Message::Decision { slot, command });
         }
-    }
-
-    fn other_replicas(&self, ctx: &Context) -> impl Iterator<Item = ReplicaId> {
-        ctx.cluster.replicas().filter(|replica| *replica != self.id)
     }
 }
 
@@ -272,14 +260,14 @@ mod tests {
     use crate::protocol::{ClientId, Cluster, ProtocolConfig};
 
     #[test]
-    fn a_request_waits_where_only_decided_slots_are_left_within_the_window() {
-        let rules = ProtocolConfig {
+    fn request_waits_when_the_rest_of_the_window_is_decided() {
+        let config = ProtocolConfig {
             window: 2,
             ..ProtocolConfig::default()
         };
         let ctx = Context {
             cluster: Cluster::default(),
-            config: rules,
+            config,
             commands: Vec::new(),
             own: None,
         };
@@ -296,13 +284,13 @@ mod tests {
             effects = Effects::default();
             replica.handle(&ctx, ClientId(0).into(), &message, &mut effects);
         }
-        let waits = HandlerBranch::RequestQueued {
+        let queued = HandlerBranch::RequestQueued {
             command: CommandId(2),
             slot_in: Slot(3),
             slot_out: Slot(1),
             window_full: true,
         };
-        assert_eq!(effects.branches, [waits]);
+        assert_eq!(effects.branches, [queued]);
         assert_eq!(replica.slot_in, Slot(3));
     }
 }

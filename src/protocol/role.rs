@@ -1,24 +1,22 @@
-//! What every process can be asked to do.
+//! The behavior that clients, replicas, leaders and acceptors have in common.
 
-use super::{CommandId, Context, Effects, Message, ProcessId};
+use super::context::Context;
+use super::effects::Effects;
+use super::message::Message;
+use super::process::ProcessId;
 
-/// A process: each method is one step. What a role cannot do leaves it as it was.
+/// The state machine of one process. Each method call is one atomic step.
 pub trait Role: Clone {
-    /// Handles one message.
+    /// Handles `message`, sent by `from`. Messages meant for another role are ignored.
     fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects);
 
-    /// A crash: what is not in stable storage is gone.
+    /// Resets every variable that is not in stable storage, as a crash does (section 4.3).
     fn lose_volatile_state(&mut self, ctx: &Context);
+}
 
-    /// Sends again what was not answered.
-    fn resend(&self, _: &Context, _: &mut Effects) {}
-
-    /// Asks for a command.
-    fn request(&mut self, _: &Context, _: CommandId, _: &mut Effects) {}
-
-    /// Runs for office.
-    fn run_for_office(&mut self, _: &Context, _: &mut Effects) {}
-
-    /// Asks its rival whether it is still there (paper, section 3).
-    fn ping(&self, _: &mut Effects) {}
+/// Whether a scout or commander has reached the paper's `exit()`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum ThreadStatus {
+    Running,
+    Exited,
 }

@@ -1,63 +1,49 @@
-//! What survives a crash (paper, section 4).
+//! The variables that are kept in stable storage (section 4.3).
 
-use std::fmt;
+use strum::{Display, IntoStaticStr, VariantNames};
 
-use serde::de::Error as _;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-/// Declares the fields, each with its name, and the rule that it is in stable storage.
-macro_rules! stable_fields {
-    ($($field:ident $name:literal $rule:literal,)+) => {
-        /// A field that survives a crash. Files name it with a string: its name has a dot in it.
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-        #[allow(missing_docs)]
-        pub enum StableField { $($field),+ }
-
-        impl StableField {
-            /// All fields that can be in stable storage.
-            pub const ALL: [Self; Self::NAMES.len()] = [$(Self::$field),+];
-
-            const NAMES: &[&str] = &[$($name),+];
-
-            /// The field's name: whose it is, and the paper's name.
-            pub const fn name(self) -> &'static str {
-                match self { $(Self::$field => $name),+ }
-            }
-
-            /// The rule that it is in stable storage, in words.
-            pub const fn rule(self) -> &'static str {
-                match self { $(Self::$field => $rule),+ }
-            }
-        }
-    };
+/// A variable that a correct process keeps in stable storage, so that it survives a crash.
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Display, IntoStaticStr, VariantNames,
+)]
+pub enum StableField {
+    /// An acceptor's `ballot_num`. Losing it violates invariant A1.
+    #[strum(serialize = "acceptor.ballot_num")]
+    AcceptorBallotNum,
+    /// An acceptor's `accepted`. Losing it violates invariant A3.
+    #[strum(serialize = "acceptor.accepted")]
+    AcceptorAccepted,
+    /// A leader's `ballot_num`. Losing it lets the leader reuse a ballot, violating invariant C1.
+    #[strum(serialize = "leader.ballot_num")]
+    LeaderBallotNum,
+    /// A replica's `decisions`. A replica may lose all of its fields, but not just some.
+    #[strum(serialize = "replica.decisions")]
+    ReplicaDecisions,
+    /// A replica's application state, together with its `log`.
+    #[strum(serialize = "replica.app")]
+    ReplicaApp,
+    /// A replica's `slot_out`.
+    #[strum(serialize = "replica.slot_out")]
+    ReplicaSlotOut,
+    /// A replica's `results`.
+    #[strum(serialize = "replica.results")]
+    ReplicaResults,
 }
 
-stable_fields! {
-    AcceptorBallotNum "acceptor.ballot_num" "an acceptor's ballot_num survives a crash",
-    AcceptorAccepted "acceptor.accepted" "what an acceptor accepted survives a crash",
-    LeaderBallotNum "leader.ballot_num" "a leader's ballot_num survives a crash",
-    ReplicaDecisions "replica.decisions" "a replica's decisions survive a crash",
-    ReplicaApp "replica.app" "a replica's app survives a crash",
-    ReplicaSlotOut "replica.slot_out" "a replica's slot_out survives a crash",
-    ReplicaResults "replica.results" "a replica's results survive a crash",
-}
+impl StableField {
+    /// All fields, in declaration order.
+    pub const ALL: [Self; 7] = [
+        Self::AcceptorBallotNum,
+        Self::AcceptorAccepted,
+        Self::LeaderBallotNum,
+        Self::ReplicaDecisions,
+        Self::ReplicaApp,
+        Self::ReplicaSlotOut,
+        Self::ReplicaResults,
+    ];
 
-impl fmt::Display for StableField {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
-
-impl Serialize for StableField {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.name())
-    }
-}
-
-impl<'de> Deserialize<'de> for StableField {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let name = String::deserialize(deserializer)?;
-        let named = Self::ALL.into_iter().find(|field| field.name() == name);
-        named.ok_or_else(|| D::Error::unknown_variant(&name, Self::NAMES))
+    /// Returns the field's name, such as `acceptor.ballot_num`.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }

@@ -1,8 +1,9 @@
 //! What can be done to a world: one action is one step.
 
 use serde::{Deserialize, Serialize};
+use strum::{Display, IntoStaticStr, VariantArray};
 
-use crate::protocol::{ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId, choice};
+use crate::protocol::{ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId};
 
 use super::{Envelope, Machine, Partition, World};
 
@@ -86,39 +87,64 @@ impl Action {
     }
 }
 
-choice! {
-    /// The first word of an action's line.
-    ActionKind {
-        /// A client asks every replica to perform a command: `request C0 put k1 v1`. There are also `get k1`,
-        /// `append k1 v1` and `noop`. `request C0 A` asks for
-        /// command A again.
-        Request = "request",
-        /// A leader starts an election, and asks every acceptor for a promise: `elect L0`.
-        Elect = "elect",
-        /// A message arrives, and its receiver answers: `deliver L0>A1 p1a(0.0)`. `deliver L0>A1` is enough if that means
-        /// one message.
-        Deliver = "deliver",
-        /// A message is lost: `drop L0>A1 p1a(0.0)`.
-        Drop = "drop",
-        /// One more copy of a message is in flight: `duplicate L0>A1 p1a(0.0)`.
-        Duplicate = "duplicate",
-        /// A process or a server fails: `crash A1`.
-        Crash = "crash",
-        /// It comes back with what is on its disk: `restart A1`. If it was up, it fails first.
-        Restart = "restart",
-        /// Messages between the groups wait: `partition L0 A0 | L1 A1 A2`. A process that isn't named reaches everybody.
-        Partition = "partition",
-        /// The network is whole again: `heal`.
-        Heal = "heal",
-        /// The timer of a client, a replica or a leader fires: `resend L0`. It asks again for what it still waits for.
-        Resend = "resend",
-        /// A leader asks the one that preempted it whether it is still there: `ping L1`.
-        Ping = "ping",
-        /// A leader gives up on the one that preempted it, and starts an election: `timeout L1`.
-        Timeout = "timeout",
-        /// A rule changes from here on: `rule window 3`. With `rule bugs +ignore_pvals` a bug begins, with `-ignore_pvals`
-        /// it ends.
-        Rule = "rule",
+/// The first word of an action's line.
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Debug,
+    Serialize,
+    Deserialize,
+    Display,
+    IntoStaticStr,
+    VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum ActionKind {
+    /// A client asks every replica to perform a command: `request C0 put k1 v1`. There are also `get k1`,
+    /// `append k1 v1` and `noop`. `request C0 A` asks for
+    /// command A again.
+    Request,
+    /// A leader starts an election, and asks every acceptor for a promise: `elect L0`.
+    Elect,
+    /// A message arrives, and its receiver answers: `deliver L0>A1 p1a(0.0)`. `deliver L0>A1` is enough if that means
+    /// one message.
+    Deliver,
+    /// A message is lost: `drop L0>A1 p1a(0.0)`.
+    Drop,
+    /// One more copy of a message is in flight: `duplicate L0>A1 p1a(0.0)`.
+    Duplicate,
+    /// A process or a server fails: `crash A1`.
+    Crash,
+    /// It comes back with what is on its disk: `restart A1`. If it was up, it fails first.
+    Restart,
+    /// Messages between the groups wait: `partition L0 A0 | L1 A1 A2`. A process that isn't named reaches everybody.
+    Partition,
+    /// The network is whole again: `heal`.
+    Heal,
+    /// The timer of a client, a replica or a leader fires: `resend L0`. It asks again for what it still waits for.
+    Resend,
+    /// A leader asks the one that preempted it whether it is still there: `ping L1`.
+    Ping,
+    /// A leader gives up on the one that preempted it, and starts an election: `timeout L1`.
+    Timeout,
+    /// A rule changes from here on: `rule window 3`. With `rule bugs +ignore_pvals` a bug begins, with `-ignore_pvals`
+    /// it ends.
+    Rule,
+}
+
+impl ActionKind {
+    /// All variants, in declaration order.
+    pub const ALL: &[Self] = Self::VARIANTS;
+
+    /// Returns the name used in files.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

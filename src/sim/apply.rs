@@ -242,7 +242,7 @@ impl World {
 
     fn set_option(&mut self, change: OptionChange) -> ApplyResult {
         let mut rules = self.context.config.clone();
-        rules.change(change);
+        rules.apply(change);
         check_config(self.cluster(), &rules)?;
         Arc::make_mut(&mut self.context).config = rules;
         Ok(vec![Event::Environment(EnvironmentEvent::OptionChanged)])

@@ -60,9 +60,9 @@ impl Event {
     }
 
     /// The id of the rule that was executed; `None` for a message sent.
-    pub const fn id(&self) -> Option<&'static str> {
+    pub fn id(&self) -> Option<&'static str> {
         match self {
-            Self::Executed { branch: reason, .. } => Some(reason.rule()),
+            Self::Executed { branch: reason, .. } => Some(reason.id()),
             Self::Environment(rule) => Some(rule.id()),
             Self::Sent(_) => None,
         }

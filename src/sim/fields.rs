@@ -3,9 +3,9 @@
 
 use std::fmt;
 
-use crate::protocol::{Acceptor, Client, Field, FieldValue, Leader, ProcessId, Replica};
+use crate::protocol::{Acceptor, Client, Leader, ProcessId, Replica};
 
-use super::{ProcessRef, World};
+use super::{Field, FieldValue, ProcessRef, World};
 
 /// The fields of a process, in a fixed order, the first being `up`; empty if there is no such process.
 pub fn process_fields(world: &World, process: ProcessId) -> Vec<Field> {

@@ -5,6 +5,8 @@ use std::str::FromStr;
 
 use crate::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, ServerId};
 
+use super::ParseNameError;
+
 /// A machine of the cluster. All that runs on it fails and comes back together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Machine {
@@ -79,9 +81,9 @@ impl fmt::Display for Machine {
 }
 
 impl FromStr for Machine {
-    type Err = ();
+    type Err = ParseNameError;
 
-    fn from_str(text: &str) -> Result<Self, ()> {
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         if let Ok(server) = text.parse() {
             return Ok(Self::Server(server));
         }

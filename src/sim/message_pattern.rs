@@ -3,7 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::protocol::{Message, MessageKind, message_tokens};
+use crate::protocol::{Message, MessageKind};
+
+use super::message_tokens;
 
 /// Which messages are meant: all of a kind, `p1a`, or those that read like this one, `p1a(0.0)`.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -11,7 +11,7 @@ use crate::protocol::{
     AcceptorId, Ballot, CommandId, LeaderId, MessageKind, ProcessId, ReplicaId, Slot,
 };
 
-use super::{Machine, MessagePattern, format};
+use super::{Machine, MessagePattern, ParseNameError, format};
 
 /// One of several, or any (written `_`).
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -65,9 +65,9 @@ pub enum CountBound {
 pub struct BallotNum(pub Option<Ballot>);
 
 impl FromStr for BallotNum {
-    type Err = ();
+    type Err = ParseNameError;
 
-    fn from_str(text: &str) -> Result<Self, ()> {
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         if text == "0" {
             Ok(Self(None))
         } else {

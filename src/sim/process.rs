@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, Client, CommandId, Context, Effects, Leader, LeaderStart,
-    LocalDelivery as LocalMessages, Message, ProcessId, Replica, Sabotaged,
+    Acceptor, Client, CommandId, Context, Effects, Leader, LeaderStart, LocalDelivery, Message,
+    ProcessId, Replica, Role,
 };
 
 use super::{Envelope, EnvironmentEvent, Event};
@@ -48,49 +48,85 @@ pub enum ProcessInput<'a> {
     Resend,
 }
 
-/// The process handles one input.
-pub(super) fn handle_input<R: Sabotaged>(
-    node: &mut Process<R>,
+/// Maps inputs to the methods that only some roles have. A role ignores inputs it has no use for.
+pub(super) trait Driven: Role {
+    /// Handles an input other than a message or a crash. A restart arrives after recovery.
+    fn trigger(&mut self, _: &Context, _: &ProcessInput<'_>, _: &mut Effects) {}
+}
+
+impl Driven for Acceptor {}
+
+impl Driven for Client {
+    fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
+        match *input {
+            ProcessInput::Request(command) => self.request(ctx, command, effects),
+            ProcessInput::Resend => self.resend(ctx, effects),
+            _ => {}
+        }
+    }
+}
+
+impl Driven for Replica {
+    fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
+        if *input == ProcessInput::Resend {
+            self.resend(ctx, effects);
+        }
+    }
+}
+
+impl Driven for Leader {
+    fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
+        match *input {
+            ProcessInput::StartElection => self.run_for_office(ctx, effects),
+            ProcessInput::Restart if ctx.config.start == LeaderStart::Run => {
+                self.run_for_office(ctx, effects);
+            }
+            ProcessInput::Ping => self.ping(effects),
+            ProcessInput::Resend => self.resend(effects),
+            _ => {}
+        }
+    }
+}
+
+/// Applies one input to `process`.
+pub(super) fn handle_input<R: Driven>(
+    process: &mut Process<R>,
     ctx: &Context,
     input: &ProcessInput<'_>,
     effects: &mut Effects,
 ) {
+    let role = Arc::make_mut(&mut process.state);
     match *input {
         ProcessInput::Receive { from, message } => {
-            node.state_mut()
-                .handle_sabotaged(ctx, from, message, effects);
-            if ctx.config.local == LocalMessages::Instant {
-                deliver_local_messages(node.state_mut(), ctx, effects);
+            role.handle(ctx, from, message, effects);
+            if ctx.config.local == LocalDelivery::Instant {
+                deliver_local_messages(role, ctx, effects);
             }
         }
-        ProcessInput::Request(command) => node.state_mut().request(ctx, command, effects),
-        ProcessInput::StartElection => node.state_mut().run_sabotaged(ctx, effects),
-        ProcessInput::Ping => node.state.ping(effects),
         ProcessInput::Crash => {
-            node.state_mut().lose_volatile_state(ctx);
-            node.up = false;
+            role.lose_volatile_state(ctx);
+            process.up = false;
         }
         ProcessInput::Restart => {
-            // What a process that is down has lost, it lost when it crashed; with other rules since then it loses more.
-            node.state_mut().lose_volatile_state(ctx);
-            node.up = true;
-            if ctx.config.start == LeaderStart::Run {
-                node.state_mut().run_sabotaged(ctx, effects);
-            }
+            // The process may still be up, or the set of stable fields may have shrunk since it
+            // crashed.
+            role.lose_volatile_state(ctx);
+            process.up = true;
+            role.trigger(ctx, input, effects);
         }
-        ProcessInput::Resend => node.state.resend(ctx, effects),
+        _ => role.trigger(ctx, input, effects),
     }
 }
 
 /// Adopted and preempted go from one part of a leader to another: handled at once, in the order sent.
-fn deliver_local_messages<R: Sabotaged>(role: &mut R, ctx: &Context, effects: &mut Effects) {
+fn deliver_local_messages<R: Role>(role: &mut R, ctx: &Context, effects: &mut Effects) {
     while let Some(at) = effects
         .sent
         .iter()
         .position(|(_, message)| message.is_local())
     {
         let (to, message) = effects.sent.remove(at);
-        role.handle_sabotaged(ctx, to, &message, effects);
+        role.handle(ctx, to, &message, effects);
     }
 }
 

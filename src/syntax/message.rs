@@ -1,7 +1,7 @@
 //! Messages of the action language: printed, and found again among those in flight.
 
-use crate::protocol::{Message, MessageKind, ProcessId, message_tokens};
-use crate::sim::{Envelope, World};
+use crate::protocol::{Message, MessageKind, ProcessId};
+use crate::sim::{Envelope, World, message_tokens};
 
 use super::error::{ActionError, quote};
 use super::lexer::{Lexer, Token};
@@ -173,5 +173,5 @@ fn format_quoted_list(mut texts: Vec<String>) -> String {
 
 /// Reads a process's name. Whether it is part of the cluster is not asked here.
 pub(crate) fn parse_process(token: Token<'_>, expected: &str) -> Result<ProcessId, ActionError> {
-    token.text.parse().map_err(|()| token.unexpected(expected))
+    token.text.parse().map_err(|_| token.unexpected(expected))
 }

@@ -9,6 +9,7 @@
 //! Architecture invariant: no file, no clock and no user interface is known here.
 
 mod action;
+mod config_option;
 mod did_you_mean;
 mod error;
 mod lesson;
@@ -21,8 +22,10 @@ mod page;
 mod predicate;
 mod ron_file;
 mod scenario;
+mod setup_fields;
 
 pub use action::{format_action, parse_action, parse_actions, parse_proposal, parse_request};
+pub use config_option::ConfigOption;
 pub(crate) use did_you_mean::did_you_mean;
 #[cfg(feature = "terminal")]
 pub(crate) use error::escape_unprintable;
@@ -35,3 +38,4 @@ pub use page::{Alternative, DeadEnd, LinkedScreen, Page, PageChoice};
 pub use predicate::{SourcePredicate, format_predicate};
 pub use ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};
 pub use scenario::{Branch, RunStep, Scenario, StepError};
+pub use setup_fields::{ClusterSpec, ClusterSpecError};

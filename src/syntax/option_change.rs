@@ -1,7 +1,8 @@
 //! The action `rule`: a rule that changes in the middle of a run.
 
-use crate::protocol::{ConfigOption, OptionChange};
+use crate::protocol::OptionChange;
 
+use super::config_option::ConfigOption;
 use super::error::{ActionError, format_alternatives, quote, suggestion};
 use super::lexer::{Lexer, Token};
 
@@ -14,8 +15,8 @@ pub(super) fn runtime_options() -> impl Iterator<Item = &'static ConfigOption> {
 
 /// What a rule can be changed to, as the action language has it.
 pub(super) fn allowed_values(rule: &ConfigOption) -> Vec<String> {
-    let changes = (rule.possible_changes)();
-    changes.iter().map(|change| change.value()).collect()
+    let changes = rule.possible_changes();
+    changes.iter().map(|change| change.value_text()).collect()
 }
 
 /// Reads what follows the verb `rule`.
@@ -36,7 +37,7 @@ pub(crate) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange,
         return Err(ActionError::new(name.column, what));
     }
     let value = lexer.expect_token(&format!("the new value of `{rule_name}`"))?;
-    if let Some(change) = (rule.parse_value)(value.text) {
+    if let Some(change) = rule.parse_value(value.text) {
         return Ok(change);
     }
     let values = allowed_values(rule);

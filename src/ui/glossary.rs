@@ -71,7 +71,7 @@ const TERMS: [(&str, &str); 19] = [
 /// The words that are on a screen, and its signs.
 pub(super) fn glossary_lines(screen: &str) -> Vec<Line<'static>> {
     let kinds = MessageKind::ALL.iter();
-    let messages = kinds.map(|kind| (kind.name(), kind.about()));
+    let messages = kinds.map(|kind| (kind.name(), kind.help()));
     let mut lines = vec![
         Line::default(),
         Line::styled("The words of this screen", BOLD),

@@ -19,6 +19,7 @@ use paxoscope::protocol::{
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, History, Predicate, PredicateSignature, State, World};
 use paxoscope::syntax::{Scenario, SourceLine, format_action, parse_ron};
+use strum::VariantArray;
 
 /// The most states that the slow search visits. In a debug build it is slower still.
 const MOST: usize = if cfg!(debug_assertions) { 250 } else { 2_000 };
@@ -189,12 +190,12 @@ fn scenario(rng: &mut Rng) -> Scenario {
     );
     let mut scenario = Scenario::parse("random", &text).unwrap();
     let rules = &mut scenario.setup.config;
-    rules.on_preempted = some(rng, OnPreempted::ALL);
-    rules.p2a = some(rng, P2aRule::ALL);
-    rules.lower_p2b = some(rng, OnLowerP2b::ALL);
-    rules.start = some(rng, LeaderStart::ALL);
-    rules.local = some(rng, LocalDelivery::ALL);
-    rules.duplicate_request = some(rng, OnDuplicateRequest::ALL);
+    rules.on_preempted = some(rng, OnPreempted::VARIANTS);
+    rules.p2a = some(rng, P2aRule::VARIANTS);
+    rules.lower_p2b = some(rng, OnLowerP2b::VARIANTS);
+    rules.start = some(rng, LeaderStart::VARIANTS);
+    rules.local = some(rng, LocalDelivery::VARIANTS);
+    rules.duplicate_request = some(rng, OnDuplicateRequest::VARIANTS);
     rules.window = some(rng, &[1, 5]);
     if rng.below(3) == 0 {
         rules.stable = StableField::ALL
@@ -249,9 +250,9 @@ fn lead_in(rng: &mut Rng, scenario: &mut Scenario) {
 fn rule(rng: &mut Rng) -> String {
     let sign = some(rng, &["+", "-"]);
     match rng.below(7) {
-        0 => format!("rule on_preempted {}", some(rng, OnPreempted::ALL).name()),
-        1 => format!("rule p2a {}", some(rng, P2aRule::ALL).name()),
-        2 => format!("rule local {}", some(rng, LocalDelivery::ALL).name()),
+        0 => format!("rule on_preempted {}", some(rng, OnPreempted::VARIANTS)),
+        1 => format!("rule p2a {}", some(rng, P2aRule::VARIANTS)),
+        2 => format!("rule local {}", some(rng, LocalDelivery::VARIANTS)),
         3 => format!("rule window {}", 1 + rng.below(5)),
         4 => format!("rule stable {sign}{}", some(rng, &StableField::ALL).name()),
         5 => format!("rule bugs -{}", some(rng, Bug::ALL).name()),

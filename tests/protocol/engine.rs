@@ -9,8 +9,8 @@ use std::sync::Arc;
 use crate::common::playback::Play as _;
 use paxoscope::narration::pseudocode::LISTINGS;
 use paxoscope::narration::{ViewOptions, narrate};
-use paxoscope::protocol::{FieldValue, HandlerBranch};
-use paxoscope::sim::{Event, FieldChange, Step, changed_fields};
+use paxoscope::protocol::HandlerBranch;
+use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
 use paxoscope::syntax::{Scenario, SourceLine, format_message};
 
 const TABLE: &str = include_str!("engine_table.txt");
@@ -174,7 +174,7 @@ fn every_rule_is_given_by_some_step() {
         .flat_map(|case| rules(&last_step(case)))
         .map(str::to_owned)
         .collect();
-    let of_processes = HandlerBranch::RULES.iter().map(ToString::to_string);
+    let of_processes = HandlerBranch::IDS.iter().map(ToString::to_string);
     assert_eq!(
         given,
         of_processes
@@ -186,7 +186,7 @@ fn every_rule_is_given_by_some_step() {
 #[test]
 fn every_rule_has_its_lines_of_pseudo_code() {
     let lines = || LISTINGS.iter().flat_map(|listing| listing.lines);
-    let unexplained = HandlerBranch::RULES
+    let unexplained = HandlerBranch::IDS
         .iter()
         .filter(|rule| !lines().any(|line| line.is_run_by(rule)));
     assert_eq!(unexplained.collect::<Vec<_>>(), Vec::<&&str>::new());

@@ -11,6 +11,7 @@ use paxoscope::protocol::{
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ClientRequest, Setup, State, World};
 use paxoscope::syntax::{Scenario, format_action, parse_action};
+use strum::VariantArray;
 
 use crate::common::random_run::Schedule;
 use crate::rounds;
@@ -36,14 +37,14 @@ fn setup(random: &mut Rng) -> Setup {
         cluster
     };
     let rules = ProtocolConfig {
-        on_preempted: pick(random, OnPreempted::ALL),
-        p2a: pick(random, P2aRule::ALL),
-        lower_p2b: pick(random, OnLowerP2b::ALL),
+        on_preempted: pick(random, OnPreempted::VARIANTS),
+        p2a: pick(random, P2aRule::VARIANTS),
+        lower_p2b: pick(random, OnLowerP2b::VARIANTS),
         first_slot: pick(random, &[Slot(0), Slot(1)]),
         window: pick(random, &[1, 2, 5]),
-        start: pick(random, LeaderStart::ALL),
-        local: pick(random, LocalDelivery::ALL),
-        duplicate_request: pick(random, OnDuplicateRequest::ALL),
+        start: pick(random, LeaderStart::VARIANTS),
+        local: pick(random, LocalDelivery::VARIANTS),
+        duplicate_request: pick(random, OnDuplicateRequest::VARIANTS),
         ..ProtocolConfig::default()
     };
     let workload = (0..12)

@@ -6,6 +6,7 @@ use paxoscope::protocol::{
     Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolConfig,
 };
 use paxoscope::sim::{Action, ActionKind, Machine, Setup, State};
+use strum::VariantArray;
 
 use crate::common::random_run::{Plan, requests, unanswered};
 use crate::rounds;
@@ -19,11 +20,11 @@ fn variants() -> Vec<Setup> {
             leaders: 2 + acceptors % 2,
             ..Cluster::default()
         };
-        for (&p2a, &lower_p2b) in P2aRule::ALL
+        for (&p2a, &lower_p2b) in P2aRule::VARIANTS
             .iter()
-            .flat_map(|p2a| OnLowerP2b::ALL.iter().map(move |lower| (p2a, lower)))
+            .flat_map(|p2a| OnLowerP2b::VARIANTS.iter().map(move |lower| (p2a, lower)))
         {
-            for &on_preempted in OnPreempted::ALL {
+            for &on_preempted in OnPreempted::VARIANTS {
                 let rules = ProtocolConfig {
                     p2a,
                     lower_p2b,

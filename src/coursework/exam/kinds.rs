@@ -1,33 +1,59 @@
 //! The eight kinds of questions. All are one idea: a small cluster, and a look at it.
 
 use serde::{Deserialize, Serialize};
+use strum::{Display, IntoStaticStr, VariantArray};
 
-use crate::protocol::{MessageKind, ProcessId, choice};
+use crate::protocol::{MessageKind, ProcessId};
 use crate::sim::rng::Rng;
 
 use super::Misconception;
 use super::run_builder::RunBuilder;
 use super::{state_questions, trace_questions};
 
-choice! {
-    /// What a question asks.
-    QuestionKind {
-        /// Messages reach an acceptor: what does its box say then?
-        Acceptor = "acceptor",
-        /// A leader has these promises: what must it propose?
-        Leader = "leader",
-        /// What is chosen?
-        Chosen = "chosen",
-        /// These messages arrive: what is chosen in the end?
-        PlayOut = "play_out",
-        /// Which message makes a value chosen?
-        Message = "message",
-        /// What can a new leader still propose?
-        Follows = "follows",
-        /// Which line of a log does Paxos not allow?
-        Log = "log",
-        /// Whose disk may not be lost?
-        Disk = "disk",
+/// What a question asks.
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Debug,
+    Serialize,
+    Deserialize,
+    Display,
+    IntoStaticStr,
+    VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum QuestionKind {
+    /// Messages reach an acceptor: what does its box say then?
+    Acceptor,
+    /// A leader has these promises: what must it propose?
+    Leader,
+    /// What is chosen?
+    Chosen,
+    /// These messages arrive: what is chosen in the end?
+    PlayOut,
+    /// Which message makes a value chosen?
+    Message,
+    /// What can a new leader still propose?
+    Follows,
+    /// Which line of a log does Paxos not allow?
+    Log,
+    /// Whose disk may not be lost?
+    Disk,
+}
+
+impl QuestionKind {
+    /// All variants, in declaration order.
+    pub const ALL: &[Self] = Self::VARIANTS;
+
+    /// Returns the name used in files.
+    pub fn name(self) -> &'static str {
+        self.into()
     }
 }
 

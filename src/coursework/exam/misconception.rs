@@ -1,38 +1,85 @@
 //! The thirteen mistakes that the questions find out, each with the rule of Paxos that it breaks.
 
 use serde::{Deserialize, Serialize};
+use strum::{Display, IntoStaticStr, VariantArray};
 
-use crate::protocol::{Bug, ProtocolConfig, choice};
+use crate::protocol::{Bug, ProtocolConfig};
 
-choice! {
-    /// What somebody gets wrong. What is said of it is the true rule, so that nobody learns the mistake.
-    Misconception {
-        /// A leader proposes what it hears of, not what its client wants.
-        OwnValue = "own_value",
-        /// A leader takes the highest ballot, not the oldest.
-        Oldest = "oldest",
-        /// A leader takes the highest ballot, not what most acceptors report.
-        MostReported = "most_reported",
-        /// A leader decides each slot by itself.
-        NewestLog = "newest_log",
-        /// An acceptor may accept another value, in a higher ballot.
-        Bound = "bound",
-        /// An acceptor refuses to promise a lower ballot than before.
-        LowerPromise = "lower_promise",
-        /// An acceptor refuses to accept in a lower ballot, too.
-        LowerAccept = "lower_accept",
-        /// An acceptor remembers what it accepted when it promises again.
-        Forgets = "forgets",
-        /// A leader needs promises from a majority: one isn't enough.
-        OnePromise = "one_promise",
-        /// A majority is enough: nobody must wait for all acceptors.
-        AllMustAnswer = "all_must_answer",
-        /// A value needs a majority in one ballot: accepts in two don't add up.
-        AddsUp = "adds_up",
-        /// A value needs accepts from a majority: one isn't enough.
-        OneAccept = "one_accept",
-        /// A value isn't chosen because it was accepted last.
-        LastAccepted = "last_accepted",
+/// What somebody gets wrong. What is said of it is the true rule, so that nobody learns the mistake.
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Debug,
+    Serialize,
+    Deserialize,
+    Display,
+    IntoStaticStr,
+    VariantArray,
+)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum Misconception {
+    /// A leader proposes what it hears of, not what its client wants.
+    OwnValue,
+    /// A leader takes the highest ballot, not the oldest.
+    Oldest,
+    /// A leader takes the highest ballot, not what most acceptors report.
+    MostReported,
+    /// A leader decides each slot by itself.
+    NewestLog,
+    /// An acceptor may accept another value, in a higher ballot.
+    Bound,
+    /// An acceptor refuses to promise a lower ballot than before.
+    LowerPromise,
+    /// An acceptor refuses to accept in a lower ballot, too.
+    LowerAccept,
+    /// An acceptor remembers what it accepted when it promises again.
+    Forgets,
+    /// A leader needs promises from a majority: one isn't enough.
+    OnePromise,
+    /// A majority is enough: nobody must wait for all acceptors.
+    AllMustAnswer,
+    /// A value needs a majority in one ballot: accepts in two don't add up.
+    AddsUp,
+    /// A value needs accepts from a majority: one isn't enough.
+    OneAccept,
+    /// A value isn't chosen because it was accepted last.
+    LastAccepted,
+}
+
+impl Misconception {
+    /// All variants, in declaration order.
+    pub const ALL: &[Self] = Self::VARIANTS;
+
+    /// Returns the name used in files.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns the correct rule, as a sentence.
+    pub const fn about(self) -> &'static str {
+        match self {
+            Self::OwnValue => "A leader proposes what it hears of, not what its client wants.",
+            Self::Oldest => "A leader takes the highest ballot, not the oldest.",
+            Self::MostReported => {
+                "A leader takes the highest ballot, not what most acceptors report."
+            }
+            Self::NewestLog => "A leader decides each slot by itself.",
+            Self::Bound => "An acceptor may accept another value, in a higher ballot.",
+            Self::LowerPromise => "An acceptor refuses to promise a lower ballot than before.",
+            Self::LowerAccept => "An acceptor refuses to accept in a lower ballot, too.",
+            Self::Forgets => "An acceptor remembers what it accepted when it promises again.",
+            Self::OnePromise => "A leader needs promises from a majority: one isn't enough.",
+            Self::AllMustAnswer => "A majority is enough: nobody must wait for all acceptors.",
+            Self::AddsUp => "A value needs a majority in one ballot: accepts in two don't add up.",
+            Self::OneAccept => "A value needs accepts from a majority: one isn't enough.",
+            Self::LastAccepted => "A value isn't chosen because it was accepted last.",
+        }
     }
 }
 

@@ -132,9 +132,9 @@ pub(super) fn rule(change: OptionChange) -> String {
             }
             format!("{missing} Let one fail, and come back.")
         }
-        OptionChange::Stable(SetChange::Remove(field)) => is_missing(field.rule()),
+        OptionChange::Stable(SetChange::Remove(field)) => is_missing(field.durability_rule()),
         OptionChange::Bugs(SetChange::Remove(bug)) => is_in_again(bug.violated_rule()),
-        OptionChange::Stable(SetChange::Add(field)) => is_in_again(field.rule()),
+        OptionChange::Stable(SetChange::Add(field)) => is_in_again(field.durability_rule()),
         _ => format!("The rules have changed: {change}."),
     }
 }

@@ -1,0 +1,106 @@
+//! The commander (Figure 6a): runs phase 2 for one pvalue.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::ballot::{Ballot, PValue};
+use super::bug::Bug;
+use super::config::OnLowerP2b;
+use super::context::{Context, Phase};
+use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
+use super::message::Message;
+use super::process::{AcceptorId, LeaderId};
+use super::role::ThreadStatus;
+
+/// The state of a commander (Figure 6a), which tries to get one pvalue accepted by a quorum.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Commander {
+    /// The acceptors that have not yet voted for the pvalue.
+    pub waitfor: Arc<BTreeSet<AcceptorId>>,
+}
+
+impl Commander {
+    /// Sends `p2a` to every acceptor and returns the commander that waits for the replies.
+    pub(super) fn spawn(ctx: &Context, pvalue: PValue, effects: &mut Effects) -> Self {
+        let commander = Self {
+            waitfor: Arc::new(ctx.cluster.acceptors().collect()),
+        };
+        commander.send_p2a(pvalue, effects);
+        commander
+    }
+
+    /// Sends `p2a` to the acceptors in `waitfor`.
+    pub(super) fn send_p2a(&self, pvalue: PValue, effects: &mut Effects) {
+        effects.broadcast(self.waitfor.iter().copied(), &Message::P2a { pvalue });
+    }
+
+    /// Handles `⟨p2b, from, ballot_num⟩` as the commander that `leader` spawned for `pvalue`.
+    pub(super) fn on_p2b(
+        &mut self,
+        ctx: &Context,
+        (leader, pvalue): (LeaderId, PValue),
+        from: AcceptorId,
+        ballot_num: Option<Ballot>,
+        effects: &mut Effects,
+    ) -> ThreadStatus {
+        if is_vote(ctx, pvalue.ballot, ballot_num) {
+            let is_new = self.count_vote(ctx, from);
+            let count = ctx.tally(Phase::Two, is_new, self.waitfor.len());
+            effects.record_branch(HandlerBranch::P2bCounted {
+                pvalue,
+                from,
+                ballot_num,
+                count,
+            });
+            if !count.is_quorum() {
+                return ThreadStatus::Running;
+            }
+            effects.record_branch(HandlerBranch::P2bQuorum { pvalue });
+            let PValue { slot, command, .. } = pvalue;
+            effects.broadcast(ctx.cluster.replicas(), &Message::Decision { slot, command });
+            return ThreadStatus::Exited;
+        }
+        if ballot_num > Some(pvalue.ballot) {
+            let by = ballot_num;
+            effects.record_branch(HandlerBranch::P2bPreempted { pvalue, from, by });
+        } else {
+            // The p2a overtook the p1a that would have raised the acceptor's ballot. The paper
+            // assumes that this cannot happen; see `OnLowerP2b`.
+            let exits = ctx.config.lower_p2b == OnLowerP2b::Exit;
+            effects.record_branch(HandlerBranch::P2bLower {
+                pvalue,
+                from,
+                ballot_num,
+                exits,
+            });
+            if !exits {
+                return ThreadStatus::Running;
+            }
+        }
+        effects.send(leader, Message::Preempted { ballot: ballot_num });
+        ThreadStatus::Exited
+    }
+}
+
+// The lines of Figure 6a that a bug can change.
+
+/// `b' = b`
+fn is_vote(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
+    if ctx.has_bug(Bug::RejectionIsVote) {
+        return true;
+    }
+    ballot_num == Some(ballot)
+}
+
+impl Commander {
+    /// `waitfor := waitfor − {α}`. Returns `false` for a duplicate, which changes nothing.
+    fn count_vote(&mut self, ctx: &Context, from: AcceptorId) -> bool {
+        let waitfor = Arc::make_mut(&mut self.waitfor);
+        if ctx.has_bug(Bug::CountDuplicates) && !waitfor.contains(&from) {
+            // The duplicate stands in for an acceptor that has not voted.
+            return waitfor.pop_first().is_some();
+        }
+        waitfor.remove(&from)
+    }
+}

@@ -1,0 +1,140 @@
+//! The scout (Figure 6b): runs phase 1 for one ballot.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use super::ballot::{Ballot, PValue, Slot, pmin};
+use super::bug::Bug;
+use super::command::CommandId;
+use super::context::{Context, Phase};
+use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
+use super::message::Message;
+use super::process::{AcceptorId, LeaderId};
+use super::role::ThreadStatus;
+
+/// The state of a scout (Figure 6b), which tries to get one ballot adopted by a quorum.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Scout {
+    /// The acceptors that have not yet promised the ballot.
+    pub waitfor: Arc<BTreeSet<AcceptorId>>,
+    /// The union of the pvalues reported so far.
+    pub pvalues: Arc<BTreeSet<PValue>>,
+    /// The pvalues reported by each acceptor. Empty unless [`Bug::PmaxMostReported`] is enabled,
+    /// which counts reports and so cannot work from their union.
+    pub reports: BTreeMap<AcceptorId, Arc<BTreeSet<PValue>>>,
+}
+
+impl Scout {
+    /// Sends `p1a` to every acceptor and returns the scout that waits for the replies.
+    pub(super) fn spawn(ctx: &Context, ballot: Ballot, effects: &mut Effects) -> Self {
+        let scout = Self {
+            waitfor: Arc::new(ctx.cluster.acceptors().collect()),
+            pvalues: Arc::default(),
+            reports: BTreeMap::new(),
+        };
+        scout.send_p1a(ballot, effects);
+        scout
+    }
+
+    /// Sends `p1a` to the acceptors in `waitfor`.
+    pub(super) fn send_p1a(&self, ballot: Ballot, effects: &mut Effects) {
+        effects.broadcast(self.waitfor.iter().copied(), &Message::P1a { ballot });
+    }
+
+    /// Handles `⟨p1b, from, ballot_num, accepted⟩` as the scout that `leader` spawned for `ballot`.
+    pub(super) fn on_p1b(
+        &mut self,
+        ctx: &Context,
+        (leader, ballot): (LeaderId, Ballot),
+        from: AcceptorId,
+        ballot_num: Option<Ballot>,
+        accepted: &BTreeSet<PValue>,
+        effects: &mut Effects,
+    ) -> ThreadStatus {
+        if is_promise(ctx, ballot, ballot_num) {
+            self.collect_pvalues(ctx, from, accepted);
+            let is_new = Arc::make_mut(&mut self.waitfor).remove(&from);
+            let count = ctx.tally(Phase::One, is_new, self.waitfor.len());
+            effects.record_branch(HandlerBranch::P1bCounted {
+                ballot,
+                from,
+                ballot_num,
+                count,
+            });
+            if count.is_quorum() {
+                effects.record_branch(HandlerBranch::P1bQuorum { ballot });
+                let pvalues = Arc::clone(&self.pvalues);
+                effects.send(leader, Message::Adopted { ballot, pvalues });
+                return ThreadStatus::Exited;
+            }
+        } else if ballot_num > Some(ballot) {
+            let by = ballot_num;
+            effects.record_branch(HandlerBranch::P1bPreempted { ballot, from, by });
+            effects.send(leader, Message::Preempted { ballot: ballot_num });
+            return ThreadStatus::Exited;
+        }
+        ThreadStatus::Running
+    }
+}
+
+// The lines of Figure 6b that a bug can change.
+
+/// `b' = b`
+fn is_promise(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
+    if ctx.has_bug(Bug::StaleP1b) {
+        return ballot_num <= Some(ballot);
+    }
+    ballot_num == Some(ballot)
+}
+
+impl Scout {
+    /// `pvalues := pvalues ∪ r`
+    fn collect_pvalues(&mut self, ctx: &Context, from: AcceptorId, report: &BTreeSet<PValue>) {
+        if ctx.has_bug(Bug::PmaxMostReported) {
+            return self.keep_most_reported(from, report);
+        }
+        if ctx.has_bug(Bug::NewestLog) {
+            return self.keep_newest_log(report);
+        }
+        if ctx.has_bug(Bug::PmaxFirst) {
+            return self.keep_first_reported(report);
+        }
+        Arc::make_mut(&mut self.pvalues).extend(report);
+    }
+
+    /// [`Bug::PmaxFirst`]: keeps the first pvalue seen for each slot.
+    fn keep_first_reported(&mut self, report: &BTreeSet<PValue>) {
+        let seen: BTreeSet<Slot> = self.pvalues.iter().map(|pvalue| pvalue.slot).collect();
+        let mut first = pmin(report);
+        first.retain(|slot, _| !seen.contains(slot));
+        Arc::make_mut(&mut self.pvalues).extend(first.into_values());
+    }
+
+    /// [`Bug::NewestLog`]: keeps only the report that contains the highest ballot.
+    fn keep_newest_log(&mut self, report: &BTreeSet<PValue>) {
+        let highest_ballot = |log: &BTreeSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
+        if highest_ballot(report) > highest_ballot(&self.pvalues) {
+            self.pvalues = Arc::new(report.clone());
+        }
+    }
+
+    /// [`Bug::PmaxMostReported`]: keeps, for each slot, the commands that most acceptors report.
+    fn keep_most_reported(&mut self, from: AcceptorId, report: &BTreeSet<PValue>) {
+        self.reports.insert(from, Arc::new(report.clone()));
+        let all = || self.reports.values().flat_map(|report| report.iter());
+        let is_most_reported = |pvalue: &&PValue| {
+            let count = self.reporters(pvalue.slot, pvalue.command);
+            let mut rivals = all().filter(|rival| rival.slot == pvalue.slot);
+            rivals.all(|rival| self.reporters(rival.slot, rival.command) <= count)
+        };
+        self.pvalues = Arc::new(all().filter(is_most_reported).copied().collect());
+    }
+
+    /// Counts the acceptors that reported `command` for `slot`, in any ballot.
+    fn reporters(&self, slot: Slot, command: CommandId) -> usize {
+        let is_match = |pvalue: &PValue| pvalue.slot == slot && pvalue.command == command;
+        let reports = self.reports.values();
+        reports.filter(|report| report.iter().any(is_match)).count()
+    }
+}

@@ -1,0 +1,183 @@
+//! The text form of protocol values, as used in actions and predicates.
+//!
+//! Parsing is the exact inverse of `Display`: no leading zeros, signs or other case.
+
+use std::fmt;
+use std::num::ParseIntError;
+use std::str::FromStr;
+
+use crate::protocol::{
+    AcceptorId, Ballot, ClientId, CommandId, LeaderId, OptionChange, ProcessId, ReplicaId,
+    ServerId, SetChange, Slot,
+};
+
+/// The error returned when text is not a valid process, ballot or command name.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("expected a name such as `{example}`")]
+pub struct ParseNameError {
+    /// A valid name of the expected kind.
+    pub example: &'static str,
+}
+
+/// Parses a number that is written the way it would be displayed.
+fn parse_canonical<N: FromStr + ToString>(digits: &str) -> Option<N> {
+    let number: N = digits.parse().ok()?;
+    (number.to_string() == digits).then_some(number)
+}
+
+macro_rules! parse_process_ids {
+    ($($name:ident = $letter:literal),+) => {
+        $(impl FromStr for $name {
+            type Err = ParseNameError;
+
+            fn from_str(text: &str) -> Result<Self, Self::Err> {
+                let index = text.strip_prefix($letter).and_then(parse_canonical);
+                index.map(Self).ok_or(ParseNameError { example: concat!($letter, "0") })
+            }
+        })+
+    };
+}
+
+parse_process_ids! { ClientId = "C", ReplicaId = "R", LeaderId = "L", AcceptorId = "A", ServerId = "S" }
+
+impl FromStr for ProcessId {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        match text.chars().next() {
+            Some('C') => text.parse().map(Self::Client),
+            Some('R') => text.parse().map(Self::Replica),
+            Some('L') => text.parse().map(Self::Leader),
+            _ => text.parse().map(Self::Acceptor),
+        }
+    }
+}
+
+impl FromStr for Ballot {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let error = ParseNameError { example: "0.1" };
+        let (seqnum, leader) = text.split_once('.').ok_or(error)?;
+        Ok(Self {
+            seqnum: parse_canonical(seqnum).ok_or(error)?,
+            leader: LeaderId(parse_canonical(leader).ok_or(error)?),
+        })
+    }
+}
+
+impl FromStr for Slot {
+    type Err = ParseIntError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        text.parse().map(Self)
+    }
+}
+
+impl FromStr for CommandId {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let error = ParseNameError { example: "A" };
+        // Bijective base 26, in which `A` is 1.
+        let mut number = 0_u32;
+        for letter in text.bytes() {
+            if !letter.is_ascii_uppercase() {
+                return Err(error);
+            }
+            let digit = u32::from(letter - b'A') + 1;
+            number = number.saturating_mul(26).saturating_add(digit);
+        }
+        let index = number.checked_sub(1).ok_or(error)?;
+        u16::try_from(index).map(Self).map_err(|_| error)
+    }
+}
+
+/// Splits the text of a message into its name, its values and its square brackets, so that two
+/// spellings can be compared regardless of spacing and other punctuation.
+pub(crate) fn message_tokens(text: &str) -> impl Iterator<Item = &str> {
+    text.split([' ', ',', '(', ')', '⟨', '⟩'])
+        .flat_map(|token| token.split_inclusive(['[', ']']))
+        .filter(|token| !token.is_empty())
+}
+
+impl OptionChange {
+    /// Returns the name of the option in the action language, such as `on_preempted`.
+    pub const fn option_name(self) -> &'static str {
+        match self {
+            Self::OnPreempted(_) => "on_preempted",
+            Self::P2a(_) => "p2a",
+            Self::LowerP2b(_) => "lower_p2b",
+            Self::FirstSlot(_) => "first_slot",
+            Self::Window(_) => "window",
+            Self::Start(_) => "start",
+            Self::Local(_) => "local",
+            Self::DuplicateRequest(_) => "duplicate_request",
+            Self::Phase1Quorum(_) => "phase1_quorum",
+            Self::Phase2Quorum(_) => "phase2_quorum",
+            Self::KeepsProposals(_) => "keeps_proposals",
+            Self::Stable(_) => "stable",
+            Self::Bugs(_) => "bugs",
+        }
+    }
+
+    /// Returns the new value as the action language writes it, such as `rescout` or `+amnesia`.
+    pub fn value_text(self) -> String {
+        match self {
+            Self::OnPreempted(value) => value.to_string(),
+            Self::P2a(value) => value.to_string(),
+            Self::LowerP2b(value) => value.to_string(),
+            Self::FirstSlot(slot) => slot.to_string(),
+            Self::Window(count) | Self::Phase1Quorum(count) | Self::Phase2Quorum(count) => {
+                count.to_string()
+            }
+            Self::Start(value) => value.to_string(),
+            Self::Local(value) => value.to_string(),
+            Self::DuplicateRequest(value) => value.to_string(),
+            Self::KeepsProposals(value) => value.to_string(),
+            Self::Stable(change) => change.to_string(),
+            Self::Bugs(change) => change.to_string(),
+        }
+    }
+}
+
+impl fmt::Display for OptionChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.option_name(), self.value_text())
+    }
+}
+
+impl<T: fmt::Display> fmt::Display for SetChange<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Add(element) => write!(f, "+{element}"),
+            Self::Remove(element) => write!(f, "-{element}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn command_names_round_trip() {
+        let names = [
+            (0, "A"),
+            (25, "Z"),
+            (26, "AA"),
+            (51, "AZ"),
+            (52, "BA"),
+            (701, "ZZ"),
+            (702, "AAA"),
+            (u16::MAX, "CRXP"),
+        ];
+        for (id, name) in names {
+            assert_eq!(CommandId(id).to_string(), name);
+            assert_eq!(name.parse(), Ok(CommandId(id)));
+        }
+        for invalid in ["", "a", "A1", "CRXQ", "ZZZZZ", "ZZZZZZZZZ"] {
+            assert!(invalid.parse::<CommandId>().is_err(), "{invalid}");
+        }
+    }
+}

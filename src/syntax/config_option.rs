@@ -1,0 +1,170 @@
+//! The protocol options by name, with their help text and possible values.
+
+use strum::VariantArray;
+
+use crate::protocol::{Bug, OptionChange, SetChange, Slot, StableField};
+
+/// One field of [`crate::protocol::ProtocolConfig`], as files and the action language know it.
+#[derive(Clone, Copy, Debug)]
+pub struct ConfigOption {
+    /// The option's name.
+    pub name: &'static str,
+    /// A one-sentence description.
+    pub help: &'static str,
+    values: Values,
+    is_fixed_at_start: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Values {
+    Listed(fn() -> Vec<OptionChange>),
+    PositiveNumber(fn(u32) -> OptionChange),
+}
+
+impl ConfigOption {
+    /// All options, in the order of the fields.
+    pub const ALL: &[Self] = &[
+        Self::new(
+            "on_preempted",
+            "What a leader does when a higher ballot preempts it.",
+            Values::Listed(|| variants(OptionChange::OnPreempted)),
+        ),
+        Self::new(
+            "p2a",
+            "When an acceptor accepts a p2a.",
+            Values::Listed(|| variants(OptionChange::P2a)),
+        ),
+        Self::new(
+            "lower_p2b",
+            "What a commander does with a p2b whose ballot is lower than its own.",
+            Values::Listed(|| variants(OptionChange::LowerP2b)),
+        ),
+        Self::new(
+            "first_slot",
+            "The number of the first slot.",
+            Values::PositiveNumber(|slot| OptionChange::FirstSlot(Slot(slot))),
+        )
+        .fixed_at_start(),
+        Self::new(
+            "window",
+            "The paper's WINDOW: how many slots a replica may propose from slot_out on.",
+            Values::PositiveNumber(OptionChange::Window),
+        ),
+        Self::new(
+            "start",
+            "Whether a leader runs for office as soon as it starts.",
+            Values::Listed(|| variants(OptionChange::Start)),
+        )
+        .fixed_at_start(),
+        Self::new(
+            "local",
+            "Whether delivering adopted and preempted to a leader takes a step of its own.",
+            Values::Listed(|| variants(OptionChange::Local)),
+        ),
+        Self::new(
+            "duplicate_request",
+            "What a replica does with a request that it has already performed.",
+            Values::Listed(|| variants(OptionChange::DuplicateRequest)),
+        ),
+        Self::new(
+            "phase1_quorum",
+            "How many promises a scout needs. The default is a majority.",
+            Values::PositiveNumber(OptionChange::Phase1Quorum),
+        )
+        .fixed_at_start(),
+        Self::new(
+            "phase2_quorum",
+            "How many votes a commander needs. The default is a majority.",
+            Values::PositiveNumber(OptionChange::Phase2Quorum),
+        )
+        .fixed_at_start(),
+        Self::new(
+            "keeps_proposals",
+            "Whether a replica's proposals survive a crash. Safety does not require it.",
+            Values::Listed(|| [true, false].map(OptionChange::KeepsProposals).into()),
+        ),
+        Self::new(
+            "stable",
+            "The fields in stable storage, which survive a crash.",
+            Values::Listed(|| set_changes(&StableField::ALL, OptionChange::Stable)),
+        ),
+        Self::new(
+            "bugs",
+            "Deliberate bugs, each of which removes one rule of Paxos.",
+            Values::Listed(|| set_changes(Bug::ALL, OptionChange::Bugs)),
+        ),
+    ];
+
+    const fn new(name: &'static str, help: &'static str, values: Values) -> Self {
+        Self {
+            name,
+            help,
+            values,
+            is_fixed_at_start: false,
+        }
+    }
+
+    const fn fixed_at_start(mut self) -> Self {
+        self.is_fixed_at_start = true;
+        self
+    }
+
+    /// Returns `true` if the option cannot be changed once a run has begun.
+    pub fn is_fixed_at_start(&self) -> bool {
+        self.is_fixed_at_start
+    }
+
+    /// Returns every change that can be made to the option, or nothing if its value is a number.
+    pub fn possible_changes(&self) -> Vec<OptionChange> {
+        match self.values {
+            Values::Listed(changes) => changes(),
+            Values::PositiveNumber(_) => Vec::new(),
+        }
+    }
+
+    /// Returns the change to the value written as `text`, or `None` if there is no such value.
+    pub fn parse_value(&self, text: &str) -> Option<OptionChange> {
+        match self.values {
+            Values::Listed(changes) => {
+                let mut changes = changes().into_iter();
+                changes.find(|change| change.value_text() == text)
+            }
+            Values::PositiveNumber(change) => {
+                text.parse().ok().filter(|&number| number > 0).map(change)
+            }
+        }
+    }
+}
+
+fn variants<T: VariantArray + Copy>(change: fn(T) -> OptionChange) -> Vec<OptionChange> {
+    T::VARIANTS.iter().copied().map(change).collect()
+}
+
+fn set_changes<T: Copy>(
+    elements: &[T],
+    change: fn(SetChange<T>) -> OptionChange,
+) -> Vec<OptionChange> {
+    elements
+        .iter()
+        .flat_map(|&element| [SetChange::Add(element), SetChange::Remove(element)])
+        .map(change)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_change_is_displayed_under_the_name_of_its_option() {
+        for option in ConfigOption::ALL {
+            let mut changes = option.possible_changes();
+            changes.extend(option.parse_value("3"));
+            assert!(!changes.is_empty(), "{}", option.name);
+            for change in changes {
+                assert_eq!(change.option_name(), option.name);
+                assert_eq!(option.parse_value(&change.value_text()), Some(change));
+            }
+        }
+    }
+}
