@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use crate::checker::BreadthFirstSearch;
 use crate::lesson::{LessonFrame, Task};
-use crate::narration::{SpoilerLevel, ViewOptions, Wording, action_label, forecast, narrate};
+use crate::narration::{
+    Concept, SpoilerLevel, ViewOptions, Wording, action_label, forecast, narrate,
+};
 use crate::protocol::LeaderId;
 use crate::sim::format::pluralize;
 use crate::sim::{Action, ActionKind, Envelope, Relevance, State, World};
@@ -434,9 +436,7 @@ impl RunScreen {
         if let Action::StartElection(leader) = step {
             self.bring_in(leader);
             // From now on the same command can be accepted in two ballots.
-            if let Some(shows) = &mut self.view.visible {
-                shows.insert("ballots".to_owned());
-            }
+            self.view.reveal(Concept::Ballots);
         }
         let leaves = self.run.next_action().is_some_and(|next| *next != step);
         self.run.apply(step).map_err(|why| why.to_string())?;

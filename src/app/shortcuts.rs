@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::action_label;
+use crate::narration::{Concept, action_label};
 use crate::protocol::{Bug, LeaderId, OptionChange, ProcessId, SetChange};
 use crate::sim::{Action, ClientRequest, Envelope, Event, Machine, Partition, World};
 
@@ -371,7 +371,7 @@ const RULES: [Bug; 7] = [
 ];
 
 fn rules(picture: &RunViewModel<'_>) -> Vec<Shortcut> {
-    if !picture.view.shows("rules") {
+    if !picture.view.shows(Concept::Rules) {
         return Vec::new();
     }
     let rules = &picture.run.world().context().config;

@@ -4,7 +4,9 @@ use std::path::PathBuf;
 use std::sync::mpsc::Receiver;
 
 use crate::checker::{Harm, WrongRun, rivals};
-use crate::narration::{SpoilerLevel, ViewOptions, refuses_silently, sides};
+use crate::narration::{
+    Concept, ProcessGroup, SpoilerLevel, ViewItem, ViewOptions, refuses_silently, sides,
+};
 use crate::protocol::StudentProgram;
 use crate::sim::format::pluralize;
 use crate::syntax::strip_markdown;
@@ -249,10 +251,11 @@ fn what_is_next(own: &StudentProgram) -> Vec<String> {
 
 /// Replicas and clients have nothing to do here.
 fn view() -> ViewOptions {
-    let mut shows = ViewOptions::everything(rivals(1).cluster);
-    shows.retain(|name| !name.starts_with('R') && !name.starts_with("replicas"));
+    let concepts = Concept::ALL.map(ViewItem::Concept);
+    let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
+    let fields = groups.into_iter().flat_map(ProcessGroup::items);
     ViewOptions {
-        visible: Some(shows),
+        visible: fields.chain(concepts).collect(),
         ..ViewOptions::default()
     }
 }

@@ -1,8 +1,8 @@
 //! What there is to draw of a run: in the terminal, in the browser and in files.
 
 use crate::narration::{
-    ProcessStatus, SpoilerLevel, ViewOptions, VisibleField, VoteTable, describe_violation, narrate,
-    process_status, visible_fields,
+    Concept, ProcessField, ProcessStatus, SpoilerLevel, ViewOptions, VisibleField, VoteTable,
+    describe_violation, narrate, process_status, visible_fields,
 };
 use crate::protocol::{MessageKind, OptionChange, ProcessId, SetChange, Slot};
 use crate::sim::{Action, Envelope, Invariant, Machine, Relevance, State, Step, Violation, World};
@@ -120,7 +120,7 @@ impl<'a> RunViewModel<'a> {
         let step = self.step_to_narrate()?;
         if let Action::SetOption(_) = step.action
             && self.is_read_only
-            && !self.view.shows("rules")
+            && !self.view.shows(Concept::Rules)
         {
             return None;
         }
@@ -154,7 +154,7 @@ impl<'a> RunViewModel<'a> {
         }
         let state = self.run.state();
         let is_own = state.world.context().own.is_some();
-        let shows_all = self.view.visible.is_none() && !is_own;
+        let shows_all = self.view.shows_everything() && !is_own;
         let broken_now = state.monitor.new_violations();
         let mut told = broken_now
             .iter()
@@ -254,7 +254,7 @@ impl<'a> RunViewModel<'a> {
             if view.shows_machine(Machine::hosting(id, world.cluster())) {
                 processes.push(ProcessView {
                     id,
-                    fields: visible_fields(view, self.previous_world(), world, id),
+                    fields: visible_fields(view, self.previous_world(), world, id, usize::MAX),
                     status: process_status(view, world, id),
                 });
             }
@@ -277,7 +277,7 @@ impl<'a> RunViewModel<'a> {
             return false;
         }
         let mut acceptors = self.state().world.cluster().acceptors();
-        acceptors.any(|id| self.view.shows_field(id.into(), "accepted"))
+        acceptors.any(|id| self.view.shows_field(id.into(), ProcessField::Accepted))
     }
 
     /// The slot that the next or the last message speaks of, or else the newest one.

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::narration::{Concept, SpoilerLevel, ViewOptions};
 use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen, Page};
 use crate::timeline::{FixedReplay, RunTree};
@@ -263,13 +263,13 @@ impl PageFrames<'_> {
     }
 
     fn frame(&self, kind: FrameKind, run: RunTree, text: &str) -> LessonFrame {
-        let view = self.view_options(&kind, &run);
+        let view = self.view_options(&kind);
         let is_task = self.compiled.task_rules.is_some();
         LessonFrame {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
-            shows_vote_table: view.has_command_labels() || view.shows("chosen") || is_task,
+            shows_vote_table: view.has_command_labels() || view.shows(Concept::Chosen) || is_task,
             narrates_last_step: self.narrates_last_step(&run, &view),
             run,
             view,
@@ -285,18 +285,16 @@ impl PageFrames<'_> {
     }
 
     /// What may be seen. What is asked is hidden, on the page before the question, too.
-    fn view_options(&self, kind: &FrameKind, run: &RunTree) -> ViewOptions {
+    fn view_options(&self, kind: &FrameKind) -> ViewOptions {
         let mut view = self.lesson.view_options(self.index);
-        if let Some(shows) = &mut view.visible
-            && matches!(kind, FrameKind::TaskSolved)
-        {
-            shows.insert("chosen".to_owned());
+        if matches!(kind, FrameKind::TaskSolved) {
+            view.reveal(Concept::Chosen);
         }
         let is_answer = matches!(kind, FrameKind::Answer(_));
         let next = self.lesson.pages.get(self.index + 1);
         let is_asked_next = next.is_some_and(|next| next.hides_chosen);
         if self.page().hides_chosen && !is_answer || is_asked_next {
-            view.hide("chosen", run.world().cluster());
+            view.hide(Concept::Chosen);
         }
         view
     }
@@ -313,7 +311,7 @@ impl PageFrames<'_> {
             Some(Action::Deliver(envelope)) => {
                 !is_prepared || !view.hidden_messages.contains(&envelope.message.kind())
             }
-            Some(Action::SetOption(_)) => view.shows("rules"),
+            Some(Action::SetOption(_)) => view.shows(Concept::Rules),
             _ => !is_prepared,
         }
     }

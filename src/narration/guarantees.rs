@@ -1,5 +1,6 @@
 //! What may be said of the future. Sentences ask here before they say *for ever*, *never* or *no*.
 
+use crate::narration::Concept;
 use crate::protocol::{
     Bug, CommandId, Context, LeaderId, Message, OnDuplicateRequest, Phase, Slot, StableField,
 };
@@ -118,7 +119,7 @@ impl ViewOptions {
     /// Whether a rule is off and the learner is to find out which: no sentence may give it away,
     /// nor by its absence.
     pub fn conceals_bug(&self, context: &Context) -> bool {
-        !self.shows("rules") && !context.is_correct_paxos()
+        !self.shows(Concept::Rules) && !context.is_correct_paxos()
     }
 
     /// Whether sentences may say that an acceptor keeps the promises that it has now. Only its own

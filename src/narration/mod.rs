@@ -9,6 +9,7 @@ mod own;
 mod protocol_help;
 pub mod pseudocode;
 mod view_options;
+mod visibility;
 mod visible_fields;
 mod vote_table;
 
@@ -19,5 +20,6 @@ pub use news::{
 };
 pub use own::{printed, refuses_silently, sides};
 pub use view_options::{SpoilerLevel, ViewOptions, Wording};
+pub use visibility::{Concept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, Visibility};
 pub use visible_fields::{VisibleField, visible_fields};
 pub use vote_table::{VoteRow, VoteTable};

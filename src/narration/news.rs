@@ -20,6 +20,7 @@ pub use phrases::join_with_and;
 pub use status::{ProcessStatus, leader_phase_label, process_status};
 pub use violation::describe_violation;
 
+use crate::narration::Concept;
 use crate::protocol::ProcessId;
 
 use super::ViewOptions;
@@ -59,7 +60,7 @@ fn sentences(view: &ViewOptions, step: &Step) -> String {
         }
         return told;
     }
-    if !view.shows("rules") || !step.before.monitor.followed_correct_paxos {
+    if !view.shows(Concept::Rules) || !step.before.monitor.followed_correct_paxos {
         return told;
     }
     let Some(right) = step.replay_without_bugs() else {

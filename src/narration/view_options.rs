@@ -1,45 +1,41 @@
-//! What a person sees of a run: what commands are called, and which values and notions are in
-//! sight.
+//! Display settings for a run: command names, wording, and what is visible.
 
 use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
-use crate::protocol::{Cluster, CommandId, Message, MessageKind, ProcessId};
-
+use crate::protocol::{CommandId, Message, MessageKind, ProcessId};
 use crate::sim::format::ballot_num as ballot_num_text;
 use crate::sim::{Envelope, Machine, World};
 
-/// How a run is shown. By default everything is in sight, and commands have the letters of the
-/// slides.
+use super::visibility::{Concept, ProcessField, ProcessGroup, ViewItem, Visibility};
+
+/// Display settings for a run. The default shows everything, in the slides' notation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ViewOptions {
-    /// What commands are called, in the order in which they were first requested: `Ann`, `Bob`.
-    /// The others keep their letters.
+    /// Display names of the first commands, such as `Ann` and `Bob`, in order of first request.
+    /// Later commands keep their letters.
     pub command_labels: Vec<String>,
-    /// What is in sight: values (`replicas.decisions`, `L0.proposals`) and the notions `ballots`,
-    /// `chosen`, `status` (what a process waits for) and `rules` (which of them is switched off).
-    /// `None`: everything.
-    pub visible: Option<BTreeSet<String>>,
-    /// Kinds of messages that aren't listed.
+    /// The concepts and fields that are displayed.
+    pub visible: Visibility,
+    /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
-    /// How messages are told. `None`: in words if commands are people, and otherwise as on the
-    /// slides.
+    /// The wording to use instead of the default; see [`Self::wording`].
     pub wording_override: Option<Wording>,
 }
 
-/// How messages are told.
+/// The vocabulary of message labels and narration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Wording {
-    /// "accept Ann?"
+    /// Everyday words: `accept Ann?`
     Words,
-    /// As in the paper and on the slides: `p2a(⟨0.0, 1, Ann⟩)`.
+    /// The slides' notation and standard terms: `p2a(⟨0.0, 1, A⟩)`
     Notation,
 }
 
 impl Wording {
-    /// The other one.
+    /// Returns the other wording.
     #[must_use]
     pub const fn toggled(self) -> Self {
         match self {
@@ -49,66 +45,20 @@ impl Wording {
     }
 }
 
-/// How much is said of what is coming.
+/// How much the screen reveals about outcomes that the learner has not seen yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SpoilerLevel {
-    /// Nothing: it's to be found out.
+    /// Nothing, because a question or a task is open.
     Nothing,
-    /// What the page speaks of.
+    /// Only what the lesson page discusses.
     Page,
-    /// What each message would do, and what is chosen.
+    /// What each message would do, and which commands are chosen.
     All,
 }
 
-/// What can be in sight besides values.
-const NOTIONS: [&str; 4] = ["ballots", "chosen", "status", "rules"];
-
-/// The values of each role that can be in sight.
-const VALUES: [(&str, &[&str]); 3] = [
-    ("replicas", &["seat 1", "proposals", "decisions", "log"]),
-    (
-        "leaders",
-        &["active", "ballot_num", "proposals", "scouts", "commanders"],
-    ),
-    ("acceptors", &["ballot_num", "accepted"]),
-];
-
-/// What the first lesson shows of a replica, instead of slots.
-const SEAT: &str = "replicas.seat 1";
-
 impl ViewOptions {
-    /// All that `shows` can name in this cluster.
-    pub fn everything(cluster: Cluster) -> BTreeSet<String> {
-        let mut all: BTreeSet<String> = NOTIONS.iter().map(ToString::to_string).collect();
-        for (role, values) in VALUES {
-            all.extend(values.iter().map(|value| format!("{role}.{value}")));
-        }
-        for process in cluster.processes() {
-            let values = values_of(process).iter();
-            all.extend(values.map(|value| format!("{process}.{value}")));
-        }
-        all
-    }
-
-    /// Takes this notion out of sight.
-    pub fn hide(&mut self, notion: &str, cluster: Cluster) {
-        let shows = self.visible.get_or_insert_with(|| {
-            let mut shows = Self::everything(cluster);
-            shows.remove(SEAT);
-            shows
-        });
-        shows.remove(notion);
-    }
-
-    /// Whether a replica shows the buyer of seat 1. Only a lesson asks for it.
-    pub fn shows_seats(&self) -> bool {
-        match &self.visible {
-            Some(shows) => shows.contains(SEAT),
-            None => false,
-        }
-    }
-
-    /// How messages are told here.
+    /// Returns the wording in effect. Without an override, a view with command labels uses
+    /// everyday words and any other view uses notation.
     pub fn wording(&self) -> Wording {
         match self.wording_override {
             Some(wording) => wording,
@@ -117,17 +67,17 @@ impl ViewOptions {
         }
     }
 
-    /// Whether messages say "accept Ann?", and not `p2a(0.0, 1, A)`.
+    /// Returns `true` if text is in everyday words rather than notation.
     pub fn is_plain_english(&self) -> bool {
         self.wording() == Wording::Words
     }
 
-    /// Whether the commands are people.
+    /// Returns `true` if commands have display names, as they do in the beginners' story.
     pub fn has_command_labels(&self) -> bool {
         !self.command_labels.is_empty()
     }
 
-    /// What a command is called.
+    /// Returns the label of `command`, or its letter if it has none.
     pub fn command_name(&self, command: CommandId) -> String {
         match self.command_labels.get(usize::from(command.0)) {
             Some(label) => label.clone(),
@@ -153,104 +103,81 @@ impl ViewOptions {
         self.substitute_labels(&text)
     }
 
-    /// A text in the notation of files or boxes, with the commands' names: `⟨0.1, 1, Ann⟩`.
+    /// Returns `text`, which the engine wrote, with command letters replaced by their labels.
     pub fn substitute_labels(&self, text: &str) -> String {
-        let label = |word: &str| {
-            if !word.chars().all(|char| char.is_ascii_uppercase()) {
-                return None;
+        let is_separator = |char: char| !char.is_alphanumeric();
+        let mut result = String::new();
+        for chunk in text.split_inclusive(is_separator) {
+            let word = chunk.trim_end_matches(is_separator);
+            match word.parse() {
+                Ok(command) => result.push_str(&self.command_name(command)),
+                Err(_) => result.push_str(word),
             }
-            let command = word.parse().ok()?;
-            Some(self.command_name(command))
-        };
-        with_words(text, |char| !char.is_alphanumeric(), label)
-    }
-
-    /// Whether this notion is in sight, see [`View::shows`].
-    pub fn shows(&self, notion: &str) -> bool {
-        match &self.visible {
-            Some(shows) => shows.contains(notion),
-            None => true,
+            result.push_str(&chunk[word.len()..]);
         }
+        result
     }
 
-    /// Whether this value of a process is in sight.
-    pub fn shows_field(&self, process: ProcessId, field: &str) -> bool {
-        let role = role_of(process);
-        self.shows(&format!("{role}.{field}")) || self.shows(&format!("{process}.{field}"))
+    /// Returns `true` if no concept or field is hidden.
+    pub fn shows_everything(&self) -> bool {
+        self.visible == Visibility::All
     }
 
-    /// Whether any process of a machine is in sight.
+    /// Returns `true` if `concept` may be displayed and mentioned.
+    pub fn shows(&self, concept: Concept) -> bool {
+        self.visible.contains(ViewItem::Concept(concept))
+    }
+
+    /// Returns `true` if replicas are drawn as ticket offices that sell the first slot as a seat.
+    pub fn shows_seats(&self) -> bool {
+        self.visible.contains(ViewItem::SEATS)
+    }
+
+    /// Returns `true` if `field` is displayed for `process`.
+    pub fn shows_field(&self, process: ProcessId, field: ProcessField) -> bool {
+        let for_group = |group| self.visible.contains(ViewItem::GroupField(group, field));
+        self.visible.contains(ViewItem::Field(process, field))
+            || ProcessGroup::of(process).is_some_and(for_group)
+    }
+
+    /// Returns `true` if `process` is displayed. In a restricted view, at least one of its fields
+    /// must be visible.
+    pub fn shows_process(&self, process: ProcessId) -> bool {
+        let Some(group) = ProcessGroup::of(process) else {
+            return self.shows_everything();
+        };
+        let mut fields = group.fields().iter().chain([&ProcessField::Seat]);
+        fields.any(|field| self.shows_field(process, *field))
+    }
+
+    /// Returns `true` if any process on `machine` is displayed.
     pub fn shows_machine(&self, machine: Machine) -> bool {
         machine
             .processes()
             .any(|process| self.shows_process(process))
     }
 
-    /// Brings a process into sight, with its values.
-    pub fn reveal_process(&mut self, process: ProcessId) {
-        let Some(shows) = &mut self.visible else {
-            return;
-        };
-        for value in values_of(process) {
-            if *value != "seat 1" {
-                shows.insert(format!("{process}.{value}"));
-            }
-        }
-    }
-
-    /// Whether a message is in sight: one of its processes has a box, and its kind isn't hidden.
+    /// Returns `true` if the message's kind is not hidden and its sender or receiver is displayed.
     pub fn shows_message(&self, envelope: &Envelope) -> bool {
-        let (left, right) = envelope.endpoints();
         !self.hidden_messages.contains(&envelope.message.kind())
-            && (self.shows_process(left) || self.shows_process(right))
+            && (self.shows_process(envelope.from) || self.shows_process(envelope.to))
     }
 
-    /// Whether any value of a process is in sight: only then it has a box, and only then sentences
-    /// mention it.
-    pub fn shows_process(&self, process: ProcessId) -> bool {
-        if self.visible.is_none() {
-            return true;
+    /// Hides `concept`.
+    pub fn hide(&mut self, concept: Concept) {
+        self.visible.remove(ViewItem::Concept(concept));
+    }
+
+    /// Makes `concept` visible.
+    pub fn reveal(&mut self, concept: Concept) {
+        self.visible.insert(ViewItem::Concept(concept));
+    }
+
+    /// Makes all fields of `process` visible.
+    pub fn reveal_process(&mut self, process: ProcessId) {
+        for item in ViewItem::fields_of(process) {
+            self.visible.insert(item);
         }
-        let mut values = values_of(process).iter();
-        values.any(|value| self.shows_field(process, value))
-    }
-}
-
-/// A text with another word in the place of each that has one.
-fn with_words(
-    text: &str,
-    is_between: fn(char) -> bool,
-    other: impl Fn(&str) -> Option<String>,
-) -> String {
-    let mut replaced = String::new();
-    for part in text.split_inclusive(is_between) {
-        let word = part.trim_end_matches(is_between);
-        match other(word) {
-            Some(other) => {
-                replaced.push_str(&other);
-                replaced.push_str(&part[word.len()..]);
-            }
-            None => replaced.push_str(part),
-        }
-    }
-    replaced
-}
-
-/// The values of a process that can be in sight.
-fn values_of(process: ProcessId) -> &'static [&'static str] {
-    let role = role_of(process);
-    match VALUES.iter().find(|(name, _)| *name == role) {
-        Some((_, values)) => values,
-        None => &[],
-    }
-}
-
-fn role_of(process: ProcessId) -> &'static str {
-    match process {
-        ProcessId::Client(_) => "clients",
-        ProcessId::Replica(_) => "replicas",
-        ProcessId::Leader(_) => "leaders",
-        ProcessId::Acceptor(_) => "acceptors",
     }
 }
 
@@ -260,41 +187,38 @@ mod tests {
     use crate::protocol::{AcceptorId, LeaderId};
 
     #[test]
-    fn commands_have_their_names_in_any_text() {
+    fn labels_replace_only_whole_command_names() {
         let view = ViewOptions {
             command_labels: vec!["Ann".to_owned()],
             ..ViewOptions::default()
         };
-        let text = "p1b(0.1, [(0.0, 1, A)]) from A0: log [A, B], Any";
         assert_eq!(
-            view.substitute_labels(text),
+            view.substitute_labels("p1b(0.1, [(0.0, 1, A)]) from A0: log [A, B], Any"),
             "p1b(0.1, [(0.0, 1, Ann)]) from A0: log [Ann, B], Any"
         );
     }
 
     #[test]
-    fn a_lesson_names_what_is_in_sight() {
-        let shows = Some(BTreeSet::from([
-            "acceptors.accepted".to_owned(),
-            "L0.proposals".to_owned(),
-        ]));
+    fn restricted_view_shows_only_the_listed_items() {
+        let items = ["acceptors.accepted", "L0.proposals"];
         let view = ViewOptions {
-            command_labels: vec!["Ann".to_owned()],
-            visible: shows,
+            visible: items.iter().map(|item| item.parse().unwrap()).collect(),
             ..ViewOptions::default()
         };
-        assert_eq!(
-            [
-                view.command_name(CommandId(0)),
-                view.command_name(CommandId(1))
-            ],
-            ["Ann", "B"]
-        );
-        assert!(
-            view.shows_field(AcceptorId(2).into(), "accepted")
-                && !view.shows_field(AcceptorId(2).into(), "ballot_num")
-        );
-        assert!(view.shows_process(LeaderId(0).into()) && !view.shows_process(LeaderId(1).into()));
-        assert!(!view.shows("ballots") && ViewOptions::default().shows("ballots"));
+        assert!(view.shows_field(AcceptorId(2).into(), ProcessField::Accepted));
+        assert!(!view.shows_field(AcceptorId(2).into(), ProcessField::BallotNum));
+        assert!(view.shows_process(LeaderId(0).into()));
+        assert!(!view.shows_process(LeaderId(1).into()));
+        assert!(!view.shows(Concept::Ballots));
+    }
+
+    #[test]
+    fn hiding_a_concept_keeps_the_rest_of_the_default_view() {
+        let mut view = ViewOptions::default();
+        view.hide(Concept::Chosen);
+        assert!(!view.shows(Concept::Chosen));
+        assert!(view.shows(Concept::Ballots));
+        assert!(view.shows_process(LeaderId(4).into()));
+        assert!(!view.shows_seats());
     }
 }

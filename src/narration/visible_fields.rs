@@ -1,190 +1,157 @@
-//! The values in a process's box, as on the slides.
+//! The state variables displayed in a process's box, formatted as on the slides.
 
 use std::collections::BTreeMap;
 
 use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, Slot};
-
-use super::ViewOptions;
-use crate::sim::World;
 use crate::sim::format::ballot_num;
+use crate::sim::{ProcessRef, World};
 
-/// A value of a process, or a list of them.
+use super::view_options::ViewOptions;
+use super::visibility::{Concept, ProcessField};
+
+/// A formatted state variable.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VisibleField {
-    /// Its name on the slides: `accepted`.
-    pub name: &'static str,
-    /// One value, or the entries of a list by slot, then ballot; each with whether the last step
-    /// changed it.
+    /// The variable.
+    pub field: ProcessField,
+    /// Its value, or the newest entries of a list in order of slot and then ballot. The flag is
+    /// `true` if the last step added or changed the entry.
     pub values: Vec<(String, bool)>,
+    /// Number of older entries that were left out of `values`.
+    pub omitted: usize,
 }
 
-impl VisibleField {
-    /// Whether it's one value and not a list.
-    pub fn is_scalar(&self) -> bool {
-        matches!(self.name, "active" | "ballot_num" | "seat 1")
-    }
-}
-
-/// The values of a process that are in sight. `before`: the state before the last step, to mark
-/// what it changed.
+/// Returns the fields of `process` that `view` shows, with at most `max_entries` entries per list.
+///
+/// Changes are marked relative to `before`, the world before the last step. The cost depends on
+/// `max_entries`, not on the length of the lists.
 pub fn visible_fields(
     view: &ViewOptions,
     before: Option<&World>,
     after: &World,
     process: ProcessId,
+    max_entries: usize,
 ) -> Vec<VisibleField> {
-    let old_fields = match before {
-        Some(before) => all_fields(view, None, before, process),
-        None => Vec::new(),
+    let formatter = FieldFormatter { view, max_entries };
+    let before = before.unwrap_or(after);
+    let mut fields = match (before.process(process), after.process(process)) {
+        (Some(ProcessRef::Replica(old)), Some(ProcessRef::Replica(new))) => {
+            let first_slot = after.context().config.first_slot;
+            formatter.replica(&old.state, &new.state, first_slot)
+        }
+        (Some(ProcessRef::Leader(old)), Some(ProcessRef::Leader(new))) => {
+            formatter.leader(&old.state, &new.state)
+        }
+        (Some(ProcessRef::Acceptor(old)), Some(ProcessRef::Acceptor(new))) => {
+            formatter.acceptor(&old.state, &new.state)
+        }
+        _ => Vec::new(),
     };
-    let mut shown = Vec::new();
-    for (name, texts) in all_fields(view, before, after, process) {
-        if !is_visible(view, process, name) {
-            continue;
-        }
-        let old = old_fields.iter().find(|(old_name, _)| *old_name == name);
-        let mut values = Vec::new();
-        for text in texts {
-            let is_new = old.is_some_and(|(_, old_texts)| !old_texts.contains(&text));
-            values.push((text, is_new));
-        }
-        shown.push(VisibleField { name, values });
-    }
-    shown
-}
-
-fn is_visible(view: &ViewOptions, process: ProcessId, name: &str) -> bool {
-    // Whether a leader is active decides what it does with all the rest. Only before elections are
-    // explained it says nothing.
-    if name == "active" && view.shows("status") {
-        return true;
-    }
-    if name == "active" && !view.has_command_labels() && view.shows_field(process, "proposals") {
-        return true;
-    }
-    view.shows_field(process, name)
-}
-
-/// A name on the slides, and what stands beside it.
-type Field = (&'static str, Vec<String>);
-
-/// All values of a process, also those that aren't in sight.
-fn all_fields(
-    view: &ViewOptions,
-    before: Option<&World>,
-    world: &World,
-    process: ProcessId,
-) -> Vec<Field> {
-    match process {
-        ProcessId::Client(_) => Vec::new(),
-        ProcessId::Replica(id) => {
-            let Some(replica) = world.replica(id) else {
-                return Vec::new();
-            };
-            let before = before.and_then(|before| before.replica(id));
-            let before = before.map(|replica| &*replica.state);
-            let first_slot = world.context().config.first_slot;
-            replica_fields(view, before, &replica.state, first_slot)
-        }
-        ProcessId::Leader(id) => {
-            let Some(leader) = world.leader(id) else {
-                return Vec::new();
-            };
-            let before = before.and_then(|before| before.leader(id));
-            leader_fields(view, before.map(|leader| &*leader.state), &leader.state)
-        }
-        ProcessId::Acceptor(id) => match world.acceptor(id) {
-            Some(acceptor) => acceptor_fields(view, &acceptor.state),
-            None => Vec::new(),
-        },
-    }
-}
-
-fn replica_fields(
-    view: &ViewOptions,
-    before: Option<&Replica>,
-    replica: &Replica,
-    first_slot: Slot,
-) -> Vec<Field> {
-    let old_proposals = before.map(|before| &before.proposals);
-    let old_decisions = before.map(|before| &before.decisions);
-    let log = replica
-        .log
-        .iter()
-        .map(|command| view.command_name(*command));
-    let mut fields = vec![
-        (
-            "proposals",
-            format_slot_entries(view, old_proposals, &replica.proposals),
-        ),
-        (
-            "decisions",
-            format_slot_entries(view, old_decisions, &replica.decisions),
-        ),
-        ("log", log.collect()),
-    ];
-    // Slots have a lesson of their own: before it, a replica sells seats.
-    if view.shows_seats() {
-        let buyer = match replica.proposals.get(&first_slot) {
-            Some(buyer) => view.command_name(*buyer),
-            None => "free".to_owned(),
-        };
-        fields.push(("seat 1", vec![buyer]));
-    }
+    fields.retain(|shown| is_visible(view, process, shown.field));
     fields
 }
 
-fn leader_fields(view: &ViewOptions, before: Option<&Leader>, leader: &Leader) -> Vec<Field> {
-    let old_proposals = before.map(|before| &before.proposals);
-    vec![
-        ("active", vec![leader.active.to_string()]),
-        ("ballot_num", vec![leader.ballot_num.to_string()]),
-        (
-            "proposals",
-            format_slot_entries(view, old_proposals, &leader.proposals),
-        ),
-    ]
+fn is_visible(view: &ViewOptions, process: ProcessId, field: ProcessField) -> bool {
+    // A leader's status and proposals make little sense without `active`, so they bring it along.
+    // The story shows proposals before it has introduced elections.
+    let implies_active = view.shows(Concept::Status)
+        || (view.shows_field(process, ProcessField::Proposals) && !view.has_command_labels());
+    view.shows_field(process, field) || (field == ProcessField::Active && implies_active)
 }
 
-fn acceptor_fields(view: &ViewOptions, acceptor: &Acceptor) -> Vec<Field> {
-    let accepted = acceptor
-        .accepted
-        .iter()
-        .map(|pvalue| format_pvalue(view, pvalue));
-    vec![
-        ("ballot_num", vec![ballot_num(acceptor.ballot_num)]),
-        ("accepted", accepted.collect()),
-    ]
+struct FieldFormatter<'a> {
+    view: &'a ViewOptions,
+    max_entries: usize,
 }
 
-/// `⟨0.1, 1, Ann⟩`
-fn format_pvalue(view: &ViewOptions, pvalue: &PValue) -> String {
-    let PValue { ballot, slot, .. } = pvalue;
-    let command = view.command_name(pvalue.command);
-    if view.shows("ballots") {
-        format!("⟨{ballot}, {slot}, {command}⟩")
-    } else {
-        format!("⟨{slot}, {command}⟩")
-    }
-}
-
-/// What a process wants in each slot, or knows of it: `⟨1, Ann⟩`, and `⟨1, Bob → Ann⟩` if the last
-/// step changed it.
-fn format_slot_entries(
-    view: &ViewOptions,
-    before: Option<&BTreeMap<Slot, CommandId>>,
-    after: &BTreeMap<Slot, CommandId>,
-) -> Vec<String> {
-    let mut entries = Vec::new();
-    for (slot, command) in after {
-        let name = view.command_name(*command);
-        let old = before.and_then(|before| before.get(slot));
-        entries.push(match old {
-            Some(old) if old != command => {
-                format!("⟨{slot}, {} → {name}⟩", view.command_name(*old))
-            }
-            _ => format!("⟨{slot}, {name}⟩"),
+impl FieldFormatter<'_> {
+    fn replica(&self, old: &Replica, new: &Replica, first_slot: Slot) -> Vec<VisibleField> {
+        let log = new.log.iter().enumerate().map(|(index, command)| {
+            let is_new = old.log.get(index) != Some(command);
+            (self.view.command_name(*command), is_new)
         });
+        let buyer = |replica: &Replica| match replica.proposals.get(&first_slot) {
+            Some(buyer) => self.view.command_name(*buyer),
+            None => "free".to_owned(),
+        };
+        vec![
+            self.slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
+            self.slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
+            self.list(ProcessField::Log, log),
+            scalar(ProcessField::Seat, &buyer(old), &buyer(new)),
+        ]
     }
-    entries
+
+    fn leader(&self, old: &Leader, new: &Leader) -> Vec<VisibleField> {
+        vec![
+            scalar(ProcessField::Active, &old.active, &new.active),
+            scalar(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
+            self.slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
+        ]
+    }
+
+    fn acceptor(&self, old: &Acceptor, new: &Acceptor) -> Vec<VisibleField> {
+        let [old_ballot, new_ballot] = [old.ballot_num, new.ballot_num].map(ballot_num);
+        let accepted = new
+            .accepted
+            .iter()
+            .map(|pvalue| (self.pvalue(*pvalue), !old.accepted.contains(pvalue)));
+        vec![
+            scalar(ProcessField::BallotNum, &old_ballot, &new_ballot),
+            self.list(ProcessField::Accepted, accepted),
+        ]
+    }
+
+    fn pvalue(&self, pvalue: PValue) -> String {
+        let PValue { ballot, slot, .. } = pvalue;
+        let command = self.view.command_name(pvalue.command);
+        if self.view.shows(Concept::Ballots) {
+            format!("⟨{ballot}, {slot}, {command}⟩")
+        } else {
+            format!("⟨{slot}, {command}⟩")
+        }
+    }
+
+    /// Formats entries as `⟨1, A⟩`, or as `⟨1, B → A⟩` if the last step replaced the command.
+    fn slot_map(
+        &self,
+        field: ProcessField,
+        old: &BTreeMap<Slot, CommandId>,
+        new: &BTreeMap<Slot, CommandId>,
+    ) -> VisibleField {
+        let entries = new.iter().map(|(slot, command)| {
+            let name = self.view.command_name(*command);
+            match old.get(slot) {
+                Some(replaced) if replaced != command => {
+                    let replaced = self.view.command_name(*replaced);
+                    (format!("⟨{slot}, {replaced} → {name}⟩"), true)
+                }
+                previous => (format!("⟨{slot}, {name}⟩"), previous.is_none()),
+            }
+        });
+        self.list(field, entries)
+    }
+
+    fn list(
+        &self,
+        field: ProcessField,
+        entries: impl DoubleEndedIterator<Item = (String, bool)> + ExactSizeIterator,
+    ) -> VisibleField {
+        let omitted = entries.len().saturating_sub(self.max_entries);
+        let mut values: Vec<_> = entries.rev().take(self.max_entries).collect();
+        values.reverse();
+        VisibleField {
+            field,
+            values,
+            omitted,
+        }
+    }
+}
+
+fn scalar<T: PartialEq + ToString>(field: ProcessField, old: &T, new: &T) -> VisibleField {
+    VisibleField {
+        field,
+        values: vec![(new.to_string(), old != new)],
+        omitted: 0,
+    }
 }

@@ -1,52 +1,53 @@
-//! The board: who accepted what in one slot, ballot by ballot.
+//! The votes in one slot: ballots down, acceptors across.
 
 use std::collections::BTreeSet;
 
-use crate::protocol::{PValue, Phase, Slot};
+use crate::protocol::{PValue, Slot};
 use crate::sim::{History, State};
 
-/// Who accepted what in one slot.
+/// Which acceptors have ever accepted each pvalue of a slot.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VoteTable {
     /// The slot.
     pub slot: Slot,
-    /// One for each ballot in which a leader asked for a command, the highest first.
+    /// One row per pvalue that a leader has proposed, highest ballot first.
     pub rows: Vec<VoteRow>,
 }
 
-/// What a leader asked for in a ballot.
+/// The votes for one pvalue.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VoteRow {
-    /// The ballot and the command.
+    /// The pvalue.
     pub pvalue: PValue,
-    /// Whether each acceptor has accepted it.
+    /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
-    /// Whether enough have.
+    /// Whether a quorum has accepted it.
     pub is_chosen: bool,
 }
 
 impl VoteTable {
-    /// The board of a slot.
+    /// Returns the table for `slot`. The cost depends only on the number of ballots in that slot.
     pub fn new(state: &State, slot: Slot) -> Self {
         let history = state.history();
-        let mut asked: BTreeSet<PValue> = BTreeSet::new();
-        asked.extend(history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue));
-        asked.extend(history.commanders_in_slot(slot).map(|(pvalue, _)| *pvalue));
-        let enough = state.world.context().quorum_size(Phase::Two);
-        let mut rows = Vec::new();
-        for asked in asked.into_iter().rev() {
-            let voters = history.voters(&asked);
+        let voted = history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue);
+        let proposed = history.commanders_in_slot(slot).map(|(pvalue, _)| *pvalue);
+        let pvalues: BTreeSet<PValue> = voted.chain(proposed).collect();
+        let row_of = |pvalue| {
+            let voters = history.voters(&pvalue);
             let acceptors = state.world.cluster().acceptors();
-            rows.push(VoteRow {
-                pvalue: asked,
+            VoteRow {
+                pvalue,
                 accepted_by: acceptors.map(|id| voters.contains(id)).collect(),
-                is_chosen: voters.count() >= enough,
-            });
-        }
+                is_chosen: history.is_chosen(&pvalue),
+            }
+        };
+        let rows = pvalues.into_iter().rev().map(row_of).collect();
         Self { slot, rows }
     }
 
-    /// The slots in which a leader has asked for a command.
+    /// Returns the slots for which a commander was ever started, in ascending order.
+    ///
+    /// This visits every slot, so don't call it for each frame of a long run.
     pub fn proposed_slots(history: &History) -> impl DoubleEndedIterator<Item = Slot> {
         let slots = history.slots();
         slots.filter(|slot| history.commanders_in_slot(*slot).next().is_some())

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
-use crate::narration::{ViewOptions, Wording};
+use crate::narration::{ViewItem, ViewOptions, Visibility, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::{Setup, World};
 
@@ -211,7 +211,11 @@ impl Lesson {
 
         let mut view = ViewOptions {
             command_labels: texts(labels),
-            visible: shows.map(|shows| texts(shows)),
+            visible: shows.map_or(Visibility::All, |shows| {
+                let parse = |line: &SourceLine| line.text.parse::<ViewItem>().ok();
+                // Unknown names were rejected when the file was parsed.
+                shows.iter().filter_map(parse).collect()
+            }),
             wording_override: messages.or(self.messages),
             ..ViewOptions::default()
         };
@@ -233,9 +237,10 @@ impl Lesson {
 
     /// Checks that what `shows` and `hides` name exists.
     fn check_visibility_names(&self) -> Result<(), FileError> {
-        let mut values = ViewOptions::everything(self.cluster.value);
+        let names = |cluster| ViewItem::all(cluster).map(|item| item.to_string());
+        let mut values: BTreeSet<String> = names(self.cluster.value).collect();
         for start in self.pages.iter().filter_map(|page| page.start.as_ref()) {
-            values.extend(ViewOptions::everything(start.cluster));
+            values.extend(names(start.cluster));
         }
         let kinds = MessageKind::ALL.iter().map(|kind| kind.name().to_owned());
         let kinds: BTreeSet<String> = kinds.collect();

@@ -8,7 +8,7 @@ use ratatui::widgets::{Clear, Paragraph, Widget, Wrap};
 
 use crate::app::{ExamScreen, Layer, LessonScreen, Pane, RunScreen, RunViewModel};
 use crate::coursework::exam::QuestionKind;
-use crate::narration::join_with_and;
+use crate::narration::{Concept, join_with_and};
 use crate::protocol::PValue;
 
 use super::bottom_panel::{
@@ -185,7 +185,7 @@ impl RunScreenWidget<'_> {
         let Some(partition) = self.picture.run.world().partition() else {
             return String::new();
         };
-        if !self.picture.view.shows("status") {
+        if !self.picture.view.shows(Concept::Status) {
             return String::new();
         }
         format!("   network cut: {partition}")
@@ -200,7 +200,7 @@ impl RunScreenWidget<'_> {
             let deliveries = if most == 1 { "delivery" } else { "deliveries" };
             return Line::from(format!("{left} of {most} {deliveries} left "));
         }
-        if self.picture.view.shows("chosen")
+        if self.picture.view.shows(Concept::Chosen)
             && let Some(line) = last_chosen(self.picture)
             && line.width() < width
         {
@@ -326,7 +326,7 @@ pub(super) fn news(picture: &RunViewModel<'_>, shorten: impl Fn(&str) -> String)
         // "A" is an article there, and no command.
         return Line::styled(news, BOLD);
     }
-    if picture.view.shows("chosen")
+    if picture.view.shows(Concept::Chosen)
         && let Some(vote) = picture.run.state().monitor.newly_chosen()
     {
         return Line::styled(news, command_style(vote.command));

@@ -8,7 +8,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, Widget};
 
 use crate::app::RunViewModel;
-use crate::narration::{ViewOptions, action_label, message_text};
+use crate::narration::{Concept, ViewOptions, action_label, message_text};
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Step, World};
 use crate::timeline::RunTree;
@@ -154,7 +154,7 @@ impl<'a> SequenceDiagram<'a> {
             [step] if matches!(step.action, Action::SetOption(_)) => {
                 self.cut_line(&self.said(step))
             }
-            _ if is_chosen && self.view.shows("chosen") => self.row(turn, " chosen"),
+            _ if is_chosen && self.view.shows(Concept::Chosen) => self.row(turn, " chosen"),
             _ => self.row(turn, ""),
         };
         line.spans.extend(rest.spans);

@@ -6,7 +6,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use crate::narration::{ViewOptions, VoteRow, VoteTable};
+use crate::narration::{Concept, ViewOptions, VoteRow, VoteTable};
 use crate::protocol::AcceptorId;
 
 use super::style::{BOLD, DIM, command_style, highlight_commands_and_ballots};
@@ -64,7 +64,7 @@ pub(super) fn draw(picture: &RunViewModel<'_>, board: &VoteTable, area: Rect, bu
 /// `0.0 Ann`
 fn name(row: &VoteRow, view: &ViewOptions) -> String {
     let name = view.command_name(row.pvalue.command);
-    if view.shows("ballots") {
+    if view.shows(Concept::Ballots) {
         format!("{} {name}", row.pvalue.ballot)
     } else {
         name
@@ -84,7 +84,7 @@ fn line(row: &VoteRow, width: usize, cell: usize, view: &ViewOptions) -> Line<'s
         line.push_span(Span::styled(format!("{sign:^0$}", cell - 1), style));
         line.push_span(" ");
     }
-    if row.is_chosen && view.shows("chosen") {
+    if row.is_chosen && view.shows(Concept::Chosen) {
         line.push_span(" chosen");
     }
     line

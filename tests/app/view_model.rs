@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use paxoscope::app::{ClickTarget, Layer, LessonScreen, RunViewModel, one_of};
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::narration::message_text;
+use paxoscope::narration::{Concept, message_text};
 use paxoscope::protocol::{Cluster, MessageKind, ProcessId};
 use paxoscope::sim::Relevance;
 use paxoscope::syntax::Lesson as File;
@@ -73,7 +73,7 @@ fn is_shown(
     let (mut view, world) = (picture.view.clone(), picture.run.world());
     if view.is_plain_english() && envelope.message.kind() != MessageKind::P1b {
         // The ballot has a place of its own.
-        view.hide("ballots", world.cluster());
+        view.hide(Concept::Ballots);
     }
     let words = message_text(&view, world, envelope);
     // A promise has its ballot in the middle: "promised 1.0, accepted Ann in 0.0".

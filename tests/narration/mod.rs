@@ -5,8 +5,8 @@
 mod claims;
 
 use paxoscope::narration::{
-    ViewOptions, action_label, describe_violation, forecast, forecast_action, message_text,
-    narrate, process_status,
+    Concept, ViewOptions, action_label, describe_violation, forecast, forecast_action,
+    message_text, narrate, process_status,
 };
 use paxoscope::protocol::{Bug, StableField};
 use paxoscope::sim::{Action, ActionKind, Envelope, Invariant, State, comma_separated};
@@ -40,7 +40,7 @@ impl Play {
 
     /// Shows only these values and notions.
     fn showing(mut self, shows: &[&str]) -> Self {
-        self.view.visible = Some(shows.iter().map(|one| (*one).to_owned()).collect());
+        self.view.visible = shows.iter().map(|item| item.parse().unwrap()).collect();
         self
     }
 
@@ -62,7 +62,7 @@ impl Play {
             .step(action.clone())
             .unwrap_or_else(|error| panic!("{action:?}: {error}"));
         let text = narrate(&self.view, &step);
-        if self.view.shows("chosen") && self.view.shows("rules") {
+        if self.view.shows(Concept::Chosen) && self.view.shows(Concept::Rules) {
             claims::check(&step, &text, &self.view.command_labels);
         }
         self.state = step.after;
@@ -415,7 +415,7 @@ fn what_a_wrong_rule_changes_is_told_unless_it_is_to_be_found() {
         )
     );
     let mut play = Play::new(&fields, &before);
-    play.view.hide("rules", play.state.world.cluster());
+    play.view.hide(Concept::Rules);
     assert_eq!(play.news("deliver A1>L1"), happened);
     play.news("deliver L1>A0 p2a; deliver L1>A1 p2a");
     assert_eq!(
@@ -497,7 +497,7 @@ fn check_random_runs(first: u64) {
         let fields = format!("cluster: ({cluster}, clients: 2), rules: ({rules})");
         let mut play = Play::new(&fields, "");
         if seed % 2 == 0 {
-            play.view.hide("ballots", play.state.world.cluster());
+            play.view.hide(Concept::Ballots);
         }
         let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
         for _ in 0..120 {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::ViewOptions;
+use crate::narration::{Concept, ViewItem, ViewOptions};
 use crate::protocol::{MessageKind, P2aRule, ProcessId, ProtocolConfig};
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Setup, SetupError};
@@ -247,15 +247,13 @@ fn annotate_choices(draft: &Draft, right: &str) -> Vec<ExamChoice> {
 
 /// Shows the boxes of these processes, and messages of one kind.
 fn view_showing(processes: &[ProcessId], messages: Option<MessageKind>) -> ViewOptions {
-    let mut shows = BTreeSet::from(["ballots".to_owned()]);
-    for acceptor in processes {
-        shows.insert(format!("{acceptor}.ballot_num"));
-        shows.insert(format!("{acceptor}.accepted"));
-    }
+    let fields = processes.iter().copied().flat_map(ViewItem::fields_of);
     let mut hides: BTreeSet<_> = MessageKind::ALL.iter().copied().collect();
     hides.retain(|kind| Some(*kind) != messages);
     ViewOptions {
-        visible: Some(shows),
+        visible: fields
+            .chain([ViewItem::Concept(Concept::Ballots)])
+            .collect(),
         hidden_messages: hides,
         ..ViewOptions::default()
     }

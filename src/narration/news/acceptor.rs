@@ -1,5 +1,6 @@
 //! What acceptors do: promise, accept, refuse.
 
+use crate::narration::Concept;
 use crate::protocol::{AcceptorId, Ballot, HandlerBranch, Message, P2aRule, PValue, Phase};
 
 use super::phrases::{Phrases, number};
@@ -28,7 +29,7 @@ pub(super) fn acted(words: Phrases<'_>, step: &Step, id: AcceptorId) -> String {
             ballot_num: Some(higher),
         } => {
             let why = words.has_promised("it", higher, ballot.leader);
-            if words.view.shows("ballots") {
+            if words.view.shows(Concept::Ballots) {
                 format!("{id} ~refuse to promise {ballot}: {why}.")
             } else {
                 format!("{id} ~refuse {}: {why}.", ballot.leader)
@@ -49,7 +50,7 @@ fn is_played_by_own(step: &Step) -> bool {
 
 fn promised(words: Phrases<'_>, step: &Step, id: AcceptorId, ballot: Ballot) -> String {
     let report = report(words, step);
-    if !words.view.shows("ballots") {
+    if !words.view.shows(Concept::Ballots) {
         return format!("{id} ~promise to obey {}{report}.", ballot.leader);
     }
     let context = step.after.world.context();
@@ -63,7 +64,7 @@ fn promised(words: Phrases<'_>, step: &Step, id: AcceptorId, ballot: Ballot) -> 
 
 fn promised_again(words: Phrases<'_>, step: &Step, id: AcceptorId, ballot: Ballot) -> String {
     let report = report(words, step);
-    if words.view.shows("ballots") {
+    if words.view.shows(Concept::Ballots) {
         format!("{id} ~repeat its promise of {ballot}{report}.")
     } else {
         format!("{id} ~repeat its promise to {}{report}.", ballot.leader)
@@ -102,7 +103,7 @@ fn accepted(
     }
     // With the rule `at_least` a vote can be a promise, too.
     let promises = match after.state.ballot_num {
-        Some(ballot) if Some(ballot) != ballot_before && words.view.shows("ballots") => {
+        Some(ballot) if Some(ballot) != ballot_before && words.view.shows(Concept::Ballots) => {
             format!("~promise {ballot} and ")
         }
         _ => String::new(),
@@ -123,14 +124,14 @@ fn accepted(
 
 /// That the command is chosen now, if it was this acceptor that completed a majority.
 fn chosen(words: Phrases<'_>, step: &Step, pvalue: PValue) -> String {
-    if step.after.monitor.newly_chosen() != Some(pvalue) || !words.view.shows("chosen") {
+    if step.after.monitor.newly_chosen() != Some(pvalue) || !words.view.shows(Concept::Chosen) {
         return String::new();
     }
     let accepts = match step.after.world.context().quorum_size(Phase::Two) {
         1 => "one accept".to_owned(),
         more => format!("{} accepts", number(more)),
     };
-    let in_ballot = if words.view.shows("ballots") {
+    let in_ballot = if words.view.shows(Concept::Ballots) {
         format!(" in ballot {},", pvalue.ballot)
     } else {
         String::new()
@@ -159,7 +160,7 @@ fn refused(
         Some(envelope) => envelope.from.to_string(),
         None => String::new(),
     };
-    let has_ballots = words.view.shows("ballots");
+    let has_ballots = words.view.shows(Concept::Ballots);
     if let Some(higher) = ballot_num
         && higher > ballot
     {

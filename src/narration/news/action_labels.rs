@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::ViewOptions;
+use crate::narration::{Concept, ViewOptions};
 use crate::protocol::{ClientId, CommandId, LeaderId, OptionChange, SetChange};
 use crate::sim::format::ballot_num;
 use crate::sim::{Action, Envelope, Partition, State, World};
@@ -47,7 +47,10 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
 /// `L0's p2a(0.1) to A1`.
 fn named(view: &ViewOptions, envelope: &Envelope) -> String {
     let Envelope { from, to, message } = envelope;
-    if view.is_plain_english() || !view.shows("ballots") || message.request_ballot().is_none() {
+    if view.is_plain_english()
+        || !view.shows(Concept::Ballots)
+        || message.request_ballot().is_none()
+    {
         return format!("{from}'s message to {to}");
     }
     let ballot = ballot_num(message.ballot());

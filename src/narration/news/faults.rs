@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::ViewOptions;
+use crate::narration::{Concept, ViewOptions};
 use crate::protocol::{AcceptorId, Bug, Message, OptionChange, Phase, ProcessId, SetChange};
 use crate::sim::{Envelope, Machine, World};
 
@@ -42,7 +42,7 @@ pub(super) fn failed(words: Phrases<'_>, after: &World, machine: Machine) -> Str
 fn too_few_left(words: Phrases<'_>, after: &World, failed: Machine) -> String {
     let mut failed = failed.processes();
     let has_acceptor = failed.any(|process| matches!(process, ProcessId::Acceptor(_)));
-    if !has_acceptor || !words.view.shows("chosen") {
+    if !has_acceptor || !words.view.shows(Concept::Chosen) {
         return String::new();
     }
     let mut up: Vec<AcceptorId> = after.cluster().acceptors().collect();
@@ -97,7 +97,7 @@ fn acceptor_has(words: Phrases<'_>, after: &World, id: AcceptorId) -> String {
     };
     let mut has = Vec::new();
     if let Some(promised) = acceptor.state.ballot_num
-        && words.view.shows("ballots")
+        && words.view.shows(Concept::Ballots)
     {
         has.push(format!("ballot_num {promised}"));
     }

@@ -1,5 +1,6 @@
 //! What leaders do: start elections, count answers, ask acceptors, stop.
 
+use crate::narration::Concept;
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
     Slot, Tally,
@@ -116,7 +117,7 @@ impl<'a> LeaderStep<'a> {
     }
 
     fn has_ballots(self) -> bool {
-        self.words.view.shows("ballots")
+        self.words.view.shows(Concept::Ballots)
     }
 
     fn has_reason(self, is_it: fn(&HandlerBranch) -> bool) -> bool {

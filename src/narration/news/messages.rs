@@ -1,6 +1,6 @@
 //! What messages say, in a few words.
 
-use crate::narration::ViewOptions;
+use crate::narration::{Concept, ViewOptions};
 use crate::protocol::{Message, PValue, ProcessId};
 use crate::sim::{Envelope, World};
 
@@ -57,7 +57,7 @@ pub(super) fn said(view: &ViewOptions, world: &World, message: &Message) -> Stri
         {
             "prepare".to_owned()
         }
-        Message::P1a { ballot } if view.shows("ballots") => format!("promise {ballot}?"),
+        Message::P1a { ballot } if view.shows(Concept::Ballots) => format!("promise {ballot}?"),
         Message::P1a { .. } => "promise?".to_owned(),
         Message::P1b {
             ballot_num,
@@ -90,7 +90,7 @@ pub(super) fn said(view: &ViewOptions, world: &World, message: &Message) -> Stri
         Message::Adopted { .. } => "elected".to_owned(),
         Message::Preempted {
             ballot: Some(ballot),
-        } if view.shows("ballots") => {
+        } if view.shows(Concept::Ballots) => {
             format!("stop: {ballot} is higher")
         }
         Message::Preempted { .. } => "stop: an acceptor refused".to_owned(),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::ViewOptions;
+use crate::narration::{Concept, ViewOptions};
 use crate::protocol::{Ballot, CommandId, LeaderId, PValue, ProcessId, Slot, pmax};
 use crate::sim::World;
 
@@ -111,7 +111,7 @@ impl<'a> Phrases<'a> {
 
     /// ` in 0.1`; nothing if ballots aren't shown.
     pub(super) fn in_ballot(self, ballot: Ballot) -> String {
-        if self.view.shows("ballots") {
+        if self.view.shows(Concept::Ballots) {
             format!(" in {ballot}")
         } else {
             String::new()
@@ -159,7 +159,7 @@ impl<'a> Phrases<'a> {
     /// Why an acceptor refuses this leader: `it has promised 0.1`, or without ballots
     /// `it has promised to obey L1`.
     pub(super) fn has_promised(self, who: &str, ballot: Ballot, refused: LeaderId) -> String {
-        if self.view.shows("ballots") {
+        if self.view.shows(Concept::Ballots) {
             format!("{who} has promised {ballot}")
         } else if ballot.leader == refused {
             format!("{who} has promised to obey a later election of {refused}")

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::narration::ViewOptions;
+use crate::narration::{Concept, ProcessField, ViewOptions};
 use crate::protocol::{Client, Leader, LeaderId, MessageKind, Phase, ProcessId, Replica};
 use crate::sim::World;
 use crate::sim::format::pluralize;
@@ -50,7 +50,7 @@ pub fn process_status(view: &ViewOptions, world: &World, process: ProcessId) -> 
         ProcessId::Acceptor(_) => None,
     };
     match waits {
-        Some(waits) if view.shows("status") => vec![ProcessStatus::Waiting(waits)],
+        Some(waits) if view.shows(Concept::Status) => vec![ProcessStatus::Waiting(waits)],
         _ => Vec::new(),
     }
 }
@@ -62,7 +62,7 @@ pub fn leader_phase_label(view: &ViewOptions, world: &World, id: LeaderId) -> &'
         return "";
     };
     let leader = &node.state;
-    if !view.shows("ballots") {
+    if !view.shows(Concept::Ballots) {
         ""
     } else if leader.active {
         "leads"
@@ -98,9 +98,9 @@ fn leader_status(view: &ViewOptions, world: &World, leader: &Leader) -> Vec<Proc
     let is_stopped = !leader.active && !leader.scouts.contains_key(&leader.ballot_num);
     if let Some(rival) = leader.preempted_by
         && is_stopped
-        && view.shows("status")
+        && view.shows(Concept::Status)
     {
-        let rival = if view.shows("ballots") {
+        let rival = if view.shows(Concept::Ballots) {
             rival.to_string()
         } else {
             rival.leader.to_string()
@@ -113,7 +113,8 @@ fn leader_status(view: &ViewOptions, world: &World, leader: &Leader) -> Vec<Proc
 /// The promises of its newest election, and the command that they report. An old scout can't get
 /// it elected any more.
 fn election_status(view: &ViewOptions, world: &World, leader: &Leader) -> Vec<ProcessStatus> {
-    let has_scouts = view.shows("status") || view.shows_field(leader.id.into(), "scouts");
+    let has_scouts =
+        view.shows(Concept::Status) || view.shows_field(leader.id.into(), ProcessField::Scouts);
     let Some(scout) = leader.scouts.get(&leader.ballot_num) else {
         return Vec::new();
     };
@@ -132,7 +133,8 @@ fn election_status(view: &ViewOptions, world: &World, leader: &Leader) -> Vec<Pr
 /// The accepts for each command that it asks for, also in an old ballot: an old commander still
 /// decides its slot. The lowest slot first, since replicas wait for that one.
 fn commander_status(view: &ViewOptions, world: &World, leader: &Leader) -> Vec<ProcessStatus> {
-    let has_commanders = view.shows("status") || view.shows_field(leader.id.into(), "commanders");
+    let has_commanders =
+        view.shows(Concept::Status) || view.shows_field(leader.id.into(), ProcessField::Commanders);
     // Where nobody sees the answers, nobody counts them.
     if !has_commanders || view.hidden_messages.contains(&MessageKind::P2b) {
         return Vec::new();

@@ -1,7 +1,7 @@
 //! Which messages there are, and how each one is written: in full, with its sender.
 
 use crate::app::RunViewModel;
-use crate::narration::{SpoilerLevel, message_text};
+use crate::narration::{Concept, SpoilerLevel, message_text};
 use crate::protocol::{self, MessageKind, ProcessId};
 use crate::sim::format::ballot_num;
 use crate::sim::{Action, Envelope, Relevance};
@@ -105,12 +105,13 @@ fn words(picture: &RunViewModel<'_>, envelope: &Envelope) -> String {
     let world = &picture.state().world;
     let said = &envelope.message;
     // On the slides the words have it.
-    if !view.is_plain_english() || !view.shows("ballots") || said.request_ballot().is_none() {
+    if !view.is_plain_english() || !view.shows(Concept::Ballots) || said.request_ballot().is_none()
+    {
         return message_text(view, world, envelope);
     }
     let mut view = view.clone();
     if !matches!(said, protocol::Message::P1b { .. }) {
-        view.hide("ballots", world.cluster());
+        view.hide(Concept::Ballots);
     }
     let words = message_text(&view, world, envelope);
     let ballot = ballot_num(said.ballot());

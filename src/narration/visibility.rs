@@ -1,0 +1,260 @@
+//! The parts of a run that a lesson page can show or hide.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::str::FromStr;
+
+use crate::protocol::{Cluster, ProcessId};
+
+/// A concept that a lesson can hide until it has introduced it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Concept {
+    /// Ballot numbers.
+    Ballots,
+    /// Which commands are chosen.
+    Chosen,
+    /// What each process is waiting for.
+    Status,
+    /// Which protocol rules are turned off.
+    Rules,
+}
+
+impl Concept {
+    /// All concepts.
+    pub const ALL: [Self; 4] = [Self::Ballots, Self::Chosen, Self::Status, Self::Rules];
+
+    /// Returns the name used in lesson files.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Ballots => "ballots",
+            Self::Chosen => "chosen",
+            Self::Status => "status",
+            Self::Rules => "rules",
+        }
+    }
+}
+
+/// A state variable that can be displayed in a process's box.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ProcessField {
+    /// A replica's or a leader's proposals.
+    Proposals,
+    /// A replica's decisions.
+    Decisions,
+    /// The commands that a replica has performed.
+    Log,
+    /// Whether a leader is active.
+    Active,
+    /// A leader's or an acceptor's ballot.
+    BallotNum,
+    /// A leader's running scouts.
+    Scouts,
+    /// A leader's running commanders.
+    Commanders,
+    /// An acceptor's accepted pvalues.
+    Accepted,
+    /// The buyer of a replica's first slot, in the ticket-office story.
+    Seat,
+}
+
+impl ProcessField {
+    /// Returns the name used on screen and in lesson files.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Proposals => "proposals",
+            Self::Decisions => "decisions",
+            Self::Log => "log",
+            Self::Active => "active",
+            Self::BallotNum => "ballot_num",
+            Self::Scouts => "scouts",
+            Self::Commanders => "commanders",
+            Self::Accepted => "accepted",
+            Self::Seat => "seat 1",
+        }
+    }
+
+    /// Returns `true` if the field is a single value rather than a list.
+    pub const fn is_scalar(self) -> bool {
+        matches!(self, Self::Active | Self::BallotNum | Self::Seat)
+    }
+}
+
+/// A role whose processes are drawn as boxes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ProcessGroup {
+    /// All replicas.
+    Replicas,
+    /// All leaders.
+    Leaders,
+    /// All acceptors.
+    Acceptors,
+}
+
+impl ProcessGroup {
+    const ALL: [Self; 3] = [Self::Replicas, Self::Leaders, Self::Acceptors];
+
+    /// Returns the group that `process` belongs to, or `None` for a client.
+    pub const fn of(process: ProcessId) -> Option<Self> {
+        match process {
+            ProcessId::Client(_) => None,
+            ProcessId::Replica(_) => Some(Self::Replicas),
+            ProcessId::Leader(_) => Some(Self::Leaders),
+            ProcessId::Acceptor(_) => Some(Self::Acceptors),
+        }
+    }
+
+    /// Returns the name used in lesson files.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Replicas => "replicas",
+            Self::Leaders => "leaders",
+            Self::Acceptors => "acceptors",
+        }
+    }
+
+    /// Returns the protocol variables of this role that can be displayed.
+    pub const fn fields(self) -> &'static [ProcessField] {
+        use ProcessField::{
+            Accepted, Active, BallotNum, Commanders, Decisions, Log, Proposals, Scouts,
+        };
+        match self {
+            Self::Replicas => &[Proposals, Decisions, Log],
+            Self::Leaders => &[Active, BallotNum, Proposals, Scouts, Commanders],
+            Self::Acceptors => &[BallotNum, Accepted],
+        }
+    }
+
+    /// Returns one item for each field of this group.
+    pub fn items(self) -> impl Iterator<Item = ViewItem> {
+        let fields = self.fields().iter();
+        fields.map(move |field| ViewItem::GroupField(self, *field))
+    }
+}
+
+/// One entry of a lesson page's `shows` list.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ViewItem {
+    /// A concept, such as `ballots`.
+    Concept(Concept),
+    /// A field of every process in a group, such as `replicas.decisions`.
+    GroupField(ProcessGroup, ProcessField),
+    /// A field of one process, such as `L0.proposals`.
+    Field(ProcessId, ProcessField),
+}
+
+impl ViewItem {
+    /// The entry `replicas.seat 1`, which draws replicas as ticket offices.
+    pub const SEATS: Self = Self::GroupField(ProcessGroup::Replicas, ProcessField::Seat);
+
+    /// Returns every item that exists in `cluster`.
+    pub fn all(cluster: Cluster) -> impl Iterator<Item = Self> {
+        let per_process = cluster.processes().flat_map(Self::fields_of);
+        Self::full_view().chain([Self::SEATS]).chain(per_process)
+    }
+
+    /// Returns one item for each field of `process`.
+    pub fn fields_of(process: ProcessId) -> impl Iterator<Item = Self> {
+        let fields = ProcessGroup::of(process).map_or(&[][..], ProcessGroup::fields);
+        fields.iter().map(move |field| Self::Field(process, *field))
+    }
+
+    /// Returns the items that make up the sandbox's view, in a cluster of any size.
+    fn full_view() -> impl Iterator<Item = Self> {
+        let concepts = Concept::ALL.into_iter().map(Self::Concept);
+        concepts.chain(ProcessGroup::ALL.into_iter().flat_map(ProcessGroup::items))
+    }
+}
+
+impl fmt::Display for ViewItem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Concept(concept) => f.write_str(concept.name()),
+            Self::GroupField(group, field) => write!(f, "{}.{}", group.name(), field.name()),
+            Self::Field(process, field) => write!(f, "{process}.{}", field.name()),
+        }
+    }
+}
+
+/// The error returned when a string is not the name of a [`ViewItem`].
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("cannot show \"{0}\": expected a name such as \"ballots\" or \"acceptors.accepted\"")]
+pub struct UnknownViewItem(String);
+
+impl FromStr for ViewItem {
+    type Err = UnknownViewItem;
+
+    fn from_str(text: &str) -> Result<Self, UnknownViewItem> {
+        let process = text
+            .split_once('.')
+            .and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
+        Self::full_view()
+            .chain([Self::SEATS])
+            .chain(process.into_iter().flat_map(Self::fields_of))
+            .find(|item| item.to_string() == text)
+            .ok_or_else(|| UnknownViewItem(text.to_owned()))
+    }
+}
+
+/// The set of items that are displayed.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub enum Visibility {
+    /// Every concept and every protocol variable, as in the sandbox.
+    #[default]
+    All,
+    /// Only the listed items.
+    Only(BTreeSet<ViewItem>),
+}
+
+impl Visibility {
+    /// Returns `true` if `item` is displayed. The story's seats must be listed explicitly.
+    pub fn contains(&self, item: ViewItem) -> bool {
+        match self {
+            Self::All => !matches!(
+                item,
+                ViewItem::GroupField(_, ProcessField::Seat)
+                    | ViewItem::Field(_, ProcessField::Seat)
+            ),
+            Self::Only(items) => items.contains(&item),
+        }
+    }
+
+    /// Adds `item` to a restricted view. Has no effect on [`Self::All`].
+    pub fn insert(&mut self, item: ViewItem) {
+        if let Self::Only(items) = self {
+            items.insert(item);
+        }
+    }
+
+    /// Removes `item`, which turns [`Self::All`] into an explicit list.
+    pub fn remove(&mut self, item: ViewItem) {
+        match self {
+            Self::All => *self = ViewItem::full_view().filter(|kept| *kept != item).collect(),
+            Self::Only(items) => items.retain(|kept| *kept != item),
+        }
+    }
+}
+
+impl FromIterator<ViewItem> for Visibility {
+    fn from_iter<I: IntoIterator<Item = ViewItem>>(items: I) -> Self {
+        Self::Only(items.into_iter().collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_item_parses_from_its_name() {
+        for item in ViewItem::all(Cluster::default()) {
+            assert_eq!(item.to_string().parse(), Ok(item));
+        }
+    }
+
+    #[test]
+    fn fields_of_another_role_are_rejected() {
+        for text in ["", "acceptor.accepted", "A0.log", "leaders.log", "C0.log"] {
+            assert!(text.parse::<ViewItem>().is_err(), "{text}");
+        }
+    }
+}
