@@ -1,0 +1,124 @@
+//! Remarks about the state of the cluster as a whole.
+
+use crate::protocol::{Ballot, Leader, Phase, ProcessId};
+use crate::sim::World;
+
+use super::view_options::ViewOptions;
+use super::visibility::Concept;
+
+/// Returns the reason why new commands cannot complete until a node restarts or the partition
+/// heals: `No quorum: only 1 of 3 acceptors is up.`
+///
+/// Messages that are already in flight may still be delivered. `None` does not promise progress.
+pub fn stuck_hint(view: &ViewOptions, world: &World) -> Option<String> {
+    if let Some(hint) = too_few_acceptors(view, world) {
+        return Some(hint);
+    }
+    if is_all_down(world, world.cluster().leaders()) {
+        return Some("No leader is up.".to_owned());
+    }
+    if is_all_down(world, world.cluster().replicas()) {
+        return Some("No replica is up.".to_owned());
+    }
+    let mut running = world.leaders().iter().filter(|leader| leader.up);
+    if running.any(|leader| can_reach_quorum(world, &leader.state)) {
+        return None;
+    }
+    let headline = no_quorum(view);
+    Some(format!(
+        "{headline}: no running leader can reach enough acceptors."
+    ))
+}
+
+/// Returns a hint if too few acceptors are up to choose any command.
+pub(super) fn too_few_acceptors(view: &ViewOptions, world: &World) -> Option<String> {
+    let total = world.acceptors().len();
+    let up = world
+        .acceptors()
+        .iter()
+        .filter(|acceptor| acceptor.up)
+        .count();
+    if up >= world.context().effective_quorum_size(Phase::Two) {
+        return None;
+    }
+    // With flexible quorums, even a majority can be too few.
+    let headline = if view.is_plain_english() && 2 * up <= total {
+        "No majority"
+    } else {
+        no_quorum(view)
+    };
+    Some(match up {
+        0 => format!("{headline}: no acceptor is up."),
+        1 => format!("{headline}: only 1 of {total} acceptors is up."),
+        _ => format!("{headline}: only {up} of {total} acceptors are up."),
+    })
+}
+
+fn no_quorum(view: &ViewOptions) -> &'static str {
+    if view.is_plain_english() {
+        "Stuck"
+    } else {
+        "No quorum"
+    }
+}
+
+/// Returns `true` if there are such processes and none of them is up.
+fn is_all_down<P: Into<ProcessId>>(world: &World, processes: impl Iterator<Item = P>) -> bool {
+    let mut processes = processes.map(Into::into).peekable();
+    processes.peek().is_some() && processes.all(|process| !world.is_up(process))
+}
+
+fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
+    let context = world.context();
+    let reachable = world
+        .cluster()
+        .acceptors()
+        .map(ProcessId::from)
+        .filter(|acceptor| world.is_up(*acceptor))
+        .filter(|acceptor| world.are_connected(leader.id.into(), *acceptor))
+        .count();
+    // A running scout may already hold promises from acceptors that are now out of reach.
+    let may_skip_phase_1 = leader.active || leader.scouts.contains_key(&leader.ballot_num);
+    reachable >= context.effective_quorum_size(Phase::Two)
+        && (may_skip_phase_1 || reachable >= context.effective_quorum_size(Phase::One))
+}
+
+/// Returns a remark if a leader is active although a quorum has adopted a higher ballot:
+/// `L0 still believes it is active, but a quorum has adopted 0.1.`
+pub fn stale_leader_remark(view: &ViewOptions, world: &World) -> Option<String> {
+    let mut active = world
+        .leaders()
+        .iter()
+        .filter(|leader| leader.up && leader.state.active);
+    active.find_map(|leader| remark_if_superseded(view, world, &leader.state))
+}
+
+fn remark_if_superseded(view: &ViewOptions, world: &World, leader: &Leader) -> Option<String> {
+    let higher: Vec<Ballot> = world
+        .acceptors()
+        .iter()
+        .filter_map(|acceptor| acceptor.state.ballot_num)
+        .filter(|ballot| *ballot > leader.ballot_num)
+        .collect();
+    let quorum = world.context().quorum_size(Phase::One);
+    if higher.len() < quorum {
+        return None;
+    }
+    let has_quorum =
+        |ballot: &&Ballot| higher.iter().filter(|other| other == ballot).count() >= quorum;
+    let adopted = higher.iter().find(has_quorum);
+    let id = leader.id;
+    if !view.is_plain_english() {
+        let adopted = adopted.map_or_else(|| "higher ballots".to_owned(), ToString::to_string);
+        return Some(format!(
+            "{id} still believes it is active, but a quorum has adopted {adopted}."
+        ));
+    }
+    let news = match adopted {
+        Some(ballot) if view.shows(Concept::Ballots) => format!("ballot {ballot} has won"),
+        _ => "a later election has begun".to_owned(),
+    };
+    Some(format!(
+        "{id} still believes it leads. It doesn't know that {news}."
+    ))
+}

@@ -1,0 +1,107 @@
+//! Messages and pvalues in the slides' notation.
+
+use crate::protocol::{Message, PValue};
+use crate::sim::format::{ballot_num, pluralize};
+
+use super::view_options::ViewOptions;
+
+/// A full label counts pvalues instead of listing them if there are more than this.
+const MAX_LISTED_PVALUES: usize = 2;
+
+/// The level of detail of a message label.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LabelLength {
+    /// `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`, `p1b(0.1, 12 pvalues)`
+    Full,
+    /// `p2a(⟨0.1,1,A⟩)`, `p1b(0.1,[⟨0.0,1,A⟩])`, `p1b(0.1,2 pvalues)`
+    Compact,
+    /// `p2a A`, `p1b 0.1`
+    Minimal,
+}
+
+impl LabelLength {
+    /// All lengths, longest first.
+    pub const ALL: [Self; 3] = [Self::Full, Self::Compact, Self::Minimal];
+
+    const fn separator(self) -> &'static str {
+        match self {
+            Self::Full => ", ",
+            Self::Compact | Self::Minimal => ",",
+        }
+    }
+}
+
+/// Returns `message` in notation, whatever the view's wording.
+pub fn message_label(view: &ViewOptions, message: &Message, length: LabelLength) -> String {
+    let kind = message.kind();
+    if length == LabelLength::Minimal {
+        return format!("{kind} {}", main_argument(view, message));
+    }
+    let arguments = arguments(view, message, length);
+    format!("{kind}({})", arguments.join(length.separator()))
+}
+
+/// Returns `⟨0.1, 1, A⟩`.
+pub(super) fn pvalue_label(view: &ViewOptions, pvalue: PValue, length: LabelLength) -> String {
+    let parts = [
+        pvalue.ballot.to_string(),
+        pvalue.slot.to_string(),
+        view.command_name(pvalue.command),
+    ];
+    format!("⟨{}⟩", parts.join(length.separator()))
+}
+
+fn arguments(view: &ViewOptions, message: &Message, length: LabelLength) -> Vec<String> {
+    match message {
+        Message::Request { command } => vec![view.command_name(*command)],
+        Message::Response { command, result } => {
+            vec![view.command_name(*command), result.to_string()]
+        }
+        Message::Propose { slot, command } | Message::Decision { slot, command } => {
+            vec![slot.to_string(), view.command_name(*command)]
+        }
+        Message::Learn { slot } => vec![slot.to_string()],
+        Message::P1a { .. }
+        | Message::Ping { .. }
+        | Message::Pong { .. }
+        | Message::Preempted { .. } => vec![ballot_num(message.ballot())],
+        Message::P1b {
+            accepted: pvalues, ..
+        }
+        | Message::Adopted { pvalues, .. } => {
+            let pvalues = pvalue_list(view, pvalues.iter(), length);
+            vec![ballot_num(message.ballot()), pvalues]
+        }
+        Message::P2a { pvalue } => vec![pvalue_label(view, *pvalue, length)],
+        Message::P2b { to, .. } => vec![ballot_num(message.ballot()), to.slot.to_string()],
+    }
+}
+
+fn main_argument(view: &ViewOptions, message: &Message) -> String {
+    if let Message::Learn { slot } = message {
+        return slot.to_string();
+    }
+    // A p2b does not carry its command: the ballot tells a vote from a rejection.
+    match message.command() {
+        Some(command) if !matches!(message, Message::P2b { .. }) => view.command_name(command),
+        _ => ballot_num(message.ballot()),
+    }
+}
+
+fn pvalue_list<'a>(
+    view: &ViewOptions,
+    pvalues: impl ExactSizeIterator<Item = &'a PValue>,
+    length: LabelLength,
+) -> String {
+    let max_listed = match length {
+        LabelLength::Full => MAX_LISTED_PVALUES,
+        LabelLength::Compact | LabelLength::Minimal => 1,
+    };
+    if pvalues.len() > max_listed {
+        return pluralize(pvalues.len(), "pvalue", "pvalues");
+    }
+    let labels: Vec<_> = pvalues
+        .map(|pvalue| pvalue_label(view, *pvalue, length))
+        .collect();
+    format!("[{}]", labels.join(length.separator()))
+}

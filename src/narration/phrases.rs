@@ -1,0 +1,219 @@
+//! Noun phrases and lists that sentences are built from.
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::protocol::{Ballot, CommandId, Message, PValue, ProcessId, Slot};
+use crate::sim::World;
+use crate::sim::format::pluralize;
+
+use super::notation::{LabelLength, message_label, pvalue_label};
+use super::view_options::ViewOptions;
+use super::visibility::Concept;
+
+/// Width that the narration of a step aims to fit, in columns.
+pub const NARRATION_WIDTH: usize = 72;
+
+/// Lists longer than this are counted instead of spelled out.
+pub(super) const MAX_LISTED: usize = 3;
+
+/// Joins `items` as in `A0, A1 and A2`. Returns an empty string if there are none.
+pub fn join_with_and<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    match items.as_slice() {
+        [] => String::new(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}
+
+/// Returns `preferred` if it fits in `width` columns, and `fallback` otherwise.
+pub(super) fn fit(width: usize, preferred: String, fallback: String) -> String {
+    if preferred.width() <= width {
+        preferred
+    } else {
+        fallback
+    }
+}
+
+/// Returns `count`, as a word if it is small.
+pub(super) fn spell_number(count: usize) -> String {
+    match ["no", "one", "two", "three", "four", "five"].get(count) {
+        Some(word) => (*word).to_owned(),
+        None => count.to_string(),
+    }
+}
+
+/// Returns `one promise` or `two promises`.
+pub(super) fn spell_count(count: usize, noun: &str) -> String {
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{} {noun}{plural}", spell_number(count))
+}
+
+/// Formats commands, slots and ballots for a view.
+#[derive(Clone, Copy)]
+pub(super) struct Phrases<'a> {
+    pub(super) view: &'a ViewOptions,
+    pub(super) first_slot: Slot,
+}
+
+impl<'a> Phrases<'a> {
+    pub(super) fn new(view: &'a ViewOptions, world: &World) -> Self {
+        let first_slot = world.context().config.first_slot;
+        Self { view, first_slot }
+    }
+
+    pub(super) fn shows_ballots(self) -> bool {
+        self.view.shows(Concept::Ballots)
+    }
+
+    pub(super) fn command(self, command: CommandId) -> String {
+        self.view.command_name(command)
+    }
+
+    /// Returns `true` if the lesson has named `command` after a person. The slides on single-decree
+    /// Paxos label commands too, but with their own letters.
+    pub(super) fn is_person(self, command: CommandId) -> bool {
+        self.command(command) != command.to_string()
+    }
+
+    pub(super) fn pvalue(self, pvalue: PValue) -> String {
+        pvalue_label(self.view, pvalue, LabelLength::Full)
+    }
+
+    pub(super) fn message(self, message: &Message) -> String {
+        message_label(self.view, message, LabelLength::Full)
+    }
+
+    /// Returns `Bob for slot 2`. The story starts out with one slot, so it leaves that one unnamed.
+    pub(super) fn proposal(self, slot: Slot, command: CommandId) -> String {
+        let command = self.command(command);
+        format!("{command}{}", self.for_slot(slot))
+    }
+
+    /// Returns ` for slot 2`, or nothing for the story's first slot.
+    pub(super) fn for_slot(self, slot: Slot) -> String {
+        let is_story = self.view.has_command_labels() && self.view.is_plain_english();
+        if is_story && slot == self.first_slot {
+            return String::new();
+        }
+        format!(" for slot {slot}")
+    }
+
+    /// Returns `Bob for slot 2`, `Ann and Bob` or `12 commands`.
+    pub(super) fn proposals(self, proposals: &[(Slot, CommandId)]) -> String {
+        match proposals {
+            [(slot, command)] => self.proposal(*slot, *command),
+            _ => self.commands(proposals.iter().map(|(_, command)| *command)),
+        }
+    }
+
+    /// Returns `A`, `A, B and C` or `12 commands`.
+    pub(super) fn commands(self, commands: impl ExactSizeIterator<Item = CommandId>) -> String {
+        if commands.len() > MAX_LISTED {
+            return pluralize(commands.len(), "command", "commands");
+        }
+        join_with_and(commands.map(|command| self.command(command)))
+    }
+
+    /// Returns ` in ballot 0.1`, or nothing if ballots are hidden.
+    pub(super) fn in_ballot(self, ballot: Ballot) -> String {
+        if !self.shows_ballots() {
+            return String::new();
+        }
+        format!(" in ballot {ballot}")
+    }
+
+    /// Returns the visible `processes` by name, or `group` if there are none or too many.
+    pub(super) fn processes<P: Into<ProcessId>>(
+        self,
+        processes: impl IntoIterator<Item = P>,
+        group: &str,
+    ) -> String {
+        let mut processes: Vec<ProcessId> = processes.into_iter().map(Into::into).collect();
+        processes.retain(|process| self.view.shows_process(*process));
+        if processes.is_empty() || processes.len() > MAX_LISTED {
+            return group.to_owned();
+        }
+        join_with_and(processes)
+    }
+
+    /// Returns the promise that makes an acceptor reject `rejected`: `has promised ballot 0.1`, or
+    /// `has promised to follow L1` if ballots are hidden.
+    pub(super) fn has_promised(self, promised: Ballot, rejected: Ballot) -> String {
+        if self.shows_ballots() {
+            format!("has promised ballot {promised}")
+        } else if promised.leader == rejected.leader {
+            "has made a promise in a later election".to_owned()
+        } else {
+            format!("has promised to follow {}", promised.leader)
+        }
+    }
+}
+
+/// The pvalues of a `p1b`, reduced to what a sentence can hold.
+pub(super) enum ReportedVotes {
+    None,
+    /// All pvalues, in order of slot and then ballot.
+    Few(Vec<PValue>),
+    Many(usize),
+}
+
+impl ReportedVotes {
+    pub(super) fn new<'a>(pvalues: impl ExactSizeIterator<Item = &'a PValue>) -> Self {
+        match pvalues.len() {
+            0 => Self::None,
+            1..=MAX_LISTED => Self::Few(pvalues.copied().collect()),
+            count => Self::Many(count),
+        }
+    }
+
+    /// Returns the pvalues in `message`, which are none unless it is a `p1b`.
+    pub(super) fn in_message(message: &Message) -> Self {
+        match message {
+            Message::P1b { accepted, .. } => Self::new(accepted.iter()),
+            _ => Self::None,
+        }
+    }
+
+    pub(super) fn count(&self) -> usize {
+        match self {
+            Self::None => 0,
+            Self::Few(pvalues) => pvalues.len(),
+            Self::Many(count) => *count,
+        }
+    }
+
+    /// Returns `⟨0.0, 1, A⟩` or `12 pvalues`.
+    pub(super) fn notation(&self, phrases: Phrases<'_>) -> Option<String> {
+        match self {
+            Self::None => None,
+            Self::Few(pvalues) if pvalues.len() <= 2 => Some(join_with_and(
+                pvalues.iter().map(|pvalue| phrases.pvalue(*pvalue)),
+            )),
+            _ => Some(pluralize(self.count(), "pvalue", "pvalues")),
+        }
+    }
+
+    /// Returns `a vote for Ann`, `votes for Ann and Bob` or `12 votes`.
+    pub(super) fn plain(&self, phrases: Phrases<'_>) -> Option<String> {
+        match self {
+            Self::None => None,
+            Self::Many(count) => Some(pluralize(count, "vote", "votes")),
+            Self::Few(_) => {
+                let latest = self.latest_per_slot();
+                let votes = if latest.len() == 1 { "a vote" } else { "votes" };
+                let commands = phrases.commands(latest.iter().map(|pvalue| pvalue.command));
+                Some(format!("{votes} for {commands}"))
+            }
+        }
+    }
+
+    /// Returns the listed pvalue with the highest ballot in each slot (the paper's `pmax`).
+    pub(super) fn latest_per_slot(&self) -> Vec<PValue> {
+        let Self::Few(pvalues) = self else {
+            return Vec::new();
+        };
+        let slots = pvalues.chunk_by(|left, right| left.slot == right.slot);
+        slots.filter_map(<[PValue]>::last).copied().collect()
+    }
+}

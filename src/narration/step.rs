@@ -1,0 +1,159 @@
+//! Narration of steps, in the present tense.
+//!
+//! Each role's module turns a step into a [`Description`], which holds both wordings and the event
+//! summary side by side. Node names, ballots and commands are always separate words, so that the
+//! screen can color them, and no sentence begins with the article "A".
+
+mod acceptor;
+mod client;
+mod environment;
+mod leader;
+mod replica;
+
+use unicode_width::UnicodeWidthStr;
+
+use crate::protocol::ProcessId;
+use crate::sim::{Action, Envelope, NotEnabled, State, Step};
+
+use super::phrases::{NARRATION_WIDTH, Phrases};
+use super::view_options::{ViewOptions, Wording};
+use super::visibility::Concept;
+
+/// Maximum width of an event summary, in columns.
+pub const SUMMARY_WIDTH: usize = 32;
+
+/// Returns what happens in `step`, most important fact first, for the "Last" line.
+///
+/// The text is never empty and nearly always fits [`NARRATION_WIDTH`]. The exception is the first
+/// step that an injected bug changes: there it goes on to say what correct Paxos would have done,
+/// unless the view hides [`Concept::Rules`].
+pub fn narrate(view: &ViewOptions, step: &Step) -> String {
+    let actual = describe(view, step).into_text(view);
+    if let Some(own) = &step.after.world.context().own {
+        // A student's program that has failed runs no handlers.
+        let has_failed = step.branches().next().is_none();
+        return own.0.fault().filter(|_| has_failed).unwrap_or(actual);
+    }
+    if !view.shows(Concept::Rules) || !step.before.monitor.followed_correct_paxos {
+        return actual;
+    }
+    let Some(correct_step) = step.replay_without_bugs() else {
+        return actual;
+    };
+    let correct = describe(view, &correct_step).into_text(view);
+    if correct == actual {
+        return actual;
+    }
+    format!("{actual} In correct Paxos: {correct}")
+}
+
+/// Returns `step` in at most [`SUMMARY_WIDTH`] columns and in standard terms: `A2 adopts 0.0`.
+pub fn summarize(view: &ViewOptions, step: &Step) -> String {
+    let mut summary = describe(view, step).summary;
+    if summary.width() <= SUMMARY_WIDTH {
+        return summary;
+    }
+    while summary.width() >= SUMMARY_WIDTH {
+        summary.pop();
+    }
+    summary + "…"
+}
+
+/// Returns the narration that `action` would have in `state`, or why it is not enabled.
+///
+/// This applies the action to a copy of the state, so it costs as much as a step.
+pub fn forecast_action(view: &ViewOptions, state: &State, action: &Action) -> String {
+    if let Action::StartElection(leader) = action
+        && state.world.leader(*leader).is_none()
+    {
+        // A lesson adds a leader to the cluster when it is first told to run.
+        return format!("{leader} joins and starts an election.");
+    }
+    match state.step(action.clone()) {
+        Ok(step) => narrate(view, &step),
+        Err(NotEnabled::ReceiverDown(process)) => {
+            format!("The message can't be delivered while {process} is down.")
+        }
+        Err(NotEnabled::Partitioned { from, to }) => {
+            format!("The message can't be delivered while {from} is cut off from {to}.")
+        }
+        Err(reason) => format!("Not possible: {reason}."),
+    }
+}
+
+/// Like [`forecast_action`], for the delivery of `envelope`.
+pub fn forecast(view: &ViewOptions, state: &State, envelope: &Envelope) -> String {
+    forecast_action(view, state, &Action::Deliver(envelope.clone()))
+}
+
+fn describe(view: &ViewOptions, step: &Step) -> Description {
+    let phrases = Phrases::new(view, &step.after.world);
+    match &step.action {
+        Action::Request(id, _) | Action::RetryRequest(id, _) => {
+            client::describe(phrases, step, *id)
+        }
+        Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {
+            leader::describe(phrases, step, *id)
+        }
+        Action::Deliver(envelope) => match envelope.to {
+            ProcessId::Client(id) => client::describe(phrases, step, id),
+            ProcessId::Replica(id) => replica::describe(phrases, step, id),
+            ProcessId::Leader(id) => leader::describe(phrases, step, id),
+            ProcessId::Acceptor(id) => acceptor::describe(phrases, step, id),
+        },
+        Action::Drop(envelope) => environment::message_fault(phrases, step, envelope, "Drop"),
+        Action::Duplicate(envelope) => environment::message_fault(phrases, step, envelope, "Copy"),
+        Action::Crash(machine) => environment::crash(phrases, step, *machine),
+        Action::Restart(machine) => environment::restart(phrases, step, *machine),
+        Action::Resend(process) => environment::resend(phrases, step, *process),
+        Action::Partition(partition) => environment::partition(phrases, step, partition),
+        Action::Heal => environment::labeled(phrases, step, "The partition heals".to_owned()),
+        Action::SetOption(change) => environment::labeled(phrases, step, format!("Set {change}")),
+    }
+}
+
+/// The three texts for one step.
+struct Description {
+    /// Full sentences in notation and standard terms.
+    notation: String,
+    /// Full sentences in everyday words.
+    plain: String,
+    /// A line for the event list, without a period.
+    summary: String,
+}
+
+impl Description {
+    /// Describes a step in which `process` runs no branch that has a sentence of its own.
+    fn ignored(process: impl Into<ProcessId>) -> Self {
+        let process = process.into();
+        Self {
+            notation: format!("{process} ignores the message."),
+            plain: format!("{process} ignores the message."),
+            summary: format!("{process} ignores a message"),
+        }
+    }
+
+    /// Appends a sentence to each wording.
+    fn and(mut self, notation: &str, plain: &str) -> Self {
+        self.notation = format!("{} {notation}", self.notation);
+        self.plain = format!("{} {plain}", self.plain);
+        self
+    }
+
+    fn into_text(self, view: &ViewOptions) -> String {
+        match view.wording() {
+            Wording::Notation => self.notation,
+            Wording::Words => self.plain,
+        }
+    }
+}
+
+/// Returns `preferred` if it fits the narration line, and `fallback` otherwise.
+fn fit_line(preferred: String, fallback: String) -> String {
+    super::phrases::fit(NARRATION_WIDTH, preferred, fallback)
+}
+
+/// Returns `preferred` if it fits the event list, and `fallback` otherwise.
+fn fit_summary(preferred: String, fallback: String) -> String {
+    super::phrases::fit(SUMMARY_WIDTH, preferred, fallback)
+}

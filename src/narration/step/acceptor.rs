@@ -1,0 +1,231 @@
+//! Narration of an acceptor's steps: adopting a ballot, accepting a pvalue, rejecting either.
+
+use crate::narration::phrases::{Phrases, ReportedVotes, spell_count};
+use crate::narration::visibility::Concept;
+use crate::protocol::{Acceptor, AcceptorId, Ballot, HandlerBranch, PValue};
+use crate::sim::{Step, World};
+
+use super::{Description, fit_line, fit_summary};
+
+pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: AcceptorId) -> Description {
+    let acceptor = AcceptorStep { phrases, step, id };
+    match step.branches().next().copied() {
+        Some(HandlerBranch::P1aAdopt { ballot, before }) if before != Some(ballot) => {
+            acceptor.adopts(ballot)
+        }
+        Some(HandlerBranch::P1aAdopt { ballot, .. }) => acceptor.repeats_promise(ballot),
+        Some(HandlerBranch::P1aReject { ballot, ballot_num }) => {
+            if ballot_num == Some(ballot) && acceptor.is_built_in() {
+                return acceptor.repeats_promise(ballot);
+            }
+            acceptor.rejects_p1a(ballot, ballot_num)
+        }
+        Some(HandlerBranch::P2aAccept { pvalue, .. }) => acceptor.accepts(pvalue),
+        Some(HandlerBranch::P2aReject { pvalue, ballot_num }) => {
+            acceptor.rejects_p2a(pvalue, ballot_num)
+        }
+        _ => Description::ignored(id),
+    }
+}
+
+#[derive(Clone, Copy)]
+struct AcceptorStep<'a> {
+    phrases: Phrases<'a>,
+    step: &'a Step,
+    id: AcceptorId,
+}
+
+impl AcceptorStep<'_> {
+    fn state_in(self, world: &World) -> &Acceptor {
+        let process = world.acceptor(self.id);
+        &process
+            .expect("the acceptor that took the step exists")
+            .state
+    }
+
+    /// Returns `false` if a student's program is playing, whose reasons are unknown.
+    fn is_built_in(self) -> bool {
+        self.step.after.world.context().own.is_none()
+    }
+
+    fn reported(self) -> ReportedVotes {
+        match self.step.sent().next() {
+            Some(reply) => ReportedVotes::in_message(&reply.message),
+            None => ReportedVotes::None,
+        }
+    }
+
+    /// Returns `ballot 0.1`, or `to follow L1` if ballots are hidden.
+    fn promise(self, ballot: Ballot) -> String {
+        if self.phrases.shows_ballots() {
+            format!("ballot {ballot}")
+        } else {
+            format!("to follow {}", ballot.leader)
+        }
+    }
+
+    fn adopts(self, ballot: Ballot) -> Description {
+        let Self { phrases, id, .. } = self;
+        let reported = self.reported();
+        let context = self.step.after.world.context();
+        let is_binding = self.is_built_in() && phrases.view.may_claim_promises_hold(context);
+        let promise = self.promise(ballot);
+        Description {
+            notation: match reported.notation(phrases) {
+                Some(pvalues) => format!("{id} adopts {ballot} and reports {pvalues}."),
+                None if is_binding => {
+                    format!("{id} adopts {ballot} and will reject lower ballots.")
+                }
+                None => format!("{id} adopts {ballot}."),
+            },
+            plain: match reported.plain(phrases) {
+                Some(votes) => format!("{id} promises {promise} and reports {votes}."),
+                None if is_binding && phrases.shows_ballots() => {
+                    format!("{id} promises {promise} and will refuse lower ballots.")
+                }
+                None => format!("{id} promises {promise}."),
+            },
+            summary: format!("{id} adopts {ballot}"),
+        }
+    }
+
+    fn repeats_promise(self, ballot: Ballot) -> Description {
+        let Self { phrases, id, .. } = self;
+        let leader = ballot.leader;
+        Description {
+            notation: format!("{id} has already adopted {ballot} and sends another p1b."),
+            plain: match self.reported().plain(phrases) {
+                Some(votes) => format!("{id} repeats its promise to {leader} and reports {votes}."),
+                None => format!("{id} repeats its promise to {leader}."),
+            },
+            summary: format!("{id} confirms {ballot}"),
+        }
+    }
+
+    fn rejects_p1a(self, ballot: Ballot, ballot_num: Option<Ballot>) -> Description {
+        let Self { phrases, id, .. } = self;
+        let refused = if phrases.shows_ballots() {
+            format!("ballot {ballot}")
+        } else {
+            ballot.leader.to_string()
+        };
+        let (notation, plain) = self.higher_ballot(ballot, ballot_num).unwrap_or_default();
+        Description {
+            notation: format!("{id} rejects p1a({ballot}){notation}."),
+            plain: format!("{id} refuses {refused}{plain}."),
+            summary: format!("{id} rejects {ballot}"),
+        }
+    }
+
+    /// Returns the reason for a rejection in both wordings, if it is a higher `ballot_num`.
+    fn higher_ballot(self, ballot: Ballot, ballot_num: Option<Ballot>) -> Option<(String, String)> {
+        let higher = ballot_num.filter(|adopted| *adopted > ballot)?;
+        Some((
+            format!(": {ballot} < {higher}"),
+            format!(": it {}", self.phrases.has_promised(higher, ballot)),
+        ))
+    }
+
+    /// Returns the reason for a rejection in both wordings, if it is a lower `ballot_num`.
+    fn lower_ballot(self, ballot: Ballot, ballot_num: Option<Ballot>) -> Option<(String, String)> {
+        if ballot_num >= Some(ballot) || !self.is_built_in() {
+            return None;
+        }
+        if self
+            .step
+            .before
+            .history()
+            .promises(ballot)
+            .contains(self.id)
+        {
+            return Some((
+                format!(": it has forgotten adopting {ballot}"),
+                ": it has forgotten its promise".to_owned(),
+            ));
+        }
+        Some((
+            format!(": it has not adopted {ballot} yet"),
+            format!(": it hasn't promised {} yet", self.promise(ballot)),
+        ))
+    }
+
+    fn rejects_p2a(self, pvalue: PValue, ballot_num: Option<Ballot>) -> Description {
+        let Self { phrases, id, .. } = self;
+        let (notation, plain) = self
+            .higher_ballot(pvalue.ballot, ballot_num)
+            .or_else(|| self.lower_ballot(pvalue.ballot, ballot_num))
+            .unwrap_or_default();
+        let triple = phrases.pvalue(pvalue);
+        let proposal = phrases.proposal(pvalue.slot, pvalue.command);
+        let in_ballot = phrases.in_ballot(pvalue.ballot);
+        Description {
+            notation: format!("{id} rejects p2a({triple}){notation}."),
+            plain: fit_line(
+                format!("{id} refuses {proposal}{in_ballot}{plain}."),
+                format!("{id} refuses {proposal}{plain}."),
+            ),
+            summary: format!("{id} rejects {triple}"),
+        }
+    }
+
+    fn accepts(self, pvalue: PValue) -> Description {
+        let Self { phrases, step, id } = self;
+        if step.after.monitor.newly_chosen() == Some(pvalue) && phrases.view.shows(Concept::Chosen)
+        {
+            return self.completes_quorum(pvalue);
+        }
+        let before = self.state_in(&step.before.world);
+        let after = self.state_in(&step.after.world);
+        let triple = phrases.pvalue(pvalue);
+        let proposal = phrases.proposal(pvalue.slot, pvalue.command);
+        let (notation, plain) = if before.accepted.contains(&pvalue) {
+            (
+                format!("{id} has already accepted {triple} and sends another p2b."),
+                format!("{id} has already accepted {proposal} and says so again."),
+            )
+        } else if !after.accepted.contains(&pvalue) {
+            (
+                format!("{id} votes for {triple} but does not record it."),
+                format!("{id} says yes to {proposal} but keeps no record of it."),
+            )
+        } else if after.ballot_num != before.ballot_num {
+            let promise = self.promise(pvalue.ballot);
+            (
+                format!("{id} adopts {} and accepts {triple}.", pvalue.ballot),
+                format!("{id} promises {promise} and accepts {proposal}."),
+            )
+        } else {
+            (
+                format!("{id} accepts {triple}."),
+                format!("{id} accepts {proposal}."),
+            )
+        };
+        Description {
+            notation,
+            plain,
+            summary: format!("{id} accepts {triple}"),
+        }
+    }
+
+    fn completes_quorum(self, pvalue: PValue) -> Description {
+        let Self { phrases, step, id } = self;
+        let slot = pvalue.slot;
+        let command = phrases.command(pvalue.command);
+        let triple = phrases.pvalue(pvalue);
+        let votes = spell_count(step.after.history().voters(&pvalue).count(), "vote");
+        let in_ballot = phrases.in_ballot(pvalue.ballot);
+        let headline = format!("Slot {slot}: {command} is chosen");
+        let plain = format!("{command} is chosen for slot {slot}: {id} accepts, making {votes}");
+        Description {
+            notation: fit_line(
+                format!("{headline}. {id} accepts {triple}, completing a quorum."),
+                format!("{headline}. {id} accepts {triple}."),
+            ),
+            plain: fit_line(format!("{plain}{in_ballot}."), format!("{plain}.")),
+            summary: fit_summary(
+                format!("{id} accepts; slot {slot}: {command} is chosen"),
+                headline,
+            ),
+        }
+    }
+}
