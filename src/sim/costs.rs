@@ -1,114 +1,126 @@
-//! What things cost: messages and one-way delays, of each command and each election (slides: "What are the costs to using
-//! Paxos?").
+//! The cost of each command and election, in messages and one-way message delays (slides: "What are
+//! the costs to using Paxos?").
 //!
-//! Every message takes one delay. So there is a time at each process: when the last message arrived there. What no message
-//! causes, such as a request, happens at the latest of these times.
+//! Delays are counted with logical clocks. A message arrives one time unit after it is sent, and
+//! advances its receiver's clock to that time. An action that no message causes, such as a request,
+//! happens at the latest time of any process.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use imbl::OrdMap;
 
 use crate::protocol::{Ballot, CommandId, HandlerBranch, Message, ProcessId};
 
-use super::{Action, Envelope, Event, Step};
+use super::action::Action;
+use super::event::Event;
+use super::network::Envelope;
+use super::step::Step;
 
-/// What a command or an election cost.
+/// The cost of one command or election.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Cost {
-    /// Messages about it. Those that stay inside a server don't count.
+    /// Number of messages sent for it, not counting those within a server.
     pub messages: u64,
-    /// From a client's request to its first response, or from the first p1a to the majority of p1b's. `None`: it isn't over.
+    /// Message delays from the client's first request to the first response, or from the `p1a` to
+    /// the ballot's adoption. `None` until then.
     pub message_delays: Option<u32>,
     started_at: Option<u32>,
 }
 
-/// The costs of a run.
+impl Cost {
+    /// A retry doesn't restart the clock: the client has been waiting since its first request.
+    fn start(&mut self, now: u32) {
+        self.started_at.get_or_insert(now);
+    }
+
+    fn finish(&mut self, now: u32) {
+        let elapsed = now.saturating_sub(self.started_at.unwrap_or(0));
+        self.message_delays.get_or_insert(elapsed);
+    }
+}
+
+/// The costs of a run so far. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Costs {
-    /// What each command cost.
-    pub commands: BTreeMap<CommandId, Cost>,
-    /// What each election cost.
-    pub elections: BTreeMap<Ballot, Cost>,
-    process_clocks: BTreeMap<ProcessId, u32>,
-    /// When each message in flight arrives at the earliest.
-    arrival_times: BTreeMap<Envelope, u32>,
+    /// The cost of each command.
+    pub commands: OrdMap<CommandId, Cost>,
+    /// The cost of phase 1 for each ballot.
+    pub elections: OrdMap<Ballot, Cost>,
+    process_clocks: OrdMap<ProcessId, u32>,
+    /// The earliest time at which each message in flight can arrive.
+    arrival_times: OrdMap<Arc<Envelope>, u32>,
     latest_time: u32,
 }
 
 impl Costs {
-    /// Takes in the next step of the run.
+    /// Adds the costs of `step`, which must be the next step of the run.
     pub fn observe(&mut self, step: &Step) {
-        let Step { action, after, .. } = step;
-        let now = match action {
-            Action::Deliver(envelope) => {
-                let time = self.process_clocks.entry(envelope.to).or_default();
-                *time = (*time).max(
-                    self.arrival_times
-                        .get(envelope)
-                        .copied()
-                        .unwrap_or_default(),
-                );
-                *time
-            }
-            _ => self.latest_time,
-        };
+        let world = &step.after.world;
+        let now = self.time_of(&step.action);
         self.latest_time = self.latest_time.max(now);
-        if let Some(envelope) = action.message()
-            && !after.world.network().contains(envelope)
+        if let Action::Deliver(envelope) = &step.action {
+            self.process_clocks.insert(envelope.to, now);
+        }
+        if let Some(envelope) = step.action.message()
+            && !world.network().contains(envelope)
         {
             self.arrival_times.remove(envelope);
         }
         for event in &step.events {
             match event {
                 Event::Sent(envelope) => {
-                    let is_local = envelope.is_local(after.world.cluster());
-                    self.process_clocks.insert(envelope.from, now);
-                    let arrival = if is_local { now } else { now + 1 };
-                    self.arrival_times.insert(envelope.clone(), arrival);
-                    let cost = self.cost_of(&envelope.message);
-                    if let Some(cost) = cost
-                        && !is_local
-                    {
-                        cost.messages += 1;
-                    }
+                    self.record_sent(envelope, envelope.is_local(world.cluster()), now);
                 }
-                Event::Executed { branch: reason, .. } => self.record_start_or_finish(reason, now),
+                Event::Executed { branch, .. } => self.record_start_or_finish(branch, now),
                 Event::Environment(_) => {}
             }
         }
     }
 
-    /// What a message counts for: the command or the election that it is about.
-    fn cost_of(&mut self, message: &Message) -> Option<&mut Cost> {
-        match message {
-            Message::P1a { ballot } | Message::P1b { to: ballot, .. } => {
-                Some(self.elections.entry(*ballot).or_default())
-            }
-            _ => Some(self.commands.entry(message.command()?).or_default()),
+    fn time_of(&self, action: &Action) -> u32 {
+        let Action::Deliver(envelope) = action else {
+            return self.latest_time;
+        };
+        let receiver_clock = self.process_clocks.get(&envelope.to);
+        let arrival = self.arrival_times.get(envelope);
+        receiver_clock.max(arrival).copied().unwrap_or(0)
+    }
+
+    fn record_sent(&mut self, envelope: &Envelope, is_local: bool, now: u32) {
+        let hops = if is_local { 0 } else { 1 };
+        self.process_clocks.insert(envelope.from, now);
+        self.arrival_times
+            .insert(Arc::new(envelope.clone()), now + hops);
+        if let Some(cost) = self.cost_of(&envelope.message) {
+            cost.messages += u64::from(hops);
         }
     }
 
-    fn record_start_or_finish(&mut self, reason: &HandlerBranch, now: u32) {
-        let (cost, is_over) = match *reason {
-            HandlerBranch::ClientRequest { command } => {
-                (self.commands.entry(command).or_default(), false)
+    /// Returns the cost that `message` counts toward.
+    fn cost_of(&mut self, message: &Message) -> Option<&mut Cost> {
+        match message {
+            Message::P1a { ballot } | Message::P1b { to: ballot, .. } => {
+                Some(self.election(*ballot))
             }
-            HandlerBranch::ClientResponse {
-                command,
-                first: true,
-            } => (self.commands.entry(command).or_default(), true),
-            HandlerBranch::SpawnScout { ballot } => {
-                (self.elections.entry(ballot).or_default(), false)
-            }
-            HandlerBranch::Adopted { ballot, .. } => {
-                (self.elections.entry(ballot).or_default(), true)
-            }
-            _ => return,
-        };
-        if is_over {
-            let began = cost.started_at.unwrap_or_default();
-            cost.message_delays.get_or_insert(now.saturating_sub(began));
-        } else {
-            // Who asks again has waited since the first time.
-            cost.started_at.get_or_insert(now);
+            _ => Some(self.command(message.command()?)),
         }
+    }
+
+    fn record_start_or_finish(&mut self, branch: &HandlerBranch, now: u32) {
+        match *branch {
+            HandlerBranch::ClientRequest { command } => self.command(command).start(now),
+            HandlerBranch::ClientResponse { command, .. } => self.command(command).finish(now),
+            HandlerBranch::SpawnScout { ballot } => self.election(ballot).start(now),
+            HandlerBranch::Adopted { ballot, .. } => self.election(ballot).finish(now),
+            _ => {}
+        }
+    }
+
+    fn command(&mut self, command: CommandId) -> &mut Cost {
+        self.commands.entry(command).or_default()
+    }
+
+    fn election(&mut self, ballot: Ballot) -> &mut Cost {
+        self.elections.entry(ballot).or_default()
     }
 }

@@ -80,6 +80,18 @@ impl Network {
         self.copies.contains_key(envelope)
     }
 
+    /// Returns the network's own copy of `envelope`, if it is in flight.
+    pub fn get(&self, envelope: &Envelope) -> Option<&Envelope> {
+        self.copies
+            .get_key_value(envelope)
+            .map(|(stored, _)| stored)
+    }
+
+    /// Returns the number of copies of `envelope` in flight.
+    pub fn copies(&self, envelope: &Envelope) -> u32 {
+        self.copies.get(envelope).copied().unwrap_or(0)
+    }
+
     /// The distinct messages with how many copies of each, in order.
     pub fn distinct(&self) -> impl ExactSizeIterator<Item = (&Envelope, u32)> {
         let copies = self.copies.iter();

@@ -1,64 +1,42 @@
-//! The tree as a list of runs. The first run is what was tried first; every other branch of a state begins another run.
+//! The tree as a list of branches, and their names.
 
-use super::tree::{NodeId, ROOT, RunTree};
+use super::node::{NodeId, ROOT};
+use super::tree::RunTree;
 
-/// A run: a way from the start to one of the ends of the tree.
+/// A branch: the part of a run after it forks from its parent branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BranchInfo {
-    /// The first state that is its own: the one after it left another run. The first run begins at the start.
+    /// The first node after the fork. The first branch starts at the initial state.
     pub start: NodeId,
-    /// Its last state.
+    /// The last node.
     pub end: NodeId,
-    /// Which run it left, by its index in the list; 0 for the first run itself.
+    /// Index of the parent branch in the list; 0 for the first branch.
     pub parent: usize,
-    /// After which step it left that run; 0 for the first run.
+    /// Number of steps shared with the parent branch.
     pub fork_step: u32,
-    /// How many steps it has, counted from the start.
+    /// Number of steps from the initial state to `end`.
     pub length: u32,
-    /// How many forks lie between the first run and it.
+    /// Number of forks between the first branch and this one.
     pub depth: usize,
-    /// Whether we are on it. Of several runs through this state it is the one that lies ahead.
+    /// Whether the run that the user is on ends in this branch.
     pub is_current: bool,
 }
 
 impl RunTree {
-    /// All runs. After each one come those that left it, the earliest first.
+    /// Returns all branches in depth-first order, earlier forks first.
+    ///
+    /// At every fork, the step that was tried first continues the branch, so the list doesn't
+    /// depend on the current position.
     pub fn branches(&self) -> Vec<BranchInfo> {
-        let mut current = self.branch_end();
-        while let Some(next) = self.node(current).children.first() {
-            current = *next;
-        }
-        let mut runs: Vec<BranchInfo> = Vec::new();
-        let mut starts = vec![(ROOT, 0, 0)];
-        while let Some((start, left, depth)) = starts.pop() {
-            let index = runs.len();
-            let mut branches = Vec::new();
-            let mut end = start;
-            while let [next, others @ ..] = self.node(end).children.as_slice() {
-                branches.extend(others.iter().map(|other| (*other, index, depth + 1)));
-                end = *next;
-            }
-            starts.extend(branches.into_iter().rev());
-            let fork_step = self.node(self.node(start).parent).step_number;
-            runs.push(BranchInfo {
-                start,
-                end,
-                parent: left,
-                fork_step,
-                length: self.node(end).step_number,
-                depth,
-                is_current: end == current,
-            });
-        }
-        runs
+        self.split_into_branches(|node| self.first_child(node))
     }
 
-    /// The name of the run that begins at this node.
+    /// Returns the name of the branch that begins at `start`.
     pub fn branch_name(&self, start: NodeId) -> Option<&str> {
         self.branch_names.get(&start).map(String::as_str)
     }
 
-    /// Gives the run that begins at this node a name. An empty name removes it.
+    /// Names the branch that begins at `start`. An empty `name` removes its name.
     pub fn set_branch_name(&mut self, start: NodeId, name: &str) {
         if name.is_empty() {
             self.branch_names.remove(&start);
@@ -66,52 +44,65 @@ impl RunTree {
             self.branch_names.insert(start, name.to_owned());
         }
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::protocol::LeaderId;
-    use crate::sim::{Action, Setup};
+    /// Like [`Self::branches`], but the first branch is exactly the current one.
+    pub(super) fn branches_with_current_first(&self) -> Vec<BranchInfo> {
+        self.split_into_branches(|node| {
+            if self.is_on_current_branch(node) {
+                self.node(node).redo_child
+            } else {
+                self.first_child(node)
+            }
+        })
+    }
 
-    #[test]
-    fn every_other_branch_is_a_run_of_its_own() {
-        let mut tree = RunTree::new(Setup::default()).unwrap();
-        let crash = |leader: u8| Action::Crash(LeaderId(leader).into());
-        tree.apply(Action::StartElection(LeaderId(0))).unwrap();
-        tree.apply(crash(0)).unwrap();
-        tree.back();
-        tree.apply(crash(1)).unwrap();
-        tree.apply(crash(0)).unwrap();
-        tree.back();
-        tree.apply(Action::Restart(LeaderId(1).into())).unwrap();
-        tree.jump_to_start();
-        tree.apply(Action::StartElection(LeaderId(1))).unwrap();
-        let runs = tree.branches();
-        let shapes: Vec<_> = runs
-            .iter()
-            .map(|run| {
-                (
-                    run.parent,
-                    run.fork_step,
-                    run.length,
-                    run.depth,
-                    run.is_current,
-                )
-            })
-            .collect();
-        assert_eq!(
-            shapes,
-            [
-                (0, 0, 2, 0, false),
-                (0, 0, 1, 1, true),
-                (0, 1, 3, 1, false),
-                (2, 2, 3, 2, false)
-            ]
-        );
-        tree.set_branch_name(runs[2].start, "without L1");
-        assert_eq!(tree.branch_name(runs[2].start), Some("without L1"));
-        tree.set_branch_name(runs[2].start, "");
-        assert_eq!(tree.branch_name(runs[2].start), None);
+    /// Returns the name of the branch of [`Self::branches`] that contains `node`, unless that is
+    /// the first branch, whose name is the title of the whole tree.
+    pub(super) fn name_of_branch_containing(&self, mut node: NodeId) -> Option<&str> {
+        while node != ROOT {
+            let parent = self.node(node).parent;
+            if self.branch_name(node).is_some() || self.first_child(parent) != Some(node) {
+                return self.branch_name(node);
+            }
+            node = parent;
+        }
+        None
+    }
+
+    fn first_child(&self, node: NodeId) -> Option<NodeId> {
+        self.node(node).children.first().copied()
+    }
+
+    /// Lists the branches. `successor` picks the child that continues a node's branch.
+    fn split_into_branches(&self, successor: impl Fn(NodeId) -> Option<NodeId>) -> Vec<BranchInfo> {
+        let mut current_end = self.branch_end();
+        while let Some(next) = successor(current_end) {
+            current_end = next;
+        }
+        let mut branches = Vec::new();
+        let mut unvisited = vec![(ROOT, 0, 0)];
+        while let Some((start, parent, depth)) = unvisited.pop() {
+            let mut forks = Vec::new();
+            let mut end = start;
+            loop {
+                let next = successor(end);
+                let children = self.node(end).children.iter().copied();
+                forks.extend(children.filter(|child| Some(*child) != next));
+                let Some(next) = next else { break };
+                end = next;
+            }
+            let index = branches.len();
+            unvisited.extend(forks.into_iter().rev().map(|fork| (fork, index, depth + 1)));
+            branches.push(BranchInfo {
+                start,
+                end,
+                parent,
+                fork_step: self.step_number_of(self.node(start).parent),
+                length: self.step_number_of(end),
+                depth,
+                is_current: end == current_end,
+            });
+        }
+        branches
     }
 }

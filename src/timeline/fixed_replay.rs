@@ -1,67 +1,67 @@
-//! What a rule is for: the first step that broke it, taken again with the rule in.
+//! Replays the first faulty step of a run with its bugs disabled, to show what correct Paxos does.
 
 use crate::protocol::{OptionChange, SetChange, StableField};
 use crate::sim::{Action, World};
 
-use super::RunTree;
+use super::tree::RunTree;
 
-/// A run just before the first step that broke a rule, with all rules in.
+/// A run rewound to just before its first faulty step, with all bugs disabled.
+///
+/// Only the first faulty step can be replayed: after it, the cluster may be in a state that correct
+/// Paxos never reaches.
 #[derive(Clone, Debug)]
 pub struct FixedReplay {
-    /// The run.
+    /// The rewound run.
     pub run: RunTree,
-    /// The step that broke the rule, and what shows the difference.
+    /// The action of the faulty step, followed by any action needed to see the difference.
     pub actions: Vec<Action>,
-    /// What the rule says: "an acceptor forgets nothing".
+    /// The rule of Paxos that the bug violated, or an empty string if no bug was enabled.
     pub restored_rule: &'static str,
 }
 
 impl FixedReplay {
-    /// Later steps rest on the first one that broke a rule: behind it the cluster may be where Paxos never leads. `None` if no
-    /// step broke one.
-    pub fn new(harm: &RunTree) -> Option<Self> {
-        let (after, step) = harm.first_faulty_step()?;
-        let mistake = step.action.clone();
-        let mut run = harm.clone();
-        run.jump(after);
+    /// Rewinds a copy of `faulty_run`. Returns `None` if all its steps follow correct Paxos.
+    pub fn new(faulty_run: &RunTree) -> Option<Self> {
+        let (faulty_node, faulty_step) = faulty_run.first_faulty_step()?;
+        let mut run = faulty_run.clone();
+        run.jump(faulty_node);
         run.back();
-        let broken = &run.world().context().config.bugs;
-        let rule = broken.first().map_or("", |bug| bug.violated_rule());
-        // It may have been taken out right before.
+        let bugs = &run.world().context().config.bugs;
+        let restored_rule = bugs.first().map_or("", |bug| bug.violated_rule());
+        // If the bug was enabled just before, go back further instead of disabling it again.
         while matches!(run.last_action(), Some(Action::SetOption(_))) {
             run.back();
         }
-        for repair in actions_to_disable_bugs(run.world()) {
-            // A rule can be changed at any time.
-            let _ = run.apply(repair);
+        for action in actions_to_disable_bugs(run.world()) {
+            run.apply(action).ok()?;
         }
         run.clear_redo();
-        let mut steps = vec![mistake];
-        if let Action::Crash(machine) = steps[0] {
-            // What a process kept shows when it comes back.
-            steps.push(Action::Restart(machine));
+        let mut actions = vec![faulty_step.action.clone()];
+        if let Action::Crash(machine) = faulty_step.action {
+            // Only a restart shows what survived the crash.
+            actions.push(Action::Restart(machine));
         }
         Some(Self {
             run,
-            actions: steps,
-            restored_rule: rule,
+            actions,
+            restored_rule,
         })
     }
 }
 
-/// What puts all rules back in.
+/// Returns the actions that disable every bug and put every field back in stable storage.
 fn actions_to_disable_bugs(world: &World) -> Vec<Action> {
-    let rules = &world.context().config;
-    let mut repairs = Vec::new();
-    for bug in &rules.bugs {
+    let config = &world.context().config;
+    let mut actions = Vec::new();
+    for bug in &config.bugs {
         let change = OptionChange::Bugs(SetChange::Remove(*bug));
-        repairs.push(Action::SetOption(change));
+        actions.push(Action::SetOption(change));
     }
     for field in StableField::ALL {
-        if !rules.stable.contains(&field) {
+        if !config.stable.contains(&field) {
             let change = OptionChange::Stable(SetChange::Add(field));
-            repairs.push(Action::SetOption(change));
+            actions.push(Action::SetOption(change));
         }
     }
-    repairs
+    actions
 }

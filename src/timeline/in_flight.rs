@@ -1,16 +1,39 @@
-//! A message in flight, with what the screen needs to know of it.
+//! A message in flight, as the user interface lists it.
+
+use std::collections::BTreeMap;
 
 use crate::sim::{Envelope, Relevance};
 
-/// Equal messages in flight.
+/// A message in flight, together with any identical copies of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InFlightMessage {
-    /// The message.
+    /// The message with its sender and receiver.
     pub envelope: Envelope,
-    /// How many of it are in flight.
+    /// Number of copies in flight, at least 1.
     pub copies: u32,
-    /// The step that sent the newest of them; 0 if they were there before step 1.
+    /// The step that sent the newest copy, or 0 if it was in flight in the initial state.
     pub sent_at_step: u32,
-    /// When it changes something.
+    /// Whether delivering it would have an effect.
     pub relevance: Relevance,
+    /// Whether it can't be delivered now, because its receiver is down or its link is cut.
+    pub is_held: bool,
+    /// The key that selects it, from 1 to 9. See [`RunTree::messages`](super::RunTree::messages).
+    pub digit: Option<u8>,
+}
+
+/// Sorts `messages` by column and receiver, as the cluster diagram shows them.
+///
+/// At each receiver, every sender's first message comes before any sender's second. Messages on the
+/// same link keep their order.
+pub(super) fn sort_for_display<T>(messages: Vec<T>, envelope: impl Fn(&T) -> &Envelope) -> Vec<T> {
+    let mut link_lengths = BTreeMap::new();
+    let mut keyed = Vec::new();
+    for message in messages {
+        let link @ [column, receiver, sender] = envelope(&message).display_order();
+        let position: &mut u32 = link_lengths.entry(link).or_default();
+        keyed.push(((column, receiver, *position, sender), message));
+        *position += 1;
+    }
+    keyed.sort_by_key(|(key, _)| *key);
+    keyed.into_iter().map(|(_, message)| message).collect()
 }

@@ -1,12 +1,16 @@
-//! The tree of runs: [`RunTree`] goes back and forward in it, opens and saves it.
+//! The tree of runs: undo and redo, branches, saving.
 //!
-//! Every run from one start is a path in the tree. A new action in the past begins a branch, and the old future stays.
-//! The tree keeps its steps, so that nothing is played again.
+//! Every run from one initial state is a path in a [`RunTree`]. Applying a new action to an earlier
+//! state starts a branch and keeps the old one. The tree stores every [`Step`](crate::sim::Step),
+//! so moving around in it never replays anything. Consecutive states share most of their memory.
 
 mod branches;
 mod fixed_replay;
 mod in_flight;
-mod message_order;
+mod mark;
+mod message_queue;
+mod messages;
+mod node;
 mod serialize;
 mod tree;
 mod undo_group;
@@ -14,46 +18,8 @@ mod undo_group;
 pub use branches::BranchInfo;
 pub use fixed_replay::FixedReplay;
 pub use in_flight::InFlightMessage;
-pub use message_order::MessageDigits;
-#[cfg(test)]
-use tests::random_action;
-pub use tree::{NodeId, RunTree};
-
-#[cfg(test)]
-mod tests {
-    //! Random steps for the tests of this module. They can't use the random schedules of `explore`, which is a higher module.
-
-    use crate::protocol::Op;
-    use crate::sim::rng::Rng;
-    use crate::sim::{Action, World};
-
-    /// More commands would only make the tests slower.
-    const MOST_REQUESTS: usize = 8;
-
-    /// Mostly a delivery, sometimes a request or anything else that is possible.
-    pub(super) fn random_action(rng: &mut Rng, world: &World) -> Action {
-        let client = world
-            .cluster()
-            .clients()
-            .find(|id| world.is_up((*id).into()));
-        let requests = world.context().commands.len();
-        if let (0, true, Some(client)) = (rng.below(30), requests < MOST_REQUESTS, client) {
-            return Action::Request(
-                client,
-                Op::Put {
-                    key: "k".into(),
-                    value: requests.to_string(),
-                },
-            );
-        }
-        let all = world.enabled();
-        let is_likely: fn(&Action) -> bool = match rng.below(20) {
-            0 => |action| action.message().is_none(),
-            1 => |action| matches!(action, Action::Drop(_) | Action::Duplicate(_)),
-            _ => |action| matches!(action, Action::Deliver(_)),
-        };
-        let likely: Vec<_> = all.iter().filter(|action| is_likely(action)).collect();
-        rng.pick(&likely)
-            .map_or_else(|| all[0].clone(), |action| (*action).clone())
-    }
-}
+pub use mark::{Mark, MarkKind};
+pub use messages::MessageDigits;
+pub use node::NodeId;
+pub use serialize::ApplyLineError;
+pub use tree::RunTree;

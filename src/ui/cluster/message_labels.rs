@@ -168,6 +168,8 @@ fn in_flight(picture: &RunViewModel<'_>) -> Vec<InFlightMessage> {
             copies: 1,
             sent_at_step: 0,
             relevance: Relevance::Live,
+            is_held: false,
+            digit: None,
         });
     }
     in_flight

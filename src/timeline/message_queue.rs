@@ -1,0 +1,284 @@
+//! The order and the digits of the messages in flight.
+//!
+//! The network is an unordered multiset, so a message's age and digit are tracked here. The queue
+//! of a state is derived from that of the previous state, and shares most of its memory. An
+//! ordinary step looks only at the messages that it sent and at the front of the queue, however
+//! many are in flight.
+
+use std::sync::Arc;
+
+use imbl::OrdMap;
+
+use crate::sim::{Action, Envelope, Relevance, Step, World};
+
+use super::in_flight::{InFlightMessage, sort_for_display};
+
+/// Number of messages that can have a digit: the keys 1 to 9.
+pub(super) const DIGIT_COUNT: usize = 9;
+
+/// A section of the queue.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Lane {
+    /// Deliverable, and not stale when it was last examined.
+    Pending,
+    /// Deliverable, but stale when it was last examined.
+    Stale,
+    /// Not deliverable.
+    Held,
+}
+
+impl Lane {
+    fn of(envelope: &Envelope, world: &World) -> Self {
+        if world.can_deliver(envelope).is_err() {
+            Self::Held
+        } else if world.relevance_of(envelope) == Relevance::Stale {
+            Self::Stale
+        } else {
+            Self::Pending
+        }
+    }
+}
+
+/// The sort key of a message: by lane, then oldest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct Position {
+    lane: Lane,
+    sent_at_step: u32,
+    /// Orders the messages sent in one step.
+    index: u32,
+}
+
+impl Position {
+    fn first(lane: Lane, sent_at_step: u32) -> Self {
+        Self {
+            lane,
+            sent_at_step,
+            index: 0,
+        }
+    }
+}
+
+/// The distinct messages in flight in one state.
+#[derive(Clone, Debug, Default)]
+pub(super) struct MessageQueue {
+    queue: OrdMap<Position, Arc<Envelope>>,
+    positions: OrdMap<Arc<Envelope>, Position>,
+    /// The message of each digit, starting with 1.
+    digits: [Option<Arc<Envelope>>; DIGIT_COUNT],
+}
+
+impl MessageQueue {
+    /// Queues the messages of `world` that pass `is_shown`, as if they had just been sent.
+    pub(super) fn new(world: &World, is_shown: impl Fn(&Envelope) -> bool) -> Self {
+        let in_flight = world.network().distinct().map(|(envelope, _)| envelope);
+        let shown = in_flight.filter(|envelope| is_shown(envelope)).collect();
+        let mut queue = Self::default();
+        queue.enqueue(sort_for_display(shown, |envelope| envelope), 0, world);
+        queue.assign_digits(world);
+        queue
+    }
+
+    /// Returns the queue after `step`, which is step `number` of its run.
+    pub(super) fn after(
+        &self,
+        number: u32,
+        step: &Step,
+        is_shown: impl Fn(&Envelope) -> bool,
+    ) -> Self {
+        let world = &step.after.world;
+        let mut next = self.clone();
+        if let Some(envelope) = step.action.message() {
+            next.reexamine(envelope, world);
+        }
+        if affects_all_messages(&step.action) {
+            for envelope in self.queue.values() {
+                next.reexamine(envelope, world);
+            }
+        }
+        let sent = step.sent().filter(|envelope| is_shown(envelope));
+        next.enqueue(sent, number, world);
+        next.assign_digits(world);
+        next
+    }
+
+    /// Returns the messages in queue order. `world` is the state that this queue belongs to.
+    pub(super) fn messages(&self, world: &World) -> impl Iterator<Item = InFlightMessage> {
+        let envelopes = self.queue.values();
+        envelopes.map(|envelope| self.describe(envelope, world))
+    }
+
+    /// Returns the message of each digit, starting with 1.
+    pub(super) fn digits(&self) -> [Option<&Envelope>; DIGIT_COUNT] {
+        self.digits.each_ref().map(Option::as_deref)
+    }
+
+    /// Returns the oldest deliverable message that would have an effect now.
+    pub(super) fn oldest_live(&self, world: &World) -> Option<&Envelope> {
+        self.oldest_live_since(0, world)
+    }
+
+    /// Returns the first live message of the latest step that sent one.
+    pub(super) fn newest_live(&self, world: &World) -> Option<&Envelope> {
+        let mut pending = self.queue.range(..Position::first(Lane::Stale, 0));
+        let (newest, _) = pending.rfind(|(_, envelope)| is_live(envelope, world))?;
+        self.oldest_live_since(newest.sent_at_step, world)
+    }
+
+    fn oldest_live_since(&self, step: u32, world: &World) -> Option<&Envelope> {
+        let positions = Position::first(Lane::Pending, step)..Position::first(Lane::Stale, 0);
+        let mut pending = self
+            .queue
+            .range(positions)
+            .map(|(_, envelope)| envelope.as_ref());
+        pending.find(|envelope| is_live(envelope, world))
+    }
+
+    /// Describes `envelope`, which must be in the queue.
+    pub(super) fn describe(&self, envelope: &Envelope, world: &World) -> InFlightMessage {
+        let position = self.positions[envelope];
+        InFlightMessage {
+            envelope: envelope.clone(),
+            copies: world.network().copies(envelope),
+            sent_at_step: position.sent_at_step,
+            relevance: world.relevance_of(envelope),
+            is_held: position.lane == Lane::Held,
+            digit: self.digit_of(envelope),
+        }
+    }
+
+    fn digit_of(&self, envelope: &Envelope) -> Option<u8> {
+        let mut digits = (1..).zip(self.digits());
+        digits.find_map(|(digit, holder)| (holder == Some(envelope)).then_some(digit))
+    }
+
+    fn lane(&self, lane: Lane) -> impl Iterator<Item = &Arc<Envelope>> {
+        let rest = self.queue.range(Position::first(lane, 0)..);
+        rest.map_while(move |(position, envelope)| (position.lane == lane).then_some(envelope))
+    }
+
+    fn lane_of(&self, envelope: &Envelope) -> Option<Lane> {
+        self.positions.get(envelope).map(|position| position.lane)
+    }
+
+    fn enqueue<'a>(
+        &mut self,
+        sent: impl IntoIterator<Item = &'a Envelope>,
+        sent_at_step: u32,
+        world: &World,
+    ) {
+        for (index, envelope) in (0..).zip(sent) {
+            let position = Position {
+                lane: Lane::of(envelope, world),
+                sent_at_step,
+                index,
+            };
+            self.move_to(position, Arc::new(envelope.clone()));
+        }
+    }
+
+    fn move_to(&mut self, position: Position, envelope: Arc<Envelope>) {
+        if let Some(old) = self.positions.insert(Arc::clone(&envelope), position) {
+            self.queue.remove(&old);
+        }
+        self.queue.insert(position, envelope);
+    }
+
+    /// Moves `envelope` to the lane where it belongs now, or removes it if it has left the network.
+    fn reexamine(&mut self, envelope: &Envelope, world: &World) {
+        let Some((queued, &position)) = self.positions.get_key_value(envelope) else {
+            return;
+        };
+        if !world.network().contains(envelope) {
+            self.positions.remove(envelope);
+            self.queue.remove(&position);
+            return;
+        }
+        let lane = Lane::of(envelope, world);
+        if lane != position.lane {
+            self.move_to(Position { lane, ..position }, Arc::clone(queued));
+        }
+    }
+
+    fn assign_digits(&mut self, world: &World) {
+        self.release_undeliverable_digits(world);
+        let mut newcomers = self.oldest_pending_without_digit(world);
+        self.take_digits_from_stale_messages(newcomers.len());
+        let stale = self.lane(Lane::Stale);
+        let stale = stale.filter(|envelope| self.digit_of(envelope).is_none());
+        newcomers.extend(stale.take(DIGIT_COUNT).cloned());
+        newcomers.truncate(self.free_digits());
+
+        let free = self.digits.iter_mut().filter(|holder| holder.is_none());
+        for (holder, envelope) in free.zip(sort_for_display(newcomers, Arc::as_ref)) {
+            *holder = Some(envelope);
+        }
+    }
+
+    fn free_digits(&self) -> usize {
+        self.digits.iter().filter(|holder| holder.is_none()).count()
+    }
+
+    fn release_undeliverable_digits(&mut self, world: &World) {
+        for (index, holder) in self.digits.clone().into_iter().enumerate() {
+            let Some(envelope) = holder else { continue };
+            self.reexamine(&envelope, world);
+            if matches!(self.lane_of(&envelope), None | Some(Lane::Held)) {
+                self.digits[index] = None;
+            }
+        }
+    }
+
+    /// Returns as many pending messages as could get a digit, oldest first. Those that turn out to
+    /// be stale change lanes, so that later steps don't examine them again.
+    fn oldest_pending_without_digit(&mut self, world: &World) -> Vec<Arc<Envelope>> {
+        let holders = self.digits.iter().flatten();
+        let kept = holders.filter(|holder| self.lane_of(holder) == Some(Lane::Pending));
+        let available = DIGIT_COUNT - kept.count();
+        let mut oldest = Vec::new();
+        for envelope in self.clone().lane(Lane::Pending) {
+            if oldest.len() == available {
+                break;
+            }
+            if self.digit_of(envelope).is_some() {
+                continue;
+            }
+            self.reexamine(envelope, world);
+            if self.lane_of(envelope) == Some(Lane::Pending) {
+                oldest.push(Arc::clone(envelope));
+            }
+        }
+        oldest
+    }
+
+    /// Frees digits until `needed` are free. Otherwise stale messages, which users rarely deliver,
+    /// would end up with all of them.
+    fn take_digits_from_stale_messages(&mut self, needed: usize) {
+        for index in 0..DIGIT_COUNT {
+            if self.free_digits() >= needed {
+                return;
+            }
+            let lane = self.digits[index]
+                .as_ref()
+                .and_then(|holder| self.lane_of(holder));
+            if lane == Some(Lane::Stale) {
+                self.digits[index] = None;
+            }
+        }
+    }
+}
+
+fn is_live(envelope: &Envelope, world: &World) -> bool {
+    world.relevance_of(envelope) == Relevance::Live
+}
+
+/// Returns `true` if `action` can hold, release, discard or revive messages that it doesn't name.
+fn affects_all_messages(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Crash(_)
+            | Action::Restart(_)
+            | Action::Partition(_)
+            | Action::Heal
+            | Action::SetOption(_)
+    )
+}

@@ -1,0 +1,103 @@
+//! The messages in flight in the current state, and their digits.
+
+use crate::narration::ViewOptions;
+use crate::sim::Envelope;
+
+use super::in_flight::{InFlightMessage, sort_for_display};
+use super::message_queue::{DIGIT_COUNT, MessageQueue};
+use super::node::{NodeId, ROOT};
+use super::tree::RunTree;
+
+/// The message that each digit selects, starting with 1.
+pub type MessageDigits<'a> = [Option<&'a Envelope>; DIGIT_COUNT];
+
+impl RunTree {
+    /// Returns the messages in flight: the deliverable ones, then those already found to be stale,
+    /// then the held ones, each group oldest first.
+    ///
+    /// Up to nine deliverable messages have a digit. A message keeps its digit while it is
+    /// deliverable, and new ones get the lowest free digits. A stale message gets a digit only if
+    /// one is free, and loses it if a message that isn't stale would otherwise have none.
+    ///
+    /// The iterator is lazy: the cost depends only on how many messages the caller takes.
+    pub fn messages(&self) -> impl Iterator<Item = InFlightMessage> {
+        self.message_queue(self.current()).messages(self.world())
+    }
+
+    /// Returns the messages that have a digit, in the order of their digits.
+    pub fn numbered_messages(&self) -> impl Iterator<Item = InFlightMessage> {
+        let queue = self.message_queue(self.current());
+        let holders = queue.digits().into_iter().flatten();
+        holders.map(|envelope| queue.describe(envelope, self.world()))
+    }
+
+    /// Returns the message that has `digit`, from 1 to 9.
+    pub fn message_with_digit(&self, digit: u8) -> Option<&Envelope> {
+        let digits = self.message_queue(self.current()).digits();
+        *digits.get(usize::from(digit.checked_sub(1)?))?
+    }
+
+    /// Returns the oldest deliverable message that would have an effect now.
+    pub fn next_message(&self) -> Option<&Envelope> {
+        self.message_queue(self.current()).oldest_live(self.world())
+    }
+
+    /// Returns the newest deliverable message that would have an effect now. Of the messages sent
+    /// in one step, it is the first.
+    pub fn newest_live_message(&self) -> Option<&Envelope> {
+        self.message_queue(self.current()).newest_live(self.world())
+    }
+
+    /// Returns all messages in flight, sorted by column and receiver as in the cluster diagram.
+    ///
+    /// The first call in a state takes time proportional to their number. Use [`Self::messages`]
+    /// where there may be thousands.
+    pub fn in_flight(&self) -> &[InFlightMessage] {
+        self.in_flight_cache.get_or_init(|| {
+            let mut messages: Vec<_> = self.messages().collect();
+            messages
+                .sort_by(|a, b| (a.sent_at_step, &a.envelope).cmp(&(b.sent_at_step, &b.envelope)));
+            sort_for_display(messages, |message| &message.envelope)
+        })
+    }
+
+    /// Returns the digits for a page that shows only the messages in `view` and numbers them afresh
+    /// at `first_step`.
+    ///
+    /// If that differs from the numbering of [`Self::messages`], this takes time proportional to
+    /// the number of steps since `first_step`.
+    pub fn digits(&self, view: &ViewOptions, first_step: u32) -> MessageDigits<'_> {
+        let mut processes = self.world().cluster().processes();
+        let shows_all =
+            view.hidden_messages.is_empty() && processes.all(|id| view.shows_process(id));
+        if first_step == 0 && shows_all {
+            return self.message_queue(self.current()).digits();
+        }
+        let is_shown = |envelope: &Envelope| view.shows_message(envelope);
+        let first = self.ancestor_at_step(self.current(), first_step);
+        let mut queue = MessageQueue::new(&self.state_at(first).world, is_shown);
+        for (node, step) in self.steps_between(first, self.current()) {
+            queue = queue.after(self.step_number_of(node), step, is_shown);
+        }
+        let network = self.world().network();
+        queue.digits().map(|holder| network.get(holder?))
+    }
+
+    /// Returns the queue of `node`. Queues are computed on first use, since most runs (those of
+    /// lesson checks and exam questions, for example) are never displayed.
+    pub(super) fn message_queue(&self, node: NodeId) -> &MessageQueue {
+        let has_queue = |node| node == ROOT || self.node(node).message_queue.get().is_some();
+        let mut known = node;
+        while !has_queue(known) {
+            known = self.node(known).parent;
+        }
+        let initial = || MessageQueue::new(&self.state_at(ROOT).world, |_| true);
+        let mut queue = self.node(known).message_queue.get_or_init(initial);
+        for (id, step) in self.steps_between(known, node) {
+            let node = self.node(id);
+            let next = || queue.after(node.step_number, step, |_| true);
+            queue = node.message_queue.get_or_init(next);
+        }
+        queue
+    }
+}

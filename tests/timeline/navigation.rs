@@ -1,0 +1,220 @@
+//! Moving around in the tree: branches, jumps, marks.
+
+use std::collections::BTreeMap;
+
+use paxoscope::protocol::{Bug, ClientId, LeaderId, Op, ProtocolConfig};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, Costs, NotEnabled, Setup, State};
+use paxoscope::timeline::{MarkKind, NodeId, RunTree};
+
+use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
+use crate::common::random_run::Schedule;
+
+#[test]
+fn new_action_in_an_earlier_state_keeps_the_old_branch() {
+    let mut run = run_after("elect L0, deliver L0>A0");
+    let delivered = run.current();
+    let world = run.world().clone();
+    run.back();
+    apply_all(&mut run, "elect L1");
+    run.jump(delivered);
+    assert_eq!(run.world(), &world);
+    run.back();
+    apply_all(&mut run, "deliver L0>A0");
+    assert_eq!(run.current(), delivered, "the existing step is reused");
+}
+
+#[test]
+fn action_that_is_not_enabled_changes_nothing() {
+    let mut run = run_after("");
+    let before = run.world().clone();
+    assert_eq!(run.apply(Action::Heal), Err(NotEnabled::NotPartitioned));
+    assert_eq!((run.world(), run.branch_length()), (&before, 0));
+}
+
+#[test]
+fn full_run_keeps_its_steps_and_can_still_branch() {
+    let mut run = run_after("");
+    let request = Action::Request(ClientId(0), Op::Noop);
+    let error = loop {
+        if let Err(error) = run.apply(request.clone()) {
+            break error;
+        }
+    };
+    let steps = run.step_number();
+    assert!(steps > 500, "{steps}");
+    assert!(error.to_string().starts_with("this run is full"));
+    assert!(run.back());
+    assert_eq!(run.steps_ahead(), 1);
+    run.apply(Action::StartElection(LeaderId(0))).unwrap();
+    assert_eq!(run.step_number(), steps);
+}
+
+#[test]
+fn branches_are_listed_depth_first() {
+    let mut run = run_after("elect L0, crash L0");
+    run.back();
+    apply_all(&mut run, "crash L1, crash L0");
+    run.back();
+    apply_all(&mut run, "restart L1");
+    run.jump_to_start();
+    apply_all(&mut run, "elect L1");
+    let branches = run.branches();
+    let shapes: Vec<_> = branches
+        .iter()
+        .map(|branch| {
+            (
+                branch.parent,
+                branch.fork_step,
+                branch.length,
+                branch.depth,
+                branch.is_current,
+            )
+        })
+        .collect();
+    let expected = [
+        (0, 0, 2, 0, false),
+        (0, 0, 1, 1, true),
+        (0, 1, 3, 1, false),
+        (2, 2, 3, 2, false),
+    ];
+    assert_eq!(shapes, expected);
+    run.set_branch_name(branches[2].start, "without L1");
+    assert_eq!(run.branch_name(branches[2].start), Some("without L1"));
+    run.set_branch_name(branches[2].start, "");
+    assert_eq!(run.branch_name(branches[2].start), None);
+}
+
+#[test]
+fn marks_follow_the_current_branch() {
+    let marks = |run: &RunTree| -> Vec<String> {
+        let marks = run.marks().iter();
+        marks
+            .map(|mark| match mark.kind {
+                MarkKind::Election(ballot) => format!("{} election {ballot}", mark.step),
+                MarkKind::Chosen(pvalue) => format!("{} chosen {}", mark.step, pvalue.command),
+                MarkKind::Crash(machine) => format!("{} crash {machine}", mark.step),
+                kind => format!("{} {kind:?}", mark.step),
+            })
+            .collect()
+    };
+    let mut run = run_after(
+        "elect L0, deliver L0>A0, deliver L0>A1, deliver A0>L0, deliver A1>L0, request C0 noop, \
+         deliver C0>R0, deliver R0>L0, deliver L0>A0, deliver L0>A1, crash A0, restart A0",
+    );
+    let end = run.current();
+    let first_branch = ["1 election 0.0", "10 chosen A", "11 crash A0"];
+    run.jump_to_step(9);
+    assert_eq!(marks(&run), first_branch);
+    assert_eq!(run.marks_in(2..=10), &run.marks()[1..2]);
+    assert_eq!(run.deciding_votes().count(), 0);
+    apply_all(&mut run, "partition L0 | A1");
+    assert_eq!(marks(&run), ["1 election 0.0", "10 Partition"]);
+    run.jump(end);
+    assert_eq!(marks(&run), first_branch);
+    assert_eq!(run.deciding_votes().count(), 1);
+}
+
+#[test]
+fn steps_are_found_by_number_and_by_node() {
+    let mut run = run_after("");
+    let mut schedule = schedule_with_faults(3);
+    for _ in 0..250 {
+        apply_random_action(&mut run, &mut schedule);
+    }
+    let actions = run.actions();
+    let end = run.current();
+    run.jump_to_step(120);
+    let middle = run.current();
+    let nearby: Vec<_> = run.nearby_steps().map(|(number, _)| number).collect();
+    assert_eq!(nearby, Vec::from_iter(21..=220));
+    assert_eq!(run.step_at(250).map(|step| &step.action), actions.last());
+    assert!(run.step_at(0).is_none() && run.step_at(251).is_none());
+    assert!(run.steps_since(end).is_none());
+
+    run.jump_to_step(u32::MAX);
+    let since = run.steps_since(middle).unwrap();
+    assert!(
+        since
+            .iter()
+            .map(|(_, step)| &step.action)
+            .eq(&actions[120..])
+    );
+}
+
+/// A model of the tree: the actions that lead to each node.
+type Paths = BTreeMap<NodeId, Vec<Action>>;
+
+/// Asserts that the current state and its totals equal those of a replay from the start.
+fn assert_matches_replay(run: &RunTree, paths: &Paths) {
+    let path = &paths[&run.current()];
+    assert_eq!(&run.actions(), path);
+    assert_eq!(run.step_number() as usize, path.len());
+    let mut state = State::new(run.setup()).unwrap();
+    let mut costs = Costs::default();
+    let mut deciding_votes = Vec::new();
+    for (number, action) in (1..).zip(path) {
+        let step = state.step(action.clone()).unwrap();
+        assert_eq!(run.step_at(number).unwrap().events, step.events);
+        costs.observe(&step);
+        deciding_votes.extend(step.after.monitor.newly_chosen());
+        state = step.after;
+    }
+    assert_eq!((run.state(), run.costs()), (&state, &costs));
+    assert!(run.deciding_votes().eq(deciding_votes.into_iter().rev()));
+}
+
+/// Usually applies an action, and sometimes moves elsewhere in the tree.
+fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedule, rng: &mut Rng) {
+    let distance = rng.below(40);
+    match rng.below(40) {
+        0 => {
+            let nodes: Vec<_> = paths.keys().copied().collect();
+            run.jump(*rng.pick(&nodes).unwrap());
+        }
+        1 => (0..distance).for_each(|_| _ = run.back()),
+        2 => (0..distance).for_each(|_| _ = run.forward()),
+        3 => run.jump_to_end(),
+        _ => {
+            let mut path = paths[&run.current()].clone();
+            apply_random_action(run, schedule);
+            path.extend(run.last_action().cloned());
+            assert_eq!(
+                paths.entry(run.current()).or_insert_with(|| path.clone()),
+                &path
+            );
+        }
+    }
+}
+
+#[test]
+fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
+    for (seed, bug) in [(0, None), (1, Some(Bug::AcceptLower))] {
+        let config = ProtocolConfig {
+            bugs: bug.into_iter().collect(),
+            ..ProtocolConfig::default()
+        };
+        let setup = Setup {
+            config,
+            ..Setup::default()
+        };
+        let mut run = RunTree::new(setup).unwrap();
+        let mut schedule = schedule_with_faults(seed);
+        let mut rng = Rng::new(seed + 100);
+        let mut paths = Paths::from([(run.current(), Vec::new())]);
+        for turn in 0..600 {
+            take_random_turn(&mut run, &mut paths, &mut schedule, &mut rng);
+            if turn % 60 == 0 {
+                assert_matches_replay(&run, &paths);
+            }
+        }
+        assert!(run.branches().len() > 10);
+        for node in paths.keys().step_by(50) {
+            run.jump(*node);
+            assert_matches_replay(&run, &paths);
+            let length = run.branch_length();
+            run.jump_to_start();
+            assert_eq!(run.steps_ahead(), length);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! Converting a tree to a scenario and back.
+
+use std::collections::BTreeSet;
+
+use paxoscope::narration::ViewOptions;
+use paxoscope::sim::rng::Rng;
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::RunTree;
+
+use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
+
+fn save(run: &RunTree) -> Scenario {
+    run.to_scenario("a tree", &ViewOptions::default())
+}
+
+fn load(text: &str) -> RunTree {
+    let scenario = Scenario::parse("a.ron", text).unwrap_or_else(|error| panic!("{error}\n{text}"));
+    RunTree::from_scenario("a.ron", &scenario).unwrap_or_else(|error| panic!("{error}\n{text}"))
+}
+
+/// Returns the actions of every run from the root to a leaf.
+fn all_runs(mut run: RunTree) -> BTreeSet<Vec<String>> {
+    let mut runs = BTreeSet::new();
+    for branch in run.branches() {
+        run.jump(branch.end);
+        runs.insert(run.lines_since(0));
+    }
+    runs
+}
+
+fn random_tree(seed: u64) -> RunTree {
+    let mut run = run_after("");
+    let mut schedule = schedule_with_faults(seed);
+    let mut rng = Rng::new(seed + 100);
+    for _ in 0..rng.below(300) {
+        apply_random_action(&mut run, &mut schedule);
+        match rng.below(40) {
+            0 | 1 => run.jump_to_step(run.step_number().saturating_sub(rng.below(30) as u32)),
+            2 => run.jump(rng.pick(&run.branches()).unwrap().start),
+            _ => {}
+        }
+    }
+    for branch in run.branches().iter().skip(1).step_by(2) {
+        run.set_branch_name(branch.start, &format!("fork at {}", branch.fork_step));
+    }
+    run
+}
+
+#[test]
+fn random_trees_survive_saving_and_loading() {
+    for seed in 0..20 {
+        let mut run = random_tree(seed);
+        let saved = save(&run);
+        let mut loaded = load(&saved.to_ron());
+        assert_eq!(save(&loaded), saved, "seed {seed}");
+        assert_eq!(loaded.state(), run.state(), "seed {seed}");
+        loaded.jump_to_end();
+        run.jump_to_end();
+        assert_eq!(loaded.actions(), run.actions(), "seed {seed}");
+        assert_eq!(all_runs(loaded), all_runs(run), "seed {seed}");
+    }
+}
+
+#[test]
+fn current_branch_is_saved_as_the_main_line() {
+    let mut run = run_after("elect L0");
+    run.jump_to_start();
+    apply_all(&mut run, "crash A0");
+    run.set_branch_name(run.current(), "A0 is down");
+    apply_all(&mut run, "crash A1");
+    run.back();
+    apply_all(&mut run, "elect L1");
+    let saved = save(&run);
+    let main_line: Vec<_> = saved.actions.iter().map(|line| &line.text).collect();
+    assert_eq!(main_line, ["crash A0", "elect L1"]);
+    let titles: Vec<_> = saved.branches.iter().map(|branch| &branch.title).collect();
+    assert_eq!(titles, ["", "A0 is down"]);
+}
+
+#[test]
+fn steps_behind_a_cleared_redo_are_saved_as_a_side_branch() {
+    let mut run = run_after("elect L0, elect L1");
+    run.back();
+    run.clear_redo();
+    let loaded = load(&save(&run).to_ron());
+    assert_eq!((loaded.step_number(), loaded.steps_ahead()), (1, 0));
+    assert_eq!(all_runs(loaded), all_runs(run));
+}
+
+#[test]
+fn scenario_without_a_position_opens_with_its_actions_ahead() {
+    let run = load(
+        r#"(format: 1, actions: ["elect L0", "deliver L0>A0"],
+            branches: [(run: 0, after: 1, actions: ["crash L0"])])"#,
+    );
+    assert_eq!((run.step_number(), run.steps_ahead()), (0, 2));
+    assert_eq!(run.branches().len(), 2);
+}
+
+#[test]
+fn errors_in_branches_name_their_position() {
+    let error = |fields: &str| {
+        let text = format!("(format: 1, actions: [\"elect L0\"],\n{fields})");
+        let scenario = Scenario::parse("a.ron", &text).unwrap();
+        let error = RunTree::from_scenario("a.ron", &scenario).unwrap_err();
+        error.to_string()
+    };
+    assert_eq!(
+        error("branches: [(run: 0, after: 1, actions: [\"heal\"])]"),
+        "a.ron:2:41: action 1, `heal`: the network is not partitioned"
+    );
+    assert_eq!(
+        error("branches: [(run: 0, after: 2, actions: [])]"),
+        "a.ron: run 0 has no step 2"
+    );
+    assert_eq!(
+        error("branches: [(run: 1, after: 0, actions: [])]"),
+        "a.ron: run 1 has no step 0"
+    );
+    assert_eq!(error("at: (run: 1, step: 0)"), "a.ron: run 1 has no step 0");
+}
