@@ -1,0 +1,226 @@
+//! The state of a check, and the rules that relate proposals to each other and to votes.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::acceptor::AcceptorRecord;
+use super::chosen::ChosenCommands;
+use super::cluster::ClusterConfig;
+use super::diagnostic::{name, quoted};
+use super::error::{CheckResult, LogError, LogRule};
+use super::event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
+use super::leader::QuorumCheck;
+use super::line::LogLine;
+use super::replica::ReplicaRecords;
+
+struct Proposal {
+    command: Arc<str>,
+    /// Number of distinct acceptors that voted for it.
+    votes: usize,
+    line: LogLine,
+}
+
+/// The facts that the events so far have established.
+pub(super) struct Checker {
+    cluster: ClusterConfig,
+    acceptors: BTreeMap<String, AcceptorRecord>,
+    /// The leader of each ballot, with its first proposal in that ballot.
+    leaders: BTreeMap<LogBallot, (String, LogLine)>,
+    proposals: BTreeMap<(LogSlot, LogBallot), Proposal>,
+    chosen: ChosenCommands,
+    replicas: ReplicaRecords,
+}
+
+impl Checker {
+    pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
+        let cluster = ClusterConfig::new(cluster, line)?;
+        let acceptors = cluster
+            .acceptors
+            .iter()
+            .map(|node| (node.clone(), AcceptorRecord::new(node)));
+        Ok(Self {
+            acceptors: acceptors.collect(),
+            leaders: BTreeMap::new(),
+            proposals: BTreeMap::new(),
+            chosen: ChosenCommands::default(),
+            replicas: ReplicaRecords::new(cluster.first_slot),
+            cluster,
+        })
+    }
+
+    pub(super) fn cluster_line(&self) -> &LogLine {
+        &self.cluster.line
+    }
+
+    pub(super) fn chosen_slots(&self) -> usize {
+        self.chosen.len()
+    }
+
+    /// Returns the lowest slot that has a proposal but no chosen command.
+    pub(super) fn first_open_slot(&self) -> Option<LogSlot> {
+        let mut slots = self.proposals.keys().map(|(slot, _)| *slot);
+        slots.find(|slot| self.chosen.get(*slot).is_none())
+    }
+
+    /// Checks and records the next event. After an error, the checker must not be used again.
+    pub(super) fn check(&mut self, event: LogEvent, line: &LogLine) -> CheckResult {
+        if let Some(slot) = event.slot() {
+            self.cluster.validate_slot(slot, line)?;
+        }
+        match event {
+            LogEvent::Cluster(_) => Err(self.cluster.redeclared(line)),
+            LogEvent::Promise {
+                node,
+                ballot,
+                accepted,
+                from_slot,
+            } => {
+                let acceptor = self.acceptor(&node, "promise", line)?;
+                acceptor.promise(ballot, &accepted, from_slot.unwrap_or(0), line)
+            }
+            LogEvent::Propose {
+                node,
+                ballot,
+                slot,
+                command,
+            } => self.propose(&node, LogPValue(ballot, slot, command), line),
+            LogEvent::Vote {
+                node,
+                ballot,
+                slot,
+                command,
+            } => self.vote(&node, &LogPValue(ballot, slot, command), line),
+            LogEvent::Decide {
+                node,
+                slot,
+                command,
+            } => self.decide(&node, slot, &command, line),
+            LogEvent::Apply {
+                node,
+                slot,
+                command,
+            } => self
+                .replicas
+                .apply(node, slot, &command, &self.chosen, line),
+            LogEvent::Resume { node, slot } => {
+                self.replicas.set_next_slot(node, slot, line);
+                Ok(())
+            }
+        }
+    }
+
+    fn acceptor(
+        &mut self,
+        node: &str,
+        kind: &str,
+        line: &LogLine,
+    ) -> Result<&mut AcceptorRecord, LogError> {
+        let acceptor = self.acceptors.get_mut(node);
+        acceptor.ok_or_else(|| self.cluster.unknown_acceptor(node, kind, line))
+    }
+
+    fn propose(&mut self, node: &str, pvalue: LogPValue, line: &LogLine) -> CheckResult {
+        let LogPValue(ballot, slot, ref command) = pvalue;
+        self.claim_ballot(node, ballot, line)?;
+        if let Some(earlier) = self.proposals.get(&(slot, ballot)) {
+            return check_same_command(node, &pvalue, earlier, line);
+        }
+        let is_chosen = self.chosen.get(slot) == Some(command);
+        self.quorum_of(self.cluster.phase1_quorum)
+            .check_proposal(node, &pvalue, is_chosen, line)?;
+        let proposal = Proposal {
+            command: pvalue.2,
+            votes: 0,
+            line: line.clone(),
+        };
+        self.proposals.insert((slot, ballot), proposal);
+        Ok(())
+    }
+
+    /// The log can't tell which of two leaders owns a ballot, so the error names both.
+    fn claim_ballot(&mut self, node: &str, ballot: LogBallot, line: &LogLine) -> CheckResult {
+        let (leader, first) = self
+            .leaders
+            .entry(ballot)
+            .or_insert_with(|| (node.to_owned(), line.clone()));
+        if leader == node {
+            return Ok(());
+        }
+        let (node, leader) = (name(node), name(leader));
+        let message = format!("{node} and {leader} both propose in ballot {ballot}");
+        Err(LogError::violation(LogRule::OneLeaderPerBallot, message)
+            .at(line.field("ballot"))
+            .evidence(first.field("ballot"), format!("{leader} used it first")))
+    }
+
+    fn vote(&mut self, node: &str, pvalue: &LogPValue, line: &LogLine) -> CheckResult {
+        let &LogPValue(ballot, slot, ref command) = pvalue;
+        let is_new = self.acceptor(node, "vote", line)?.vote(pvalue, line)?;
+        let proposal = match self.proposals.get_mut(&(slot, ballot)) {
+            Some(proposal) if proposal.command == *command => proposal,
+            other => return Err(not_proposed(node, pvalue, other.as_deref(), line)),
+        };
+        proposal.votes += usize::from(is_new);
+        if proposal.votes >= self.cluster.phase2_quorum {
+            self.chosen.insert(slot, command, line);
+        }
+        Ok(())
+    }
+
+    fn decide(&self, node: &str, slot: LogSlot, command: &str, line: &LogLine) -> CheckResult {
+        if self.chosen.get(slot) == Some(command) {
+            return Ok(());
+        }
+        let error = self
+            .quorum_of(self.cluster.phase2_quorum)
+            .too_few_votes(node, slot, command, line);
+        Err(self.chosen.cite(slot, error))
+    }
+
+    fn quorum_of(&self, quorum: usize) -> QuorumCheck<'_> {
+        QuorumCheck {
+            acceptors: &self.acceptors,
+            quorum,
+        }
+    }
+}
+
+fn check_same_command(
+    node: &str,
+    pvalue: &LogPValue,
+    earlier: &Proposal,
+    line: &LogLine,
+) -> CheckResult {
+    let LogPValue(ballot, slot, command) = pvalue;
+    if earlier.command == *command {
+        return Ok(());
+    }
+    let (node, first, second) = (name(node), quoted(&earlier.command), quoted(command));
+    let message =
+        format!("{node} proposes both {first} and {second} for slot {slot} in ballot {ballot}");
+    Err(LogError::violation(LogRule::OneCommandPerBallot, message)
+        .at(line.field("command"))
+        .evidence(earlier.line.field("command"), "its first proposal"))
+}
+
+/// Returns the error for a vote that differs from the `proposal` for its ballot and slot, if any.
+fn not_proposed(
+    node: &str,
+    pvalue: &LogPValue,
+    proposal: Option<&Proposal>,
+    line: &LogLine,
+) -> LogError {
+    let LogPValue(ballot, slot, command) = pvalue;
+    let (node, command) = (name(node), quoted(command));
+    let message = format!(
+        "{node} votes for {command}, which was not proposed for slot {slot} in ballot {ballot}"
+    );
+    let error = LogError::violation(LogRule::VoteWasProposed, message).at(line.field("command"));
+    match proposal {
+        Some(Proposal { line, .. }) => error.evidence(line.field("command"), "the proposal"),
+        None => error.note(
+            "help",
+            "log `propose` before sending the p2a, and log `vote` only for a p2a that is accepted",
+        ),
+    }
+}

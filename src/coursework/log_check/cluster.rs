@@ -1,0 +1,104 @@
+//! The validated `cluster` event.
+
+use std::collections::BTreeSet;
+
+use super::diagnostic::{name, quoted};
+use super::error::{CheckResult, LogError};
+use super::event::{LogCluster, LogSlot};
+use super::line::LogLine;
+
+pub(super) struct ClusterConfig {
+    pub(super) acceptors: BTreeSet<String>,
+    pub(super) first_slot: LogSlot,
+    pub(super) phase1_quorum: usize,
+    pub(super) phase2_quorum: usize,
+    pub(super) line: LogLine,
+}
+
+impl ClusterConfig {
+    /// Fills in the defaults, and rejects a configuration in which the rules don't imply agreement.
+    pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
+        let invalid = |field, message: String| {
+            let error = LogError::unusable(message).at(line.field(field));
+            Err(error.example("cluster"))
+        };
+        let mut acceptors = BTreeSet::new();
+        for acceptor in &cluster.acceptors {
+            if !acceptors.insert(acceptor.clone()) {
+                return invalid(
+                    "acceptors",
+                    format!("acceptor {} is listed twice", name(acceptor)),
+                );
+            }
+        }
+        let size = acceptors.len();
+        if size == 0 {
+            return invalid("acceptors", "the cluster has no acceptors".to_owned());
+        }
+        let phase1_quorum = cluster.phase1_quorum.unwrap_or(size / 2 + 1);
+        let phase2_quorum = cluster.phase2_quorum.unwrap_or(size / 2 + 1);
+        for (field, quorum) in [
+            ("phase1_quorum", phase1_quorum),
+            ("phase2_quorum", phase2_quorum),
+        ] {
+            if !(1..=size).contains(&quorum) {
+                return invalid(field, format!("`{field}` must be between 1 and {size}"));
+            }
+        }
+        if phase1_quorum + phase2_quorum <= size {
+            let message = format!(
+                "quorums of {phase1_quorum} and {phase2_quorum} need not intersect: \
+                 `phase1_quorum` + `phase2_quorum` must exceed {size}"
+            );
+            return invalid("acceptors", message);
+        }
+        let first_slot = cluster.first_slot.unwrap_or(1);
+        Ok(Self {
+            acceptors,
+            first_slot,
+            phase1_quorum,
+            phase2_quorum,
+            line,
+        })
+    }
+
+    pub(super) fn validate_slot(&self, slot: LogSlot, line: &LogLine) -> CheckResult {
+        let message = if slot < self.first_slot {
+            format!("slot {slot} is below the first slot, {}", self.first_slot)
+        } else if slot == LogSlot::MAX {
+            format!("slot {slot} is too large")
+        } else {
+            return Ok(());
+        };
+        Err(LogError::unusable(message)
+            .at(line.field("slot"))
+            .note(
+                "help",
+                r#"if your slots start at 0, add "first_slot": 0 to the `cluster` event"#,
+            )
+            .example("cluster"))
+    }
+
+    /// Returns the error for a promise or vote from `node`, which is not an acceptor.
+    pub(super) fn unknown_acceptor(&self, node: &str, kind: &str, line: &LogLine) -> LogError {
+        LogError::unusable(format!(
+            "{} logs a {kind}, but is not an acceptor",
+            quoted(node)
+        ))
+        .at(line.field("node"))
+        .evidence(self.line.field("acceptors"), "the acceptors")
+        .example(kind)
+    }
+
+    /// Returns the error for another `cluster` event.
+    pub(super) fn redeclared(&self, line: &LogLine) -> LogError {
+        LogError::unusable("the log has a second `cluster` event")
+            .at(line.field("event"))
+            .evidence(self.line.field("event"), "the first one")
+            .note(
+                "help",
+                "log `cluster` once, and start a new file for each run",
+            )
+            .example("cluster")
+    }
+}

@@ -1,0 +1,147 @@
+//! The rules that a log must obey, and the ways in which a check can fail.
+
+use std::io;
+
+use super::diagnostic::LogDiagnostic;
+use super::event::EXAMPLES;
+use super::line::Span;
+
+/// A safety rule of Paxos, stated over logged events. [`statement`](Self::statement) words it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::VariantArray)]
+#[allow(missing_docs)]
+pub enum LogRule {
+    PromiseNotBelowBallot,
+    ReportsOnlyOwnVotes,
+    ReportsHighestVotes,
+    VoteNotBelowBallot,
+    VoteWasProposed,
+    OneLeaderPerBallot,
+    OneCommandPerBallot,
+    QuorumOfPromises,
+    HighestReportedCommand,
+    QuorumOfVotes,
+    ApplyChosen,
+    ApplyInOrder,
+    ApplyOnce,
+}
+
+impl LogRule {
+    /// Returns the rule in words, with the invariant or figure of PMMC that it comes from.
+    pub const fn statement(self) -> &'static str {
+        match self {
+            Self::PromiseNotBelowBallot => {
+                "an acceptor's ballot never decreases (PMMC invariant A1)"
+            }
+            Self::ReportsOnlyOwnVotes => {
+                "a promise reports only the acceptor's own votes (PMMC figure 4)"
+            }
+            Self::ReportsHighestVotes => {
+                "a promise reports the acceptor's highest vote in each slot (PMMC invariant A3)"
+            }
+            Self::VoteNotBelowBallot => {
+                "an acceptor never votes below its current ballot (PMMC invariant A2)"
+            }
+            Self::VoteWasProposed => {
+                "an acceptor votes only for a pvalue that a leader proposed (PMMC figure 4)"
+            }
+            Self::OneLeaderPerBallot => {
+                "each ballot belongs to one leader (needed for PMMC invariant C1)"
+            }
+            Self::OneCommandPerBallot => {
+                "a leader proposes one command per ballot and slot (PMMC invariant C1)"
+            }
+            Self::QuorumOfPromises => {
+                "a leader proposes only after a quorum promises its ballot (needed for PMMC invariant C2)"
+            }
+            Self::HighestReportedCommand => {
+                "a leader proposes the command with the highest reported ballot (needed for PMMC invariant C2)"
+            }
+            Self::QuorumOfVotes => {
+                "a decision needs a quorum of votes in one ballot (needed for PMMC invariant R1)"
+            }
+            Self::ApplyChosen => {
+                "a replica applies only the command chosen for the slot (PMMC invariant R1)"
+            }
+            Self::ApplyInOrder => {
+                "a replica applies slots in order, and skips only no-ops and duplicates (PMMC invariants R2 to R4)"
+            }
+            Self::ApplyOnce => {
+                "a command chosen in several slots is applied only in the first (PMMC figure 1)"
+            }
+        }
+    }
+
+    /// Returns the id of the built-in lesson that explains the rule.
+    pub const fn lesson_id(self) -> &'static str {
+        match self {
+            Self::PromiseNotBelowBallot | Self::ReportsHighestVotes => "acceptor-disks",
+            Self::VoteNotBelowBallot | Self::QuorumOfPromises => "past",
+            Self::HighestReportedCommand => "two-pasts",
+            Self::OneLeaderPerBallot
+            | Self::OneCommandPerBallot
+            | Self::QuorumOfVotes
+            | Self::ApplyOnce => "twelve-bugs",
+            Self::ReportsOnlyOwnVotes | Self::VoteWasProposed => "roles",
+            Self::ApplyChosen | Self::ApplyInOrder => "hole",
+        }
+    }
+}
+
+/// The reason why a log did not pass.
+#[derive(Debug, thiserror::Error)]
+pub enum LogError {
+    /// An event breaks a rule.
+    #[error("{1}")]
+    Violation(LogRule, Box<LogDiagnostic>),
+    /// The input is not in the log format, so there is no verdict.
+    #[error("{0}")]
+    Unusable(Box<LogDiagnostic>),
+    /// The input could not be read.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+pub(super) type CheckResult = Result<(), LogError>;
+
+/// Builder methods for the diagnostic inside the error.
+impl LogError {
+    pub(super) fn violation(rule: LogRule, message: impl AsRef<str>) -> Self {
+        let lesson = format!("paxoscope lesson {}", rule.lesson_id());
+        let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
+        Self::Violation(rule, Box::new(diagnostic)).note("rule", rule.statement())
+    }
+
+    pub(super) fn unusable(message: impl AsRef<str>) -> Self {
+        let handout = "paxoscope handout log-format".to_owned();
+        Self::Unusable(Box::new(LogDiagnostic::new(message.as_ref(), handout)))
+    }
+
+    /// Points at the offending part of the offending line.
+    pub(super) fn at(self, span: Span<'_>) -> Self {
+        self.edit(|diagnostic| diagnostic.set_offending(span))
+    }
+
+    /// Quotes an earlier line.
+    pub(super) fn evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
+        self.edit(|diagnostic| diagnostic.add_evidence(span, label.as_ref()))
+    }
+
+    pub(super) fn note(self, heading: &'static str, text: impl AsRef<str>) -> Self {
+        self.edit(|diagnostic| diagnostic.add_note(heading, text.as_ref()))
+    }
+
+    /// Shows a valid event of the given kind, or a `vote` if there is no such kind.
+    pub(super) fn example(self, kind: &str) -> Self {
+        match EXAMPLES.iter().find(|(name, _)| *name == kind) {
+            Some((_, example)) => self.note("example", example),
+            None => self.example("vote"),
+        }
+    }
+
+    fn edit(mut self, edit: impl FnOnce(&mut LogDiagnostic)) -> Self {
+        if let Self::Violation(_, diagnostic) | Self::Unusable(diagnostic) = &mut self {
+            edit(diagnostic);
+        }
+        self
+    }
+}

@@ -1,0 +1,131 @@
+//! Writes a simulated run in the log format.
+
+use std::sync::Arc;
+
+use crate::protocol::{Ballot, HandlerBranch, Message, PValue, Phase, ProcessId};
+use crate::sim::{Action, Envelope, Event, Step, World};
+use crate::timeline::RunTree;
+
+use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
+
+/// Returns the log of `run` from its start to its current step.
+///
+/// Commands are written as their letters, which are unique per request.
+pub fn export_log(run: &RunTree) -> String {
+    let mut steps: Vec<&Step> = run.past_steps().map(|(_, step)| step).collect();
+    steps.reverse();
+    let cluster = LogEvent::Cluster(cluster(run.world()));
+    let events = steps.into_iter().flat_map(step_events);
+    std::iter::once(cluster)
+        .chain(events)
+        .map(|event| format!("{event}\n"))
+        .collect()
+}
+
+/// Describes the cluster, leaving out the fields that have their default values.
+fn cluster(world: &World) -> LogCluster {
+    let context = world.context();
+    let acceptors: Vec<String> = world
+        .cluster()
+        .acceptors()
+        .map(|id| id.to_string())
+        .collect();
+    let majority = acceptors.len() / 2 + 1;
+    let quorum = |phase| Some(context.quorum_size(phase)).filter(|size| *size != majority);
+    LogCluster {
+        acceptors,
+        first_slot: Some(context.config.first_slot.0.into()).filter(|slot| *slot != 1),
+        phase1_quorum: quorum(Phase::One),
+        phase2_quorum: quorum(Phase::Two),
+    }
+}
+
+fn step_events(step: &Step) -> Vec<LogEvent> {
+    let mut events = resume_events(step);
+    events.extend(step.events.iter().filter_map(|event| match event {
+        Event::Sent(envelope) => message_event(envelope),
+        Event::Executed {
+            process,
+            branch: HandlerBranch::Perform { slot, command },
+        } => Some(LogEvent::Apply {
+            node: process.to_string(),
+            slot: slot.0.into(),
+            command: command.to_string().into(),
+        }),
+        _ => None,
+    }));
+    // A broadcast is logged once.
+    events.dedup();
+    events
+}
+
+fn resume_events(step: &Step) -> Vec<LogEvent> {
+    let Action::Restart(machine) = step.action else {
+        return Vec::new();
+    };
+    let replicas = step.after.world.replicas().iter().map(|node| &node.state);
+    replicas
+        .filter(|replica| {
+            machine
+                .processes()
+                .any(|process| process == replica.id.into())
+        })
+        .map(|replica| LogEvent::Resume {
+            node: replica.id.to_string(),
+            slot: replica.slot_out.0.into(),
+        })
+        .collect()
+}
+
+/// Returns the event that the sender of `envelope` logs, if any.
+fn message_event(envelope: &Envelope) -> Option<LogEvent> {
+    let node = envelope.from.to_string();
+    Some(match &envelope.message {
+        Message::P1b {
+            ballot_num,
+            accepted,
+            to,
+        } if *ballot_num == Some(*to) => LogEvent::Promise {
+            node,
+            ballot: log_ballot(*to),
+            accepted: accepted.iter().map(log_pvalue).collect(),
+            from_slot: None,
+        },
+        Message::P2a { pvalue } => {
+            let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
+            LogEvent::Propose {
+                node,
+                ballot,
+                slot,
+                command,
+            }
+        }
+        Message::P2b { ballot_num, to } if *ballot_num == Some(to.ballot) => {
+            let LogPValue(ballot, slot, command) = log_pvalue(to);
+            LogEvent::Vote {
+                node,
+                ballot,
+                slot,
+                command,
+            }
+        }
+        // A replica that passes a decision on has not decided anything.
+        Message::Decision { slot, command } if matches!(envelope.from, ProcessId::Leader(_)) => {
+            LogEvent::Decide {
+                node,
+                slot: slot.0.into(),
+                command: command.to_string().into(),
+            }
+        }
+        _ => return None,
+    })
+}
+
+fn log_ballot(ballot: Ballot) -> LogBallot {
+    LogBallot(ballot.seqnum.into(), ballot.leader.0.into())
+}
+
+fn log_pvalue(pvalue: &PValue) -> LogPValue {
+    let command = Arc::from(pvalue.command.to_string());
+    LogPValue(log_ballot(pvalue.ballot), pvalue.slot.0.into(), command)
+}

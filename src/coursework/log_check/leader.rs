@@ -1,0 +1,197 @@
+//! The rules that tie a leader's proposals and decisions to a quorum of acceptors.
+
+use std::collections::BTreeMap;
+
+use super::acceptor::{AcceptorRecord, Promise, Vote};
+use super::diagnostic::{name, quoted};
+use super::error::{CheckResult, LogError, LogRule};
+use super::event::{LogPValue, LogSlot};
+use super::line::LogLine;
+
+/// The acceptors' records, and the number of acceptors that make a quorum in one phase.
+pub(super) struct QuorumCheck<'a> {
+    pub(super) acceptors: &'a BTreeMap<String, AcceptorRecord>,
+    pub(super) quorum: usize,
+}
+
+/// An acceptor's promise, and the highest vote that it reported for one slot.
+struct Report<'a> {
+    acceptor: &'a AcceptorRecord,
+    promise: &'a Promise,
+    vote: Option<&'a Vote>,
+}
+
+impl QuorumCheck<'_> {
+    /// Checks that phase 1 allows `leader` to propose `pvalue`.
+    ///
+    /// A command that `is_chosen` for the slot is safe to propose whatever the promises report.
+    pub(super) fn check_proposal(
+        &self,
+        leader: &str,
+        pvalue: &LogPValue,
+        is_chosen: bool,
+        line: &LogLine,
+    ) -> CheckResult {
+        let &LogPValue(ballot, slot, _) = pvalue;
+        let reports: Vec<Report<'_>> = self
+            .acceptors
+            .values()
+            .filter_map(|acceptor| {
+                let promise = acceptor.promise_for(ballot)?;
+                let vote = acceptor.reported_vote(ballot, slot);
+                Some(Report {
+                    acceptor,
+                    promise,
+                    vote,
+                })
+            })
+            .collect();
+        let (covering, truncated): (Vec<_>, Vec<_>) = reports
+            .into_iter()
+            .partition(|report| is_chosen || report.promise.from_slot <= slot);
+        if covering.len() < self.quorum {
+            return Err(self.too_few_promises(leader, pvalue, &covering, &truncated, line));
+        }
+        if is_chosen {
+            return Ok(());
+        }
+        self.check_highest_reported_command(leader, pvalue, &covering, line)
+    }
+
+    /// The log doesn't say which promises reached the leader, so any quorum of them will do.
+    fn check_highest_reported_command(
+        &self,
+        leader: &str,
+        pvalue: &LogPValue,
+        reports: &[Report<'_>],
+        line: &LogLine,
+    ) -> CheckResult {
+        let &LogPValue(_, slot, ref command) = pvalue;
+        let votes = || reports.iter().filter_map(|report| report.vote);
+        let supporting = votes()
+            .filter(|vote| vote.command == *command)
+            .map(|vote| vote.ballot)
+            .max();
+        let conflicting = || votes().filter(|vote| Some(vote.ballot) > supporting);
+        let has_quorum = reports.len() - conflicting().count() >= self.quorum;
+        let highest = match conflicting().max_by_key(|vote| vote.ballot) {
+            Some(highest) if !has_quorum => quoted(&highest.command),
+            _ => return Ok(()),
+        };
+        let (leader, command) = (name(leader), quoted(command));
+        let message = format!(
+            "{leader} proposes {command} for slot {slot}, but the highest reported vote is for {highest}"
+        );
+        let mut error =
+            LogError::violation(LogRule::HighestReportedCommand, message).at(line.field("command"));
+        for Report {
+            acceptor,
+            promise,
+            vote,
+        } in reports
+        {
+            let (span, what) = match vote {
+                Some(vote) => (
+                    promise.line.pvalue(vote.ballot, slot),
+                    format!("{} in ballot {}", quoted(&vote.command), vote.ballot),
+                ),
+                None => (
+                    promise.line.field("accepted"),
+                    format!("no vote in slot {slot}"),
+                ),
+            };
+            error = error.evidence(span, format!("{} reported {what}", acceptor.name));
+        }
+        Err(error)
+    }
+
+    fn too_few_promises(
+        &self,
+        leader: &str,
+        pvalue: &LogPValue,
+        covering: &[Report<'_>],
+        truncated: &[Report<'_>],
+        line: &LogLine,
+    ) -> LogError {
+        let &LogPValue(ballot, slot, _) = pvalue;
+        let (name, count, quorum) = (name(leader), covering.len(), self.quorum);
+        let message = format!(
+            "{name} proposes in ballot {ballot} with {count} of the {quorum} promises it needs"
+        );
+        let mut error =
+            LogError::violation(LogRule::QuorumOfPromises, message).at(line.field("ballot"));
+        for Report {
+            acceptor, promise, ..
+        } in covering
+        {
+            error = error.evidence(
+                promise.line.field("node"),
+                format!("{} promised", acceptor.name),
+            );
+        }
+        for Report { promise, .. } in truncated {
+            error = error.evidence(
+                promise.line.field("from_slot"),
+                format!("does not count for slot {slot}"),
+            );
+        }
+        let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for(ballot).is_none();
+        if count + 1 == quorum && self.acceptors.get(leader).is_some_and(is_missing) {
+            return unlogged_local_message(error, &name, "promise");
+        }
+        error
+    }
+
+    /// Returns the error for a decision on a `command` that is not chosen for `slot`.
+    pub(super) fn too_few_votes(
+        &self,
+        leader: &str,
+        slot: LogSlot,
+        command: &str,
+        line: &LogLine,
+    ) -> LogError {
+        let mut by_ballot: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (node, acceptor) in self.acceptors {
+            for vote in acceptor
+                .votes_in(slot)
+                .iter()
+                .filter(|vote| *vote.command == *command)
+            {
+                by_ballot.entry(vote.ballot).or_default().push((node, vote));
+            }
+        }
+        let best = by_ballot
+            .values()
+            .max_by_key(|votes| votes.len())
+            .map_or(&[][..], Vec::as_slice);
+        let (name, command, count, quorum) =
+            (name(leader), quoted(command), best.len(), self.quorum);
+        let message = format!(
+            "{name} decides {command} for slot {slot} with {count} of the {quorum} votes it needs in one ballot"
+        );
+        let mut error =
+            LogError::violation(LogRule::QuorumOfVotes, message).at(line.field("command"));
+        for (node, vote) in by_ballot.values().rev().flatten() {
+            let label = format!(
+                "{} voted in ballot {}",
+                self.acceptors[*node].name, vote.ballot
+            );
+            error = error.evidence(vote.line.field("ballot"), label);
+        }
+        let has_voted = best.iter().any(|(node, _)| *node == leader);
+        if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
+            return unlogged_local_message(error, &name, "vote");
+        }
+        error
+    }
+}
+
+/// Adds a hint for servers that count themselves toward a quorum without sending a message.
+fn unlogged_local_message(error: LogError, server: &str, kind: &str) -> LogError {
+    error.note(
+        "help",
+        format!(
+            "{server} is also an acceptor; if it counts its own {kind}, it must log that {kind} too"
+        ),
+    )
+}

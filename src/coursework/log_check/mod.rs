@@ -1,0 +1,94 @@
+//! Checks the event log of a student's Paxos implementation against the safety rules of Paxos.
+//!
+//! The log is JSON Lines with one [`LogEvent`] per line; `paxoscope handout log-format` documents
+//! it. [`check_log`] reads it in one pass and stops at the first event that breaks a [`LogRule`].
+//! Together the rules imply agreement, and each can be checked against earlier lines alone, so a
+//! bug is reported at the line where it first shows, even if the run goes on to agree by luck.
+//!
+//! ```
+//! use paxoscope::coursework::log_check::{LogError, LogRule, check_log};
+//!
+//! let log = r#"
+//! {"event": "cluster", "acceptors": ["A0", "A1", "A2"]}
+//! {"event": "promise", "node": "A0", "ballot": [0, 0], "accepted": []}
+//! {"event": "propose", "node": "L0", "ballot": [0, 0], "slot": 1, "command": "A"}
+//! "#;
+//! let Err(LogError::Violation(rule, diagnostic)) = check_log(log.as_bytes()) else {
+//!     panic!("one promise is not a quorum");
+//! };
+//! assert_eq!(rule, LogRule::QuorumOfPromises);
+//! assert_eq!(diagnostic.line_number(), Some(4));
+//! ```
+
+mod acceptor;
+mod checker;
+mod chosen;
+mod cluster;
+mod diagnostic;
+mod error;
+mod event;
+mod export;
+mod leader;
+mod line;
+mod parse;
+mod replica;
+mod summary;
+
+use std::io::BufRead;
+
+pub use diagnostic::LogDiagnostic;
+pub use error::{LogError, LogRule};
+pub use event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
+pub use export::export_log;
+pub use summary::LogSummary;
+
+use checker::Checker;
+use parse::EventReader;
+
+/// Checks a log, and returns its event counts if no event breaks a rule.
+///
+/// For a given cluster size, and apart from map lookups, time and memory are linear in the size of
+/// the log.
+///
+/// # Errors
+///
+/// Returns the first violation, the first line that is not in the log format, or the I/O error
+/// that interrupted reading. Nothing after that point is read.
+pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
+    let mut reader = EventReader::new(input);
+    let outcome = check_events(&mut reader);
+    // A skipped event can hide a violation or fake one, so every outcome mentions it.
+    match (outcome, reader.skipped_event_warning()) {
+        (Ok(summary), warning) => Ok(LogSummary { warning, ..summary }),
+        (Err(error), Some(warning)) => Err(error.note("warning", warning)),
+        (Err(error), None) => Err(error),
+    }
+}
+
+fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, LogError> {
+    let mut checker = match reader.next_event()? {
+        Some((LogEvent::Cluster(cluster), line)) => Checker::new(&cluster, line)?,
+        Some((_, line)) => {
+            let error = LogError::unusable("the first event must be `cluster`");
+            return Err(error.at(line.field("event")).example("cluster"));
+        }
+        None => return Err(no_events("the log has no events").example("cluster")),
+    };
+    let mut summary = LogSummary::default();
+    while let Some((event, line)) = reader.next_event()? {
+        summary.count(&event);
+        checker.check(event, &line)?;
+    }
+    if summary.events == 0 {
+        let line = checker.cluster_line();
+        let error = no_events("the log has no events after `cluster`");
+        return Err(error.at(line.whole()).example("promise"));
+    }
+    summary.chosen_slots = checker.chosen_slots();
+    summary.first_open_slot = checker.first_open_slot();
+    Ok(summary)
+}
+
+fn no_events(message: &str) -> LogError {
+    LogError::unusable(message).note("note", "only lines that start with `{` are read")
+}

@@ -1,0 +1,139 @@
+//! Reads events line by line, and explains lines that are not valid events.
+
+use std::io::{BufRead, Read};
+
+use serde::de::IgnoredAny;
+
+use super::error::LogError;
+use super::event::{LogBallot, LogEvent, LogPValue, LogSlot};
+use super::line::{LogLine, Span};
+
+/// Maximum length of a line. It bounds memory use on input without newlines.
+const MAX_LINE_BYTES: usize = 256 << 20;
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+
+pub(super) struct EventReader<R> {
+    input: R,
+    buffer: Vec<u8>,
+    line_number: usize,
+    /// The first skipped line that has an event somewhere after its start.
+    first_skipped_event: Option<usize>,
+}
+
+impl<R: BufRead> EventReader<R> {
+    pub(super) fn new(input: R) -> Self {
+        Self {
+            input,
+            buffer: Vec::new(),
+            line_number: 0,
+            first_skipped_event: None,
+        }
+    }
+
+    /// Returns the event on the next line that starts with `{`, or `None` at the end of the input.
+    pub(super) fn next_event(&mut self) -> Result<Option<(LogEvent, LogLine)>, LogError> {
+        while self.read_line()? {
+            let bytes = self.buffer.trim_ascii_end();
+            let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
+            let text = String::from_utf8_lossy(bytes);
+            if text.starts_with('{') {
+                let line = LogLine {
+                    number: self.line_number,
+                    text: text.into(),
+                };
+                // Parsing the bytes rejects invalid UTF-8, which could make two commands equal.
+                return match serde_json::from_slice(bytes) {
+                    Ok(event) => Ok(Some((event, line))),
+                    Err(error) => Err(explain(&line, &error)),
+                };
+            }
+            if text.contains('{') && text.contains("\"event\"") {
+                self.first_skipped_event.get_or_insert(self.line_number);
+            }
+        }
+        Ok(None)
+    }
+
+    pub(super) fn skipped_event_warning(&self) -> Option<String> {
+        let number = self.first_skipped_event?;
+        Some(format!(
+            "line {number} looks like an event, but was skipped because it doesn't start with `{{`"
+        ))
+    }
+
+    /// Fills the buffer with the next line. Returns `false` at the end of the input.
+    fn read_line(&mut self) -> Result<bool, LogError> {
+        self.buffer.clear();
+        self.line_number += 1;
+        let mut limited = self.input.by_ref().take(MAX_LINE_BYTES as u64);
+        let length = limited.read_until(b'\n', &mut self.buffer)?;
+        if length == MAX_LINE_BYTES {
+            let (number, mebibytes) = (self.line_number, MAX_LINE_BYTES >> 20);
+            let message = format!("line {number} is longer than {mebibytes} MiB");
+            return Err(LogError::unusable(message).example("vote"));
+        }
+        Ok(length > 0)
+    }
+}
+
+/// Explains why `line` is not an event.
+fn explain(line: &LogLine, error: &serde_json::Error) -> LogError {
+    let kind: String = line.field("event").parse().unwrap_or_default();
+    // Serde stops at the first problem, so a data error can hide a syntax error further on.
+    let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
+        Err(syntax_error) => invalid_json(line, &syntax_error),
+        Ok(_) if !error.is_data() => invalid_json(line, error),
+        Ok(_) => invalid_event(line, error),
+    };
+    explanation.example(&kind)
+}
+
+fn invalid_json(line: &LogLine, error: &serde_json::Error) -> LogError {
+    let characters = line.text.char_indices();
+    let offending = characters
+        .take_while(|(start, _)| *start < error.column())
+        .last();
+    let span = offending.map_or(line.whole(), |(start, character)| {
+        line.span(start..start + character.len_utf8())
+    });
+    let explanation =
+        LogError::unusable(format!("invalid JSON: {}", without_position(error))).at(span);
+    if error.is_eof() {
+        return explanation.note("help", "write each event on one line; if the program was killed while writing this line, delete it");
+    }
+    explanation
+}
+
+fn invalid_event(line: &LogLine, error: &serde_json::Error) -> LogError {
+    for (name, value) in line.fields() {
+        if let Some(expected) = expected_type(&name, value) {
+            return LogError::unusable(format!("`{name}` must be {expected}")).at(value);
+        }
+    }
+    let message = without_position(error).replacen("unknown variant", "unknown event", 1);
+    LogError::unusable(message).at(line.whole())
+}
+
+/// Describes the type of field `name`, if `value` does not have it.
+fn expected_type(name: &str, value: Span<'_>) -> Option<&'static str> {
+    let (is_valid, expected) = match name {
+        "event" | "node" | "command" => (value.parse::<String>().is_some(), "a string"),
+        "ballot" => (value.parse::<LogBallot>().is_some(), "a pair of integers"),
+        "acceptors" => (value.parse::<Vec<String>>().is_some(), "a list of strings"),
+        "accepted" => (
+            value.parse::<Vec<LogPValue>>().is_some(),
+            "a list of [ballot, slot, command] triples",
+        ),
+        "slot" | "from_slot" | "first_slot" | "phase1_quorum" | "phase2_quorum" => {
+            (value.parse::<LogSlot>().is_some(), "a non-negative integer")
+        }
+        _ => return None,
+    };
+    (!is_valid).then_some(expected)
+}
+
+/// Drops serde's position, which counts lines from the start of the event, not of the log.
+fn without_position(error: &serde_json::Error) -> String {
+    let position = format!(" at line {} column {}", error.line(), error.column());
+    error.to_string().trim_end_matches(&position).to_owned()
+}

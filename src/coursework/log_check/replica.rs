@@ -1,0 +1,120 @@
+//! The rules for applying commands.
+
+use std::collections::BTreeMap;
+
+use super::chosen::ChosenCommands;
+use super::diagnostic::{name, quoted};
+use super::error::{CheckResult, LogError, LogRule};
+use super::event::LogSlot;
+use super::line::LogLine;
+
+/// The position of every replica in the sequence of slots.
+pub(super) struct ReplicaRecords {
+    first_slot: LogSlot,
+    /// The next slot of each replica, with the `apply` or `resume` line that moved it there.
+    next_slot: BTreeMap<String, (LogSlot, LogLine)>,
+}
+
+impl ReplicaRecords {
+    pub(super) fn new(first_slot: LogSlot) -> Self {
+        Self {
+            first_slot,
+            next_slot: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn set_next_slot(&mut self, node: String, slot: LogSlot, line: &LogLine) {
+        self.next_slot.insert(node, (slot, line.clone()));
+    }
+
+    /// Checks and records that `node` applies `command` in `slot`.
+    pub(super) fn apply(
+        &mut self,
+        node: String,
+        slot: LogSlot,
+        command: &str,
+        chosen: &ChosenCommands,
+        line: &LogLine,
+    ) -> CheckResult {
+        check_chosen(&node, slot, command, chosen, line)?;
+        self.check_in_order(&node, slot, chosen, line)?;
+        check_not_duplicate(&node, slot, command, chosen, line)?;
+        self.set_next_slot(node, slot + 1, line);
+        Ok(())
+    }
+
+    fn check_in_order(
+        &self,
+        node: &str,
+        slot: LogSlot,
+        chosen: &ChosenCommands,
+        line: &LogLine,
+    ) -> CheckResult {
+        let position = self.next_slot.get(node);
+        let next = position.map_or(self.first_slot, |(next, _)| *next);
+        let unskippable = chosen.next_unskippable(next);
+        if (next..=unskippable).contains(&slot) {
+            return Ok(());
+        }
+        let name = name(node);
+        let violation =
+            |message| LogError::violation(LogRule::ApplyInOrder, message).at(line.field("slot"));
+        let mut error = if slot < next {
+            violation(format!(
+                "{name} applies slot {slot}, but its next slot is {next}"
+            ))
+        } else {
+            chosen.cite(
+                unskippable,
+                violation(format!(
+                    "{name} applies slot {slot} before slot {unskippable}"
+                )),
+            )
+        };
+        if let Some((_, earlier)) = position {
+            error = error.evidence(earlier.field("slot"), format!("{name}'s previous event"));
+        }
+        Err(error.note(
+            "help",
+            format!("if {name} restarted or installed a snapshot, log a `resume` event"),
+        ))
+    }
+}
+
+fn check_chosen(
+    node: &str,
+    slot: LogSlot,
+    command: &str,
+    chosen: &ChosenCommands,
+    line: &LogLine,
+) -> CheckResult {
+    if chosen.get(slot) == Some(command) {
+        return Ok(());
+    }
+    let (name, command) = (name(node), quoted(command));
+    let message = format!("{name} applies {command}, which is not chosen for slot {slot}");
+    let error = LogError::violation(LogRule::ApplyChosen, message).at(line.field("command"));
+    Err(chosen.cite(slot, error))
+}
+
+fn check_not_duplicate(
+    node: &str,
+    slot: LogSlot,
+    command: &str,
+    chosen: &ChosenCommands,
+    line: &LogLine,
+) -> CheckResult {
+    let Some(lowest) = chosen
+        .lowest_slot_of(command)
+        .filter(|lowest| *lowest < slot)
+    else {
+        return Ok(());
+    };
+    let (name, command) = (name(node), quoted(command));
+    let message =
+        format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
+    let error = LogError::violation(LogRule::ApplyOnce, message)
+        .at(line.field("command"))
+        .note("help", "if these are two requests, make the strings differ: include the client and a sequence number");
+    Err(chosen.cite(lowest, error))
+}

@@ -1,0 +1,57 @@
+//! The result for a log without violations.
+
+use std::fmt;
+
+use super::event::{LogEvent, LogSlot};
+
+/// Counts for a log in which no event breaks a rule. `Display` prints them on one line.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[allow(missing_docs)]
+pub struct LogSummary {
+    /// Number of events after `cluster`.
+    pub events: usize,
+    pub promises: usize,
+    pub proposals: usize,
+    pub votes: usize,
+    pub decisions: usize,
+    pub applies: usize,
+    /// Number of slots in which a quorum voted for a command.
+    pub chosen_slots: usize,
+    /// The lowest slot that has a proposal but no chosen command.
+    pub first_open_slot: Option<LogSlot>,
+    /// A warning that some line looks like an event but was skipped.
+    pub warning: Option<String>,
+}
+
+impl LogSummary {
+    pub(super) fn count(&mut self, event: &LogEvent) {
+        self.events += 1;
+        match event {
+            LogEvent::Promise { .. } => self.promises += 1,
+            LogEvent::Propose { .. } => self.proposals += 1,
+            LogEvent::Vote { .. } => self.votes += 1,
+            LogEvent::Decide { .. } => self.decisions += 1,
+            LogEvent::Apply { .. } => self.applies += 1,
+            LogEvent::Cluster(_) | LogEvent::Resume { .. } => {}
+        }
+    }
+}
+
+impl fmt::Display for LogSummary {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "no violation found in {} promise, {} propose, {} vote, {} decide and {} apply events; slots chosen: {}",
+            self.promises,
+            self.proposals,
+            self.votes,
+            self.decisions,
+            self.applies,
+            self.chosen_slots
+        )?;
+        if let Some(slot) = self.first_open_slot {
+            write!(f, "; slot {slot} was proposed but never chosen")?;
+        }
+        Ok(())
+    }
+}
