@@ -56,6 +56,7 @@ pub fn built_in_sources() -> &'static [BuiltInLesson] {
         "roles",
         "whole-program",
         "lost-message",
+        "debug-from-logs",
         "one-server",
         "twelve-bugs",
         "raft",
