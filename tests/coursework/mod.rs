@@ -1,4 +1,5 @@
 //! Tests of the coursework tools.
 
 pub(crate) mod exam;
+mod log_check;
 pub(crate) mod student_test;

@@ -1,0 +1,143 @@
+//! Speed of `check-log` on valid logs of different shapes: `cargo bench --bench check_log`.
+//!
+//! Each shape is measured at two sizes. Equal throughput at both means that time is linear.
+
+#![allow(clippy::expect_used, missing_docs)]
+
+use divan::Bencher;
+use divan::counter::{BytesCount, ItemsCount};
+use paxoscope::coursework::log_check::{
+    LogBallot, LogCluster, LogEvent, LogPValue, LogSlot, check_log,
+};
+
+const EVENTS: [usize; 2] = [100_000, 1_000_000];
+const ACCEPTORS: [&str; 3] = ["A0", "A1", "A2"];
+
+fn main() {
+    divan::main();
+}
+
+/// One leader, and a new slot for every command.
+#[divan::bench(args = EVENTS, sample_count = 3)]
+fn many_slots(bencher: Bencher<'_, '_>, events: usize) {
+    let mut log = Log::new();
+    log.elect(0, &[], None);
+    for slot in log_slots(events / 7) {
+        let command = format!("client#{slot} put key value");
+        log.choose(0, slot, &command);
+        log.apply("R0", slot, &command);
+        log.apply("R1", slot, &command);
+    }
+    log.measure(bencher);
+}
+
+/// One slot, which every new leader must propose again.
+#[divan::bench(args = EVENTS, sample_count = 3)]
+fn many_elections(bencher: Bencher<'_, '_>, events: usize) {
+    let mut log = Log::new();
+    let mut accepted = Vec::new();
+    for round in (0..).take(events / 8) {
+        log.elect(round, &accepted, None);
+        log.choose(round, 1, "A");
+        accepted = vec![LogPValue(LogBallot(round, 0), 1, "A".into())];
+    }
+    log.measure(bencher);
+}
+
+/// A new leader for every slot, with acceptors that garbage-collect the earlier slots.
+#[divan::bench(args = EVENTS, sample_count = 3)]
+fn many_slots_and_elections(bencher: Bencher<'_, '_>, events: usize) {
+    let mut log = Log::new();
+    for (round, slot) in (0..).zip(log_slots(events / 8)) {
+        log.elect(round, &[], Some(slot));
+        log.choose(round, slot, &format!("client#{slot}"));
+    }
+    log.measure(bencher);
+}
+
+/// A replica that restarts after every slot, and skips all earlier slots as no-ops.
+#[divan::bench(args = EVENTS, sample_count = 3)]
+fn many_restarts(bencher: Bencher<'_, '_>, events: usize) {
+    let mut log = Log::new();
+    log.elect(0, &[], None);
+    for slot in log_slots(events / 7) {
+        log.choose(0, slot, "noop");
+        log.push(&LogEvent::Resume {
+            node: "R0".into(),
+            slot: 1,
+        });
+        log.apply("R0", slot, "noop");
+    }
+    log.measure(bencher);
+}
+
+fn log_slots(count: usize) -> impl Iterator<Item = LogSlot> {
+    (1..).take(count)
+}
+
+struct Log(String);
+
+impl Log {
+    fn new() -> Self {
+        let cluster = LogEvent::Cluster(LogCluster {
+            acceptors: ACCEPTORS.map(String::from).into(),
+            first_slot: None,
+            phase1_quorum: None,
+            phase2_quorum: None,
+        });
+        Self(format!("{cluster}\n"))
+    }
+
+    fn push(&mut self, event: &LogEvent) {
+        self.0.push_str(&format!("{event}\n"));
+    }
+
+    fn elect(&mut self, round: i64, accepted: &[LogPValue], from_slot: Option<LogSlot>) {
+        for node in ACCEPTORS {
+            self.push(&LogEvent::Promise {
+                node: node.into(),
+                ballot: LogBallot(round, 0),
+                accepted: accepted.into(),
+                from_slot,
+            });
+        }
+    }
+
+    fn choose(&mut self, round: i64, slot: LogSlot, command: &str) {
+        let ballot = LogBallot(round, 0);
+        self.push(&LogEvent::Propose {
+            node: "L0".into(),
+            ballot,
+            slot,
+            command: command.into(),
+        });
+        for node in ACCEPTORS {
+            self.push(&LogEvent::Vote {
+                node: node.into(),
+                ballot,
+                slot,
+                command: command.into(),
+            });
+        }
+        self.push(&LogEvent::Decide {
+            node: "L0".into(),
+            slot,
+            command: command.into(),
+        });
+    }
+
+    fn apply(&mut self, node: &str, slot: LogSlot, command: &str) {
+        self.push(&LogEvent::Apply {
+            node: node.into(),
+            slot,
+            command: command.into(),
+        });
+    }
+
+    fn measure(&self, bencher: Bencher<'_, '_>) {
+        bencher
+            .counter(ItemsCount::new(self.0.lines().count()))
+            .counter(BytesCount::of_str(&self.0))
+            .bench(|| check_log(self.0.as_bytes()).expect("the generated log is valid"));
+    }
+}

@@ -1,0 +1,90 @@
+//! `check-log`, `export --format log` and `handout log-format` as commands.
+
+use std::fs;
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+use tempfile::tempdir;
+
+use super::Log;
+use crate::common::binary::{paxoscope, with_stdin};
+
+#[test]
+fn a_clean_log_prints_one_line_and_exits_0() {
+    let directory = tempdir().unwrap();
+    fs::write(directory.path().join("run.log"), Log::new().elect().0).unwrap();
+    let output = paxoscope(directory.path(), &["check-log", "run.log"]);
+    assert_eq!((output.code, output.out.lines().count()), (Some(0), 1));
+    assert!(
+        output
+            .out
+            .starts_with("run.log: no violation found in 2 promise"),
+        "{output:?}"
+    );
+}
+
+#[test]
+fn a_missing_file_or_a_directory_exits_2() {
+    let directory = tempdir().unwrap();
+    for path in ["missing.log", "."] {
+        let output = paxoscope(directory.path(), &["check-log", path]);
+        assert_eq!(output.code, Some(2));
+        assert!(output.err.contains(path), "{output:?}");
+    }
+}
+
+#[test]
+fn a_closed_stdout_does_not_change_the_exit_code() {
+    for (log, code) in [
+        (Log::new().elect(), 0),
+        (Log::new().decide("L0", 1, "A"), 1),
+    ] {
+        let mut child = Command::new(env!("CARGO_BIN_EXE_paxoscope"))
+            .args(["check-log", "-"])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
+        drop(child.stdout.take());
+        child
+            .stdin
+            .take()
+            .unwrap()
+            .write_all(log.0.as_bytes())
+            .unwrap();
+        assert_eq!(child.wait().unwrap().code(), Some(code));
+    }
+}
+
+#[test]
+fn an_exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
+    let directory = tempdir().unwrap();
+    let scenario = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/tests/scenarios/bugs/pmax_lowest.ron"
+    );
+    let check = |extra: &[&str]| {
+        let export = paxoscope(
+            directory.path(),
+            &[&["export", scenario, "--format", "log"], extra].concat(),
+        );
+        assert_eq!(export.code, Some(0), "{export:?}");
+        with_stdin(directory.path(), &["check-log", "-"], export.out.as_bytes())
+    };
+    let output = check(&[]);
+    assert_eq!(output.code, Some(1));
+    assert!(
+        output.out.starts_with("error: L2 proposes \"A\""),
+        "{output:?}"
+    );
+    assert_eq!(check(&["--step", "10"]).code, Some(0));
+}
+
+#[test]
+fn the_handout_prints_the_format_page() {
+    let output = paxoscope(tempdir().unwrap().path(), &["handout", "log-format"]);
+    assert_eq!(
+        output.out,
+        fs::read_to_string("assets/handout/log-format.md").unwrap()
+    );
+}

@@ -1,0 +1,57 @@
+//! The format page, the lesson and the lesson references agree with the checker.
+
+use paxoscope::coursework::log_check::{LogRule, check_log, export_log};
+use paxoscope::lesson::{FrameKind, built_in_lessons, lesson_frames};
+use strum::VariantArray;
+
+use super::violation;
+
+#[test]
+fn every_rule_refers_to_an_existing_lesson() {
+    for rule in LogRule::VARIANTS {
+        let exists = built_in_lessons()
+            .iter()
+            .any(|lesson| lesson.id.text == rule.lesson_id());
+        assert!(exists, "{rule:?} refers to {}", rule.lesson_id());
+    }
+}
+
+#[test]
+fn the_format_page_is_itself_a_valid_log() {
+    let page = std::fs::read("assets/handout/log-format.md").unwrap();
+    let summary = check_log(&page[..]).unwrap();
+    assert_eq!((summary.events, summary.chosen_slots), (8, 1));
+}
+
+#[test]
+fn the_lesson_quotes_real_log_lines_and_diagnostics() {
+    let lesson = built_in_lessons()
+        .iter()
+        .find(|lesson| lesson.id.text == "debug-from-logs")
+        .unwrap();
+    let (mut events, mut errors) = (0, 0);
+    for frame in lesson_frames(lesson).unwrap() {
+        let log = export_log(&frame.run);
+        let mut texts = vec![&frame.text];
+        if let FrameKind::Answer(choices) = &frame.kind {
+            texts.extend(choices.iter().map(|choice| &choice.text));
+        }
+        for code in texts
+            .iter()
+            .flat_map(|text| text.split('`').skip(1).step_by(2))
+        {
+            if code.starts_with('{') {
+                assert!(log.lines().any(|line| line == code), "no {code} in:\n{log}");
+                events += 1;
+            } else if code.starts_with("error:") {
+                let (_, diagnostic) = violation(&log).unwrap();
+                assert_eq!(diagnostic.render("run.log").lines().next(), Some(code));
+                errors += 1;
+            }
+        }
+    }
+    assert!(
+        events >= 5 && errors >= 2,
+        "{events} events, {errors} errors"
+    );
+}

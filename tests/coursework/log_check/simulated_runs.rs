@@ -1,0 +1,188 @@
+//! The checker against logs exported from the simulator.
+
+use paxoscope::coursework::log_check::{LogError, check_log, export_log};
+use paxoscope::protocol::{
+    Bug, Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
+    ProtocolConfig, Slot,
+};
+use paxoscope::sim::Setup;
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::RunTree;
+use proptest::prelude::*;
+use proptest::sample::select;
+use strum::VariantArray;
+
+use super::violation;
+use crate::common::random_run::Schedule;
+use crate::rounds;
+
+const STEPS_PER_RUN: usize = 400;
+
+fn correct_setup() -> impl Strategy<Value = Setup> {
+    let options = (
+        select(P2aRule::VARIANTS),
+        select(OnLowerP2b::VARIANTS),
+        select(OnPreempted::VARIANTS),
+        select(LeaderStart::VARIANTS),
+        select(LocalDelivery::VARIANTS),
+        select(OnDuplicateRequest::VARIANTS),
+        0..=2_u32,
+        1..=5_u32,
+    );
+    let config = options.prop_map(
+        |(p2a, lower_p2b, on_preempted, start, local, duplicate_request, first_slot, window)| {
+            ProtocolConfig {
+                p2a,
+                lower_p2b,
+                on_preempted,
+                start,
+                local,
+                duplicate_request,
+                window,
+                first_slot: Slot(first_slot),
+                ..ProtocolConfig::default()
+            }
+        },
+    );
+    let shape = (
+        1..=5_u8,
+        1..=3_u8,
+        any::<bool>(),
+        prop::option::of(0..5_u32),
+    );
+    (config, shape).prop_map(
+        |(mut config, (acceptors, leaders, is_colocated, flexible))| {
+            if let Some(offset) = flexible {
+                let size = u32::from(acceptors);
+                config.phase1_quorum = Some(1 + offset % size);
+                config.phase2_quorum = Some(size - offset % size);
+            }
+            let cluster = if is_colocated {
+                Cluster::colocated(acceptors, 2)
+            } else {
+                Cluster {
+                    acceptors,
+                    leaders,
+                    ..Cluster::default()
+                }
+            };
+            Setup {
+                cluster,
+                config,
+                ..Setup::default()
+            }
+        },
+    )
+}
+
+fn random_run(setup: Setup, seed: u64) -> RunTree {
+    let mut run = RunTree::new(setup).unwrap();
+    let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+    for _ in 0..STEPS_PER_RUN {
+        let Some(action) = schedule.next(run.world()) else {
+            break;
+        };
+        run.apply(action).unwrap();
+    }
+    run
+}
+
+/// Returns the first letter of the names of the role that has the bug, or `None` if the bug only
+/// affects liveness.
+fn faulty_role(bug: Bug) -> Option<char> {
+    match bug {
+        Bug::Amnesia
+        | Bug::ForgetAccepted
+        | Bug::ForgetBallot
+        | Bug::HideAccepted
+        | Bug::PromiseForgets
+        | Bug::AdoptLower
+        | Bug::AcceptLower => Some('A'),
+        Bug::NoDedup => Some('R'),
+        Bug::KeepFirstAccepted | Bug::NoRepropose => None,
+        _ => Some('L'),
+    }
+}
+
+fn safety_bugs() -> Vec<Bug> {
+    Bug::VARIANTS
+        .iter()
+        .copied()
+        .filter(|bug| faulty_role(*bug).is_some())
+        .collect()
+}
+
+fn counterexample_log(bug: Bug) -> String {
+    let path = format!("tests/scenarios/bugs/{bug}.ron");
+    let scenario = Scenario::parse(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
+    let mut run = RunTree::from_scenario(&path, &scenario).unwrap();
+    run.jump_to_end();
+    export_log(&run)
+}
+
+#[test]
+fn the_counterexample_of_every_safety_bug_fails_at_a_node_of_the_faulty_role() {
+    for bug in safety_bugs() {
+        let log = counterexample_log(bug);
+        let (_, diagnostic) = violation(&log).unwrap_or_else(|| panic!("{bug} passes:\n{log}"));
+        // Every headline starts with the name of the node that broke the rule.
+        assert_eq!(
+            diagnostic.to_string().chars().next(),
+            faulty_role(bug),
+            "{bug}: {diagnostic}"
+        );
+    }
+}
+
+#[test]
+fn a_misspelled_acceptor_never_makes_a_counterexample_pass() {
+    for bug in safety_bugs() {
+        let log = counterexample_log(bug);
+        for (position, _) in log.match_indices("\"A") {
+            let (before, after) = log.split_at(position + 2);
+            if after.starts_with(|next: char| next.is_ascii_digit()) {
+                let misspelled = format!("{before}x{after}");
+                assert!(
+                    check_log(misspelled.as_bytes()).is_err(),
+                    "{bug}:\n{misspelled}"
+                );
+            }
+        }
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(rounds(64) as u32))]
+
+    #[test]
+    fn random_runs_of_correct_variants_pass(setup in correct_setup(), seed: u64) {
+        let run = random_run(setup, seed);
+        let log = export_log(&run);
+        match check_log(log.as_bytes()) {
+            Ok(summary) => {
+                let history = run.history();
+                let chosen = history.slots().filter(|slot| history.chosen(*slot).next().is_some());
+                prop_assert_eq!(summary.chosen_slots, chosen.count());
+            }
+            // No acceptor got as far as a promise.
+            Err(LogError::Unusable(_)) if log.lines().count() == 1 => {}
+            Err(error) => prop_assert!(false, "{error}\n{log}"),
+        }
+    }
+
+    #[test]
+    fn random_runs_with_a_bug_fail_if_they_disagree_and_blame_only_the_faulty_role(
+        bug in select(safety_bugs()),
+        acceptors in 3..=4_u8,
+        seed: u64,
+    ) {
+        let mut setup = Setup::default();
+        setup.cluster.acceptors = if bug == Bug::HalfQuorum { 4 } else { acceptors };
+        setup.config.bugs.insert(bug);
+        let run = random_run(setup, seed);
+        match violation(&export_log(&run)) {
+            Some((_, diagnostic)) => prop_assert_eq!(diagnostic.to_string().chars().next(), faulty_role(bug), "{}", diagnostic),
+            None => prop_assert!(!run.state().violates_agreement()),
+        }
+    }
+}

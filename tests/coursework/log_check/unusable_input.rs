@@ -1,0 +1,196 @@
+//! Input that is not in the log format gets no verdict, but its line and an example.
+
+use std::path::Path;
+
+use paxoscope::coursework::log_check::{LogError, check_log};
+use proptest::prelude::*;
+
+use super::{CLUSTER, Log};
+use crate::common::binary::with_stdin;
+
+/// Asserts that `check-log` exits with 2, points at the last line of `log`, and says `expected`.
+#[track_caller]
+fn assert_unusable(log: impl AsRef<[u8]>, expected: &str) {
+    let log = log.as_ref();
+    let output = with_stdin(
+        Path::new(env!("CARGO_TARGET_TMPDIR")),
+        &["check-log", "-"],
+        log,
+    );
+    let last_line = String::from_utf8_lossy(log).lines().count();
+    assert_eq!(output.code, Some(2), "{output:?}");
+    assert_eq!(output.out, "");
+    for part in [
+        expected,
+        &format!("standard input:{last_line}:"),
+        "example: {\"event\"",
+    ] {
+        assert!(output.err.contains(part), "no {part:?} in:\n{}", output.err);
+    }
+}
+
+#[test]
+fn a_malformed_event_is_unusable() {
+    let cases = [
+        (
+            r#"{"event": "decide", "node": "L0", "slo"#,
+            "if the program was killed",
+        ),
+        ("{'event': 'decide'}", "invalid JSON: key must be a string"),
+        (
+            r#"{"event": "resume", "node": "R0", "slot": 1} ok"#,
+            "invalid JSON: trailing",
+        ),
+        (
+            r#"{"event": "accept", "node": "A0"}"#,
+            "unknown event `accept`",
+        ),
+        (r#"{"level": "info"}"#, "missing field `event`"),
+        (
+            r#"{"event": "resume", "node": "R0", "slot": 1, "time": 5}"#,
+            "unknown field `time`",
+        ),
+        (
+            r#"{"event": "resume", "node": "R0"}"#,
+            "missing field `slot`",
+        ),
+        (
+            r#"{"event": "resume", "node": "R0", "slot": 1, "slot": 2}"#,
+            "duplicate field `slot`",
+        ),
+        (
+            r#"{"event": "resume", "node": 0, "slot": 1}"#,
+            "`node` must be a string",
+        ),
+        (
+            r#"{"event": "resume", "node": "R0", "slot": -1}"#,
+            "`slot` must be a non-negative",
+        ),
+        (
+            r#"{"event": "resume", "node": "R0", "slot": 0}"#,
+            r#"add "first_slot": 0"#,
+        ),
+        (
+            r#"{"event": "resume", "node": "R0", "slot": 18446744073709551615}"#,
+            "too large",
+        ),
+        (
+            r#"{"event": "vote", "ballot": "1.0"}"#,
+            "`ballot` must be a pair of integers",
+        ),
+        (
+            r#"{"event": "vote", "ballot": [1, 0, 0]}"#,
+            "`ballot` must be a pair of integers",
+        ),
+        (
+            r#"{"event": "promise", "accepted": null}"#,
+            "`accepted` must be a list",
+        ),
+        (CLUSTER, "a second `cluster` event"),
+    ];
+    for (line, expected) in cases {
+        assert_unusable(Log::new().elect().line(line).0, expected);
+    }
+}
+
+#[test]
+fn an_invalid_cluster_is_unusable() {
+    let cases = [
+        (r#""acceptors": []"#, "no acceptors"),
+        (r#""acceptors": ["A0", "A1", "A1"]"#, "A1 is listed twice"),
+        (
+            r#""acceptors": ["A0"], "quorum": 1"#,
+            "unknown field `quorum`",
+        ),
+        (
+            r#""acceptors": ["A0"], "phase1_quorum": 0"#,
+            "between 1 and 1",
+        ),
+        (
+            r#""acceptors": ["A0"], "phase2_quorum": 2"#,
+            "between 1 and 1",
+        ),
+        (
+            r#""acceptors": ["A0", "A1", "A2"], "phase2_quorum": 1"#,
+            "need not intersect",
+        ),
+    ];
+    for (fields, expected) in cases {
+        assert_unusable(format!(r#"{{"event": "cluster", {fields}}}"#), expected);
+    }
+}
+
+#[test]
+fn a_log_without_a_cluster_is_unusable() {
+    let log = Log::with_cluster("starting").promise("A0", [0, 0], &[]);
+    assert_unusable(log.0, "the first event must be `cluster`");
+}
+
+#[test]
+fn a_promise_or_vote_from_an_unknown_acceptor_is_unusable() {
+    let log = Log::new().elect().propose("L0", [0, 0], 1, "A");
+    assert_unusable(
+        log.clone().promise("a2", [0, 0], &[]).0,
+        r#""a2" logs a promise, but is not"#,
+    );
+    assert_unusable(
+        log.vote("A2 ", [0, 0], 1, "A").0,
+        r#""A2 " logs a vote, but is not"#,
+    );
+}
+
+#[test]
+fn a_log_without_events_is_unusable() {
+    assert_unusable(CLUSTER, "no events after `cluster`");
+    for log in ["", "hello\n"] {
+        let output = with_stdin(
+            Path::new(env!("CARGO_TARGET_TMPDIR")),
+            &["check-log", "-"],
+            log.as_bytes(),
+        );
+        assert_eq!(output.code, Some(2));
+        assert!(
+            output.err.contains("no events") && output.err.contains(CLUSTER),
+            "{output:?}"
+        );
+    }
+}
+
+#[test]
+fn invalid_utf8_is_unusable_only_in_an_event() {
+    let log = Log::new().elect().0.into_bytes();
+    assert!(check_log(&[&log[..], b"\xff\xfe\n"].concat()[..]).is_ok());
+    let event = b"{\"event\": \"resume\", \"node\": \"\xff\", \"slot\": 1}";
+    assert_unusable([&log[..], event].concat(), "invalid JSON");
+}
+
+#[test]
+fn a_byte_order_mark_and_windows_line_endings_are_accepted() {
+    let log = format!("\u{feff}{}", Log::new().elect().0.replace('\n', "\r\n"));
+    assert_eq!(check_log(log.as_bytes()).unwrap().promises, 2);
+}
+
+#[test]
+fn an_event_behind_a_prefix_is_skipped_with_a_warning() {
+    let log = Log::new().elect().line(r#"12:00:01 {"event": "decide"}"#);
+    let warning = check_log(log.0.as_bytes()).unwrap().warning.unwrap();
+    assert!(warning.starts_with("line 4 looks like an event"));
+    assert_unusable(log.line("{").0, &warning);
+}
+
+proptest! {
+    #[test]
+    fn a_corrupted_log_never_panics_or_prints_control_characters(
+        edits in prop::collection::vec((any::<prop::sample::Index>(), "[\\x00-\\x7f\u{9b}é界\u{301}]{0,2}"), 1..4),
+    ) {
+        let mut log = Log::new().elect().choose(1, "A").promise("A0", [1, 0], &[([0, 0], 1, "A")]).apply(1, "B").0.into_bytes();
+        for (position, replacement) in edits {
+            let position = position.index(log.len());
+            log.splice(position..=position, replacement.bytes());
+        }
+        if let Err(LogError::Violation(_, diagnostic) | LogError::Unusable(diagnostic)) = check_log(&log[..]) {
+            let text = diagnostic.render("run\u{1b}.log");
+            prop_assert!(text.chars().all(|it| it == '\n' || !it.is_control()), "{text:?}");
+        }
+    }
+}
