@@ -14,6 +14,7 @@ use crate::timeline::RunTree;
 use super::keymap::{KeyBinding, Keymap, closes};
 use super::leader_change::leaders_up;
 use super::sandbox::next_request;
+use super::search_summary::describe_unsuccessful_search;
 use super::{LayerMsg, RunScreen, Transition};
 
 /// How many steps one slice of a search tries: some milliseconds.
@@ -178,10 +179,7 @@ impl SearchScreen {
         };
         match &self.unreachable_reason {
             Some(why) => format!("{why} A search of {states} found no way{stopped}."),
-            None => self.search.describe_not_found(
-                &format!("{}: nothing leads there", self.not_found_prefix),
-                "leads there",
-            ),
+            None => describe_unsuccessful_search(&self.search, verdict, &self.not_found_prefix),
         }
     }
 }

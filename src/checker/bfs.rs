@@ -1,4 +1,4 @@
-//! Breadth-first search: finds a schedule, or shows that there is none. It takes the engine's own steps.
+//! Breadth-first search over the simulator's own states and actions.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::hash::BuildHasher;
@@ -7,139 +7,145 @@ use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
 use crate::protocol::MessageKind;
-use crate::sim::format::pluralize;
 use crate::sim::{Action, ActionKind, Event, Machine, Predicate, State, World};
 
 use super::budget::Budget;
-use super::query::{LimitKind, Query, SearchOutcome};
+use super::query::{Assumptions, LimitKind, Query, SearchOutcome};
 use super::reorder::reorder_for_reading;
 
-/// A state that was reached, and what may still happen there besides deliveries.
+/// A state in the search, with the budget that is left on the path to it.
 #[derive(Clone, Debug)]
 struct SearchNode {
     state: State,
     budget: Budget,
-    /// How many steps it is from the start.
     depth: usize,
 }
 
-/// A breadth-first search. It advances for as long as the caller wants, so that the caller can show its progress or drop it.
+/// The step by which a state was first reached.
+#[derive(Debug)]
+struct Predecessor {
+    /// The index of the previous state in `visited`.
+    index: usize,
+    action: Action,
+}
+
+/// A resumable search that finds a shortest schedule to a goal, or shows that there is none.
+///
+/// The caller runs it in slices with [`Self::advance`], so a user interface can stay responsive
+/// without threads.
 #[derive(Debug)]
 pub struct BreadthFirstSearch {
     start: State,
     query: Query,
-    /// Kinds of messages that never arrive.
+    /// Kinds of message that are never delivered.
     blocked_kinds: BTreeSet<MessageKind>,
-    /// Whether the goal is about messages in flight. If not, a message need never arrive: so none has to be lost, and none
-    /// arrives where nothing comes of it.
+    /// Whether the goal mentions messages. If it does not, leaving a message in flight is
+    /// equivalent to dropping it or to a delivery without effect, so both are pruned.
     goal_observes_network: bool,
-    /// Whether the goal is about how many messages were sent.
+    /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
     goal_counts_messages: bool,
-    /// All states that were reached, by their hash, each with the number of the state before it and the step between them.
-    visited: IndexMap<u64, (usize, Option<Action>), FxBuildHasher>,
-    /// Those that weren't expanded yet.
+    /// The fingerprints of all states seen, in the order in which they are expanded.
+    visited: IndexMap<u64, Option<Predecessor>, FxBuildHasher>,
     frontier: VecDeque<SearchNode>,
-    /// The state that is being expanded, and what is still to be tried there, the last first.
+    /// The node being expanded.
     current: SearchNode,
+    /// The actions still to try in `current`, in reverse order.
     untried_actions: Vec<Action>,
-    /// How many states were expanded.
+    /// The number of nodes taken from the frontier, including `current`.
     expanded_count: usize,
     outcome: Option<SearchOutcome>,
 }
 
 impl BreadthFirstSearch {
-    /// Searches from this state.
-    pub fn new(start: &State, mut question: Query) -> Self {
-        let requests = u8::try_from(question.max_requests(start)).ok();
-        question.budget = question.budget.with(ActionKind::Request, requests);
-        let first = SearchNode {
+    /// Creates a search from `start`. No work is done until it is advanced.
+    pub fn new(start: &State, mut query: Query) -> Self {
+        let requests = u8::try_from(query.max_requests(start)).ok();
+        query.budget = query.budget.with(ActionKind::Request, requests);
+        let root = SearchNode {
             state: start.clone(),
-            budget: question.budget,
+            budget: query.budget,
             depth: 0,
         };
-        let atoms = question.goal.atoms();
-        let counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
-        let sees_messages = counts_messages || atoms.into_iter().any(is_in_flight_predicate);
+        let atoms = query.goal.atoms();
+        let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
+        let goal_observes_network =
+            goal_counts_messages || atoms.into_iter().any(is_in_flight_predicate);
+        let is_already_reached = query.goal.is_reached_in(start);
         let mut search = Self {
             start: start.clone(),
-            query: question,
+            query,
             blocked_kinds: BTreeSet::new(),
-            goal_observes_network: sees_messages,
-            goal_counts_messages: counts_messages,
+            goal_observes_network,
+            goal_counts_messages,
             visited: IndexMap::default(),
             frontier: VecDeque::new(),
-            current: first.clone(),
+            current: root.clone(),
             untried_actions: Vec::new(),
             expanded_count: 0,
-            outcome: None,
+            outcome: is_already_reached.then(|| SearchOutcome::Found {
+                actions: Vec::new(),
+            }),
         };
-        if search.query.goal.is_reached_in(start) {
-            let actions = Vec::new();
-            search.outcome = Some(SearchOutcome::Found { actions });
-        }
-        search.visited.insert(search.fingerprint(&first), (0, None));
-        search.frontier.push_back(first);
+        search.visited.insert(search.fingerprint(&root), None);
+        search.frontier.push_back(root);
         search
     }
 
-    /// The same search, in which messages of these kinds never arrive.
+    /// Restricts the search to schedules that deliver no message of the given `kinds`.
     #[must_use]
     pub fn with_blocked_kinds(mut self, kinds: BTreeSet<MessageKind>) -> Self {
         self.blocked_kinds = kinds;
         self
     }
 
-    /// Tries so many steps at most. Returns the verdict if the search has ended.
+    /// Runs the search for at most `steps` units of work.
+    ///
+    /// One unit tries one action or takes one state from the frontier. Returns the outcome once
+    /// the search has ended, or `None` if it needs to be advanced again.
     pub fn advance(&mut self, steps: usize) -> Option<&SearchOutcome> {
         for _ in 0..steps {
             if self.outcome.is_some() {
                 break;
             }
             self.outcome = match self.untried_actions.pop() {
-                Some(action) => self.visit(action),
-                None => self.expand(),
+                Some(action) => self.try_action(action),
+                None => self.expand_next(),
             };
         }
         self.outcome.as_ref()
     }
 
-    /// Searches to the end.
+    /// Runs the search until it ends. Without limits, that can take unbounded time and memory.
     pub fn run_to_completion(&mut self) -> SearchOutcome {
         loop {
-            if let Some(verdict) = self.advance(usize::MAX) {
-                return verdict.clone();
+            if let Some(outcome) = self.advance(usize::MAX) {
+                return outcome.clone();
             }
         }
     }
 
-    /// What it is asked. At most the requests of the workload are allowed.
+    /// Returns the query, with its request budget capped at the size of the remaining workload.
     pub fn query(&self) -> &Query {
         &self.query
     }
 
-    /// How many states it has reached.
+    /// Returns the number of distinct states seen so far.
     pub fn state_count(&self) -> usize {
         self.visited.len()
     }
 
-    /// What to say if it has found nothing: that there is nothing, or how far it got, and what it allowed. The caller says
-    /// what was asked: `No: nothing leads there`, and `leads there`.
-    pub fn describe_not_found(&self, nothing: &str, leads: &str) -> String {
-        let faults = self.query.budget;
-        if self.outcome == Some(SearchOutcome::Exhausted) {
-            return format!(
-                "{nothing} with {faults}{}.",
-                self.query.assumptions(&self.start)
-            );
-        }
-        let steps = pluralize(self.current.depth, "step", "steps");
-        format!(
-            "Not known: no run of up to {steps} {leads} with {faults}. Of longer ones only some were tried."
-        )
+    /// Returns the length, in actions, up to which every schedule has been checked.
+    pub fn completed_depth(&self) -> usize {
+        self.current.depth
     }
 
-    /// Goes to the next state, and lists what can be tried there.
-    fn expand(&mut self) -> Option<SearchOutcome> {
+    /// Returns the caveats that apply if the outcome is [`SearchOutcome::Exhausted`].
+    pub fn assumptions(&self) -> Assumptions {
+        self.query.assumptions(&self.start)
+    }
+
+    /// Takes the next node from the frontier and lists the actions to try in it.
+    fn expand_next(&mut self) -> Option<SearchOutcome> {
         let Some(next) = self.frontier.pop_front() else {
             return Some(SearchOutcome::Exhausted);
         };
@@ -150,32 +156,29 @@ impl BreadthFirstSearch {
         self.expanded_count += 1;
         let world = &self.current.state.world;
         let mut actions = world.enabled();
-        for machine in Machine::all(world.cluster()) {
-            if world.is_machine_up(machine) {
-                actions.push(Action::Restart(machine));
-            }
-        }
+        // Restarting a running machine crashes and restarts it in one step.
+        let running = Machine::all(world.cluster()).filter(|&machine| world.is_machine_up(machine));
+        actions.extend(running.map(Action::Restart));
         actions.retain(|action| self.is_allowed(action));
         actions.reverse();
         self.untried_actions = actions;
         None
     }
 
-    /// Whether this is allowed in the state that is being expanded.
     fn is_allowed(&self, action: &Action) -> bool {
-        let allowed = self.query.budget;
-        let left = self.current.budget;
+        let initial = self.query.budget;
+        let remaining = self.current.budget;
         match action {
             Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
-            Action::Drop(_) => self.goal_observes_network && left.allows(ActionKind::Drop),
+            Action::Drop(_) => self.goal_observes_network && remaining.allows(ActionKind::Drop),
             Action::Restart(_) if self.is_exempt_from_budget(action) => {
-                allowed.allows(ActionKind::Crash) || allowed.allows(ActionKind::Restart)
+                initial.allows(ActionKind::Crash) || initial.allows(ActionKind::Restart)
             }
-            _ => left.allows(action.kind()),
+            _ => remaining.allows(action.kind()),
         }
     }
 
-    /// Whether it may happen any number of times: messages arrive, and what is down comes back.
+    /// Returns `true` for a delivery, and for the restart of a machine that is down.
     fn is_exempt_from_budget(&self, action: &Action) -> bool {
         match action {
             Action::Deliver(_) => true,
@@ -184,8 +187,8 @@ impl BreadthFirstSearch {
         }
     }
 
-    /// Visits a state that follows the one that is being expanded.
-    fn visit(&mut self, action: Action) -> Option<SearchOutcome> {
+    /// Applies `action` to the current node, and queues the resulting state if it is new.
+    fn try_action(&mut self, action: Action) -> Option<SearchOutcome> {
         let mut next = self.current.clone();
         let events = next.state.apply_unmonitored(&action).ok()?;
         let is_delivery = action.kind() == ActionKind::Deliver;
@@ -196,35 +199,36 @@ impl BreadthFirstSearch {
         if !self.is_exempt_from_budget(&action) {
             next.budget = next.budget.spend(action.kind());
         }
-        let hash = self.fingerprint(&next);
-        if self.visited.contains_key(&hash) {
+        let fingerprint = self.fingerprint(&next);
+        if self.visited.contains_key(&fingerprint) {
             return None;
         }
+        let index = self.expanded_count - 1;
+        let predecessor = Predecessor { index, action };
         if self.query.goal.is_reached_in(&next.state) {
-            let actions = self.schedule_to(self.expanded_count - 1, action);
-            let actions = reorder_for_reading(&self.start, &self.query.goal, &actions);
+            let schedule = self.schedule_ending_with(&predecessor);
+            let actions = reorder_for_reading(&self.start, &self.query.goal, &schedule);
             return Some(SearchOutcome::Found { actions });
         }
         if self.query.limits.max_states == Some(self.visited.len()) {
             return Some(SearchOutcome::LimitReached(LimitKind::States));
         }
-        self.visited
-            .insert(hash, (self.expanded_count - 1, Some(action)));
+        self.visited.insert(fingerprint, Some(predecessor));
         self.frontier.push_back(next);
         None
     }
 
-    /// Whether nothing came of a message: nobody answered, and no process changed.
+    /// Returns `true` if a step from the current node sent nothing and changed no process.
     fn had_no_effect(&self, events: &[Event], after: &State) -> bool {
-        let is_answered = events.iter().any(|event| matches!(event, Event::Sent(_)));
-        !is_answered
-            && after
-                .world
-                .processes()
-                .eq(self.current.state.world.processes())
+        let has_sent = events.iter().any(|event| matches!(event, Event::Sent(_)));
+        let before = &self.current.state;
+        !has_sent && after.world.processes().eq(before.world.processes())
     }
 
-    /// A number for all that differs between states. With a million of them, one in ten million searches confuses two.
+    /// Hashes everything that can change during a search.
+    ///
+    /// As in TLC, only the 64-bit fingerprint is stored. With a million states, the chance that a
+    /// collision hides one of them is on the order of one in ten million.
     fn fingerprint(&self, node: &SearchNode) -> u64 {
         let World {
             clients,
@@ -232,23 +236,20 @@ impl BreadthFirstSearch {
             leaders,
             acceptors,
             network,
-            requests_issued: workload_done,
+            requests_issued,
             ..
         } = &node.state.world;
         let processes = (clients, replicas, leaders, acceptors);
-        let past = node.state.history().search_key(self.goal_counts_messages);
-        FxBuildHasher.hash_one((processes, network, workload_done, past, node.budget))
+        let history = node.state.history().search_key(self.goal_counts_messages);
+        FxBuildHasher.hash_one((processes, network, requests_issued, history, node.budget))
     }
 
-    /// The schedule that leads from the start to a state, and then this step.
-    fn schedule_to(&self, mut at: usize, last: Action) -> Vec<Action> {
-        let mut actions = vec![last];
-        while let (before, Some(action)) = &self.visited[at] {
-            actions.push(action.clone());
-            at = *before;
-        }
-        actions.reverse();
-        actions
+    /// Reconstructs a schedule by following predecessors back to the start state.
+    fn schedule_ending_with(&self, last: &Predecessor) -> Vec<Action> {
+        let steps = std::iter::successors(Some(last), |step| self.visited[step.index].as_ref());
+        let mut schedule: Vec<Action> = steps.map(|step| step.action.clone()).collect();
+        schedule.reverse();
+        schedule
     }
 }
 

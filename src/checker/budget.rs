@@ -1,22 +1,19 @@
-//! What may happen in a run besides deliveries, and how often.
+//! Limits on how often a search may take each kind of action other than a delivery.
 
-use std::fmt;
-
-use crate::narration::join_with_and;
 use crate::sim::ActionKind;
-use crate::sim::format::pluralize;
 
-/// How often each thing may still be done: a byte for each verb. By default only messages are delivered, as often as one likes.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Budget([u8; 16]);
-
-const _: () = assert!(ActionKind::ALL.len() <= 16);
-
-/// Any number of times.
+/// The stored count that means "any number of times".
 const UNLIMITED: u8 = u8::MAX;
 
+/// The number of times that each kind of action may still be taken.
+///
+/// Deliveries are never limited. The default budget allows nothing else.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Budget([u8; ActionKind::ALL.len()]);
+
 impl Budget {
-    /// What a search can try besides deliveries. It never cuts the network.
+    /// The kinds of action that a search can try besides deliveries. It never tries a partition,
+    /// which is equivalent to delaying messages.
     pub const SEARCHED_KINDS: [ActionKind; 8] = [
         ActionKind::Drop,
         ActionKind::Duplicate,
@@ -28,68 +25,28 @@ impl Budget {
         ActionKind::Request,
     ];
 
-    /// Allows this so often; `None` means any number of times, and so does a number above 254.
+    /// Sets the limit for `kind`. Both `None` and 255 mean unlimited.
     #[must_use]
-    pub fn with(mut self, verb: ActionKind, times: Option<u8>) -> Self {
-        self.0[verb as usize] = times.unwrap_or(UNLIMITED);
+    pub fn with(mut self, kind: ActionKind, limit: Option<u8>) -> Self {
+        self.0[kind as usize] = limit.unwrap_or(UNLIMITED);
         self
     }
 
-    /// How often this may be done.
-    pub(super) fn remaining(self, verb: ActionKind) -> usize {
-        match self.0[verb as usize] {
-            UNLIMITED => usize::MAX,
-            times => times.into(),
-        }
+    /// Returns how many more actions of `kind` are allowed, or `None` if there is no limit.
+    pub fn remaining(self, kind: ActionKind) -> Option<u8> {
+        Some(self.0[kind as usize]).filter(|&count| count != UNLIMITED)
     }
 
-    /// Whether this may be done.
-    pub const fn allows(self, verb: ActionKind) -> bool {
-        self.0[verb as usize] > 0
+    /// Returns `true` if at least one more action of `kind` is allowed.
+    pub fn allows(self, kind: ActionKind) -> bool {
+        self.remaining(kind) != Some(0)
     }
 
-    /// What is left after this was done once.
+    /// Returns the budget that is left after one action of `kind`.
     #[must_use]
-    pub(super) const fn spend(mut self, verb: ActionKind) -> Self {
-        let times = self.0[verb as usize];
-        if times > 0 && times < UNLIMITED {
-            self.0[verb as usize] = times - 1;
-        }
-        self
-    }
-}
-
-/// In words: `3 elections and 1 restart`.
-impl fmt::Display for Budget {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut allowed = Vec::new();
-        for verb in Self::SEARCHED_KINDS {
-            let (one, many) = nouns(verb);
-            match self.0[verb as usize] {
-                0 => {}
-                UNLIMITED => allowed.push(format!("any number of {many}")),
-                times => allowed.push(pluralize(times, one, many)),
-            }
-        }
-        if allowed.is_empty() {
-            f.write_str("deliveries alone")
-        } else {
-            f.write_str(&join_with_and(allowed))
-        }
-    }
-}
-
-/// What happens once, and several times.
-fn nouns(verb: ActionKind) -> (&'static str, &'static str) {
-    match verb {
-        ActionKind::Drop => ("lost message", "lost messages"),
-        ActionKind::Duplicate => ("doubled message", "doubled messages"),
-        ActionKind::Crash => ("crash", "crashes"),
-        ActionKind::Restart => ("restart", "restarts"),
-        ActionKind::Elect => ("election", "elections"),
-        ActionKind::Resend => ("resend", "resends"),
-        ActionKind::Timeout => ("timeout", "timeouts"),
-        _ => ("request", "requests"),
+    pub(super) fn spend(self, kind: ActionKind) -> Self {
+        let remaining = self.remaining(kind).map(|count| count.saturating_sub(1));
+        self.with(kind, remaining)
     }
 }
 
@@ -98,15 +55,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_says_what_may_happen_how_often() {
+    fn spending_uses_up_limited_kinds_only() {
         let budget = Budget::default()
             .with(ActionKind::Drop, Some(1))
-            .with(ActionKind::Elect, Some(2))
-            .with(ActionKind::Crash, None);
-        assert_eq!(
-            budget.to_string(),
-            "1 lost message, any number of crashes and 2 elections"
-        );
-        assert_eq!(Budget::default().to_string(), "deliveries alone");
+            .with(ActionKind::Crash, None)
+            .spend(ActionKind::Drop)
+            .spend(ActionKind::Crash)
+            .spend(ActionKind::Elect);
+        assert!(!budget.allows(ActionKind::Drop));
+        assert!(!budget.allows(ActionKind::Elect));
+        assert_eq!(budget.remaining(ActionKind::Crash), None);
     }
 }

@@ -1,16 +1,11 @@
-//! Search over states.
+//! A model checker that runs on the simulator's own states and actions.
 //!
-//! A [`Search`] answers a [`Question`]: is there a schedule that reaches this goal? If there is, it finds one.
+//! A [`Query`] asks whether a [`Goal`] can be reached within a [`Budget`] of faults and elections.
+//! [`BreadthFirstSearch`] finds a shortest schedule or shows that there is none. [`RandomWalk`]
+//! reaches deeper states, but proves nothing when it fails.
 //!
-//! It goes breadth first, with the engine's own steps. For each state it keeps the state before it and the step between them. So it
-//! can list the actions that lead to the goal.
-//!
-//! A [`RandomWalk`] plays runs by chance, for what is too far away.
-//! A [`Refutation`] looks for a run in which somebody's own program goes wrong.
-//!
-//! To read the files in order: `question`, `budget`, `search`; then `order`.
-//!
-//! Nothing here uses a clock, a thread or a file. The caller decides how long a search runs.
+//! Results are plain data, and the caller decides how long a search runs. See
+//! `examples/counterexample.rs`.
 
 mod bfs;
 mod budget;
@@ -21,6 +16,6 @@ mod reorder;
 
 pub use bfs::BreadthFirstSearch;
 pub use budget::Budget;
-pub use query::{Goal, LimitKind, Query, SearchLimits, SearchOutcome};
+pub use query::{Assumptions, Goal, LimitKind, Query, SearchLimits, SearchOutcome};
 pub use random_walk::RandomWalk;
 pub use refutation::{Harm, Refutation, WrongRun, rivals};

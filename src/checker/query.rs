@@ -1,30 +1,21 @@
-//! What a search is asked, and what it answers.
+//! The input and the result of a search.
 
 use crate::protocol::{Bug, ProcessId, StableField};
 use crate::sim::{Action, ActionKind, Event, Predicate, State, World};
 
 use super::budget::Budget;
 
-/// The predicates without parts of which a predicate is made.
-fn atoms(predicate: &Predicate) -> Vec<&Predicate> {
-    match predicate {
-        Predicate::Not(inner) => atoms(inner),
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().flat_map(atoms).collect(),
-        _ => vec![predicate],
-    }
-}
-
-/// What to look for.
+/// The kind of state that a search looks for.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Goal {
-    /// A state in which this holds.
+    /// A state in which the predicate holds.
     Predicate(Predicate),
-    /// A state in which a slot has got two commands.
+    /// A state in which two different commands are chosen or decided for one slot.
     AgreementViolated,
 }
 
 impl Goal {
-    /// Whether a state is what is asked for.
+    /// Returns `true` if `state` satisfies the goal.
     pub fn is_reached_in(&self, state: &State) -> bool {
         match self {
             Self::Predicate(predicate) => predicate.holds(state),
@@ -32,7 +23,7 @@ impl Goal {
         }
     }
 
-    /// The predicates without parts of which it is made.
+    /// Returns the leaves of the goal's predicate, below any `Not`, `All` and `Any`.
     pub(super) fn atoms(&self) -> Vec<&Predicate> {
         match self {
             Self::Predicate(predicate) => atoms(predicate),
@@ -40,10 +31,10 @@ impl Goal {
         }
     }
 
-    /// Whether these actions are possible from a state, and the last one reaches the goal.
-    pub(super) fn is_reached_by(&self, actions: &[&Action], start: &State) -> bool {
+    /// Returns `true` if all of `schedule` can be applied to `start` and ends in a goal state.
+    pub(super) fn is_reached_by(&self, schedule: &[&Action], start: &State) -> bool {
         let mut state = start.clone();
-        for action in actions {
+        for action in schedule {
             if state.apply_unmonitored(action).is_err() {
                 return false;
             }
@@ -51,22 +42,28 @@ impl Goal {
         self.is_reached_in(&state)
     }
 
-    /// Whether it may take two chosen commands to reach it.
+    /// Returns `true` if reaching the goal may require two commands to be chosen.
     fn needs_competing_commands(&self) -> bool {
-        if *self == Self::AgreementViolated {
-            return true;
-        }
-        let atoms = self.atoms().into_iter();
-        atoms.filter(|atom| is_chosen_or_decided(atom)).count() > 1
+        let is_chosen_or_decided =
+            |atom: &&Predicate| matches!(atom, Predicate::Chosen(..) | Predicate::Decided(..));
+        *self == Self::AgreementViolated
+            || self
+                .atoms()
+                .into_iter()
+                .filter(is_chosen_or_decided)
+                .count()
+                > 1
     }
 
-    /// Whether it's only about who leads.
+    /// Returns `true` if the goal mentions only ballots and the status of leaders.
     fn is_about_leadership(&self) -> bool {
         *self != Self::AgreementViolated && self.atoms().into_iter().all(is_leadership_predicate)
     }
 
-    /// Whether a process may have to ask again to reach it: for what was lost before the start. In the search itself a message
-    /// need not be lost, and no rule is broken by asking again.
+    /// Returns `true` if the goal may depend on retransmitting a message lost before `start`.
+    ///
+    /// The search itself never needs to lose a message and then resend it, and a retransmission
+    /// cannot violate agreement.
     fn needs_resend(&self, start: &State) -> bool {
         let mut processes = start.world.cluster().processes();
         *self != Self::AgreementViolated
@@ -74,8 +71,12 @@ impl Goal {
     }
 }
 
-fn is_chosen_or_decided(atom: &Predicate) -> bool {
-    matches!(atom, Predicate::Chosen(..) | Predicate::Decided(..))
+fn atoms(predicate: &Predicate) -> Vec<&Predicate> {
+    match predicate {
+        Predicate::Not(inner) => atoms(inner),
+        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().flat_map(atoms).collect(),
+        _ => vec![predicate],
+    }
 }
 
 fn is_leadership_predicate(atom: &Predicate) -> bool {
@@ -85,7 +86,7 @@ fn is_leadership_predicate(atom: &Predicate) -> bool {
     )
 }
 
-/// Whether this process would now send a message that isn't in flight: the first one was lost.
+/// Returns `true` if `process` would retransmit a message that is no longer in flight.
 fn has_lost_message(world: &World, process: ProcessId) -> bool {
     let Ok(events) = world.clone().apply(&Action::Resend(process)) else {
         return false;
@@ -95,101 +96,113 @@ fn has_lost_message(world: &World, process: ProcessId) -> bool {
         .any(|event| matches!(event, Event::Sent(sent) if !world.network().contains(sent)))
 }
 
-/// Where a search stops without an answer.
+/// Bounds at which a search gives up. `None` means unbounded, which is the default.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct SearchLimits {
-    /// The longest schedule.
+    /// Maximum length of a schedule, in actions.
     pub max_depth: Option<usize>,
-    /// The most distinct states.
+    /// Maximum number of distinct states to visit.
     pub max_states: Option<usize>,
 }
 
-/// What a search is asked.
+/// A reachability question: can `goal` be reached within `budget`?
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Query {
-    /// What to look for.
+    /// The states to look for.
     pub goal: Goal,
-    /// What may happen besides deliveries.
+    /// The actions allowed besides deliveries.
     pub budget: Budget,
-    /// Where the search stops without an answer.
+    /// The bounds at which the search gives up.
     pub limits: SearchLimits,
 }
 
 impl Query {
-    /// Asks with what is allowed by default: the requests of the workload, elections, and what a rule that is off needs to do
-    /// harm. What may be forgotten needs a restart.
+    /// Creates a query with no limits and a budget suited to `goal` and `start`.
+    ///
+    /// The budget allows the remaining workload and two or three elections. It adds one restart if
+    /// some state is not in stable storage, one duplicate for [`Bug::CountDuplicates`], and one resend if
+    /// a message has already been lost.
     pub fn new(start: &State, goal: Goal) -> Self {
-        let rules = &start.world.context().config;
-        let mut fields = StableField::ALL.into_iter();
-        // With two some wrong variants of Paxos never choose two commands.
+        let config = &start.world.context().config;
+        // Some bugs need a third election before they violate agreement.
         let elections = if goal.needs_competing_commands() {
             3
         } else {
             2
         };
-        let mut faults = Budget::default()
+        let mut budget = Budget::default()
             .with(ActionKind::Request, None)
             .with(ActionKind::Elect, Some(elections));
-        if fields.any(|field| !rules.is_stable(field)) {
-            faults = faults.with(ActionKind::Restart, Some(1));
+        if !StableField::ALL
+            .iter()
+            .all(|&field| config.is_stable(field))
+        {
+            budget = budget.with(ActionKind::Restart, Some(1));
         }
-        if rules.has_bug(Bug::CountDuplicates) {
-            faults = faults.with(ActionKind::Duplicate, Some(1));
+        if config.has_bug(Bug::CountDuplicates) {
+            budget = budget.with(ActionKind::Duplicate, Some(1));
         }
         if goal.needs_resend(start) {
-            faults = faults.with(ActionKind::Resend, Some(1));
+            budget = budget.with(ActionKind::Resend, Some(1));
         }
         Self {
             goal,
-            budget: faults,
+            budget,
             limits: SearchLimits::default(),
         }
     }
 
-    /// How many requests may be made: no more than the workload has.
+    /// Returns the number of requests that both the budget and the remaining workload allow.
     pub(super) fn max_requests(&self, start: &State) -> usize {
-        let left = start.world.remaining_workload().len();
-        left.min(self.budget.remaining(ActionKind::Request))
+        let workload = start.world.remaining_workload().len();
+        match self.budget.remaining(ActionKind::Request) {
+            Some(limit) => workload.min(limit.into()),
+            None => workload,
+        }
     }
 
-    /// What a no depends on, because the search didn't try it: ` if no replica restarts`. A replica that does, or is asked
-    /// twice, may ask for the same command in another slot. To elections that doesn't matter.
-    pub(super) fn assumptions(&self, start: &State) -> &'static str {
+    pub(super) fn assumptions(&self, start: &State) -> Assumptions {
         let mut clients = start.world.clients().iter();
-        let is_asked = clients.any(|client| !client.state.pending.is_empty());
-        let has_requests = is_asked || self.max_requests(start) > 0;
-        if self.goal.is_about_leadership() || !has_requests {
-            return "";
-        }
-        let tries_restarts = self.budget.allows(ActionKind::Restart);
-        let tries_resends = self.budget.allows(ActionKind::Resend);
-        match (tries_restarts, tries_resends) {
-            (true, true) => "",
-            (true, false) => " if no replica is asked twice",
-            (false, true) => " if no replica restarts",
-            (false, false) => " if no replica restarts or is asked twice",
+        let has_pending_request = clients.any(|client| !client.state.pending.is_empty());
+        let has_requests = has_pending_request || self.max_requests(start) > 0;
+        let replicas_matter = has_requests && !self.goal.is_about_leadership();
+        Assumptions {
+            no_replica_restarts: replicas_matter && !self.budget.allows(ActionKind::Restart),
+            no_repeated_requests: replicas_matter && !self.budget.allows(ActionKind::Resend),
         }
     }
 }
 
-/// How a search ended.
+/// Events outside the budget that could make the goal of an exhausted search reachable.
+///
+/// A replica that restarts or receives a request twice may propose the command for another slot.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Assumptions {
+    /// The result holds only if no replica restarts.
+    pub no_replica_restarts: bool,
+    /// The result holds only if no replica receives the same request twice.
+    pub no_repeated_requests: bool,
+}
+
+/// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SearchOutcome {
-    /// There is a schedule that reaches the goal with its last step.
+    /// The goal is reachable.
     Found {
-        /// The schedule.
+        /// A schedule that ends in a goal state. It is empty if the start state is one.
         actions: Vec<Action>,
     },
-    /// All states were visited, and none is what was asked for.
+    /// Every state reachable within the budget was visited, and none satisfies the goal.
     Exhausted,
-    /// A limit was reached first.
+    /// The search gave up, so the result is inconclusive.
     LimitReached(LimitKind),
 }
 
-/// What stopped a search without an answer.
+/// The limit that ended a search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)]
 pub enum LimitKind {
+    /// [`SearchLimits::max_depth`].
     Depth,
+    /// [`SearchLimits::max_states`].
     States,
 }

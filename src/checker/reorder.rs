@@ -1,4 +1,7 @@
-//! Makes schedules readable: puts their steps in an order that is easy to follow.
+//! Reorders a schedule so that it is easier to follow.
+//!
+//! Breadth-first search interleaves independent actions arbitrarily. People prefer to see one
+//! leader at a time, phase by phase.
 
 use std::mem::{Discriminant, discriminant};
 
@@ -7,101 +10,103 @@ use crate::sim::{Action, State};
 
 use super::query::Goal;
 
-/// How often a schedule is replayed at most to find a better order.
+/// Maximum number of candidate orders that are replayed.
 const MAX_REPLAYS: usize = 3_000;
 
-/// Steps that follow each other, and the place where they could stand instead.
+// The cost of each kind of difference between consecutive actions.
+const OTHER_LEADER_COST: usize = 100;
+const TO_OR_FROM_LEADER_COST: usize = 60;
+const OTHER_COMMAND_COST: usize = 40;
+const OTHER_KIND_COST: usize = 10;
+const DESCENDING_PROCESS_COST: usize = 1;
+
+/// Moves `length` consecutive actions so that they start at index `to` instead of `from`.
 struct BlockMove {
     length: usize,
     from: usize,
     to: usize,
 }
 
-/// Puts the steps in an order in which the reader has to think of something new as seldom as possible: what belongs to one
-/// ballot stays together, phase by phase. To do so it moves steps that follow each other to another place, as long as that
-/// helps.
-pub(super) fn reorder_for_reading(start: &State, goal: &Goal, actions: &[Action]) -> Vec<Action> {
-    let all_moves = block_moves(actions.len());
-    let mut best: Vec<&Action> = actions.iter().collect();
+/// Returns a permutation of `schedule` that still reaches `goal` and is at least as easy to read.
+///
+/// This is hill climbing: it keeps any block move that lowers the reading cost.
+pub(super) fn reorder_for_reading(start: &State, goal: &Goal, schedule: &[Action]) -> Vec<Action> {
+    let moves = block_moves(schedule.len());
+    let mut best: Vec<&Action> = schedule.iter().collect();
     let mut replays = 0;
-    let mut is_better = true;
-    while is_better {
-        is_better = false;
-        for part in &all_moves {
-            let moved = apply_move(&best, part);
-            if replays == MAX_REPLAYS || reading_cost(&moved) >= reading_cost(&best) {
+    let mut has_improved = true;
+    while has_improved {
+        has_improved = false;
+        for block_move in &moves {
+            let candidate = apply_move(&best, block_move);
+            if replays == MAX_REPLAYS || reading_cost(&candidate) >= reading_cost(&best) {
                 continue;
             }
             replays += 1;
-            if crashes_and_restarts(&moved) == crashes_and_restarts(&best)
-                && goal.is_reached_by(&moved, start)
-            {
-                best = moved;
-                is_better = true;
+            // A restart is charged to the budget unless it follows a crash, so their order matters.
+            let has_same_faults = crashes_and_restarts(&candidate) == crashes_and_restarts(&best);
+            if has_same_faults && goal.is_reached_by(&candidate, start) {
+                best = candidate;
+                has_improved = true;
             }
         }
     }
     best.into_iter().cloned().collect()
 }
 
-/// All ways to move some of so many steps.
-fn block_moves(count: usize) -> Vec<BlockMove> {
-    let mut all = Vec::new();
-    for length in 1..=count / 2 {
-        for from in 0..=count - length {
-            for to in 0..=count - length {
-                all.push(BlockMove { length, from, to });
+fn block_moves(schedule_len: usize) -> Vec<BlockMove> {
+    let mut moves = Vec::new();
+    for length in 1..=schedule_len / 2 {
+        for from in 0..=schedule_len - length {
+            for to in 0..=schedule_len - length {
+                moves.push(BlockMove { length, from, to });
             }
         }
     }
-    all
+    moves
 }
 
-/// The steps after a move.
-fn apply_move<'a>(actions: &[&'a Action], part: &BlockMove) -> Vec<&'a Action> {
-    let steps = part.from..part.from + part.length;
-    let mut order = actions.to_vec();
-    order.drain(steps.clone());
-    order.splice(part.to..part.to, actions[steps].iter().copied());
-    order
+fn apply_move<'a>(schedule: &[&'a Action], block_move: &BlockMove) -> Vec<&'a Action> {
+    let BlockMove { length, from, to } = *block_move;
+    let mut result = schedule.to_vec();
+    let block: Vec<&Action> = result.drain(from..from + length).collect();
+    result.splice(to..to, block);
+    result
 }
 
-/// What fails and comes back. In another order it would be other faults.
-fn crashes_and_restarts<'a>(actions: &[&'a Action]) -> Vec<&'a Action> {
-    let mut faults = actions.to_vec();
+fn crashes_and_restarts<'a>(schedule: &[&'a Action]) -> Vec<&'a Action> {
+    let mut faults = schedule.to_vec();
     faults.retain(|action| matches!(action, Action::Crash(_) | Action::Restart(_)));
     faults
 }
 
-/// How hard a schedule is to follow.
-fn reading_cost(actions: &[&Action]) -> usize {
-    let pairs = actions.windows(2);
-    pairs
+fn reading_cost(schedule: &[&Action]) -> usize {
+    schedule
+        .windows(2)
         .map(|pair| context_switch_cost(pair[0], pair[1]))
         .sum()
 }
 
-/// How much a reader has to think of anew from one step to the next: another ballot or command, another phase.
-fn context_switch_cost(before: &Action, after: &Action) -> usize {
-    let mut distance = match (ballot_owner(before), ballot_owner(after)) {
-        (Some(one), Some(other)) if one != other => 100,
-        (Some(_), None) | (None, Some(_)) => 60,
+fn context_switch_cost(previous: &Action, next: &Action) -> usize {
+    let mut cost = match (ballot_owner(previous), ballot_owner(next)) {
+        (Some(one), Some(other)) if one != other => OTHER_LEADER_COST,
+        (Some(_), None) | (None, Some(_)) => TO_OR_FROM_LEADER_COST,
         _ => 0,
     };
-    if let (Some(one), Some(other)) = (command(before), command(after))
+    if let (Some(one), Some(other)) = (command(previous), command(next))
         && one != other
     {
-        distance += 40;
+        cost += OTHER_COMMAND_COST;
     }
-    if kind(before) != kind(after) {
-        distance += 10;
-    } else if receiver_and_sender(before) > receiver_and_sender(after) {
-        distance += 1;
+    if action_and_message_kind(previous) != action_and_message_kind(next) {
+        cost += OTHER_KIND_COST;
+    } else if receiver_and_sender(previous) > receiver_and_sender(next) {
+        cost += DESCENDING_PROCESS_COST;
     }
-    distance
+    cost
 }
 
-/// The leader whose ballot an action belongs to.
+/// Returns the leader whose ballot `action` concerns, if any.
 fn ballot_owner(action: &Action) -> Option<LeaderId> {
     match action {
         Action::StartElection(leader) | Action::Timeout(leader) | Action::Ping(leader) => {
@@ -111,7 +116,6 @@ fn ballot_owner(action: &Action) -> Option<LeaderId> {
     }
 }
 
-/// The command that an action is about.
 fn command(action: &Action) -> Option<CommandId> {
     match action {
         Action::RetryRequest(_, command) => Some(*command),
@@ -119,13 +123,11 @@ fn command(action: &Action) -> Option<CommandId> {
     }
 }
 
-/// What is done, and with which kind of message.
-fn kind(action: &Action) -> (Discriminant<Action>, Option<MessageKind>) {
+fn action_and_message_kind(action: &Action) -> (Discriminant<Action>, Option<MessageKind>) {
     let message = action.message().map(|envelope| envelope.message.kind());
     (discriminant(action), message)
 }
 
-/// The receiver of a message, and its sender.
 fn receiver_and_sender(action: &Action) -> Option<(ProcessId, ProcessId)> {
     let envelope = action.message()?;
     Some((envelope.to, envelope.from))

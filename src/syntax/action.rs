@@ -1,25 +1,27 @@
-//! The action language: one line of text is one action.
+//! Parses and formats single actions.
+//!
+//! Verbs, operations, message kinds and node names are case-insensitive. Keys and values are not.
 
 use std::collections::BTreeSet;
-use std::str::FromStr;
 
-use crate::protocol::{Op, Slot};
+use crate::protocol::{ClientId, Op, ProcessId, Slot};
 use crate::sim::{
     Action, ActionKind, ClientRequest, InitialCommand, InitialProposal, Machine, Partition, World,
 };
 
 use super::error::ActionError;
 use super::lexer::{Lexer, Token};
-use super::message::{format_envelope, parse_envelope, parse_process};
-use super::option_change::{parse_option_change, unknown_name_error};
+use super::message::{format_envelope, parse_envelope};
+use super::option_change::parse_option_change;
 
-const EXPECTED_CLIENT: &str = "a client, as in `C0 put k1 v1`";
-const EXPECTED_LEADER: &str = "a leader, like `L0`";
+const EXPECTED_CLIENT: &str = "a client, such as `C0`";
+pub(super) const EXPECTED_LEADER: &str = "a leader, such as `L0`";
+const OPERATION_NAMES: [&str; 4] = ["put", "get", "append", "noop"];
 
-/// The operations of a command.
-pub(super) const OPERATION_NAMES: [&str; 4] = ["put", "get", "append", "noop"];
+/// Verbs that expand to several actions. They are only listed here, for spelling suggestions.
+const MULTI_STEP_VERBS: [&str; 2] = ["phase1", "phase2"];
 
-/// The action's line of text. Parsed against the same world it is the same action again.
+/// Formats `action` as one line. [`parse_action`] turns it back into `action` in the same `world`.
 pub fn format_action(action: &Action, world: &World) -> String {
     let verb = action.kind();
     match action {
@@ -39,109 +41,100 @@ pub fn format_action(action: &Action, world: &World) -> String {
     }
 }
 
-/// Reads one line as an action of this world: a message's text means one that is in flight, and
-/// may be shortened as far as it still means one. Whether the action is enabled is for
-/// [`World::apply`] to say.
+/// Parses exactly one action, resolving message descriptions against the network of `world`.
+///
+/// This does not check that the action is enabled. For user input, prefer
+/// [`parse_actions`](super::parse_actions), which does and which accepts several actions.
+///
+/// # Errors
+///
+/// Returns an [`ActionError`] if `text` is malformed, or if it describes a message and matches
+/// either none or several of those in flight.
 pub fn parse_action(text: &str, world: &World) -> Result<Action, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let verb = lexer.expect_token("an action, like `elect L0` or `deliver L0>A1 p1a(0.0)`")?;
-    let action = parse_arguments(verb, &mut lexer, world)?;
+    let kind = parse_verb(&mut lexer)?;
+    let action = parse_arguments(kind, &mut lexer, world)?;
     lexer.expect_end()?;
     Ok(action)
 }
 
-/// Delivers everything in flight and everything that follows from it, the oldest first.
-const DELIVER_ALL: &str = "deliver all";
-
-/// The most steps that one such line may take.
-const MAX_STEPS_PER_LINE: usize = 2000;
-
-/// Reads a line of a lesson, which can be several actions.
-pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
-    if text == DELIVER_ALL {
-        return deliver_all(world);
+fn parse_verb(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
+    // `Put k1 v1` is short for `request Put k1 v1`.
+    if is_operation_name(lexer.peek()) {
+        return Ok(ActionKind::Request);
     }
-    Ok(vec![parse_action(text, world)?])
-}
-
-fn deliver_all(world: &World) -> Result<Vec<Action>, ActionError> {
-    let mut now = world.clone();
-    let mut actions = Vec::new();
-    while actions.len() <= MAX_STEPS_PER_LINE {
-        let round: Vec<Action> = now.deliverable().cloned().map(Action::Deliver).collect();
-        if round.is_empty() && actions.is_empty() {
-            return Err(ActionError::new(1, "nothing that can arrive is in flight"));
-        }
-        if round.is_empty() {
-            return Ok(actions);
-        }
-        for action in round {
-            if let Err(refusal) = now.apply(&action) {
-                return Err(ActionError::new(1, refusal.to_string()));
-            }
-            actions.push(action);
-        }
-    }
-    let what = format!("after {MAX_STEPS_PER_LINE} steps there are still messages in flight");
-    Err(ActionError::new(1, what))
+    let verb = lexer.expect_token("an action, such as `elect L0` or `Put k1 v1`")?;
+    ActionKind::from_name(&verb.text.to_ascii_lowercase()).ok_or_else(|| {
+        let names = ActionKind::names().chain(MULTI_STEP_VERBS);
+        verb.unknown_name("action", names.chain(OPERATION_NAMES))
+    })
 }
 
 fn parse_arguments(
-    name: Token<'_>,
+    kind: ActionKind,
     lexer: &mut Lexer<'_>,
     world: &World,
 ) -> Result<Action, ActionError> {
-    let Some(verb) = ActionKind::from_name(name.text) else {
-        return Err(unknown_name_error(
-            "action",
-            name,
-            &ActionKind::names().collect::<Vec<_>>(),
-        ));
-    };
-    Ok(match verb {
-        ActionKind::Request => {
-            let client = parse_node_id(lexer, EXPECTED_CLIENT)?;
-            match parse_op_or_command_id(lexer)? {
-                InitialCommand::New(op) => Action::Request(client, op),
-                InitialCommand::Existing(command) => Action::RetryRequest(client, command),
-            }
-        }
-        ActionKind::Elect => Action::StartElection(parse_node_id(lexer, EXPECTED_LEADER)?),
-        ActionKind::Ping => Action::Ping(parse_node_id(lexer, EXPECTED_LEADER)?),
-        ActionKind::Timeout => Action::Timeout(parse_node_id(lexer, EXPECTED_LEADER)?),
+    Ok(match kind {
+        ActionKind::Request => parse_request_arguments(lexer, world)?,
+        ActionKind::Elect => Action::StartElection(lexer.expect_node(EXPECTED_LEADER)?),
+        ActionKind::Ping => Action::Ping(lexer.expect_node(EXPECTED_LEADER)?),
+        ActionKind::Timeout => Action::Timeout(lexer.expect_node(EXPECTED_LEADER)?),
         ActionKind::Deliver => Action::Deliver(parse_envelope(lexer, world)?),
         ActionKind::Drop => Action::Drop(parse_envelope(lexer, world)?),
         ActionKind::Duplicate => Action::Duplicate(parse_envelope(lexer, world)?),
-        ActionKind::Crash => Action::Crash(parse_crash_target(lexer, world)?),
-        ActionKind::Restart => Action::Restart(parse_crash_target(lexer, world)?),
-        ActionKind::Resend => Action::Resend(parse_node_id(lexer, "a process, like `L0`")?),
+        ActionKind::Crash => Action::Crash(parse_machine(lexer.next_token(), world)?),
+        ActionKind::Restart => Action::Restart(parse_machine(lexer.next_token(), world)?),
+        ActionKind::Resend => Action::Resend(lexer.expect_node("a process, such as `L0`")?),
         ActionKind::Partition => Action::Partition(parse_partition(lexer, world)?),
         ActionKind::Heal => Action::Heal,
         ActionKind::Rule => Action::SetOption(parse_option_change(lexer)?),
     })
 }
 
-/// Reads a request of a workload: `C0 put k1 v1`.
-pub fn parse_request(text: &str) -> Result<ClientRequest, ActionError> {
+/// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.
+fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Action, ActionError> {
+    let client = match lexer.peek().as_node::<ProcessId>() {
+        Some(_) => lexer.expect_node(EXPECTED_CLIENT)?,
+        None => default_client(world),
+    };
+    Ok(match parse_op_or_command_id(lexer)? {
+        InitialCommand::New(op) => Action::Request(client, op),
+        InitialCommand::Existing(command) => Action::RetryRequest(client, command),
+    })
+}
+
+/// Returns the first client that is up. If none is, applying the request reports why `C0` fails.
+fn default_client(world: &World) -> ClientId {
+    let mut clients = world.cluster().clients();
+    let running = clients.find(|&client| world.is_up(client.into()));
+    running.unwrap_or_default()
+}
+
+/// Parses an entry of a scenario's `workload`, such as `C0 put k1 v1`.
+pub(super) fn parse_request(text: &str) -> Result<ClientRequest, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let client = parse_node_id(&mut lexer, EXPECTED_CLIENT)?;
-    let op = lexer.expect_token("an operation, like `put k1 v1`")?;
-    let op = parse_op(op, &mut lexer)?;
+    let client = lexer.expect_node(EXPECTED_CLIENT)?;
+    let op = parse_op(&mut lexer)?;
     lexer.expect_end()?;
     Ok(ClientRequest { client, op })
 }
 
-/// Reads a proposal that lies at a leader before step 1: `L0 1 put k1 v1`, or `L1 1 A` for an
-/// earlier one's command.
-pub fn parse_proposal(text: &str) -> Result<InitialProposal, ActionError> {
+/// Parses an entry of a scenario's `proposals`: `L0 1 put k1 v1`, or `L1 1 A` to reuse a command.
+pub(super) fn parse_proposal(text: &str) -> Result<InitialProposal, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let leader = parse_node_id(&mut lexer, EXPECTED_LEADER)?;
-    let slot = lexer.expect_token("a slot, like `1`")?;
-    let Ok(slot) = slot.text.parse().map(Slot) else {
-        return Err(slot.unexpected("the number of a slot, like `1`"));
-    };
-    let command = parse_op_or_command_id(&mut lexer)?;
+    let proposal = parse_proposal_arguments(&mut lexer)?;
     lexer.expect_end()?;
+    Ok(proposal)
+}
+
+fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<InitialProposal, ActionError> {
+    let leader = lexer.expect_node(EXPECTED_LEADER)?;
+    let token = lexer.next_token();
+    let Ok(slot) = token.text.parse::<Slot>() else {
+        return Err(token.unexpected("a slot number, as in `L0 1 Put k1 v1`"));
+    };
+    let command = parse_op_or_command_id(lexer)?;
     Ok(InitialProposal {
         leader,
         slot,
@@ -149,125 +142,112 @@ pub fn parse_proposal(text: &str) -> Result<InitialProposal, ActionError> {
     })
 }
 
-/// A new operation, or the letter of a command that is there.
-fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<InitialCommand, ActionError> {
-    let token = lexer.expect_token(
-        "an operation, like `put k1 v1`, or the letter of an earlier command, like `A`",
-    )?;
-    if !token.text.chars().all(|char| char.is_ascii_uppercase()) {
-        return parse_op(token, lexer).map(InitialCommand::New);
+/// Formats `proposal` so that [`parse_proposal`] can read it.
+pub(super) fn format_proposal(proposal: &InitialProposal) -> String {
+    let InitialProposal { leader, slot, .. } = proposal;
+    match &proposal.command {
+        InitialCommand::New(op) => format!("{leader} {slot} {op}"),
+        InitialCommand::Existing(command) => format!("{leader} {slot} {command}"),
     }
-    let Ok(command) = token.text.parse() else {
-        return Err(token.unexpected("the letter of an earlier command, like `A`"));
-    };
-    Ok(InitialCommand::Existing(command))
 }
 
-fn parse_op(name: Token<'_>, lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
-    Ok(match name.text {
+/// Parses a new operation, or the uppercase letter of an existing command.
+fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<InitialCommand, ActionError> {
+    let token = lexer.peek();
+    let is_letters = !token.text.is_empty() && token.text.chars().all(|c| c.is_ascii_uppercase());
+    if !is_letters || is_operation_name(token) {
+        return parse_op(lexer).map(InitialCommand::New);
+    }
+    lexer
+        .expect_node("the letter of an earlier command, such as `A`")
+        .map(InitialCommand::Existing)
+}
+
+fn is_operation_name(token: Token<'_>) -> bool {
+    OPERATION_NAMES.contains(&token.text.to_ascii_lowercase().as_str())
+}
+
+fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
+    let name = lexer.expect_token("an operation, such as `Put k1 v1`")?;
+    let mut argument = |expected| Ok(lexer.expect_token(expected)?.text.to_owned());
+    Ok(match name.text.to_ascii_lowercase().as_str() {
         "put" => Op::Put {
-            key: lexer
-                .expect_token("a key, as in `put k1 v1`")?
-                .text
-                .to_owned(),
-            value: lexer
-                .expect_token("a value, as in `put k1 v1`")?
-                .text
-                .to_owned(),
+            key: argument("a key, as in `Put k1 v1`")?,
+            value: argument("a value, as in `Put k1 v1`")?,
         },
         "get" => Op::Get {
-            key: lexer.expect_token("a key, as in `get k1`")?.text.to_owned(),
+            key: argument("a key, as in `Get k1`")?,
         },
         "append" => Op::Append {
-            key: lexer
-                .expect_token("a key, as in `append k1 v1`")?
-                .text
-                .to_owned(),
-            value: lexer
-                .expect_token("a value, as in `append k1 v1`")?
-                .text
-                .to_owned(),
+            key: argument("a key, as in `Append k1 v1`")?,
+            value: argument("a value, as in `Append k1 v1`")?,
         },
         "noop" => Op::Noop,
-        _ => return Err(unknown_name_error("operation", name, &OPERATION_NAMES)),
+        _ => return Err(name.unknown_name("operation", OPERATION_NAMES)),
     })
 }
 
-/// Reads the name of a process, or of one of a role.
-fn parse_node_id<T: FromStr>(lexer: &mut Lexer<'_>, expected: &str) -> Result<T, ActionError> {
-    let token = lexer.expect_token(expected)?;
-    token.text.parse().map_err(|_| token.unexpected(expected))
-}
-
-fn parse_crash_target(lexer: &mut Lexer<'_>, world: &World) -> Result<Machine, ActionError> {
-    let expected = if world.cluster().is_colocated {
-        "a server, like `S0`"
-    } else {
-        "a process, like `L0`"
-    };
-    parse_machine(lexer.expect_token(expected)?, expected)
-}
-
-/// Reads the name of a server or a process. Whether it can fail by itself is not asked here.
-fn parse_machine(token: Token<'_>, expected: &str) -> Result<Machine, ActionError> {
-    if let Ok(server) = token.text.parse() {
+/// Parses the name of a server or a process. `world` only selects the example in the error.
+fn parse_machine(token: Token<'_>, world: &World) -> Result<Machine, ActionError> {
+    if let Some(server) = token.as_node() {
         return Ok(Machine::Server(server));
     }
-    let process = parse_process(token, expected)?;
-    Ok(process.into())
+    match token.as_node::<ProcessId>() {
+        Some(process) => Ok(process.into()),
+        None if world.cluster().is_colocated => Err(token.unexpected("a server, such as `S0`")),
+        None => Err(token.unexpected("a process, such as `L0`")),
+    }
 }
 
-/// Cuts with commas between them: `L0 | A0, L1 | A2`.
+/// Parses one or more comma-separated groupings, such as `L0 | A0, L1 | A2`.
 fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
-    let mut all = parse_groups(lexer, world)?;
+    let mut partition = parse_groups(lexer, world)?;
     while lexer.eat(",") {
-        all = all.union(&parse_groups(lexer, world)?);
+        partition = partition.union(&parse_groups(lexer, world)?);
     }
-    Ok(all)
+    Ok(partition)
 }
 
+/// Parses groups separated by `|`. A single group is cut off from the rest of the cluster.
 fn parse_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
-    let start = lexer.column();
-    let expected = if world.cluster().is_colocated {
-        "two groups or more with `|` between them, like `S0 | S1 S2`"
-    } else {
-        "two groups or more with `|` between them, like `A0 L0 | A1 A2 L1`"
-    };
-    let mut groups = vec![BTreeSet::new()];
+    let column = lexer.peek().column;
     let mut seen = BTreeSet::new();
-    loop {
-        if lexer.eat("|") {
-            groups.push(BTreeSet::new());
-            continue;
-        }
-        let token = lexer.take_while(|char| !char.is_whitespace() && !"|,".contains(char));
-        if token.text.is_empty() {
-            break;
-        }
-        let machine = parse_machine(token, expected)?;
-        if !seen.insert(machine) {
-            let what = format!("{machine} is named twice; a process can be in one group only");
-            return Err(ActionError::new(token.column, what));
-        }
-        if let Some(group) = groups.last_mut() {
-            group.insert(machine);
-        }
+    let mut groups = vec![parse_group(lexer, world, &mut seen)?];
+    while lexer.eat("|") {
+        groups.push(parse_group(lexer, world, &mut seen)?);
     }
-    // One group is cut off from all others.
-    if groups.len() == 1 && !seen.is_empty() {
+    if groups.len() == 1 {
         let others = Machine::all(world.cluster()).filter(|machine| !seen.contains(machine));
         groups.push(others.collect());
     }
-    if let Some(partition) = Partition::new(groups) {
-        return Ok(partition);
+    Partition::new(groups).ok_or_else(|| {
+        let example = if world.cluster().is_colocated {
+            "S0 | S1 S2"
+        } else {
+            "A0 L0 | A1 A2 L1"
+        };
+        let message = format!("a partition needs non-empty groups, as in `partition {example}`");
+        ActionError::new(column, message)
+    })
+}
+
+/// Parses the members of one group and adds them to `seen`, the members of all groups so far.
+fn parse_group(
+    lexer: &mut Lexer<'_>,
+    world: &World,
+    seen: &mut BTreeSet<Machine>,
+) -> Result<BTreeSet<Machine>, ActionError> {
+    let mut group = BTreeSet::new();
+    loop {
+        let token = lexer.take_while(|char| !char.is_whitespace() && !"|,".contains(char));
+        if token.text.is_empty() {
+            return Ok(group);
+        }
+        let machine = parse_machine(token, world)?;
+        if !seen.insert(machine) {
+            let message = format!("{machine} is listed twice; it can be in only one group");
+            return Err(ActionError::new(token.column, message));
+        }
+        group.insert(machine);
     }
-    let what = if seen.is_empty() {
-        "the line ends too early"
-    } else {
-        "a group is empty"
-    };
-    Err(ActionError::new(
-        start,
-        format!("{what}: expected {expected}"),
-    ))
 }

@@ -1,70 +1,61 @@
-//! The nearest name to a mistyped one.
+//! Spelling suggestions for mistyped names.
 
-/// Beyond this many characters no distance is computed: it grows with the square.
+/// Longer input is truncated, because edit distance takes quadratic time.
 const MAX_COMPARED_CHARS: usize = 200;
 
-/// The name that was probably meant, case aside: at most a third of what was typed differs, or
-/// else it is how one begins.
+/// A shorter prefix is too ambiguous to complete.
+const MIN_PREFIX_LEN: usize = 3;
+
+/// Returns the name that the user probably meant, ignoring case.
+///
+/// This is the closest name that differs in at most a third of the typed characters, or else the
+/// first name that starts with `typed`.
 pub(crate) fn did_you_mean<'a>(
-    found: &str,
+    typed: &str,
     names: impl IntoIterator<Item = &'a str>,
 ) -> Option<&'a str> {
+    let typed = normalize(typed);
     let names: Vec<&str> = names.into_iter().collect();
-    let most_edits = (found.chars().count() / 3).max(1);
-    if let Some(nearest) = nearest_within(found, names.iter().copied(), most_edits) {
-        return Some(nearest);
+    let max_edits = (typed.chars().count() / 3).max(1);
+    let closest = names
+        .iter()
+        .map(|name| (strsim::osa_distance(&typed, &normalize(name)), *name))
+        .filter(|(edits, _)| *edits <= max_edits)
+        .min_by_key(|(edits, _)| *edits);
+    if let Some((_, name)) = closest {
+        return Some(name);
     }
-    let typed = found.to_lowercase();
-    if typed.len() < 3 {
+    if typed.len() < MIN_PREFIX_LEN {
         return None;
     }
-    let mut names = names.into_iter();
-    names.find(|name| name.to_lowercase().starts_with(&typed))
-}
-
-/// The name with the fewest edits, if these are at most so many. Of equally near ones the first.
-pub(crate) fn nearest_within<'a>(
-    found: &str,
-    names: impl IntoIterator<Item = &'a str>,
-    most_edits: usize,
-) -> Option<&'a str> {
-    let found = normalize(found);
-    let mut nearest = None;
-    let mut fewest_edits = most_edits + 1;
-    for name in names {
-        let edits = strsim::levenshtein(&found, &normalize(name));
-        if edits < fewest_edits {
-            fewest_edits = edits;
-            nearest = Some(name);
-        }
-    }
-    nearest
+    names
+        .into_iter()
+        .find(|name| normalize(name).starts_with(&typed))
 }
 
 fn normalize(text: &str) -> String {
-    text.to_lowercase()
-        .chars()
-        .take(MAX_COMPARED_CHARS)
-        .collect()
+    let lowercase = text.chars().flat_map(char::to_lowercase);
+    lowercase.take(MAX_COMPARED_CHARS).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    const VERBS: [&str; 3] = ["deliver", "drop", "elect"];
+
     #[test]
-    fn a_typo_finds_its_name_and_nonsense_finds_none() {
-        let verbs = ["deliver", "drop", "elect"];
-        assert_eq!(did_you_mean("delivr", verbs), Some("deliver"));
-        assert_eq!(did_you_mean("Elect", verbs), Some("elect"));
-        assert_eq!(did_you_mean("dorp", verbs), None);
-        assert_eq!(nearest_within("dorp", verbs, 2), Some("drop"));
-        assert_eq!(did_you_mean("explode", verbs), None);
-        assert_eq!(did_you_mean("", verbs), None);
-        assert_eq!(
-            [did_you_mean("de", verbs), did_you_mean("Del", verbs)],
-            [None, Some("deliver")],
-            "how a name begins"
-        );
+    fn typos_and_prefixes_get_a_suggestion() {
+        assert_eq!(did_you_mean("delivr", VERBS), Some("deliver"));
+        assert_eq!(did_you_mean("dorp", VERBS), Some("drop"));
+        assert_eq!(did_you_mean("Elect", VERBS), Some("elect"));
+        assert_eq!(did_you_mean("Del", VERBS), Some("deliver"));
+    }
+
+    #[test]
+    fn distant_names_and_short_prefixes_get_no_suggestion() {
+        for typed in ["explode", "de", ""] {
+            assert_eq!(did_you_mean(typed, VERBS), None, "{typed}");
+        }
     }
 }

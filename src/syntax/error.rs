@@ -1,89 +1,77 @@
-//! What is wrong with a text: where, what was found, what was expected, and what to do about it.
+//! Diagnostics. Each one says where the problem is, what was found and what was expected.
 
 use std::fmt;
 
+use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+
 use super::did_you_mean::did_you_mean;
+use super::position::Position;
 
-/// A place in a text, both counted from 1, in characters. `0:0` is no place: the text was made in
-/// memory.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-#[allow(missing_docs)]
-pub struct Position {
-    pub line: usize,
-    pub column: usize,
-}
+/// Longer messages are truncated, because they may quote arbitrary input.
+const MAX_MESSAGE_CHARS: usize = 500;
 
-impl Position {
-    /// The place of this byte of the text.
-    pub fn from_byte_offset(text: &str, byte: usize) -> Self {
-        let before = text.get(..byte).unwrap_or(text);
-        let line = before.rsplit('\n').next().unwrap_or_default();
-        Self {
-            line: before.matches('\n').count() + 1,
-            column: line.chars().count() + 1,
-        }
-    }
+/// Longer quotations are truncated, so that the rest of the message stays visible.
+const MAX_QUOTE_CHARS: usize = 40;
 
-    /// The byte of the text that stands at this place; its end, if none does.
-    pub(crate) fn byte_offset(self, text: &str) -> usize {
-        let lines_before = self.line.saturating_sub(1);
-        let mut lines = text.split_inclusive('\n');
-        let before: usize = lines.by_ref().take(lines_before).map(str::len).sum();
-        let line = lines.next().unwrap_or_default();
-        match line.char_indices().nth(self.column.saturating_sub(1)) {
-            Some((byte, _)) => before + byte,
-            None => before + line.len(),
-        }
-    }
-}
-
-/// Why a line is no action.
+/// An error in a line of the action language.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{message}")]
 pub struct ActionError {
-    /// Where in the line, in characters, the first being 1.
+    /// The offset of the problem in the input, in characters and starting at 1.
     pub column: usize,
-    /// What was found, and what was expected there: one sentence, without the column.
+    /// A one-line description of the problem, without the column.
     pub message: String,
 }
 
 impl ActionError {
-    pub(crate) fn new(column: usize, what: impl Into<String>) -> Self {
+    pub(super) fn new(column: usize, message: impl fmt::Display) -> Self {
         Self {
             column,
-            message: what.into(),
+            message: message.to_string(),
         }
     }
 }
 
-/// The most characters of what is said to be wrong.
-const MAX_MESSAGE_CHARS: usize = 500;
-
-/// What is wrong with a file, and where. It displays as one sentence that begins
-/// `FILE:line:column`.
+/// An error in a file. It displays as `FILE:line:column: message`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FileError {
-    /// The file's name, as its user knows it.
+    /// The name of the file, as the user gave it.
     pub file: String,
-    /// Where.
+    /// The position of the problem, or the default value if it concerns the whole file.
     pub position: Position,
-    /// What is wrong, and what was expected: a sentence without the place.
+    /// A one-line description of the problem, without the position.
     pub message: String,
 }
 
 impl FileError {
-    /// An error at this place. What it quotes can be of any length: it is cut.
-    pub fn new(file: &str, position: Position, what: impl Into<String>) -> Self {
-        let mut what = what.into();
-        if let Some((byte, _)) = what.char_indices().nth(MAX_MESSAGE_CHARS) {
-            what.truncate(byte);
-            what.push_str("...");
-        }
+    /// Creates an error, truncating `message` if it is very long.
+    pub fn new(file: &str, position: Position, message: impl Into<String>) -> Self {
         Self {
             file: file.to_owned(),
             position,
-            message: what,
+            message: truncate(&message.into(), MAX_MESSAGE_CHARS),
         }
+    }
+
+    /// Formats the error, followed by the offending line of `source` with a caret under the column.
+    ///
+    /// `source` is the text of the file. The excerpt is omitted if the error has no position.
+    pub fn with_excerpt(&self, source: &str) -> String {
+        let Position { line, column } = self.position;
+        let source = source.trim_start_matches('\u{feff}');
+        let Some(text) = line.checked_sub(1).and_then(|n| source.lines().nth(n)) else {
+            return self.to_string();
+        };
+        let text = text.replace(|char| is_unprintable(char) && char != '\t', "\u{fffd}");
+        let offset = text
+            .char_indices()
+            .nth(column.saturating_sub(1))
+            .map_or(text.len(), |(offset, _)| offset);
+        let snippet = Snippet::source(&text)
+            .line_start(line)
+            .annotation(AnnotationKind::Primary.span(offset..offset));
+        let excerpt = Renderer::plain().render(&[Group::with_level(Level::ERROR).element(snippet)]);
+        format!("{self}\n{excerpt}")
     }
 }
 
@@ -100,21 +88,21 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
-/// The most characters of a text that an error quotes: what was expected stands behind it, on the
-/// same line if it can.
-const MAX_QUOTE_CHARS: usize = 40;
-
-/// A piece of a user's text in backticks, short and harmless to a terminal.
-pub(crate) fn quote(text: &str) -> String {
-    let mut quoted = escape_unprintable(&text.chars().take(MAX_QUOTE_CHARS).collect::<String>());
-    if text.chars().nth(MAX_QUOTE_CHARS).is_some() {
-        quoted.push_str("...");
+fn truncate(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((offset, _)) => format!("{}...", &text[..offset]),
+        None => text.to_owned(),
     }
-    format!("`{quoted}`")
 }
 
-/// Whether a character is none to be shown as it is: it steers the terminal, hides, or turns the
-/// text around. Persian and 👩‍💻 need the two joiners.
+/// Puts user input in backticks, truncated and safe to print to a terminal.
+pub(crate) fn quote(text: &str) -> String {
+    format!("`{}`", escape_unprintable(&truncate(text, MAX_QUOTE_CHARS)))
+}
+
+/// Returns `true` for control characters, invisible characters and bidirectional overrides.
+///
+/// The zero-width joiner and non-joiner are allowed, because Persian and emoji need them.
 pub(crate) fn is_unprintable(char: char) -> bool {
     let is_invisible = matches!(
         char,
@@ -125,26 +113,21 @@ pub(crate) fn is_unprintable(char: char) -> bool {
     char.is_control() || is_invisible
 }
 
-/// The text with every such character written out.
+/// Replaces each unprintable character with its `\u{…}` escape.
 pub(crate) fn escape_unprintable(text: &str) -> String {
-    escape_if(text, is_unprintable)
-}
-
-/// The text with every character written out that is strange.
-pub(crate) fn escape_if(text: &str, is_strange: impl Fn(char) -> bool) -> String {
-    let mut out = String::with_capacity(text.len());
+    let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {
-        if is_strange(char) {
-            out.extend(char.escape_unicode());
+        if is_unprintable(char) {
+            escaped.extend(char.escape_unicode());
         } else {
-            out.push(char);
+            escaped.push(char);
         }
     }
-    out
+    escaped
 }
 
-/// Names in backticks with commas: `` `a`, `b` or `c` ``.
-pub(crate) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+/// Formats `names` as `` `a`, `b` or `c` ``.
+pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     let quoted: Vec<String> = names.into_iter().map(|name| format!("`{name}`")).collect();
     match quoted.as_slice() {
         [] => "nothing".to_owned(),
@@ -153,12 +136,11 @@ pub(crate) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) 
     }
 }
 
-/// The end of a sentence about an unknown name: the one that was probably meant, or all that there
-/// are.
+/// Returns the end of an "unknown name" message: the closest of `names`, or else all of them.
 pub(crate) fn suggestion<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     let names: Vec<&str> = names.into_iter().collect();
     match did_you_mean(typed, names.iter().copied()) {
-        Some(near) => format!("; did you mean `{near}`?"),
+        Some(closest) => format!("; did you mean `{closest}`?"),
         None => format!(": expected {}", format_alternatives(names)),
     }
 }

@@ -1,5 +1,6 @@
-//! The lesson file: the steps to a state worth looking at, and the pages that are told from there.
-//! No state is ever typed in: it is what the actions lead to.
+//! The lesson file format.
+//!
+//! A lesson never spells out a state. It lists actions, and every state shown is their result.
 
 use std::collections::BTreeSet;
 
@@ -9,95 +10,93 @@ use crate::narration::{ViewItem, ViewOptions, Visibility, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::{Setup, World};
 
-use super::did_you_mean;
-use super::error::{FileError, Position, suggestion};
+use super::did_you_mean::did_you_mean;
+use super::error::{FileError, suggestion};
 use super::page::{Page, RunStart};
+use super::position::Position;
 use super::ron_file::{FormatVersion, SourceLine, Spanned, parse_ron, root_struct_name};
 use super::scenario::setup_error_position;
 
-/// A longer file was not meant to be a lesson.
 const MAX_FILE_BYTES: usize = 1 << 20;
-
-/// The most pages that a lesson can have.
 const MAX_PAGES: usize = 200;
+const MAX_ID_LEN: usize = 64;
 
-/// A lesson as its author wrote it. Its actions are texts: they mean something only in the states
-/// that the lesson goes through.
+/// A parsed lesson file.
+///
+/// Its actions are still text, because they can only be resolved against the state in which they
+/// run. The `lesson` module does that.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
-    /// The version of the file's format.
+    /// The version of the file format.
     pub format: FormatVersion<1>,
-    /// The file's name, as its user knows it.
+    /// The name of the file, for error messages.
     #[serde(skip)]
     pub file: String,
-    /// What it is called on the command line: `one-seat`.
+    /// The name used on the command line, such as `log-gaps`.
     pub id: SourceLine,
-    /// What it is called on screen.
+    /// The name shown on screen.
     pub title: SourceLine,
-    /// One sentence for the list of lessons.
+    /// A one-sentence summary for the list of lessons.
     pub about: SourceLine,
-    /// In which group of the home screen it stands.
+    /// The section of the home screen that lists the lesson.
     #[serde(default)]
     pub track: Option<Track>,
-    /// How long it takes.
+    /// The estimated duration in minutes.
     #[serde(default)]
     pub minutes: u16,
-    /// The new words that it explains.
+    /// The terms that the lesson introduces.
     #[serde(default)]
     pub new_terms: Vec<SourceLine>,
-    /// What commands are called, in the order of their first request.
+    /// Display names for the commands A, B, C and so on.
     #[serde(default)]
     pub labels: Vec<SourceLine>,
-    /// How messages are told at first. A key changes it.
+    /// Whether messages start out in plain English or in notation.
     #[serde(default)]
     pub messages: Option<Wording>,
-    /// What is in sight, see [`View`]; without it, everything.
+    /// The processes, fields and concepts to display, or `None` for all of them.
     #[serde(default)]
     pub shows: Option<Vec<SourceLine>>,
-    /// Kinds of messages that aren't listed.
+    /// The kinds of message to hide.
     #[serde(default)]
     pub hides: Vec<SourceLine>,
-    /// How the run begins.
+    /// The number of processes of each role.
     #[serde(default)]
     pub cluster: Spanned<Cluster>,
-    /// The rules at the beginning.
+    /// The initial protocol options.
     #[serde(default)]
     pub rules: Spanned<ProtocolConfig>,
-    /// The actions that lead to where the first page begins.
+    /// Actions applied silently before the first page.
     #[serde(default)]
     pub setup: Vec<SourceLine>,
-    /// Its pages.
+    /// The pages, in order.
     pub pages: Vec<Page>,
 }
 
-/// The longest id.
-const MAX_ID_LEN: usize = 64;
-
-/// Whether this can be a lesson's id. It is typed on the command line and becomes a file's name.
+/// Returns `true` if `id` is safe to use as a command-line argument and as a file name.
 pub fn is_valid_lesson_id(id: &str) -> bool {
-    let is_plain = |char: char| char.is_ascii_lowercase() || char.is_ascii_digit() || char == '-';
-    !id.is_empty() && id.len() <= MAX_ID_LEN && id.chars().all(is_plain)
+    let is_allowed = |char: char| char.is_ascii_lowercase() || char.is_ascii_digit() || char == '-';
+    !id.is_empty() && id.len() <= MAX_ID_LEN && id.chars().all(is_allowed)
 }
 
-/// The groups of lessons on the home screen.
+/// A group of lessons on the home screen.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Track {
-    /// A lecture, to be shown to a class.
+    /// Presentations for a class.
     Lecture,
-    /// The course.
+    /// The main course.
     Learn,
-    /// For implementers.
+    /// Lessons for implementers.
     Write,
-    /// Beyond the lecture.
+    /// Topics beyond the lecture.
     Further,
 }
 
-/// Whether this is the text of a lesson: its first word is `Lesson`, or close to it.
+/// Returns `true` if the RON document `text` starts with `Lesson` or a misspelling of it.
 pub fn is_lesson_source(text: &str) -> bool {
     match root_struct_name(text) {
-        Some(name) => did_you_mean(&name, ["Lesson", "Scenario"]) == Some("Lesson"),
+        Some(name) => did_you_mean(name, ["Lesson", "Scenario"]) == Some("Lesson"),
         None => false,
     }
 }
@@ -107,20 +106,26 @@ fn texts<T: FromIterator<String>>(lines: &[SourceLine]) -> T {
 }
 
 impl Lesson {
-    /// Reads a lesson file. Its actions are played by `teach`, not here.
+    /// Parses and validates a lesson, except for its actions. `file` is used in error messages.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if `text` is too large or malformed, if the id, cluster or options
+    /// are invalid, if a page lacks a field that its other fields require, or if `shows` or `hides`
+    /// names something unknown.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         if text.len() > MAX_FILE_BYTES {
-            let most = MAX_FILE_BYTES >> 10;
-            let what = format!("the file is longer than {most} kB, too long to be a lesson");
-            return Err(FileError::new(file, Position::default(), what));
+            let max_kib = MAX_FILE_BYTES / 1024;
+            let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
+            return Err(FileError::new(file, Position::default(), message));
         }
         let mut lesson: Self = parse_ron(file, text)?;
         file.clone_into(&mut lesson.file);
         lesson.check_header()?;
         for page in &lesson.pages {
-            if let Some(lacks) = page.missing_field_error() {
-                let what = format!("the page \"{}\": {lacks}", page.title);
-                return Err(FileError::new(file, page.title.position, what));
+            if let Some(problem) = page.missing_field_error() {
+                let message = format!("page \"{}\": {problem}", page.title);
+                return Err(FileError::new(file, page.title.position, message));
             }
         }
         lesson.check_visibility_names()?;
@@ -130,25 +135,25 @@ impl Lesson {
     fn check_header(&self) -> Result<(), FileError> {
         let setup = self.run_setup();
         if let Err(error) = World::new(&setup) {
-            let at = setup_error_position(&setup, self.cluster.position, self.rules.position);
-            return Err(FileError::new(&self.file, at, error.to_string()));
+            let position = setup_error_position(&setup, self.cluster.position, self.rules.position);
+            return Err(FileError::new(&self.file, position, error.to_string()));
         }
         if !is_valid_lesson_id(&self.id.text) {
-            let what = format!(
-                "the id is typed on the command line: expected small letters, digits and `-`, \
-                 {MAX_ID_LEN} at most"
+            let message = format!(
+                "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
+                 such as \"my-lesson\""
             );
-            return Err(FileError::new(&self.file, self.id.position, what));
+            return Err(FileError::new(&self.file, self.id.position, message));
         }
         let count = self.pages.len();
         if count == 0 || count > MAX_PAGES {
-            let what = format!("the lesson has {count} pages: expected 1 to {MAX_PAGES}");
-            return Err(FileError::new(&self.file, self.title.position, what));
+            let message = format!("the lesson has {count} pages: expected 1 to {MAX_PAGES}");
+            return Err(FileError::new(&self.file, self.title.position, message));
         }
         Ok(())
     }
 
-    /// How its run begins.
+    /// Returns the cluster and options from which the lesson's initial state is built.
     pub fn run_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster.value,
@@ -157,8 +162,12 @@ impl Lesson {
         }
     }
 
-    /// The same lesson, but nothing happens on pages that don't lead to this one, the first being
-    /// 0. It opens much sooner.
+    /// Returns a copy that is faster to compile, because every page that the page at index `page`
+    /// does not depend on is left blank.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `page` is out of range.
     #[must_use]
     pub fn pruned_to_page(&self, page: usize) -> Self {
         let mut needed = BTreeSet::new();
@@ -184,7 +193,7 @@ impl Lesson {
         lesson
     }
 
-    /// The index of the page from which this one goes on.
+    /// Returns the index of the page whose run the page at `index` continues.
     fn parent_page(&self, index: usize) -> Option<usize> {
         match &self.pages.get(index)?.from {
             Some(from) => {
@@ -195,7 +204,7 @@ impl Lesson {
         }
     }
 
-    /// What is in sight in this page, the first being 0.
+    /// Returns the display settings for the page at `index`.
     pub fn view_options(&self, index: usize) -> ViewOptions {
         let page = self.pages.get(index);
         let labels = match self.run_start_for_page(index) {
@@ -227,7 +236,7 @@ impl Lesson {
         view
     }
 
-    /// How the run of this page begins, if it isn't the lesson's first one.
+    /// Returns the start of the page's run, or `None` if that is the lesson's initial run.
     fn run_start_for_page(&self, index: usize) -> Option<&RunStart> {
         match &self.pages.get(index)?.start {
             Some(start) => Some(start),
@@ -235,7 +244,7 @@ impl Lesson {
         }
     }
 
-    /// Checks that what `shows` and `hides` name exists.
+    /// Checks that every entry of `shows` and `hides` names something that exists.
     fn check_visibility_names(&self) -> Result<(), FileError> {
         let names = |cluster| ViewItem::all(cluster).map(|item| item.to_string());
         let mut values: BTreeSet<String> = names(self.cluster.value).collect();
@@ -263,8 +272,8 @@ impl Lesson {
         for line in lines {
             if !known.contains(&line.text) {
                 let instead = suggestion(&line.text, known.iter().map(String::as_str));
-                let what = format!("`{field}` has no entry \"{line}\"{instead}");
-                return Err(FileError::new(&self.file, line.position, what));
+                let message = format!("`{field}` has no entry \"{line}\"{instead}");
+                return Err(FileError::new(&self.file, line.position, message));
             }
         }
         Ok(())
@@ -276,7 +285,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_comes_back_to_a_run_finds_its_names_there() {
+    fn labels_follow_the_run_and_wording_follows_the_page_order() {
         let text = r#"Lesson(format: 1, id: "x", title: "X", about: "x", labels: ["Ann"], pages: [
             Say(title: "One", start: (labels: ["Bob"])),
             Say(title: "Two", start: (labels: ["Dan"]), messages: notation),
@@ -291,6 +300,6 @@ mod tests {
             .map(|page| lesson.view_options(page).is_plain_english())
             .collect();
         assert_eq!(names, ["Bob", "Dan", "Bob", "Bob"]);
-        assert_eq!(is_plain, [true, false, false, false], "from that page on");
+        assert_eq!(is_plain, [true, false, false, false]);
     }
 }

@@ -1,123 +1,140 @@
-//! Reading one line, word by word, with columns.
+//! The tokenizer of the action language.
 
-use super::error::{ActionError, quote};
+use std::str::FromStr;
 
-/// A place in a line of the action language.
-#[derive(Clone)]
-pub(crate) struct Lexer<'a> {
-    text: &'a str,
-    offset: usize,
-}
+use super::error::{ActionError, quote, suggestion};
 
-/// A word and where it stands.
+/// A piece of the input and its column, starting at 1. It is empty at the end of the input.
 #[derive(Clone, Copy)]
-pub(crate) struct Token<'a> {
-    pub(crate) text: &'a str,
-    pub(crate) column: usize,
+pub(super) struct Token<'a> {
+    pub(super) text: &'a str,
+    pub(super) column: usize,
 }
 
 impl Token<'_> {
-    /// Something else should stand here.
-    pub(crate) fn unexpected(self, expected: &str) -> ActionError {
-        let found = if self.text.is_empty() {
-            "the line ends too early".to_owned()
-        } else {
-            format!("found {}", quote(self.text))
-        };
-        ActionError::new(self.column, format!("{found}: expected {expected}"))
+    /// Parses the name of a node, such as `L0` or `l0`.
+    pub(super) fn as_node<T: FromStr>(self) -> Option<T> {
+        self.text.to_ascii_uppercase().parse().ok()
+    }
+
+    /// Returns an error saying that `expected` should have come instead of this token.
+    pub(super) fn unexpected(self, expected: &str) -> ActionError {
+        if self.text.is_empty() {
+            return ActionError::new(self.column, format!("expected {expected}"));
+        }
+        let found = quote(self.text);
+        ActionError::new(self.column, format!("found {found}, expected {expected}"))
+    }
+
+    /// Returns an error saying that this token is not one of the valid `names` of its `kind`.
+    pub(super) fn unknown_name<'n>(
+        self,
+        kind: &str,
+        names: impl IntoIterator<Item = &'n str>,
+    ) -> ActionError {
+        let suggestion = suggestion(self.text, names);
+        let found = quote(self.text);
+        ActionError::new(self.column, format!("unknown {kind} {found}{suggestion}"))
     }
 }
 
+/// A cursor in the text of one action.
+#[derive(Clone)]
+pub(super) struct Lexer<'a> {
+    rest: &'a str,
+    column: usize,
+}
+
 impl<'a> Lexer<'a> {
-    /// The beginning of a line; a line has no control characters but tabs.
-    pub(crate) fn new(text: &'a str) -> Result<Self, ActionError> {
-        let lexer = Self { text, offset: 0 };
-        for (byte, char) in text.char_indices() {
+    /// Starts at the beginning of `text`, which must not contain `;` or control characters.
+    pub(super) fn new(text: &'a str) -> Result<Self, ActionError> {
+        for (char, column) in text.chars().zip(1..) {
+            if char == ';' || char == '\n' {
+                return Err(ActionError::new(column, "only one action is allowed here"));
+            }
             if char.is_control() && char != '\t' {
-                let char = char.escape_unicode();
-                let what = format!(
-                    "the control character {char} in an action; an action is one line of plain text"
-                );
-                return Err(ActionError::new(lexer.column_of(byte), what));
+                let message = format!("control character {}; remove it", char.escape_unicode());
+                return Err(ActionError::new(column, message));
             }
         }
-        Ok(lexer)
+        Ok(Self {
+            rest: text,
+            column: 1,
+        })
     }
 
-    fn column_of(&self, byte: usize) -> usize {
-        self.text[..byte].chars().count() + 1
+    fn take_bytes(&mut self, bytes: usize) -> Token<'a> {
+        let (text, rest) = self.rest.split_at(bytes);
+        let column = self.column;
+        self.rest = rest;
+        self.column += text.chars().count();
+        Token { text, column }
     }
 
     fn skip_whitespace(&mut self) {
-        self.offset = self.text.len() - self.rest().trim_start().len();
+        self.take_bytes(self.rest.len() - self.rest.trim_start().len());
     }
 
-    fn rest(&self) -> &'a str {
-        &self.text[self.offset..]
-    }
-
-    /// Where the next word begins, or the end of the line.
-    pub(crate) fn column(&mut self) -> usize {
+    /// Skips whitespace, then consumes the longest run of characters that satisfy `accepts`.
+    pub(super) fn take_while(&mut self, accepts: impl Fn(char) -> bool) -> Token<'a> {
         self.skip_whitespace();
-        self.column_of(self.offset)
+        let end = self.rest.find(|char| !accepts(char));
+        self.take_bytes(end.unwrap_or(self.rest.len()))
     }
 
-    /// The next word, as long as its characters are like this; empty at another character or the
-    /// end.
-    pub(crate) fn take_while(&mut self, belongs: impl Fn(char) -> bool) -> Token<'a> {
-        let column = self.column();
-        let rest = self.rest();
-        let end = rest.find(|char| !belongs(char)).unwrap_or(rest.len());
-        self.offset += end;
-        Token {
-            text: &rest[..end],
-            column,
-        }
-    }
-
-    /// The next word up to a space; empty at the end.
-    pub(crate) fn next_token(&mut self) -> Token<'a> {
+    /// Consumes the next whitespace-separated token.
+    pub(super) fn next_token(&mut self) -> Token<'a> {
         self.take_while(|char| !char.is_whitespace())
     }
 
-    /// The next word; if there is none, what was expected.
-    pub(crate) fn expect_token(&mut self, expected: &str) -> Result<Token<'a>, ActionError> {
-        let word = self.next_token();
-        if word.text.is_empty() {
-            Err(word.unexpected(expected))
-        } else {
-            Ok(word)
-        }
+    /// Returns the next whitespace-separated token without consuming it.
+    pub(super) fn peek(&self) -> Token<'a> {
+        self.clone().next_token()
     }
 
-    /// Steps over this text if it comes next.
-    pub(crate) fn eat(&mut self, text: &str) -> bool {
+    /// Consumes the next token, or reports that `expected` is missing.
+    pub(super) fn expect_token(&mut self, expected: &str) -> Result<Token<'a>, ActionError> {
+        let token = self.next_token();
+        if token.text.is_empty() {
+            return Err(token.unexpected(expected));
+        }
+        Ok(token)
+    }
+
+    /// Consumes the name of a node. Does not check that the cluster has that node.
+    pub(super) fn expect_node<T: FromStr>(&mut self, expected: &str) -> Result<T, ActionError> {
+        let token = self.next_token();
+        token.as_node().ok_or_else(|| token.unexpected(expected))
+    }
+
+    /// Consumes `text` if it comes next, and returns whether it did.
+    pub(super) fn eat(&mut self, text: &str) -> bool {
         self.skip_whitespace();
-        let there = self.rest().starts_with(text);
-        if there {
-            self.offset += text.len();
+        let is_next = self.rest.starts_with(text);
+        if is_next {
+            self.take_bytes(text.len());
         }
-        there
+        is_next
     }
 
-    /// All that is left, without spaces around it.
-    pub(crate) fn take_rest(&mut self) -> Token<'a> {
-        let column = self.column();
-        let rest = self.rest().trim_end();
-        self.offset = self.text.len();
-        Token { text: rest, column }
+    /// Consumes the rest of the input, without surrounding whitespace.
+    pub(super) fn take_rest(&mut self) -> Token<'a> {
+        self.skip_whitespace();
+        self.take_bytes(self.rest.trim_end().len())
     }
 
-    /// Nothing may follow.
-    pub(crate) fn expect_end(&mut self) -> Result<(), ActionError> {
-        let left = self.take_rest();
-        if left.text.is_empty() {
+    /// Returns `true` if only whitespace is left.
+    pub(super) fn is_at_end(&self) -> bool {
+        self.rest.trim_start().is_empty()
+    }
+
+    /// Fails unless only whitespace is left.
+    pub(super) fn expect_end(&mut self) -> Result<(), ActionError> {
+        if self.is_at_end() {
             return Ok(());
         }
-        let what = format!(
-            "{} after the end of the action; remove it",
-            quote(left.text)
-        );
-        Err(ActionError::new(left.column, what))
+        let rest = self.take_rest();
+        let message = format!("unexpected {} after the action", quote(rest.text));
+        Err(ActionError::new(rest.column, message))
     }
 }

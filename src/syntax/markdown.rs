@@ -1,194 +1,154 @@
-//! The little Markdown of lessons: `**bold**`, `` `code` ``, a blank line between paragraphs, and
-//! lists whose items begin with `- `. What it looks like is not known here.
-
-/// A piece of a paragraph.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct StyledText {
-    /// Its text, without marks.
-    pub text: String,
-    /// How it is set off.
-    pub style: Emphasis,
-}
-
-/// How a piece of a paragraph is set off.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[allow(missing_docs)]
-pub enum Emphasis {
-    #[default]
-    Plain,
-    Bold,
-    Code,
-}
-
-/// A paragraph, or an item of a list.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Paragraph {
-    /// Whether it is an item of a list.
-    pub is_list_item: bool,
-    /// Its text.
-    pub spans: Vec<StyledText>,
-}
+//! The Markdown subset used in lessons: `**bold**`, `` `code` ``, paragraphs and `- ` lists.
+//!
+//! This is deliberately not CommonMark. Lessons are full of `_`, `*`, `[…]` and `<…>` that must
+//! appear literally, and an unclosed delimiter should be an error instead of text on a slide.
 
 const LIST_MARKER: &str = "- ";
 
-/// An author's text with one line for each paragraph and item: where else they broke a line does
-/// not matter.
+/// A run of text in a single style.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StyledText {
+    /// The text, without delimiters.
+    pub text: String,
+    /// The style of the text.
+    pub style: Emphasis,
+}
+
+/// An inline style. Styles do not nest.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Emphasis {
+    /// Ordinary text.
+    #[default]
+    Plain,
+    /// Text between double asterisks.
+    Bold,
+    /// Text between backticks.
+    Code,
+}
+
+/// A paragraph or a list item.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Paragraph {
+    /// Whether the line started with `- `.
+    pub is_list_item: bool,
+    /// The text, split wherever the style changes.
+    pub spans: Vec<StyledText>,
+}
+
+/// Parses `text`, in which each line is one paragraph or list item.
+pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
+    let parse_line = |line: &str| {
+        let item = line.strip_prefix(LIST_MARKER);
+        let (spans, _) = parse_spans(item.unwrap_or(line));
+        Paragraph {
+            is_list_item: item.is_some(),
+            spans,
+        }
+    };
+    text.lines().map(parse_line).collect()
+}
+
+/// Returns `text` without its bold and code delimiters. List markers are kept.
+pub fn strip_markdown(text: &str) -> String {
+    let strip_line = |line: &str| -> String {
+        let (spans, _) = parse_spans(line);
+        spans.into_iter().map(|span| span.text).collect()
+    };
+    text.lines().map(strip_line).collect::<Vec<_>>().join("\n")
+}
+
+/// Joins wrapped lines and collapses whitespace, leaving one line per paragraph or list item.
 pub(super) fn unwrap_lines(text: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
-    let mut begins = true;
+    let mut follows_blank_line = false;
     for line in text.lines() {
-        let words = line.split_whitespace().collect::<Vec<_>>().join(" ");
-        if words.is_empty() {
-            begins = true;
+        let line = line.split_whitespace().collect::<Vec<_>>().join(" ");
+        if line.is_empty() {
+            follows_blank_line = true;
             continue;
         }
         match lines.last_mut() {
-            Some(last) if !begins && !words.starts_with(LIST_MARKER) => {
-                last.push(' ');
-                last.push_str(&words);
+            Some(previous) if !follows_blank_line && !line.starts_with(LIST_MARKER) => {
+                previous.push(' ');
+                previous.push_str(&line);
             }
-            _ => lines.push(words),
+            _ => lines.push(line),
         }
-        begins = false;
+        follows_blank_line = false;
     }
     lines.join("\n")
 }
 
-/// The mark that is opened in one of these lines and not closed there.
+/// Describes the first delimiter that is still open at the end of its line, if there is one.
 pub(super) fn unclosed_delimiter(text: &str) -> Option<&'static str> {
-    for line in text.lines() {
-        match pieces(line).1 {
-            Emphasis::Plain => {}
-            Emphasis::Bold => return Some("`**`"),
-            Emphasis::Code => return Some("a backtick"),
-        }
-    }
-    None
+    text.lines().find_map(|line| match parse_spans(line).1 {
+        Emphasis::Plain => None,
+        Emphasis::Bold => Some("`**`"),
+        Emphasis::Code => Some("a backtick"),
+    })
 }
 
-/// What a text consists of.
-pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
-    let mut all = Vec::new();
-    for line in text.lines() {
-        let item = line.strip_prefix(LIST_MARKER);
-        let (pieces, _) = pieces(item.unwrap_or(line));
-        all.push(Paragraph {
-            is_list_item: item.is_some(),
-            spans: pieces,
-        });
-    }
-    all
-}
-
-/// The text without its marks, to be read aloud or measured.
-pub fn strip_markdown(text: &str) -> String {
-    let mut lines = Vec::new();
-    for paragraph in parse_markdown(text) {
-        let mut line = String::new();
-        if paragraph.is_list_item {
-            line.push_str(LIST_MARKER);
-        }
-        for piece in paragraph.spans {
-            line.push_str(&piece.text);
-        }
-        lines.push(line);
-    }
-    lines.join("\n")
-}
-
-/// The pieces of a line, and what is still open at its end.
-fn pieces(line: &str) -> (Vec<StyledText>, Emphasis) {
-    let mut all = Vec::new();
+/// Splits `line` into spans, and also returns the style in effect at its end.
+fn parse_spans(line: &str) -> (Vec<StyledText>, Emphasis) {
+    let mut spans: Vec<StyledText> = Vec::new();
     let mut style = Emphasis::Plain;
-    let mut rest = line;
-    while let Some(mark) = next_mark(rest, style) {
-        push_piece(&mut all, &rest[..mark.start], style);
-        rest = &rest[mark.end..];
-        style = mark.next;
-    }
-    push_piece(&mut all, rest, style);
-    (all, style)
-}
-
-fn push_piece(pieces: &mut Vec<StyledText>, text: &str, style: Emphasis) {
-    if !text.is_empty() {
-        let text = text.to_owned();
-        pieces.push(StyledText { text, style });
-    }
-}
-
-/// A mark in a text, and what follows it.
-struct Mark {
-    start: usize,
-    end: usize,
-    next: Emphasis,
-}
-
-/// The next mark that means something in this style. In code `**` is what it is.
-fn next_mark(text: &str, style: Emphasis) -> Option<Mark> {
-    let marks: &[(&str, Emphasis)] = match style {
-        Emphasis::Plain => &[("**", Emphasis::Bold), ("`", Emphasis::Code)],
-        Emphasis::Bold => &[("**", Emphasis::Plain)],
-        Emphasis::Code => &[("`", Emphasis::Plain)],
-    };
-    let mut found = Vec::new();
-    for (mark, next) in marks {
-        if let Some(start) = text.find(mark) {
-            found.push(Mark {
-                start,
-                end: start + mark.len(),
-                next: *next,
-            });
+    let mut chars = line.chars().peekable();
+    while let Some(char) = chars.next() {
+        match (char, style) {
+            ('`', Emphasis::Plain) => style = Emphasis::Code,
+            ('`', Emphasis::Code) => style = Emphasis::Plain,
+            ('*', Emphasis::Plain) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Bold,
+            ('*', Emphasis::Bold) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Plain,
+            _ => match spans.last_mut() {
+                Some(span) if span.style == style => span.text.push(char),
+                _ => spans.push(StyledText {
+                    text: char.to_string(),
+                    style,
+                }),
+            },
         }
     }
-    found.into_iter().min_by_key(|mark| mark.start)
+    (spans, style)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    const UNWRAPPED: &str = "One **big** rule:\n- `p1a` first then p1b\n- 2 * 3\nThe end";
+
     #[test]
-    fn marks_are_taken_out_and_lines_joined() {
-        let text = unwrap_lines(
-            "One **big** rule:\n      - `p1a` first\n        then p1b\n      - 2 * 3\n\n  The end",
-        );
+    fn wrapped_lines_are_joined_within_paragraphs_and_items() {
+        let wrapped = "One **big** rule:\n  - `p1a` first\n    then p1b\n  - 2 * 3\n\n  The end";
+        assert_eq!(unwrap_lines(wrapped), UNWRAPPED);
+    }
+
+    #[test]
+    fn stripping_removes_delimiters_and_keeps_list_markers() {
         assert_eq!(
-            text,
-            "One **big** rule:\n- `p1a` first then p1b\n- 2 * 3\nThe end"
-        );
-        assert_eq!(
-            strip_markdown(&text),
+            strip_markdown(UNWRAPPED),
             "One big rule:\n- p1a first then p1b\n- 2 * 3\nThe end"
-        );
-        let all = parse_markdown(&text);
-        assert_eq!(
-            all.iter().map(|one| one.is_list_item).collect::<Vec<_>>(),
-            [false, true, true, false]
-        );
-        assert_eq!(
-            all[0].spans[1],
-            StyledText {
-                text: "big".to_owned(),
-                style: Emphasis::Bold
-            }
-        );
-        assert_eq!(
-            all[1].spans[0],
-            StyledText {
-                text: "p1a".to_owned(),
-                style: Emphasis::Code
-            }
         );
     }
 
     #[test]
-    fn a_mark_that_is_not_closed_is_found() {
+    fn parsing_finds_list_items_and_styles() {
+        let span = |text: &str, style| StyledText {
+            text: text.to_owned(),
+            style,
+        };
+        let paragraphs = parse_markdown(UNWRAPPED);
+        let is_item: Vec<bool> = paragraphs.iter().map(|line| line.is_list_item).collect();
+        assert_eq!(is_item, [false, true, true, false]);
+        assert_eq!(paragraphs[0].spans[1], span("big", Emphasis::Bold));
+        assert_eq!(paragraphs[1].spans[0], span("p1a", Emphasis::Code));
+    }
+
+    #[test]
+    fn unclosed_delimiters_are_detected_per_line() {
         assert_eq!(unclosed_delimiter("a `b` **c**"), None);
         assert_eq!(unclosed_delimiter("a `b** c` d"), None);
-        assert_eq!(
-            (unclosed_delimiter("a `b"), unclosed_delimiter("**a\nb**")),
-            (Some("a backtick"), Some("`**`"))
-        );
+        assert_eq!(unclosed_delimiter("a `b"), Some("a backtick"));
+        assert_eq!(unclosed_delimiter("**a\nb**"), Some("`**`"));
     }
 }

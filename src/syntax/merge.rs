@@ -1,4 +1,4 @@
-//! Two trees of runs as one: what two windows have saved of the same run.
+//! Merges two saved versions of a run tree, for example from two windows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,77 +6,78 @@ use std::sync::Arc;
 use super::ron_file::SourceLine;
 use super::scenario::{Branch, RunStep, Scenario};
 
-/// Where a line of the action language leads from a state.
+/// The edges of the merged tree: maps a step and the text of an action to the resulting step.
 type StepIndex<'a> = BTreeMap<(RunStep, &'a str), RunStep>;
 
 impl Scenario {
-    /// This scenario, and the steps that only another one has. Both must begin in the same way.
+    /// Returns this scenario extended with the steps that only `other` has.
+    ///
+    /// Both must have the same setup, and exactly one action per line, as saved runs do.
     #[must_use]
     pub fn merged_with(&self, other: &Self) -> Self {
-        let mut all = Self {
+        let mut merged = Self {
             actions: Vec::new(),
             branches: Vec::new(),
             ..self.clone()
         };
-        let mut steps = StepIndex::new();
-        all.add_runs(self, &mut steps);
-        all.add_runs(other, &mut steps);
-        all
+        let mut index = StepIndex::new();
+        merged.add_runs(self, &mut index);
+        merged.add_runs(other, &mut index);
+        merged
     }
 
-    fn add_runs<'a>(&mut self, other: &'a Self, steps: &mut StepIndex<'a>) {
-        let start = vec![RunStep::default()];
-        // All states of each run, from the start.
-        let mut paths = vec![self.add_run(start, &other.actions, steps)];
-        for branch in &other.branches {
-            let left = paths.get(branch.run).map_or(&[][..], Vec::as_slice);
-            let Some(before) = left.get(..=branch.after as usize) else {
-                // The run that it leaves has no such step: nobody can open it.
+    fn add_runs<'a>(&mut self, source: &'a Self, index: &mut StepIndex<'a>) {
+        // For each run of `source`, its steps from the root, numbered as in the merged tree.
+        let mut paths = vec![self.add_run(vec![RunStep::default()], &source.actions, index)];
+        for branch in &source.branches {
+            let fork = branch.after as usize;
+            let Some(prefix) = paths.get(branch.run).and_then(|path| path.get(..=fork)) else {
+                // The branch forks from a step that does not exist, so it could never be opened.
                 paths.push(Vec::new());
                 continue;
             };
-            let path = self.add_run(before.to_vec(), &branch.actions, steps);
-            if let Some(first) = path.get(branch.after as usize + 1) {
-                self.name_branch(*first, &branch.title);
+            let path = self.add_run(prefix.to_vec(), &branch.actions, index);
+            if let Some(first_step) = path.get(fork + 1) {
+                self.name_branch(*first_step, &branch.title);
             }
             paths.push(path);
         }
     }
 
-    /// Goes on from the end of a path, and adds the steps that aren't there. Returns the longer path.
+    /// Extends the non-empty `path` by `lines`, adding the steps that the tree lacks.
     fn add_run<'a>(
         &mut self,
         mut path: Vec<RunStep>,
         lines: &'a [Arc<SourceLine>],
-        steps: &mut StepIndex<'a>,
+        index: &mut StepIndex<'a>,
     ) -> Vec<RunStep> {
         for line in lines {
-            let before = path[path.len() - 1];
-            let step = steps
-                .entry((before, &line.text))
-                .or_insert_with(|| self.add_step(before, line));
+            let parent = path[path.len() - 1];
+            let step = index
+                .entry((parent, &line.text))
+                .or_insert_with(|| self.add_step(parent, line));
             path.push(*step);
         }
         path
     }
 
-    /// Adds a step after a state: at the end of its run, or as the first one of a branch.
-    fn add_step(&mut self, before: RunStep, line: &Arc<SourceLine>) -> RunStep {
-        let (first, run) = match before.run.checked_sub(1) {
+    /// Appends a step to the run that ends at `parent`, or starts a new branch there.
+    fn add_step(&mut self, parent: RunStep, line: &Arc<SourceLine>) -> RunStep {
+        let (fork, actions) = match parent.run.checked_sub(1) {
             Some(branch) => {
                 let branch = &mut self.branches[branch];
                 (branch.after, &mut branch.actions)
             }
             None => (0, &mut self.actions),
         };
-        let step = before.step + 1;
-        if before.step == first + run.len() as u32 {
-            run.push(Arc::clone(line));
-            return RunStep { step, ..before };
+        let step = parent.step + 1;
+        if parent.step == fork + actions.len() as u32 {
+            actions.push(Arc::clone(line));
+            return RunStep { step, ..parent };
         }
         self.branches.push(Branch {
-            run: before.run,
-            after: before.step,
+            run: parent.run,
+            after: parent.step,
             title: String::new(),
             actions: vec![Arc::clone(line)],
         });
@@ -86,13 +87,13 @@ impl Scenario {
         }
     }
 
-    /// Names the branch that begins with this step, if it has no name.
-    fn name_branch(&mut self, first: RunStep, name: &str) {
-        let Some(branch) = first.run.checked_sub(1) else {
+    /// Names the branch that starts with `first_step`, unless it already has a name.
+    fn name_branch(&mut self, first_step: RunStep, name: &str) {
+        let Some(branch) = first_step.run.checked_sub(1) else {
             return;
         };
         let branch = &mut self.branches[branch];
-        if branch.title.is_empty() && branch.after + 1 == first.step {
+        if branch.title.is_empty() && branch.after + 1 == first_step.step {
             name.clone_into(&mut branch.title);
         }
     }

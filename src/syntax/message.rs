@@ -1,83 +1,85 @@
-//! Messages of the action language: printed, and found again among those in flight.
+//! Formats in-flight messages, and finds the message that a typed description refers to.
 
 use crate::protocol::{Message, MessageKind, ProcessId};
 use crate::sim::{Envelope, World, message_tokens};
 
 use super::error::{ActionError, quote};
 use super::lexer::{Lexer, Token};
-use super::option_change::unknown_name_error;
 
-/// The most messages that an error lists.
+/// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
 
-/// A message as the action language writes it in this world. Where two different messages between
-/// the same two would read the same (answers to two commanders of one ballot and slot), it says
-/// for which command: `p2b(0.0, 1, for A)`.
+/// Formats a message as the action language writes it, without its sender and receiver.
+///
+/// A `p2b` does not normally show its command. If that would make two messages on the same link
+/// look identical, the command is added: `p2b(0.0, 1, for A)`.
 pub fn format_message(envelope: &Envelope, world: &World) -> String {
     let text = envelope.message.to_string();
-    if !matches!(envelope.message, Message::P2b { .. }) {
-        return text;
-    }
-    for (other, _) in world.network().distinct() {
-        let is_between_same = other.from == envelope.from && other.to == envelope.to;
-        if is_between_same && other != envelope && other.message.to_string() == text {
-            return format_unambiguous(envelope);
-        }
+    let is_ambiguous = matches!(envelope.message, Message::P2b { .. })
+        && in_flight_on_link(world, envelope.from, envelope.to)
+            .any(|other| other != envelope && other.message.to_string() == text);
+    if is_ambiguous {
+        return format_unambiguous(envelope);
     }
     text
 }
 
-/// The text that always says for which command a p2b is.
+/// Formats a message, always including the command of a `p2b`.
 fn format_unambiguous(envelope: &Envelope) -> String {
-    let plain = envelope.message.to_string();
-    match (&envelope.message, plain.strip_suffix(')')) {
-        (Message::P2b { to, .. }, Some(open)) => format!("{open}, for {})", to.command),
-        _ => plain,
+    let text = envelope.message.to_string();
+    match (&envelope.message, text.strip_suffix(')')) {
+        (Message::P2b { to, .. }, Some(fields)) => format!("{fields}, for {})", to.command),
+        _ => text,
     }
 }
 
-/// A whole `L0>A1 p1a(0.0)`.
-pub(crate) fn format_envelope(envelope: &Envelope, world: &World) -> String {
+/// Formats a message with its sender and receiver: `L0>A1 p1a(0.0)`.
+pub(super) fn format_envelope(envelope: &Envelope, world: &World) -> String {
     let Envelope { from, to, .. } = envelope;
     format!("{from}>{to} {}", format_message(envelope, world))
 }
 
-/// Reads `L0>A1 p1a(0.0)`, or less of it, and finds the one message in flight that it means.
-pub(crate) fn parse_envelope(
+/// Returns the distinct messages in flight from `from` to `to`.
+pub(super) fn in_flight_on_link(
+    world: &World,
+    from: ProcessId,
+    to: ProcessId,
+) -> impl Iterator<Item = &Envelope> {
+    let in_flight = world.network().distinct().map(|(envelope, _)| envelope);
+    in_flight.filter(move |envelope| envelope.from == from && envelope.to == to)
+}
+
+/// Parses `L0>A1 p1a(0.0)`, or any prefix of it that identifies exactly one in-flight message.
+pub(super) fn parse_envelope(
     lexer: &mut Lexer<'_>,
     world: &World,
 ) -> Result<Envelope, ActionError> {
-    let from = parse_endpoint(
-        lexer,
-        world,
-        "the sender and the receiver first, like `L0>A1 p1a(0.0)`",
-    )?;
+    let from = parse_endpoint(lexer, world, "a sender and a receiver, such as `L0>A1`")?;
     if !(lexer.eat("→") || lexer.eat("->") || lexer.eat(">")) {
-        let expected = format!("`>` and the receiver, like `{from}>A1`");
+        let expected = format!("`>` and a receiver, as in `{from}>A1`");
         return Err(lexer.take_rest().unexpected(&expected));
     }
-    let to = parse_endpoint(lexer, world, "the receiver after `>`")?;
-    let wanted = lexer.take_rest();
+    let to = parse_endpoint(lexer, world, "a receiver after `>`")?;
+    let description = lexer.take_rest();
 
-    let in_flight = world.network().distinct().map(|(envelope, _)| envelope);
-    let mut between: Vec<&Envelope> = in_flight.collect();
-    between.retain(|envelope| envelope.from == from && envelope.to == to);
-    let found = matching_envelopes(&between, wanted)?;
-    let Some(first) = found.first() else {
-        return Err(not_in_flight_error(world, from, to, wanted));
+    let candidates = matching_envelopes(in_flight_on_link(world, from, to), description)?;
+    let Some(&first) = candidates.first() else {
+        return Err(not_in_flight_error(world, from, to, description));
     };
-    if found
+    let first_text = format_unambiguous(first);
+    let is_unique = candidates
         .iter()
-        .all(|other| format_unambiguous(other) == format_unambiguous(first))
-    {
-        return Ok(Envelope::clone(first));
+        .all(|other| format_unambiguous(other) == first_text);
+    if is_unique {
+        return Ok(first.clone());
     }
-    let count = found.len();
-    let texts = found.iter().map(|envelope| format_message(envelope, world));
-    let texts = format_quoted_list(texts.collect());
-    let what =
-        format!("{count} different messages from {from} to {to} match; write which: {texts}");
-    Err(ActionError::new(wanted.column, what))
+    let texts = candidates.iter().map(|other| format_message(other, world));
+    let message = format!(
+        "{} messages from {from} to {to} match; specify one of {}",
+        candidates.len(),
+        format_quoted_list(&texts.collect::<Vec<_>>())
+    );
+    Err(ActionError::new(description.column, message))
 }
 
 fn parse_endpoint(
@@ -89,89 +91,75 @@ fn parse_endpoint(
     if token.text.is_empty() {
         return Err(lexer.take_rest().unexpected(expected));
     }
-    let process = parse_process(token, expected)?;
+    let process: ProcessId = token.as_node().ok_or_else(|| token.unexpected(expected))?;
     world
         .check_exists(process)
-        .map_err(|error| ActionError::new(token.column, error.to_string()))?;
+        .map_err(|error| ActionError::new(token.column, error))?;
     Ok(process)
 }
 
-/// The messages that this text means: those that read like it, or else those that begin so.
-/// Without a text all do.
+/// Returns the messages that equal `description`, or if there are none, those that start with it.
 fn matching_envelopes<'a>(
-    between: &[&'a Envelope],
-    wanted: Token<'_>,
+    envelopes: impl Iterator<Item = &'a Envelope>,
+    description: Token<'_>,
 ) -> Result<Vec<&'a Envelope>, ActionError> {
-    let typed: Vec<&str> = message_tokens(wanted.text).collect();
-    if let Some(name) = typed.first()
-        && name.parse::<MessageKind>().is_err()
+    let typed: Vec<&str> = message_tokens(description.text).collect();
+    if let Some(&text) = typed.first()
+        && text.to_ascii_lowercase().parse::<MessageKind>().is_err()
     {
-        let kinds: Vec<&str> = MessageKind::ALL.iter().map(|kind| kind.name()).collect();
-        let name = Token {
-            text: name,
-            column: wanted.column,
-        };
-        return Err(unknown_name_error("message", name, &kinds));
+        let kinds = MessageKind::ALL.iter().map(|kind| kind.name());
+        let column = description.column;
+        return Err(Token { text, column }.unknown_name("message", kinds));
     }
-    let mut alike = Vec::new();
-    let mut begin_alike = Vec::new();
-    for envelope in between {
-        let full = format_unambiguous(envelope);
-        let full: Vec<&str> = message_tokens(&full).collect();
-        if full == typed || message_tokens(&envelope.message.to_string()).eq(typed.iter().copied())
-        {
-            alike.push(*envelope);
-        }
-        if full.starts_with(&typed) {
-            begin_alike.push(*envelope);
+    // Case carries no information here: kinds are lowercase and command letters are uppercase.
+    let tokenize =
+        |text: &str| -> Vec<String> { message_tokens(text).map(str::to_ascii_lowercase).collect() };
+    let typed = tokenize(description.text);
+    let mut exact_matches = Vec::new();
+    let mut prefix_matches = Vec::new();
+    for envelope in envelopes {
+        let long_form = tokenize(&format_unambiguous(envelope));
+        if long_form == typed || tokenize(&envelope.message.to_string()) == typed {
+            exact_matches.push(envelope);
+        } else if long_form.starts_with(&typed) {
+            prefix_matches.push(envelope);
         }
     }
-    if alike.is_empty() {
-        return Ok(begin_alike);
+    if exact_matches.is_empty() {
+        return Ok(prefix_matches);
     }
-    Ok(alike)
+    Ok(exact_matches)
 }
 
-/// No message in flight between these two is the one that was typed.
+/// Reports that nothing matches, and lists the messages with the same sender or receiver.
 fn not_in_flight_error(
     world: &World,
     from: ProcessId,
     to: ProcessId,
-    wanted: Token<'_>,
+    description: Token<'_>,
 ) -> ActionError {
-    let mut near = Vec::new();
-    for (envelope, _) in world.network().distinct() {
-        if envelope.from == from || envelope.to == to {
-            near.push(format_envelope(envelope, world));
-        }
-    }
-    let name = match wanted.text {
-        "" => "a message".to_owned(),
+    let wanted = match description.text {
+        "" => "message".to_owned(),
         text => quote(text),
     };
-    let near = if near.is_empty() {
-        "nothing".to_owned()
-    } else {
-        format_quoted_list(near)
-    };
-    let what = format!(
-        "{name} from {from} to {to} is not in flight; in flight from {from} or to {to}: {near}"
-    );
-    ActionError::new(wanted.column, what)
-}
-
-/// The first few of them, in quotes.
-fn format_quoted_list(mut texts: Vec<String>) -> String {
-    let others = texts.len().saturating_sub(MAX_LISTED_MESSAGES);
-    texts.truncate(MAX_LISTED_MESSAGES);
-    let mut list: Vec<String> = texts.iter().map(|text| quote(text)).collect();
-    if others > 0 {
-        list.push(format!("and {others} more"));
+    let related: Vec<String> = world
+        .network()
+        .distinct()
+        .filter(|(envelope, _)| envelope.from == from || envelope.to == to)
+        .map(|(envelope, _)| format_envelope(envelope, world))
+        .collect();
+    let mut message = format!("no {wanted} is in flight from {from} to {to}");
+    if !related.is_empty() {
+        message.push_str(&format!("; try {}", format_quoted_list(&related)));
     }
-    list.join(", ")
+    ActionError::new(description.column, message)
 }
 
-/// Reads a process's name. Whether it is part of the cluster is not asked here.
-pub(crate) fn parse_process(token: Token<'_>, expected: &str) -> Result<ProcessId, ActionError> {
-    token.text.parse().map_err(|_| token.unexpected(expected))
+fn format_quoted_list(texts: &[String]) -> String {
+    let shown = texts.iter().take(MAX_LISTED_MESSAGES);
+    let list = shown.map(|text| quote(text)).collect::<Vec<_>>().join(", ");
+    match texts.len().saturating_sub(MAX_LISTED_MESSAGES) {
+        0 => list,
+        omitted => format!("{list} or {omitted} more"),
+    }
 }

@@ -1,12 +1,11 @@
-//! The action language and the RON formats: parsing, printing, and errors that say where and what
-//! to do.
+//! The action language, scenario and lesson files, and their diagnostics.
 //!
-//! [`parse_action`] turns one line into a [`crate::sim::Action`] of a world, [`action_text`]
-//! prints it again; [`Scenario`] is the scenario file, [`Lesson`] the lesson file. Every format is
-//! loaded through [`parse_ron`], so that every file's errors look alike. Texts come in as `&str`:
-//! where they come from is not known here.
+//! - [`parse_actions`] turns typed input into [`Action`](crate::sim::Action)s, and
+//!   [`format_action`] turns an action back into text.
+//! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`], which
+//!   keeps the source positions that a [`FileError`] reports.
 //!
-//! Architecture invariant: no file, no clock and no user interface is known here.
+//! This module works on strings and does no I/O. `paxoscope help formats` prints the reference.
 
 mod action;
 mod config_option;
@@ -19,23 +18,29 @@ mod merge;
 mod message;
 mod option_change;
 mod page;
+mod position;
 mod predicate;
 mod ron_file;
+mod ron_reader;
 mod scenario;
+mod script;
 mod setup_fields;
 
-pub use action::{format_action, parse_action, parse_actions, parse_proposal, parse_request};
+pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
+#[cfg(feature = "terminal")]
 pub(crate) use did_you_mean::did_you_mean;
 #[cfg(feature = "terminal")]
 pub(crate) use error::escape_unprintable;
-pub use error::{ActionError, FileError, Position};
+pub use error::{ActionError, FileError};
 pub(crate) use error::{is_unprintable, suggestion};
 pub use lesson::{Lesson, Track, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
 pub use message::format_message;
-pub use page::{Alternative, DeadEnd, LinkedScreen, Page, PageChoice};
+pub use page::{Alternative, DeadEnd, LinkedScreen, Page, PageChoice, RunStart};
+pub use position::Position;
 pub use predicate::{SourcePredicate, format_predicate};
 pub use ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};
 pub use scenario::{Branch, RunStep, Scenario, StepError};
+pub use script::parse_actions;
 pub use setup_fields::{ClusterSpec, ClusterSpecError};

@@ -1,188 +1,163 @@
 //! The pages of a lesson file.
 
-use ron::value::RawValue;
-use serde::{Deserialize, Deserializer};
+use serde::Deserialize;
 
 use crate::narration::Wording;
 use crate::protocol::{Cluster, ProtocolConfig};
 use crate::sim::Setup;
 
-use super::error::{quote, suggestion};
 use super::predicate::SourcePredicate;
-use super::ron_file::{SourceLine, Spanned, error_at, parse_part, place_of};
+use super::ron_file::{SourceLine, Spanned};
 
-/// One page of a lesson. What it has decides what happens on it: words; steps; futures; a
-/// question; a task.
+/// One page of a lesson: text, a demonstration, alternative runs, a question or a task.
+///
+/// The fields that are present determine what the page does. The name in front of a page in the
+/// file (`Say`, `Do`, `Or`, `Ask`, `Try` or `Dare`) only helps the reader.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(remote = "Self", deny_unknown_fields, default)]
+#[serde(rename = "Say|Do|Or|Ask|Try|Dare", deny_unknown_fields, default)]
 pub struct Page {
-    /// Its headline; of a task, the goal.
+    /// The heading. For a task, it states the goal.
     pub title: SourceLine,
-    /// Its words; may be empty where there is a question.
+    /// The body text, in Markdown. It may be empty if the page asks a question.
     pub say: SourceLine,
-    /// For the lecturer only: what to say, what to ask the class.
+    /// Speaker notes, which only the lecturer sees.
     pub notes: Option<SourceLine>,
-    /// The page of the program that opens by itself.
+    /// A screen that opens automatically with this page.
     pub opens: Option<LinkedScreen>,
-    /// The title of an earlier page: this one begins where that one began, not where the page
-    /// before it ended.
+    /// The title of an earlier page whose starting state this page reuses. By default, a page
+    /// starts where the previous one ended.
     pub from: Option<SourceLine>,
-    /// The title is a question that people ask, and these are other words that find it:
-    /// `livelock, duel`. The words below it are the answer.
+    /// Comma-separated search keywords, such as `livelock, duel`. They make the page an FAQ entry.
     pub found_by: SourceLine,
-    /// What classes ask here, as titles of such pages: `f` lists these questions first.
+    /// The titles of FAQ entries to list first while this page is shown.
     pub asked: Vec<SourceLine>,
-    /// A new run begins here.
+    /// A new run that starts on this page.
     pub start: Option<RunStart>,
-    /// Steps that are taken before it, without a word.
+    /// Actions applied silently before the page is shown.
     pub setup: Vec<SourceLine>,
-    /// What is in sight, if it is something else than in the whole lesson; see
-    /// [`crate::narration::View`].
+    /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
     pub shows: Option<Vec<SourceLine>>,
-    /// Kinds of messages that aren't listed, if they are others than in the whole lesson.
+    /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
     pub hides: Option<Vec<SourceLine>>,
-    /// How messages are told from this page on, if in another way than before.
+    /// Switches between plain English and notation, from this page on.
     pub messages: Option<Wording>,
-    /// What the checker makes sure of after its steps: `A0.ballot_num: 0.1`. Of several futures,
-    /// after the one from which the lesson goes on.
+    /// Assertions about the state after `actions`, such as `A0.ballot_num: 0.1`. If the page has
+    /// alternatives, they apply to the one that the lesson continues from.
     pub expect: Vec<SourceLine>,
 
-    /// Its steps, one line of the action language each; of a task, those that solve it. With a
-    /// question they are taken once it is answered.
+    /// The actions to demonstrate, or the solution of a task. If the page asks a question, they
+    /// run once it has been answered.
     #[serde(alias = "solution")]
     pub actions: Vec<SourceLine>,
-    /// What the key that goes on does. The words come first then, and each press takes one step.
+    /// The label of the key that advances. If present, the text is shown first and each key press
+    /// applies one action.
     pub press: Option<SourceLine>,
-    /// Said after the last step.
+    /// Text shown after the last action.
     pub after: SourceLine,
-    /// A rule is missing in its run. Afterwards the first step that broke it is taken again, with
-    /// the rule in.
+    /// Whether to end by replaying the first faulty step with the injected bug disabled.
     pub puts_rule_back: bool,
-    /// The run forks: two futures or more.
+    /// Two or more ways in which the run can continue.
     pub alternatives: Vec<Alternative>,
-    /// From where the lesson goes on: the name of a future (the first one), or of a task
-    /// `solution` (the default) or `start`.
+    /// The state that the next page continues from: the name of an alternative (default: the
+    /// first), or for a task either `solution` (the default) or `start`.
     pub then: Option<SourceLine>,
 
-    /// A question. After a task it's asked once that is solved.
+    /// A multiple-choice question. On a task page, it is asked once the task is solved.
     pub ask: SourceLine,
-    /// Two or more, of which one is right.
+    /// Two or more answers to `ask`, exactly one of which is marked `right`.
     pub choices: Vec<PageChoice>,
-    /// No answer is wrong: the right choice is only how the story goes on.
+    /// Whether `ask` is a poll, in which `right` only marks how the lesson continues.
     pub opinion: bool,
-    /// The question is whether something is chosen, so nothing on the screen tells it until it is
-    /// answered.
+    /// Whether to hide what is chosen until the question has been answered.
     pub hides_chosen: bool,
 
-    /// A task: what the learner must reach.
+    /// The state that the learner must reach. It makes the page a task.
     pub goal: Option<SourcePredicate>,
-    /// The goal can't be reached, and the checker proves it: this ends the page.
+    /// The condition that ends a task whose goal is deliberately unreachable. Validating the lesson
+    /// confirms by search that it is.
     pub ends: Option<SourcePredicate>,
-    /// The verbs that may be used, and how often: `elect=2`. None named: all but `rule`.
+    /// The verbs that the learner may use, with optional limits such as `elect=2`. If empty, every
+    /// verb except `rule` is allowed.
     pub allow: Vec<SourceLine>,
-    /// The verbs that may not be used.
+    /// The verbs that the learner may not use.
     pub without: Vec<SourceLine>,
-    /// How many deliveries it may take.
+    /// Maximum number of messages that the learner may deliver.
     pub max_deliveries: Option<Spanned<u16>>,
-    /// Where the goal can't be reached any more, and why.
+    /// States from which the goal is no longer reachable.
     pub dead_ends: Vec<DeadEnd>,
-    /// Given one by one; the last one is nearly the solution.
+    /// Hints, revealed one at a time. The last one should nearly give the solution away.
     pub hints: Vec<SourceLine>,
 }
 
-/// A page of the program that a lesson can open.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum LinkedScreen {
-    /// Paxos, to be put together from its rules.
-    Build,
-    /// What a sale costs.
-    Costs,
-    /// The whole program.
-    Program,
-}
-
-/// The words that a page can begin with. They are for the file's readers.
-const PAGE_KINDS: [&str; 6] = ["Say", "Do", "Or", "Ask", "Try", "Dare"];
-
-impl<'de> Deserialize<'de> for Page {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        #[derive(Deserialize)]
-        #[serde(transparent)]
-        struct Fields(#[serde(with = "Page")] Page);
-
-        let text = <&RawValue>::deserialize(deserializer)?.trim().get_ron();
-        let end_of_kind = text.find(|char: char| !char.is_alphanumeric());
-        let (kind, fields) = text.split_at(end_of_kind.unwrap_or(text.len()));
-        if !PAGE_KINDS.contains(&kind) {
-            let what = format!(
-                "unknown name {}{}",
-                quote(kind),
-                suggestion(kind, PAGE_KINDS)
-            );
-            return Err(error_at(place_of(text), &what));
-        }
-        parse_part(fields).map(|Fields(page)| page)
-    }
-}
-
 impl Page {
-    /// Whether it answers a question that people ask.
+    /// Returns `true` if the page is listed in the FAQ.
     pub fn is_faq_entry(&self) -> bool {
         !self.found_by.text.is_empty()
     }
 
-    /// Whether its words come before its futures, so that one can guess what happens.
+    /// Returns `true` if text precedes the alternatives, so that the class can predict them.
     pub fn has_intro_before_alternatives(&self) -> bool {
         !self.alternatives.is_empty() && !self.say.text.is_empty()
     }
 
-    /// Which of its futures has this name.
+    /// Returns the index of the alternative called `name`.
     pub fn alternative_index(&self, name: &SourceLine) -> Option<usize> {
-        self.alternatives
-            .iter()
-            .position(|future| future.name == *name)
+        let mut alternatives = self.alternatives.iter();
+        alternatives.position(|alternative| alternative.name == *name)
     }
 
-    /// What is missing, if it has a part that means nothing alone.
+    /// Returns an error message if the page has a field that requires another, missing field.
     pub(super) fn missing_field_error(&self) -> Option<&'static str> {
-        let has_ask = !self.ask.text.is_empty();
+        let has_question = !self.ask.text.is_empty();
         let has_choices = !self.choices.is_empty();
         if self.goal.is_none() && self.has_task_fields() {
             Some("a task needs a `goal`")
-        } else if has_choices && !has_ask {
+        } else if has_choices && !has_question {
             Some("the `choices` need a question: add `ask`")
-        } else if has_ask && !has_choices {
+        } else if has_question && !has_choices {
             Some("a question needs `choices`")
         } else {
             None
         }
     }
 
-    /// Whether it has something that only a task has, besides its goal.
     fn has_task_fields(&self) -> bool {
-        let has_lines =
-            !self.hints.is_empty() || !self.allow.is_empty() || !self.dead_ends.is_empty();
-        has_lines || self.ends.is_some() || self.max_deliveries.is_some()
+        !self.hints.is_empty()
+            || !self.allow.is_empty()
+            || !self.dead_ends.is_empty()
+            || self.ends.is_some()
+            || self.max_deliveries.is_some()
     }
 }
 
-/// How a run begins.
+/// A screen that a lesson page can open.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LinkedScreen {
+    /// The Build Paxos exercise.
+    Build,
+    /// The message counts and delays of the run.
+    Costs,
+    /// The complete pseudocode.
+    Program,
+}
+
+/// The start of a new run in the middle of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RunStart {
-    /// The processes that take part.
+    /// The number of processes of each role.
     pub cluster: Cluster,
-    /// The rules at the beginning.
+    /// The initial protocol options.
     pub rules: ProtocolConfig,
-    /// The actions that lead to where its first page begins.
+    /// Actions applied silently before the run's first page.
     pub setup: Vec<SourceLine>,
-    /// What commands are called in this run, if not as in the whole lesson.
+    /// Overrides [`Lesson::labels`](super::Lesson::labels) for this run, unless it is empty.
     pub labels: Vec<SourceLine>,
 }
 
 impl RunStart {
-    /// The state before its first action.
+    /// Returns the cluster and options from which the run's initial state is built.
     pub fn run_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster,
@@ -192,42 +167,42 @@ impl RunStart {
     }
 }
 
-/// One of the futures of a run.
+/// One of several ways in which a page's run can continue.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Alternative {
-    /// A few words.
+    /// A short label, which [`Page::then`] can refer to.
     pub name: SourceLine,
-    /// What is said when it is shown.
+    /// Text shown with this alternative.
     #[serde(default)]
     pub say: SourceLine,
-    /// One line of the action language each.
+    /// The actions of this alternative.
     pub actions: Vec<SourceLine>,
-    /// What the checker makes sure of, as in a page.
+    /// Assertions about the state after `actions`.
     #[serde(default)]
     pub expect: Vec<SourceLine>,
 }
 
-/// One of the answers to a question.
+/// An answer to a page's multiple-choice question.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PageChoice {
-    /// The choice.
+    /// The answer as it is shown.
     pub text: SourceLine,
-    /// Whether it is the right one.
+    /// Whether this is the correct answer.
     #[serde(default)]
     pub right: bool,
-    /// Why it is right, or why it is wrong.
+    /// The explanation shown when the learner picks this answer.
     #[serde(default)]
     pub why: SourceLine,
 }
 
-/// Where a task's goal can't be reached any more.
+/// A situation in which a task can no longer be solved.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DeadEnd {
-    /// What holds there.
+    /// The condition that identifies the situation.
     pub when: SourcePredicate,
-    /// Why, in a sentence.
+    /// The explanation shown to the learner.
     pub say: SourceLine,
 }

@@ -1,5 +1,4 @@
-//! The scenario file: how a run begins, and its actions. A saved run is one, too, with all its
-//! branches.
+//! The scenario file format: a setup and a list of actions. Saved runs use it too, with branches.
 
 use std::sync::Arc;
 
@@ -8,57 +7,61 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, ProtocolConfig};
-use crate::sim::{ClientRequest, InitialCommand, InitialProposal, Setup, World};
+use crate::sim::{ClientRequest, Setup, World};
 
-use super::action::{parse_proposal, parse_request};
-use super::error::{ActionError, FileError, Position, is_unprintable, quote};
-use super::ron_file::{FormatVersion, SourceLine, Spanned, parse_ron, ron_options};
+use super::action::{format_proposal, parse_proposal, parse_request};
+use super::error::{ActionError, FileError, is_unprintable, quote};
+use super::position::Position;
+use super::ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};
+use super::ron_reader::ron_options;
 
-/// A scenario: how a run begins and what happens in it.
+/// A parsed scenario file.
+///
+/// Its actions are still text, because they can only be resolved against the state in which they
+/// run. [`RunTree`](crate::timeline::RunTree) does that.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Scenario {
-    /// What it is called; one line.
+    /// A one-line title.
     pub title: String,
-    /// How the run begins.
+    /// The cluster, the protocol options, the workload and the initial proposals.
     pub setup: Setup,
-    /// What the screen calls the commands A, B, C …: `Ann`, `Bob`. Files keep the letters.
+    /// Display names for the commands A, B, C and so on. Actions always use the letters.
     pub labels: Vec<String>,
-    /// One line of the action language each; shared, because a long run is saved every second.
-    /// This is run 0.
+    /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
     pub actions: Vec<Arc<SourceLine>>,
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
-    /// The step that was shown when it was saved.
+    /// The step that was on screen when the run was saved.
     pub at: Option<RunStep>,
 }
 
-/// A run that leaves an earlier one.
+/// A run that forks from an earlier one.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Branch {
-    /// The number of the run that it leaves.
+    /// The number of the parent run.
     pub run: usize,
-    /// After which step it leaves that run. Steps are counted from the start, also in branches.
+    /// The last step shared with the parent, counted from the start of the main run.
     pub after: u32,
-    /// Its name; one line, or empty.
+    /// A one-line name, or an empty string.
     #[serde(default)]
     pub title: String,
-    /// What follows, one line of the action language each.
+    /// The actions after the fork.
     #[serde(deserialize_with = "deserialize_action_lines")]
     pub actions: Vec<Arc<SourceLine>>,
 }
 
-/// A step of a run.
+/// A position in a tree of runs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RunStep {
-    /// The number of the run.
+    /// The number of the run: 0 for the main run, and 1 for the first branch.
     pub run: usize,
-    /// The number of the step, counted from the start; 0 is the state before step 1.
+    /// The step number, counted from the start of the main run. Step 0 is the initial state.
     pub step: u32,
 }
 
-/// The file as it stands. Only what differs from the default is written.
+/// The serialized form of a [`Scenario`]. Fields with default values are omitted.
 #[derive(Serialize, Deserialize)]
 #[serde(rename = "Scenario", deny_unknown_fields)]
 struct ScenarioFile {
@@ -99,7 +102,7 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// Lines of the action language: unlike the texts of a lesson they have no marks.
+/// Reads strings with their positions, without the Markdown handling of [`SourceLine`].
 fn deserialize_action_lines<'de, D: Deserializer<'de>, L: From<SourceLine>>(
     deserializer: D,
 ) -> Result<Vec<L>, D::Error> {
@@ -109,8 +112,11 @@ fn deserialize_action_lines<'de, D: Deserializer<'de>, L: From<SourceLine>>(
 }
 
 impl Scenario {
-    /// Reads a scenario file. Everything about it is checked but its actions, which need their
-    /// worlds.
+    /// Parses and validates a scenario, except for its actions. `file` is used in error messages.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if `text` is malformed or describes an invalid setup.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         let parsed: ScenarioFile = parse_ron(file, text)?;
         let setup = Setup {
@@ -120,8 +126,9 @@ impl Scenario {
             proposals: parse_lines(file, "proposal", &parsed.proposals, parse_proposal)?,
         };
         if let Err(error) = World::new(&setup) {
-            let at = setup_error_position(&setup, parsed.cluster.position, parsed.rules.position);
-            return Err(FileError::new(file, at, error.to_string()));
+            let position =
+                setup_error_position(&setup, parsed.cluster.position, parsed.rules.position);
+            return Err(FileError::new(file, position, error.to_string()));
         }
         let mut scenario = Self {
             title: parsed.title,
@@ -135,7 +142,7 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// Leaves out of all names for people what can't be shown: no file may have that.
+    /// Removes unprintable characters, which [`parse_ron`] would reject, from titles and labels.
     fn sanitize_names(&mut self) {
         sanitize(&mut self.title);
         for label in &mut self.labels {
@@ -146,26 +153,31 @@ impl Scenario {
         }
     }
 
-    /// The title, the names of the branches and the last step of a saved run, for a list. The
-    /// steps are left out, which is quick also for long runs.
+    /// Parses only the title, the branch names and the saved position, for listing saved runs.
+    ///
+    /// This is fast even for long runs written by [`Self::to_ron`].
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if `text` is malformed outside its lists of actions.
     pub fn parse_summary(file: &str, text: &str) -> Result<Self, FileError> {
-        // In a saved run each of them has a line of its own.
-        let lines = text.split_inclusive('\n');
-        let short: String = lines
-            .filter(|line| !line.starts_with("        \""))
+        // `to_ron` puts each action on a line of its own, so those lines can be skipped unparsed.
+        let without_actions: String = text
+            .split_inclusive('\n')
+            .filter(|line| !line.trim_start().starts_with('"'))
             .collect();
-        let parsed: ScenarioFile = parse_ron(file, &short)?;
-        let mut outline = Self {
+        let parsed: ScenarioFile = parse_ron(file, &without_actions)?;
+        let mut summary = Self {
             title: parsed.title,
             branches: parsed.branches,
             at: parsed.at,
             ..Self::default()
         };
-        outline.sanitize_names();
-        Ok(outline)
+        summary.sanitize_names();
+        Ok(summary)
     }
 
-    /// How the screen shows it.
+    /// Returns the display settings for this scenario.
     pub fn view_options(&self) -> ViewOptions {
         ViewOptions {
             command_labels: self.labels.clone(),
@@ -173,7 +185,8 @@ impl Scenario {
         }
     }
 
-    /// The scenario's file. Parsed, it is an equal scenario again.
+    /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
+    #[expect(clippy::missing_panics_doc, reason = "serialization cannot fail")]
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
         scenario.sanitize_names();
@@ -193,16 +206,15 @@ impl Scenario {
             branches: scenario.branches,
             at: scenario.at,
         };
-        let pretty = PrettyConfig::new().depth_limit(2).new_line("\n");
-        match ron_options().to_string_pretty(&file, pretty) {
-            Ok(text) => format!("Scenario{text}\n"),
-            // Strings and numbers always print.
-            Err(_) => String::new(),
-        }
+        let pretty = PrettyConfig::new().new_line("\n");
+        let text = ron_options().to_string_pretty(&file, pretty);
+        format!(
+            "Scenario{}\n",
+            text.expect("a scenario has only strings, numbers and lists")
+        )
     }
 }
 
-/// A name for people without what can't be shown.
 fn sanitize(name: &mut String) {
     *name = name
         .replace(char::is_whitespace, " ")
@@ -211,7 +223,7 @@ fn sanitize(name: &mut String) {
 
 fn parse_lines<T>(
     file: &str,
-    sort: &str,
+    kind: &str,
     lines: &[SourceLine],
     parse: impl Fn(&str) -> Result<T, ActionError>,
 ) -> Result<Vec<T>, FileError> {
@@ -220,17 +232,17 @@ fn parse_lines<T>(
         match parse(&line.text) {
             Ok(value) => parsed.push(value),
             Err(error) => {
-                let what = format!("{sort} {}, {}: {error}", index + 1, quote(&line.text));
-                return Err(FileError::new(file, line.position, what));
+                let message = format!("{kind} {}, {}: {error}", index + 1, quote(&line.text));
+                return Err(FileError::new(file, line.position, message));
             }
         }
     }
     Ok(parsed)
 }
 
-/// Of the rules and the cluster the one to blame for a setup that can be no world: what does not
-/// go with the usual rules either is the cluster's fault. What the file leaves out has no place,
-/// and no fault.
+/// Returns the position to report for an invalid `setup`: that of its `cluster` or its `rules`.
+///
+/// If the file has both, the rules are blamed only if the setup is valid with the default rules.
 pub(super) fn setup_error_position(setup: &Setup, cluster: Position, rules: Position) -> Position {
     if cluster == Position::default() {
         return rules;
@@ -238,120 +250,31 @@ pub(super) fn setup_error_position(setup: &Setup, cluster: Position, rules: Posi
     if rules == Position::default() {
         return cluster;
     }
-    let usual = Setup {
+    let with_default_rules = Setup {
         config: ProtocolConfig::default(),
         ..setup.clone()
     };
-    match World::new(&usual) {
+    match World::new(&with_default_rules) {
         Ok(_) => rules,
         Err(_) => cluster,
     }
 }
 
-fn format_proposal(proposal: &InitialProposal) -> String {
-    let InitialProposal {
-        leader,
-        slot,
-        command,
-    } = proposal;
-    match command {
-        InitialCommand::New(op) => format!("{leader} {slot} {op}"),
-        InitialCommand::Existing(id) => format!("{leader} {slot} {id}"),
-    }
-}
-
-/// An action that could not be done.
+/// An action in a file that could not be parsed or was not enabled.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("action {number}, {}: {reason}", quote(&.line.text))]
-#[allow(missing_docs)]
 pub struct StepError {
-    /// The action's place in the file, the first being 1.
+    /// The index of the action in its list, starting at 1.
     pub number: usize,
+    /// The text and position of the action.
     pub line: SourceLine,
-    /// Why it could not be done.
+    /// The message of the underlying error.
     pub reason: String,
 }
 
 impl StepError {
-    /// The same as an error of this file.
+    /// Converts this error to one that points at the action in `file`.
     pub fn to_file_error(&self, file: &str) -> FileError {
         FileError::new(file, self.line.position, self.to_string())
-    }
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use super::*;
-    use crate::syntax::error::is_unprintable;
-
-    #[test]
-    fn an_outline_has_all_but_the_steps() {
-        let text = r#"(format: 1, title: "Two leaders", actions: ["elect L0", "elect L1"], branches: [
-            (run: 0, after: 1, title: "Ann first", actions: ["crash L0"])], at: (run: 1, step: 2))"#;
-        let run = Scenario::parse("run", text).unwrap();
-        let outline = Scenario::parse_summary("run", &run.to_ron()).unwrap();
-        assert_eq!((&outline.title, outline.at), (&run.title, run.at));
-        assert_eq!(
-            (outline.branches[0].title.as_str(), outline.actions.len()),
-            ("Ann first", 0)
-        );
-    }
-
-    #[test]
-    fn a_run_opens_again_whatever_its_name_is() {
-        for name in [
-            "Ελλάδα",
-            "Москва",
-            "ქართული",
-            "Հայերեն",
-            "עברית",
-            "العربية",
-            "می\u{200c}خواهم",
-            "हिन्दी क्\u{200d}ष",
-            "বাংলা",
-            "தமிழ்",
-            "తెలుగు",
-            "ಕನ್ನಡ",
-            "മലയാളം",
-            "සිංහල",
-            "ไทย",
-            "ລາວ",
-            "ខ្មែរ",
-            "မြန်မာ",
-            "አማርኛ",
-            "中文",
-            "日本語",
-            "한국어",
-            "👩\u{200d}💻 🏳️\u{200d}🌈",
-            "a \"quote\" \\ {#}",
-            "//",
-            "",
-        ] {
-            let branch = Branch {
-                title: name.to_owned(),
-                ..Branch::default()
-            };
-            let run = Scenario {
-                title: name.to_owned(),
-                labels: vec![name.to_owned()],
-                branches: vec![branch],
-                ..Scenario::default()
-            };
-            assert_eq!(Scenario::parse("run", &run.to_ron()).unwrap(), run);
-        }
-        // What can't be shown is left out.
-        let title: String = (0..0x1_0000).filter_map(char::from_u32).collect();
-        let run = Scenario {
-            labels: vec!["so\u{ad}ft\ttab\u{1b}".to_owned()],
-            title,
-            ..Scenario::default()
-        };
-        let read = Scenario::parse("run", &run.to_ron()).unwrap();
-        assert_eq!(
-            (read.labels[0].as_str(), read.title.contains(is_unprintable)),
-            ("soft tab", false)
-        );
-        assert_eq!(read.to_ron(), run.to_ron());
     }
 }

@@ -3,7 +3,7 @@
 use crate::common::playback::Play as _;
 use paxoscope::checker::{BreadthFirstSearch, Goal, LimitKind, Query, SearchLimits, SearchOutcome};
 use paxoscope::protocol::ProcessId;
-use paxoscope::sim::{Action, Setup, State};
+use paxoscope::sim::{Action, ActionKind, Setup, State};
 use paxoscope::syntax::{Scenario, parse_ron};
 
 use crate::checker::stateright_model::{BIG, by_stateright, ends, faults};
@@ -297,20 +297,17 @@ fn a_third_election_finds_what_two_do_not() {
     assert_eq!(length(BreadthFirstSearch::new(&start, asked)), Some(7));
     let mut two = BreadthFirstSearch::new(&start, question(Goal::AgreementViolated, ""));
     assert_eq!(two.run_to_completion(), SearchOutcome::Exhausted);
-    let usual = Query::new(&start, Goal::AgreementViolated)
-        .budget
-        .to_string();
-    assert!(usual.contains("3 elections"), "{usual}");
+    let default_budget = Query::new(&start, Goal::AgreementViolated).budget;
+    assert_eq!(default_budget.remaining(ActionKind::Elect), Some(3));
 }
 
 #[test]
-fn a_search_that_was_stopped_says_how_far_it_got() {
+fn completed_depth_counts_only_fully_checked_levels() {
     let start = State::new(&setup(BIG)).unwrap();
-    let mut search = BreadthFirstSearch::new(&start, Query::new(&start, find("Chosen(2, _)")));
-    search.advance(600);
-    let answer = search.describe_not_found("No: nothing leads there", "leads there");
-    assert!(
-        answer.starts_with("Not known: no run of up to "),
-        "{answer}"
-    );
+    let mut query = question(never(), "");
+    // Levels 0 to 2 have 1 + 6 + 24 states, so this stops partway through level 3.
+    query.limits.max_states = Some(40);
+    let mut search = BreadthFirstSearch::new(&start, query);
+    search.run_to_completion();
+    assert_eq!(search.completed_depth(), 2);
 }

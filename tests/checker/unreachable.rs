@@ -231,7 +231,7 @@ fn doubted(seed: u64) -> bool {
     } else {
         2
     };
-    let answer = search.describe_not_found("no", "leads there");
+    let assumptions = search.assumptions();
     // An answer that names restarts means no more than it names.
     let is_named = |verb: &ActionKind| search.query().budget.allows(*verb);
     let named = [
@@ -248,7 +248,7 @@ fn doubted(seed: u64) -> bool {
         FREE.to_owned()
     };
     let allowed = budget(&format!("{free},request,elect={elections}"));
-    if answer.contains("if no replica restarts") {
+    if assumptions.no_replica_restarts {
         unchanged.extend(
             state
                 .world
@@ -263,7 +263,7 @@ fn doubted(seed: u64) -> bool {
         |state| goal.is_reached_in(state),
         (&allowed, &unchanged),
     ) {
-        panic!("seed {seed}: {asked}: {answer}\nafter {steps:?}\nbut {run:?}");
+        panic!("seed {seed}: {asked}: {assumptions:?}\nafter {steps:?}\nbut {run:?}");
     }
     true
 }

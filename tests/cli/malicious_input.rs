@@ -36,7 +36,7 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "deep lists",
             format!("{HEAD}pages: {}", deep("[", "]")),
-            "recursion limit",
+            "expected `Say`",
         ),
         (
             "deep unclosed",
@@ -71,7 +71,7 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "a megabyte of text",
             say_this(&megabyte),
-            "longer than 1024 kB",
+            "at most 1024 KiB",
         ),
         (
             "a long title",
@@ -115,7 +115,7 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "a written escape",
             say_this("\\u{1b}[2J\\u{7}"),
-            "control characters",
+            "control character",
         ),
         (
             "an escape in a name",
@@ -131,20 +131,20 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "written and turned around",
             say_this("\\u{202e}drow"),
-            "control characters",
+            "control character",
         ),
         ("a null", say_this("\0"), "\\u{0}"),
         (
             "an id that is a path",
             lesson(say).replace("\"x\", title", "\"../../x\", title"),
-            "typed on the command line",
+            "invalid id",
         ),
         ("nothing", String::new(), ""),
         ("half", "Lesson(".to_owned(), ""),
         (
             "an action",
             lesson("Do(title: \"T\", say: \"S.\", actions: [\"deliver \\u{1b}[2J\"])"),
-            "control characters",
+            "control character",
         ),
     ]
 }

@@ -300,7 +300,7 @@ fn what_is_wrong_is_said_with_advice() {
         ),
         ("A0>L0 p1b(0.0, [])", "A0>L0 p1b(0.2, [])", "in flight"),
         ("\"deliver L0>A0 p1a(0.0)\"", "\"heal\"", "not partitioned"),
-        ("Say(", "Sya(", "unknown name `Sya`: expected `Say`"),
+        ("Say(", "Sya(", "did you mean `Say`?"),
         ("goal: Chosen(1, \"A\"),", "", "a task needs a `goal`"),
         (
             "then: \"it is lost\"",
@@ -314,11 +314,7 @@ fn what_is_wrong_is_said_with_advice() {
         ),
         (SLIDE, "hides: [\"p3\"],", "`hides` has no entry \"p3\""),
         (SLIDE, "opens: votes,", "unknown name `votes`"),
-        (
-            "id: \"my-lesson\"",
-            "id: \"My lesson\"",
-            "typed on the command line",
-        ),
+        ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
         ("format: 1", "format: 2", "expected format 1"),
         (
@@ -334,7 +330,7 @@ fn what_is_wrong_is_said_with_advice() {
         (
             "\"A leader runs\"",
             "\"A \\u{1b}[2Jleader\"",
-            "control characters",
+            "control character",
         ),
     ] {
         let found = said_after(old, new);

@@ -1,45 +1,33 @@
-//! The action language: what can be said, and what is answered to what cannot.
+//! Parsing and formatting of single actions.
 
-// Helpers of tests are tests too, which clippy does not see.
-
-use crate::common::playback::Play as _;
 use paxoscope::protocol::MessageKind;
-use paxoscope::sim::World;
 use paxoscope::sim::rng::Rng;
-use paxoscope::syntax::{Scenario, format_action, parse_action, parse_ron};
+use paxoscope::syntax::{format_action, parse_action, parse_ron};
 
-/// The world after these actions.
-fn world_after(scenario: &str) -> World {
-    let scenario = Scenario::parse("test.ron", scenario).unwrap_or_else(|error| panic!("{error}"));
-    let mut run = scenario.run().expect("a world");
-    for step in run.by_ref() {
-        step.unwrap_or_else(|error| panic!("{error}"));
-    }
-    run.state().world.clone()
-}
-
-/// Two leaders ran; A0 has accepted a value of each; L0's commander was answered by a higher
-/// ballot.
-fn busy() -> World {
-    world_after(
-        r#"(format: 1, proposals: ["L0 1 put k1 v1"], actions: [
-            "elect L0", "deliver L0>A0", "deliver L0>A1", "deliver A0>L0", "deliver A1>L0",
-            "elect L1", "deliver L0>A0 p2a", "deliver L1>A0 p1a",
-            "deliver L1>A1 p1a", "deliver L0>A1 p2a", "request C0 put k2 v2", "deliver C0>R0",
-        ])"#,
-    )
-}
+use super::{busy_world, world_after};
 
 #[test]
-fn what_is_said_is_understood() {
-    let world = busy();
+fn actions_round_trip_through_their_canonical_text() {
+    let world = busy_world();
     let table = [
         ("request C0 put k1 v1", "request C0 put k1 v1"),
         ("  request\tC0  append k1 v)⟨ ", "request C0 append k1 v)⟨"),
         ("request C0 get k", "request C0 get k"),
         ("request C0 noop", "request C0 noop"),
         ("request C0 B", "request C0 B"),
+        ("Put k1 v1", "request C0 put k1 v1"),
+        ("request Put k1 v1", "request C0 put k1 v1"),
+        ("Request c0 PUT Key Value", "request C0 put Key Value"),
+        ("GET k1", "request C0 get k1"),
+        ("request NOOP", "request C0 noop"),
         ("elect L1", "elect L1"),
+        ("ELECT l1", "elect L1"),
+        (
+            "Deliver l0>a2 P2A(0.0, 1, a)",
+            "deliver L0>A2 p2a(0.0, 1, A)",
+        ),
+        ("Crash a1", "crash A1"),
+        ("partition a2 a0|l1", "partition L1 | A0 A2"),
         ("deliver L0>A2 p1a(0.0)", "deliver L0>A2 p1a(0.0)"),
         ("deliver L0 > A2 p1a( 0.0 )", "deliver L0>A2 p1a(0.0)"),
         ("deliver L0→A2 p1a", "deliver L0>A2 p1a(0.0)"),
@@ -99,25 +87,21 @@ fn what_is_said_is_understood() {
 }
 
 #[test]
-fn what_is_not_understood_is_answered_in_one_sentence() {
-    let world = busy();
+fn error_messages() {
+    let world = busy_world();
     let texts = [
         "",
         "delivr L0>A0",
-        "Elect L0",
         "explode A0",
         "L0>A2 p1a",
-        "put a b",
         "elect",
         "elect A0",
-        "elect l1",
         "elect L7x",
         "elect L300",
         "elect L0 now",
         "crash L01",
         "request C0",
         "request R0 put a b",
-        "request put a b",
         "request C0 putt a b",
         "request C0 put a",
         "request C0 put a b c",
@@ -151,17 +135,18 @@ fn what_is_not_understood_is_answered_in_one_sentence() {
         "rule stable -acceptor.acepted",
         "rule local xyzzy",
         "elect L0\nelect L1",
+        "put k a;b",
         "elect \u{1b}[2J",
     ];
-    let answer = |text: &&str| match parse_action(text, &world) {
-        Ok(action) => format!("{text:?}\n    UNDERSTOOD: {action:?}\n"),
+    let describe = |text: &&str| match parse_action(text, &world) {
+        Ok(action) => format!("{text:?}\n    ACCEPTED: {action:?}\n"),
         Err(error) => format!("{text:?}\n  {:>3} {error}\n", error.column),
     };
-    insta::assert_snapshot!(texts.iter().map(answer).collect::<String>());
+    insta::assert_snapshot!(texts.iter().map(describe).collect::<String>());
 }
 
 #[test]
-fn answers_to_two_commanders_that_read_the_same_say_for_which_command() {
+fn identical_looking_p2bs_are_told_apart_by_command() {
     let world = world_after(
         r#"(format: 1, rules: (stable: ["acceptor.ballot_num", "acceptor.accepted"]), actions: [
             "request C0 put k1 v1", "request C0 put k2 v2",
@@ -180,71 +165,13 @@ fn answers_to_two_commanders_that_read_the_same_say_for_which_command() {
     let error = parse_action("deliver A0>L0 p2b(0.0, 1)", &world).expect_err("two match");
     assert_eq!(
         error.to_string(),
-        "2 different messages from A0 to L0 match; write which: `p2b(0.0, 1, for A)`, `p2b(0.0, 1, for B)`"
+        "2 messages from A0 to L0 match; specify one of `p2b(0.0, 1, for A)`, `p2b(0.0, 1, for B)`"
     );
 }
 
 #[test]
-fn a_scenario_prints_and_is_the_same_again() {
-    let texts = [
-        "(format: 1)",
-        include_str!("../scenarios/worked_trace.ron"),
-        r##"Scenario(format: 1, title: "say \"x\" \\ ü", cluster: (clients: 0, acceptors: 5),
-            rules: (stable: [], first_slot: 0, window: 9, p2a: at_least, lower_p2b: exit, duplicate_request: answer),
-            proposals: ["L0 0 put k v", "L1 0 A", "L1 2 noop"],
-            actions: [r#"elect L0"#, /* a */ "elect\u{20}L1" // b
-            ])"##,
-    ];
-    for text in texts {
-        let scenario = Scenario::parse("one.ron", text).unwrap_or_else(|error| panic!("{error}"));
-        let printed = scenario.to_ron();
-        let again = Scenario::parse("two.ron", &printed)
-            .unwrap_or_else(|error| panic!("{error}\n{printed}"));
-        assert_eq!(again, scenario);
-        assert_eq!(again.to_ron(), printed);
-    }
-    let scenario = Scenario::parse("one.ron", texts[2]).expect("a scenario");
-    insta::assert_snapshot!(scenario.to_ron());
-}
-
-#[test]
-fn lines_know_where_they_stand() {
-    let text = "\u{feff}// first\n(format: 1, actions: [\n  \"elect L0\", // ü /* \n /* a /* b */ \"no\" */ r#\"elect \"L0\"\"#])";
-    let scenario = Scenario::parse("test.ron", text).expect("a scenario");
-    let places: Vec<_> = scenario
-        .actions
-        .iter()
-        .map(|line| (line.position.line, line.position.column))
-        .collect();
-    assert_eq!(places, [(3, 3), (4, 23)]);
-}
-
-#[test]
-fn a_goal_names_processes_that_are_there() {
-    let world = busy();
-    let check = |text| {
-        parse_ron::<paxoscope::sim::Predicate>("goal", text)
-            .unwrap()
-            .check_processes_exist(&world)
-            .map_err(|why| why.to_string())
-    };
-    assert_eq!(
-        check("All([Active(L1), Up(_), Accepted(A2, 7.1, 1, Z)])"),
-        Ok(())
-    );
-    assert_eq!(
-        check("Not(Up(A3))"),
-        Err("there is no A3: this cluster has A0 to A2".to_owned())
-    );
-    assert_eq!(
-        check("Any([Active(L0), Accepted(_, 0.9, 1, A)])"),
-        Err("there is no L9: this cluster has L0 to L1".to_owned())
-    );
-}
-
-#[test]
-fn whatever_is_asked_it_never_panics() {
-    let world = busy();
+fn random_input_never_panics() {
+    let world = busy_world();
     let mut rng = Rng::new(2);
     let pieces: Vec<&str> =
         r#"( ) [ ] , " _ 0 1 4294967296 0.0 9.9 A ZZZZ L0 A255 to for ⟨ é All Not Up InFlight BallotNum Sent AtLeast"#

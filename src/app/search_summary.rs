@@ -1,0 +1,85 @@
+//! Describes a search that did not reach its goal, without claiming more than it checked.
+
+use crate::checker::{Assumptions, BreadthFirstSearch, Budget, SearchOutcome};
+use crate::narration::join_with_and;
+use crate::sim::ActionKind;
+use crate::sim::format::pluralize;
+
+/// Describes `outcome`. If the search was exhaustive, the text starts with `verdict`, such as "No".
+pub(super) fn describe_unsuccessful_search(
+    search: &BreadthFirstSearch,
+    outcome: &SearchOutcome,
+    verdict: &str,
+) -> String {
+    let budget = describe_budget(search.query().budget);
+    if *outcome == SearchOutcome::Exhausted {
+        let assumptions = describe_assumptions(search.assumptions());
+        return format!("{verdict}: nothing leads there with {budget}{assumptions}.");
+    }
+    let steps = pluralize(search.completed_depth(), "step", "steps");
+    format!(
+        "Inconclusive: no run of up to {steps} leads there with {budget}. \
+         Only some longer runs were tried."
+    )
+}
+
+fn describe_assumptions(assumptions: Assumptions) -> &'static str {
+    match (
+        assumptions.no_replica_restarts,
+        assumptions.no_repeated_requests,
+    ) {
+        (false, false) => "",
+        (false, true) => " if no replica gets a request twice",
+        (true, false) => " if no replica restarts",
+        (true, true) => " if no replica restarts or gets a request twice",
+    }
+}
+
+/// Lists what `budget` allows, as in "1 restart and 3 elections".
+fn describe_budget(budget: Budget) -> String {
+    let mut allowances = Vec::new();
+    for kind in Budget::SEARCHED_KINDS {
+        let (singular, plural) = nouns(kind);
+        match budget.remaining(kind) {
+            Some(0) => {}
+            Some(count) => allowances.push(pluralize(count, singular, plural)),
+            None => allowances.push(format!("any number of {plural}")),
+        }
+    }
+    if allowances.is_empty() {
+        return "deliveries alone".to_owned();
+    }
+    join_with_and(allowances)
+}
+
+fn nouns(kind: ActionKind) -> (&'static str, &'static str) {
+    match kind {
+        ActionKind::Drop => ("dropped message", "dropped messages"),
+        ActionKind::Duplicate => ("duplicated message", "duplicated messages"),
+        ActionKind::Crash => ("crash", "crashes"),
+        ActionKind::Restart => ("restart", "restarts"),
+        ActionKind::Elect => ("election", "elections"),
+        ActionKind::Resend => ("resend", "resends"),
+        ActionKind::Timeout => ("timeout", "timeouts"),
+        ActionKind::Request => ("request", "requests"),
+        _ => ("other action", "other actions"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn budget_description_lists_each_allowance() {
+        let budget = Budget::default()
+            .with(ActionKind::Drop, Some(1))
+            .with(ActionKind::Elect, Some(2))
+            .with(ActionKind::Crash, None);
+        assert_eq!(
+            describe_budget(budget),
+            "1 dropped message, any number of crashes and 2 elections"
+        );
+        assert_eq!(describe_budget(Budget::default()), "deliveries alone");
+    }
+}

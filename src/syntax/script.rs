@@ -1,0 +1,221 @@
+//! Parses input that stands for several actions: `;`-separated statements, `deliver all`, and the
+//! round trips `phase1` and `phase2`.
+//!
+//! The meaning of a statement depends on the ones before it, so each action is tried on a copy of
+//! the world as soon as it is parsed.
+
+use crate::protocol::{AcceptorId, LeaderId, Message, Slot};
+use crate::sim::{Action, Envelope, Event, World};
+
+use super::action::{EXPECTED_LEADER, parse_action};
+use super::error::{ActionError, quote};
+use super::lexer::Lexer;
+use super::message::in_flight_on_link;
+
+/// Stops `deliver all` in a run that never settles, such as one with dueling leaders.
+const MAX_DELIVER_ALL_STEPS: usize = 2000;
+
+/// Parses statements separated by `;` or newlines into actions that can be applied to `world` in
+/// order.
+///
+/// Besides single actions, a statement can be:
+/// - `deliver all`, which delivers messages until none is deliverable;
+/// - `phase1 L1 A0 A1`, which delivers L1's latest `p1a` to A0 and A1, and then their replies;
+/// - `phase2 L1 A0 A1`, which does the same for `p2a`, or `phase2 L1 3 A0 A1` for slot 3 only.
+///
+/// # Errors
+///
+/// Returns an [`ActionError`] if `text` has no statement, or if any statement is malformed or not
+/// enabled when its turn comes. A caller therefore applies either all of the input or none of it.
+pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
+    let statements = split_statements(text);
+    if statements.is_empty() {
+        return parse_action("", world).map(|action| vec![action]);
+    }
+    let mut dry_run = DryRun {
+        world: world.clone(),
+        actions: Vec::new(),
+    };
+    for &(offset, statement) in &statements {
+        dry_run.run_statement(statement).map_err(|mut error| {
+            error.column += offset;
+            if statements.len() > 1 {
+                error.message = format!("in {}: {error}", quote(statement.trim()));
+            }
+            error
+        })?;
+    }
+    Ok(dry_run.actions)
+}
+
+/// Returns the non-blank statements of `text`, each with the number of characters before it.
+fn split_statements(text: &str) -> Vec<(usize, &str)> {
+    let mut statements = Vec::new();
+    let mut offset = 0;
+    for statement in text.split([';', '\n', '\r']) {
+        if !statement.trim().is_empty() {
+            statements.push((offset, statement));
+        }
+        offset += statement.chars().count() + 1;
+    }
+    statements
+}
+
+/// The requests that a round trip delivers.
+#[derive(Clone, Copy)]
+enum RoundTrip {
+    Phase1,
+    /// `None` stands for all slots.
+    Phase2(Option<Slot>),
+}
+
+impl RoundTrip {
+    fn includes(self, message: &Message) -> bool {
+        match (self, message) {
+            (Self::Phase1, Message::P1a { .. }) => true,
+            (Self::Phase2(slot), Message::P2a { pvalue }) => {
+                slot.is_none_or(|slot| slot == pvalue.slot)
+            }
+            _ => false,
+        }
+    }
+
+    fn not_in_flight_message(self, leader: LeaderId, acceptor: AcceptorId) -> String {
+        let link = format!("is in flight from {leader} to {acceptor}");
+        match self {
+            Self::Phase1 => format!("no p1a {link}; start phase 1 with `elect {leader}`"),
+            Self::Phase2(Some(slot)) => format!("no p2a for slot {slot} {link}"),
+            Self::Phase2(None) => {
+                format!("no p2a {link}; a leader sends one once it is active and has a proposal")
+            }
+        }
+    }
+}
+
+/// A scratch copy of the world, and the actions that have been applied to it.
+struct DryRun {
+    world: World,
+    actions: Vec<Action>,
+}
+
+impl DryRun {
+    fn run_statement(&mut self, statement: &str) -> Result<(), ActionError> {
+        let mut lexer = Lexer::new(statement)?;
+        let verb = lexer.next_token();
+        match verb.text.to_ascii_lowercase().as_str() {
+            "deliver" if lexer.peek().text.eq_ignore_ascii_case("all") => {
+                lexer.next_token();
+                lexer.expect_end()?;
+                self.deliver_all(verb.column)
+            }
+            "phase1" => {
+                let leader = self.parse_leader(&mut lexer)?;
+                self.run_round_trip(RoundTrip::Phase1, leader, &mut lexer)
+            }
+            "phase2" => {
+                let leader = self.parse_leader(&mut lexer)?;
+                let slot = lexer.peek().text.parse().ok();
+                if slot.is_some() {
+                    lexer.next_token();
+                }
+                self.run_round_trip(RoundTrip::Phase2(slot), leader, &mut lexer)
+            }
+            _ => {
+                let action = parse_action(statement, &self.world)?;
+                self.apply(action, verb.column).map(drop)
+            }
+        }
+    }
+
+    /// Applies and records `action`. If it is not enabled, the error points at `column`.
+    fn apply(&mut self, action: Action, column: usize) -> Result<Vec<Event>, ActionError> {
+        let events = self
+            .world
+            .apply(&action)
+            .map_err(|error| ActionError::new(column, error))?;
+        self.actions.push(action);
+        Ok(events)
+    }
+
+    /// Delivers in rounds: first everything that is deliverable now, then the replies, and so on.
+    fn deliver_all(&mut self, column: usize) -> Result<(), ActionError> {
+        if self.world.deliverable().next().is_none() {
+            return Err(ActionError::new(column, "no message can be delivered"));
+        }
+        let max_len = self.actions.len() + MAX_DELIVER_ALL_STEPS;
+        while self.actions.len() <= max_len {
+            let round: Vec<Envelope> = self.world.deliverable().cloned().collect();
+            if round.is_empty() {
+                return Ok(());
+            }
+            for envelope in round {
+                self.apply(Action::Deliver(envelope), column)?;
+            }
+        }
+        let message = format!("messages are still in flight after {MAX_DELIVER_ALL_STEPS} steps");
+        Err(ActionError::new(column, message))
+    }
+
+    fn parse_leader(&self, lexer: &mut Lexer<'_>) -> Result<LeaderId, ActionError> {
+        let column = lexer.peek().column;
+        let leader = lexer.expect_node(EXPECTED_LEADER)?;
+        self.world
+            .check_exists(leader)
+            .map_err(|error| ActionError::new(column, error))?;
+        Ok(leader)
+    }
+
+    /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
+    fn run_round_trip(
+        &mut self,
+        round_trip: RoundTrip,
+        leader: LeaderId,
+        lexer: &mut Lexer<'_>,
+    ) -> Result<(), ActionError> {
+        let mut replies = Vec::new();
+        loop {
+            let column = lexer.peek().column;
+            let acceptor = lexer.expect_node("an acceptor, such as `A0`")?;
+            self.world
+                .check_exists(acceptor)
+                .map_err(|error| ActionError::new(column, error))?;
+            let requests = self.latest_requests(round_trip, leader, acceptor);
+            if requests.is_empty() {
+                let message = round_trip.not_in_flight_message(leader, acceptor);
+                return Err(ActionError::new(column, message));
+            }
+            for request in requests {
+                for event in self.apply(Action::Deliver(request), column)? {
+                    if let Event::Sent(reply) = event {
+                        replies.push((reply, column));
+                    }
+                }
+            }
+            if lexer.is_at_end() {
+                break;
+            }
+        }
+        for (reply, column) in replies {
+            self.apply(Action::Deliver(reply), column)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the matching in-flight requests that carry the highest ballot.
+    fn latest_requests(
+        &self,
+        round_trip: RoundTrip,
+        leader: LeaderId,
+        acceptor: AcceptorId,
+    ) -> Vec<Envelope> {
+        let mut requests: Vec<Envelope> =
+            in_flight_on_link(&self.world, leader.into(), acceptor.into())
+                .filter(|envelope| round_trip.includes(&envelope.message))
+                .cloned()
+                .collect();
+        let ballot = |envelope: &Envelope| envelope.message.request_ballot();
+        let highest = requests.iter().filter_map(ballot).max();
+        requests.retain(|envelope| ballot(envelope) == highest);
+        requests
+    }
+}

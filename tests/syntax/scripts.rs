@@ -1,0 +1,139 @@
+//! Input that stands for several actions.
+
+use paxoscope::protocol::ClientId;
+use paxoscope::sim::{Action, World};
+use paxoscope::syntax::{format_action, parse_actions};
+
+use super::{apply, world_after};
+
+/// Returns a new cluster in which L0 has proposals for slots 1 and 2.
+fn world_with_proposals() -> World {
+    world_after(r#"(format: 1, proposals: ["L0 1 put k1 v1", "L0 2 put k2 v2"])"#)
+}
+
+/// Applies `script` and returns the canonical text of the actions that it expands to.
+#[track_caller]
+fn expand(world: &mut World, script: &str) -> Vec<String> {
+    let mut lines = Vec::new();
+    for action in parse_actions(script, world).unwrap() {
+        lines.push(format_action(&action, world));
+        world.apply(&action).unwrap();
+    }
+    lines
+}
+
+#[test]
+fn later_statements_see_the_effects_of_earlier_ones() {
+    for script in [
+        "elect L0; deliver L0>A0; deliver A0>L0",
+        "elect L0\r\n\r\ndeliver L0>A0;\ndeliver A0>L0\n",
+    ] {
+        assert_eq!(
+            expand(&mut world_with_proposals(), script),
+            [
+                "elect L0",
+                "deliver L0>A0 p1a(0.0)",
+                "deliver A0>L0 p1b(0.0, [])"
+            ]
+        );
+    }
+}
+
+#[test]
+fn one_bad_statement_rejects_the_whole_input() {
+    let world = world_with_proposals();
+    let malformed = parse_actions("elect L0; crash X1", &world).unwrap_err();
+    assert_eq!(malformed.column, 17);
+    assert!(
+        malformed.message.starts_with("in `crash X1`: "),
+        "{malformed}"
+    );
+
+    let not_enabled = parse_actions("crash L0; elect L0", &world).unwrap_err();
+    assert_eq!(not_enabled.column, 11);
+    assert!(
+        not_enabled.message.starts_with("in `elect L0`: "),
+        "{not_enabled}"
+    );
+}
+
+#[test]
+fn input_without_a_statement_is_an_error() {
+    for script in ["", " ; \n"] {
+        assert!(parse_actions(script, &world_with_proposals()).is_err());
+    }
+}
+
+#[test]
+fn a_request_without_a_client_uses_one_that_is_up() {
+    let world = world_after(r#"(format: 1, cluster: (clients: 2), actions: ["crash C0"])"#);
+    let actions = parse_actions("Get k1", &world).unwrap();
+    assert!(matches!(actions[..], [Action::Request(ClientId(1), _)]));
+}
+
+#[test]
+fn deliver_all_runs_until_the_network_is_empty() {
+    let mut world = world_with_proposals();
+    apply(&mut world, "elect L0; Deliver ALL");
+    assert_eq!(world.deliverable().count(), 0);
+    assert_eq!(world.replicas()[0].state.decisions.len(), 2);
+}
+
+#[test]
+fn phase1_delivers_the_latest_p1a_and_then_the_replies() {
+    let mut world = world_with_proposals();
+    apply(&mut world, "elect L0; elect L0");
+    assert_eq!(
+        expand(&mut world, "phase1 L0 A2 a0"),
+        [
+            "deliver L0>A2 p1a(1.0)",
+            "deliver L0>A0 p1a(1.0)",
+            "deliver A2>L0 p1b(1.0, [])",
+            "deliver A0>L0 p1b(1.0, [])",
+        ]
+    );
+    assert!(world.leaders()[0].state.active);
+}
+
+#[test]
+fn phase2_covers_all_slots_unless_one_is_given() {
+    let mut world = world_with_proposals();
+    apply(&mut world, "elect L0; phase1 L0 A0 A1");
+    assert_eq!(
+        expand(&mut world, "phase2 L0 2 A0"),
+        ["deliver L0>A0 p2a(0.0, 2, B)", "deliver A0>L0 p2b(0.0, 2)"]
+    );
+    assert_eq!(
+        expand(&mut world, "phase2 L0 A1"),
+        [
+            "deliver L0>A1 p2a(0.0, 1, A)",
+            "deliver L0>A1 p2a(0.0, 2, B)",
+            "deliver A1>L0 p2b(0.0, 1)",
+            "deliver A1>L0 p2b(0.0, 2)",
+        ]
+    );
+}
+
+#[test]
+fn round_trip_errors() {
+    let mut world = world_with_proposals();
+    apply(&mut world, "elect L0; crash A2");
+    let scripts = [
+        "phase1",
+        "phase1 L0",
+        "phase1 L7 A0",
+        "phase1 L0 A0 A7",
+        "phase1 L0 R0",
+        "phase1 L1 A0",
+        "phase1 L0 A0 A0",
+        "phase1 L0 A2",
+        "phase2 L0 A0",
+        "phase2 L0 3 A0",
+        "phase3 L0 A0",
+    ];
+    let describe = |script| {
+        let error = parse_actions(script, &world).unwrap_err();
+        format!("{script:?}\n  {:>3} {error}\n", error.column)
+    };
+    insta::assert_snapshot!(scripts.map(describe).concat());
+}
