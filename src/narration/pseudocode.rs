@@ -236,8 +236,8 @@ static LEADER: Listing = Listing {
                 HandlerBranch::PingSent { rival } => value(format!("rival = {rival}")),
                 HandlerBranch::PongReceived { rival, .. } => value(format!("rival = {}", ballot_num(rival))),
             }),
-        line("on ping(b):", &["leader.ping.answer"]).why("duel", "Are you there?"),
-        line("  send pong(b) back", &["leader.ping.answer"]),
+        line("on ping(b):", &["leader.ping.answer", "leader.ping.ignore"]).why("duel", "Are you there?"),
+        line("  unless idle: send pong(b) back", &["leader.ping.answer"]),
     ],
 };
 

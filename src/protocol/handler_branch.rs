@@ -199,6 +199,12 @@ pub enum HandlerBranch {
         /// The ballot of the monitored leader.
         rival: Ballot,
     },
+    /// An idle leader does not reply to a ping.
+    #[strum(serialize = "leader.ping.ignore")]
+    PingIgnored {
+        /// The ballot in the ping.
+        ballot: Ballot,
+    },
     /// A leader replies to a ping.
     #[strum(serialize = "leader.ping.answer")]
     PingAnswered {

@@ -77,9 +77,37 @@ impl Leader {
         self.scouts.insert(ballot, scout);
     }
 
-    /// Pings the leader that preempted this one, if any (section 3).
-    pub fn ping(&self, effects: &mut Effects) {
-        if let Some(rival) = self.preempted_by {
+    /// Returns `true` if phase 1 of `ballot_num` is in progress.
+    pub fn is_scouting(&self) -> bool {
+        self.scouts.contains_key(&self.ballot_num)
+    }
+
+    /// Returns `true` if the leader is active or scouting.
+    pub fn is_leading(&self) -> bool {
+        self.active || self.is_scouting()
+    }
+
+    /// Returns `true` if the leader neither leads nor knows a rival, because it has not run for
+    /// office since it started or restarted.
+    pub fn is_idle(&self) -> bool {
+        !self.is_leading() && self.preempted_by.is_none()
+    }
+
+    /// Returns the highest known ballot of each leader that this one monitors (section 3).
+    ///
+    /// A preempted leader monitors its rival. An idle one monitors all its peers, of which it knows
+    /// only the initial ballots.
+    pub fn monitored_ballots(&self, ctx: &Context) -> Vec<Ballot> {
+        if !self.is_idle() {
+            return self.preempted_by.into_iter().collect();
+        }
+        let peers = ctx.cluster.leaders().filter(|&peer| peer != self.id);
+        peers.map(|peer| Self::new(peer).ballot_num).collect()
+    }
+
+    /// Pings the leaders that this one monitors.
+    pub fn ping(&self, ctx: &Context, effects: &mut Effects) {
+        for rival in self.monitored_ballots(ctx) {
             effects.record_branch(HandlerBranch::PingSent { rival });
             effects.send(rival.leader, Message::Ping { ballot: rival });
         }
@@ -117,6 +145,10 @@ impl Role for Leader {
             ) => self.route_p1b(ctx, *to, acceptor, *ballot_num, accepted, effects),
             (&Message::P2b { ballot_num, to }, ProcessId::Acceptor(acceptor)) => {
                 self.route_p2b(ctx, to, acceptor, ballot_num, effects);
+            }
+            // If idle leaders replied, two passive leaders could wait for each other forever.
+            (&Message::Ping { ballot }, _) if self.is_idle() => {
+                effects.record_branch(HandlerBranch::PingIgnored { ballot });
             }
             (&Message::Ping { ballot }, _) => {
                 effects.record_branch(HandlerBranch::PingAnswered { ballot });

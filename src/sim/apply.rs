@@ -54,7 +54,7 @@ pub enum NotEnabled {
     NotPartitioned,
     #[error("acceptors only answer: {0} has nothing to send again")]
     NothingToResend(ProcessId),
-    #[error("{0} watches no rival: nobody preempted it since it last ran")]
+    #[error("{0} is not monitoring another leader")]
     NoRival(LeaderId),
 }
 
@@ -133,10 +133,11 @@ impl World {
 
     fn require_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
         self.require_up(leader.into())?;
-        match self.leaders[usize::from(leader)].state.preempted_by {
-            Some(_) => Ok(()),
-            None => Err(NotEnabled::NoRival(leader)),
+        let monitored = self.leader_state(leader).monitored_ballots(self.context());
+        if monitored.is_empty() {
+            return Err(NotEnabled::NoRival(leader));
         }
+        Ok(())
     }
 
     fn deliver(&mut self, envelope: &Envelope) -> ApplyResult {

@@ -8,6 +8,7 @@
 
 mod action;
 mod apply;
+mod connectivity;
 mod costs;
 mod enabled;
 mod event;
@@ -25,10 +26,13 @@ mod notation;
 mod partition;
 mod predicate;
 mod predicate_args;
+mod preemption;
 mod process;
+mod recovery;
 mod relevance;
 pub mod rng;
 mod step;
+mod workload;
 mod world;
 
 pub use action::{Action, ActionKind};
@@ -48,7 +52,10 @@ pub(crate) use notation::message_tokens;
 pub use partition::{Partition, PartitionGroups};
 pub use predicate::{Predicate, PredicateSignature};
 pub use predicate_args::{BallotNum, CountBound, Pattern, PredicateArg};
+pub use preemption::{CannotPreempt, plan_preemption};
 pub use process::{AnyProcess, Process, ProcessInput, ProcessRef};
+pub(crate) use recovery::recovery_action;
 pub use relevance::Relevance;
 pub use step::{State, Step};
+pub use workload::{Workload, next_request};
 pub use world::{ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, World};

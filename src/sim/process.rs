@@ -81,7 +81,7 @@ impl Driven for Leader {
             ProcessInput::Restart if ctx.config.start == LeaderStart::Run => {
                 self.run_for_office(ctx, effects);
             }
-            ProcessInput::Ping => self.ping(effects),
+            ProcessInput::Ping => self.ping(ctx, effects),
             ProcessInput::Resend => self.resend(effects),
             _ => {}
         }

@@ -64,9 +64,10 @@ impl World {
             (None, _) => true,
             (_, Message::Propose { slot, .. }) if self.is_decided_at_all_replicas(*slot) => true,
             // What a leader makes of a pong is a matter of time, which its state doesn't have.
-            (Some(ProcessRef::Leader(node)), Message::Pong { ballot }) => {
-                node.state.preempted_by != Some(*ballot)
-            }
+            (Some(ProcessRef::Leader(node)), Message::Pong { ballot }) => !node
+                .state
+                .monitored_ballots(self.context())
+                .contains(ballot),
             (Some(receiver), _) => {
                 let before = receiver.to_owned();
                 let (after, events) = self.simulate_delivery(receiver, envelope);

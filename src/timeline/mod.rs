@@ -5,6 +5,7 @@
 //! so moving around in it never replays anything. Consecutive states share most of their memory.
 
 mod branches;
+mod default_schedule;
 mod fixed_replay;
 mod in_flight;
 mod mark;

@@ -1,0 +1,39 @@
+//! Which processes can exchange messages, given the current crashes and partition.
+
+use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Phase, ProcessId, Replica, ReplicaId};
+
+use super::World;
+
+impl World {
+    /// Returns `true` if both processes are up and the link between them is not cut.
+    pub fn can_reach(&self, from: impl Into<ProcessId>, to: impl Into<ProcessId>) -> bool {
+        let (from, to) = (from.into(), to.into());
+        self.is_up(from) && self.is_up(to) && self.are_connected(from, to)
+    }
+
+    /// Returns the acceptors that `leader` can reach, in order of their ids.
+    pub fn reachable_acceptors(&self, leader: LeaderId) -> impl Iterator<Item = AcceptorId> {
+        let acceptors = self.cluster().acceptors();
+        acceptors.filter(move |&acceptor| self.can_reach(leader, acceptor))
+    }
+
+    /// Returns `true` if `leader` can reach enough acceptors to complete `phase`.
+    pub fn can_reach_quorum(&self, leader: LeaderId, phase: Phase) -> bool {
+        self.reachable_acceptors(leader).count() >= self.context().effective_quorum_size(phase)
+    }
+}
+
+// Shorthands for schedulers, which only use ids that they took from the cluster.
+impl World {
+    pub(super) fn leader_state(&self, leader: LeaderId) -> &Leader {
+        &self.leaders()[usize::from(leader)].state
+    }
+
+    pub(super) fn replica_state(&self, replica: ReplicaId) -> &Replica {
+        &self.replicas()[usize::from(replica)].state
+    }
+
+    pub(super) fn promised_ballot(&self, acceptor: AcceptorId) -> Option<Ballot> {
+        self.acceptors()[usize::from(acceptor)].state.ballot_num
+    }
+}

@@ -1,0 +1,202 @@
+//! Plans the steps by which a rival takes over from a leader.
+//!
+//! The plan is built by running the real protocol on a copy of the world, so every step is an
+//! ordinary action and is enabled when its turn comes.
+
+use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
+
+use super::{Action, World};
+
+/// The length at which planning is abandoned. Only an injected bug makes a plan this long.
+const MAX_PLAN_STEPS: usize = 1_000;
+
+/// The reason why a leader cannot be preempted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum CannotPreempt {
+    /// The target has no ballot to lose. A crashed leader is neither active nor scouting.
+    #[error("{0} is neither active nor in phase 1, so there is nothing to preempt")]
+    NotLeading(LeaderId),
+    /// All other leaders have crashed, or there are none.
+    #[error("no other leader is up to preempt {0}")]
+    NoRival(LeaderId),
+    /// Crashes or a partition keep every other leader from completing phase 1.
+    #[error("no rival of {0} can reach a quorum of acceptors")]
+    NoQuorum(LeaderId),
+    /// An injected bug keeps the rival from winning. This never happens in correct Paxos.
+    #[error("with a protocol rule turned off, no rival gets a ballot above {0} adopted")]
+    BrokenProtocol(Ballot),
+}
+
+/// Returns the actions by which a rival gets a ballot above that of `target` adopted by a quorum.
+///
+/// A rival that is already scouting with a higher ballot continues that election. If `target` has
+/// a scout or commander that waits for a reachable acceptor with a higher ballot, the plan goes on
+/// until `target` is preempted. Otherwise `target` still believes that it is active, and the plan
+/// is empty if a rival had already taken over.
+///
+/// # Errors
+///
+/// Returns the reason if `target` is not leading, or if no rival can complete phase 1.
+pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, CannotPreempt> {
+    let leader = world.leader(target).filter(|node| node.state.is_leading());
+    let leader = leader.ok_or(CannotPreempt::NotLeading(target))?;
+    let ballot = leader.state.ballot_num;
+    let takeover = Takeover {
+        target,
+        ballot,
+        rival: pick_rival(world, target, ballot)?,
+    };
+    let mut world = world.clone();
+    let mut plan = Vec::new();
+    while let Some(action) = takeover.next_action(&world) {
+        if plan.len() == MAX_PLAN_STEPS || world.apply(&action).is_err() {
+            return Err(CannotPreempt::BrokenProtocol(ballot));
+        }
+        plan.push(action);
+    }
+    Ok(plan)
+}
+
+/// Picks the leader that already leads with a ballot above `ballot`, or else the first one.
+fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderId, CannotPreempt> {
+    let mut rivals: Vec<LeaderId> = world.cluster().leaders().collect();
+    rivals.retain(|&rival| rival != target && world.is_up(rival.into()));
+    if rivals.is_empty() {
+        return Err(CannotPreempt::NoRival(target));
+    }
+    rivals.retain(|&rival| world.can_reach_quorum(rival, Phase::One));
+    let ahead = rivals
+        .iter()
+        .map(|&rival| world.leader_state(rival))
+        .filter(|rival| rival.is_leading() && rival.ballot_num > ballot)
+        .max_by_key(|rival| rival.ballot_num);
+    let rival = ahead.map(|rival| rival.id).or(rivals.first().copied());
+    rival.ok_or(CannotPreempt::NoQuorum(target))
+}
+
+/// The goal of a plan: `rival` replaces `target`, which leads with `ballot`.
+struct Takeover {
+    target: LeaderId,
+    ballot: Ballot,
+    rival: LeaderId,
+}
+
+impl Takeover {
+    /// Returns the next step toward the goal, or `None` once it is reached.
+    fn next_action(&self, world: &World) -> Option<Action> {
+        let rival = world.leader_state(self.rival);
+        if rival.active && rival.ballot_num > self.ballot {
+            return self.next_rejection_step(world);
+        }
+        let step = local_delivery(world, self.rival).or_else(|| self.next_scout_step(world));
+        Some(step.unwrap_or(Action::StartElection(self.rival)))
+    }
+
+    /// Advances the rival's scout, or returns `None` if the rival needs a new election.
+    fn next_scout_step(&self, world: &World) -> Option<Action> {
+        let rival = world.leader_state(self.rival);
+        let ballot = rival.ballot_num;
+        let scout = rival.scouts.get(&ballot)?;
+        let (higher, willing): (Vec<_>, Vec<_>) = world
+            .reachable_acceptors(self.rival)
+            .filter(|acceptor| scout.waitfor.contains(acceptor))
+            .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
+        let promises = world.cluster().acceptors().count() - scout.waitfor.len();
+        let quorum = world.context().effective_quorum_size(Phase::One);
+        let acceptor = if ballot > self.ballot && promises + willing.len() >= quorum {
+            // Acceptors that the target waits for come first, so that one of them can reject it.
+            let is_awaited = |acceptor| self.request_to(world, acceptor).is_some();
+            willing.into_iter().min_by_key(|&id| !is_awaited(id))?
+        } else {
+            // The rejection tells the rival which ballot it has to beat.
+            let promised = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
+            higher.into_iter().rev().max_by_key(promised)?
+        };
+        let request = Message::P1a { ballot };
+        Some(next_exchange_step(world, self.rival, acceptor, &request))
+    }
+
+    /// Advances the rejection of the target, or returns `None` if it is preempted or cannot be.
+    fn next_rejection_step(&self, world: &World) -> Option<Action> {
+        if let Some(delivery) = local_delivery(world, self.target) {
+            return Some(delivery);
+        }
+        let target = world.leader_state(self.target);
+        if !target.is_leading() || target.ballot_num != self.ballot {
+            return None;
+        }
+        let acceptors = world.cluster().acceptors();
+        let steps = acceptors
+            .filter(|&acceptor| world.promised_ballot(acceptor) > Some(self.ballot))
+            .filter_map(|acceptor| {
+                let request = self.request_to(world, acceptor)?;
+                Some(next_exchange_step(world, self.target, acceptor, &request))
+            });
+        // A reply comes before a request, and a request in flight before a retransmission.
+        steps.min_by_key(|step| match step {
+            Action::Deliver(envelope) if envelope.to == self.target.into() => 0,
+            Action::Deliver(_) => 1,
+            _ => 2,
+        })
+    }
+
+    /// Returns a request for which the target awaits a reply from `acceptor`, if it can reach it.
+    fn request_to(&self, world: &World, acceptor: AcceptorId) -> Option<Message> {
+        if !world.can_reach(self.target, acceptor) {
+            return None;
+        }
+        unanswered_request(world.leader_state(self.target), acceptor)
+    }
+}
+
+fn unanswered_request(leader: &Leader, acceptor: AcceptorId) -> Option<Message> {
+    let ballot = leader.ballot_num;
+    if let Some(scout) = leader.scouts.get(&ballot) {
+        let is_waiting = scout.waitfor.contains(&acceptor);
+        return is_waiting.then_some(Message::P1a { ballot });
+    }
+    let mut commanders = leader.commanders.iter();
+    let (&pvalue, _) = commanders.find(|(_, commander)| commander.waitfor.contains(&acceptor))?;
+    Some(Message::P2a { pvalue })
+}
+
+/// Returns the next step that gets `leader` a current reply from `acceptor` to `request`.
+///
+/// A reply that was sent before the acceptor's latest promise is left in flight.
+fn next_exchange_step(
+    world: &World,
+    leader: LeaderId,
+    acceptor: AcceptorId,
+    request: &Message,
+) -> Action {
+    let promised = world.promised_ballot(acceptor);
+    let is_reply = |message: &Message| match (request, message) {
+        (Message::P1a { ballot }, Message::P1b { ballot_num, to, .. }) => {
+            to == ballot && *ballot_num == promised
+        }
+        (Message::P2a { pvalue }, Message::P2b { ballot_num, to }) => {
+            to == pvalue && *ballot_num == promised
+        }
+        _ => false,
+    };
+    let (leader, acceptor) = (leader.into(), acceptor.into());
+    delivery(world, acceptor, leader, is_reply)
+        .or_else(|| delivery(world, leader, acceptor, |message| message == request))
+        .unwrap_or(Action::Resend(leader))
+}
+
+/// Returns the delivery of an `adopted` or `preempted` message that waits inside `leader`.
+fn local_delivery(world: &World, leader: LeaderId) -> Option<Action> {
+    delivery(world, leader.into(), leader.into(), Message::is_local)
+}
+
+fn delivery(
+    world: &World,
+    from: ProcessId,
+    to: ProcessId,
+    matches: impl Fn(&Message) -> bool,
+) -> Option<Action> {
+    let mut sent = world.network().sent_by(from).map(|(envelope, _)| envelope);
+    let envelope = sent.find(|envelope| envelope.to == to && matches(&envelope.message))?;
+    Some(Action::Deliver(envelope.clone()))
+}

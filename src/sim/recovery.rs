@@ -1,0 +1,202 @@
+//! What happens next when no message in flight can make progress.
+//!
+//! These rules stand in for the timers of a real deployment. They see the whole cluster, so they
+//! only fire a timer that helps. They never restart a node or heal the network.
+
+use crate::protocol::{
+    ClientId, CommandId, Leader, LeaderId, Message, P2aRule, Phase, Replica, ReplicaId,
+};
+
+use super::workload::{clients_in_turn, command_to_retry, next_op};
+use super::{Action, Workload, World};
+
+/// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
+///
+/// `pinger` is the leader that has just sent a ping, if any. The result is `None` if no leader can
+/// reach a quorum, or if there is nothing left to do.
+pub(crate) fn recovery_action(
+    world: &World,
+    workload: Workload,
+    pinger: Option<LeaderId>,
+) -> Option<Action> {
+    let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
+    leaders.retain(|&leader| can_complete_both_phases(world, leader));
+    let is_served = |client| {
+        leaders
+            .iter()
+            .any(|&leader| can_serve(world, leader, client))
+    };
+    let mut clients = clients_in_turn(world)
+        .filter(|&client| is_served(client))
+        .peekable();
+    let next_client = clients.peek().copied();
+    let waiting = clients
+        .filter_map(|client| Some((command_to_retry(world, client)?, client)))
+        .min();
+
+    if let Some((command, client)) = waiting {
+        leaders.retain(|&leader| can_serve(world, leader, client));
+        let Some(leader) = current_leader(world, &leaders) else {
+            return election_step(world, &leaders, pinger);
+        };
+        return leader_retry(world, leader)
+            .or_else(|| command_retry(world, leader, client, command));
+    }
+    let repair = match current_leader(world, &leaders) {
+        Some(leader) => leader_retry(world, leader),
+        None if is_before_first_election(world) => None,
+        None => election_step(world, &leaders, pinger),
+    };
+    repair
+        .or_else(|| catch_up(world))
+        .or_else(|| match workload {
+            Workload::Continuous => Some(Action::Request(next_client?, next_op(world))),
+            Workload::Manual => None,
+        })
+}
+
+pub(super) fn can_complete_both_phases(world: &World, leader: LeaderId) -> bool {
+    world.can_reach_quorum(leader, Phase::One) && world.can_reach_quorum(leader, Phase::Two)
+}
+
+fn can_serve(world: &World, leader: LeaderId, client: ClientId) -> bool {
+    replicas_between(world, client, leader).next().is_some()
+}
+
+fn replicas_between(
+    world: &World,
+    client: ClientId,
+    leader: LeaderId,
+) -> impl Iterator<Item = ReplicaId> {
+    let replicas = world.cluster().replicas();
+    replicas.filter(move |&id| world.can_reach(client, id) && world.can_reach(id, leader))
+}
+
+/// Returns the one of `leaders` that is active or scouting with the highest ballot.
+pub(super) fn current_leader<'a>(world: &'a World, leaders: &[LeaderId]) -> Option<&'a Leader> {
+    let states = leaders.iter().map(|&leader| world.leader_state(leader));
+    states
+        .filter(|leader| leader.is_leading())
+        .max_by_key(|leader| leader.ballot_num)
+}
+
+fn is_before_first_election(world: &World) -> bool {
+    let mut leaders = world.leaders().iter();
+    leaders.all(|node| node.up && !node.state.has_scouted)
+}
+
+/// Returns the next step toward an election by one of `candidates`: a ping, its delivery to the
+/// idle leaders that ignore it, and then the timeout.
+///
+/// The first election needs no failure detector. Nor does one that the failure detector would
+/// never start, because the monitored leader answers pings although it is cut off from a quorum.
+fn election_step(
+    world: &World,
+    candidates: &[LeaderId],
+    pinger: Option<LeaderId>,
+) -> Option<Action> {
+    let mut suspicious = candidates.iter().copied();
+    let candidate = suspicious.find(|&leader| pings_go_unanswered(world, leader));
+    let Some(candidate) = candidate.filter(|_| !is_before_first_election(world)) else {
+        return candidates.first().copied().map(Action::StartElection);
+    };
+    if pinger != Some(candidate) {
+        return Some(Action::Ping(candidate));
+    }
+    let mut sent = world.network().sent_by(candidate.into());
+    let ping = sent.find(|(envelope, _)| {
+        matches!(envelope.message, Message::Ping { .. }) && world.can_deliver(envelope).is_ok()
+    });
+    Some(match ping {
+        Some((envelope, _)) => Action::Deliver(envelope.clone()),
+        None => Action::Timeout(candidate),
+    })
+}
+
+fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
+    let monitored = world
+        .leader_state(leader)
+        .monitored_ballots(world.context());
+    let answers = |peer| world.can_reach(leader, peer) && !world.leader_state(peer).is_idle();
+    !monitored.is_empty() && !monitored.iter().any(|ballot| answers(ballot.leader))
+}
+
+/// Returns the retry for the scout or commanders of `leader`'s current ballot, if any are waiting.
+pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
+    if leader.is_scouting() {
+        return Some(Action::Resend(leader.id.into()));
+    }
+    let ballot = leader.ballot_num;
+    let mut commanders = leader.commanders.iter();
+    let (_, commander) = commanders.find(|(pvalue, _)| pvalue.ballot == ballot)?;
+    // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.
+    let accepts_higher = world.context().config.p2a == P2aRule::AtLeast;
+    let can_get_reply = world
+        .reachable_acceptors(leader.id)
+        .filter(|acceptor| commander.waitfor.contains(acceptor))
+        .any(|acceptor| accepts_higher || world.promised_ballot(acceptor) >= Some(ballot));
+    Some(if can_get_reply {
+        Action::Resend(leader.id.into())
+    } else {
+        Action::StartElection(leader.id)
+    })
+}
+
+/// Returns the retry that moves `command` forward while the active `leader` has nothing to do.
+fn command_retry(
+    world: &World,
+    leader: &Leader,
+    client: ClientId,
+    command: CommandId,
+) -> Option<Action> {
+    let replica = replicas_between(world, client, leader.id)
+        .map(|replica| world.replica_state(replica))
+        .max_by_key(|replica| replica.slot_out)?;
+    let is_proposing = replica.proposals.contains_key(&replica.slot_out);
+    if !is_proposing || replica.results.contains_key(&command) {
+        return Some(Action::RetryRequest(client, command));
+    }
+    Some(if is_decision_lost(world, leader, replica) {
+        Action::StartElection(leader.id)
+    } else {
+        Action::Resend(replica.id.into())
+    })
+}
+
+/// Returns `true` if `leader` is done with the slot that `replica` waits for, and no replica within
+/// reach knows the decision. A leader ignores a second proposal for a slot, so only a new election
+/// makes it send the decision again.
+pub(super) fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica) -> bool {
+    let slot = replica.slot_out;
+    let mut pvalues = leader.commanders.keys();
+    leader.active
+        && leader.proposals.contains_key(&slot)
+        && !pvalues.any(|pvalue| pvalue.slot == slot && pvalue.ballot == leader.ballot_num)
+        && !can_learn_next_decision(world, replica)
+}
+
+fn can_learn_next_decision(world: &World, replica: &Replica) -> bool {
+    let mut peers = world.cluster().replicas();
+    peers.any(|peer| {
+        let decisions = &world.replica_state(peer).decisions;
+        peer != replica.id
+            && world.can_reach(replica.id, peer)
+            && decisions.contains_key(&replica.slot_out)
+    })
+}
+
+/// Returns `true` if `replica` has proposed for `slot_out`, or knows a decision beyond it.
+pub(super) fn awaits_decision(replica: &Replica) -> bool {
+    let last_decided = replica.decisions.keys().next_back();
+    let is_decided = replica.decisions.contains_key(&replica.slot_out);
+    !is_decided && (replica.slot_in > replica.slot_out || last_decided > Some(&replica.slot_out))
+}
+
+/// Makes a replica that missed a decision ask its peers for it.
+fn catch_up(world: &World) -> Option<Action> {
+    let replicas = world.cluster().replicas();
+    replicas
+        .map(|replica| world.replica_state(replica))
+        .find(|replica| awaits_decision(replica) && can_learn_next_decision(world, replica))
+        .map(|replica| Action::Resend(replica.id.into()))
+}

@@ -1,0 +1,53 @@
+//! The commands that clients submit on their own.
+
+use crate::protocol::{ClientId, CommandId, OnDuplicateRequest, Op};
+
+use super::{ClientRequest, World};
+
+/// Whether a schedule makes clients submit new commands.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Workload {
+    /// A client submits the next command whenever none is waiting.
+    Continuous,
+    /// Only the caller submits commands.
+    Manual,
+}
+
+/// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
+/// the clients in turn. Crashed clients are skipped; `None` means that no client is up.
+pub fn next_request(world: &World) -> Option<ClientRequest> {
+    let client = clients_in_turn(world).find(|&client| world.is_up(client.into()))?;
+    let op = next_op(world);
+    Some(ClientRequest { client, op })
+}
+
+/// Returns all clients, starting with the one whose turn it is.
+pub(super) fn clients_in_turn(world: &World) -> impl Iterator<Item = ClientId> + use<> {
+    let count = world.clients().len();
+    let submitted = world.context().commands.len();
+    (0..count).map(move |offset| ClientId(((submitted + offset) % count) as u8))
+}
+
+pub(super) fn next_op(world: &World) -> Op {
+    let number = world.context().commands.len() + 1;
+    Op::Put {
+        key: "k1".to_owned(),
+        value: format!("v{number}"),
+    }
+}
+
+/// Returns the oldest unanswered command of `client` for which a retry can bring a response.
+///
+/// In Figure 1 a replica responds only when it first performs a command. If all those responses
+/// are lost, retrying is futile unless replicas answer duplicate requests.
+pub(super) fn command_to_retry(world: &World, client: ClientId) -> Option<CommandId> {
+    let answers_duplicates = world.context().config.duplicate_request == OnDuplicateRequest::Answer;
+    let is_performed = |command: &CommandId| {
+        let mut replicas = world.cluster().replicas();
+        replicas.any(|id| {
+            world.can_reach(client, id) && world.replica_state(id).results.contains_key(command)
+        })
+    };
+    let mut pending = world.client(client)?.state.pending.iter().copied();
+    pending.find(|command| answers_duplicates || !is_performed(command))
+}

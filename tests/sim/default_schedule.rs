@@ -1,0 +1,155 @@
+//! The default schedule completes commands whenever a quorum and a leader are available.
+
+use paxoscope::protocol::{Cluster, OnDuplicateRequest, ProcessId};
+use paxoscope::sim::{ActionKind, Setup, Workload, World};
+use paxoscope::syntax::format_action;
+use paxoscope::timeline::RunTree;
+
+use super::preemption::{random_setup, reaches_majority};
+use crate::common::random_run::Schedule;
+
+fn sandbox(leaders: u8) -> RunTree {
+    let cluster = Cluster {
+        leaders,
+        clients: 2,
+        ..Cluster::default()
+    };
+    let setup = Setup {
+        cluster,
+        ..Setup::default()
+    };
+    RunTree::new(setup).unwrap()
+}
+
+fn responses(world: &World) -> usize {
+    let clients = world.clients().iter();
+    clients.map(|client| client.state.responses.len()).sum()
+}
+
+/// Follows the schedule until it stops or `is_done` holds, and returns the steps as text.
+fn follow(run: &mut RunTree, workload: Workload, is_done: impl Fn(&World) -> bool) -> Vec<String> {
+    let mut lines = Vec::new();
+    while !is_done(run.world())
+        && let Some(action) = run.suggested_action(workload)
+    {
+        assert!(!matches!(
+            action.kind(),
+            ActionKind::Restart | ActionKind::Heal
+        ));
+        lines.push(format_action(&action, run.world()));
+        assert!(lines.len() < 1_500, "no end: {:#?}", &lines[1_450..]);
+        run.apply(action).unwrap();
+    }
+    lines
+}
+
+/// Completes `count` more commands, and returns the steps other than deliveries.
+fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
+    let goal = responses(run.world()) + count;
+    let mut lines = follow(run, Workload::Continuous, |world| responses(world) >= goal);
+    assert!(responses(run.world()) >= goal, "stopped after {lines:#?}");
+    lines.extend(follow(run, Workload::Manual, |_| false));
+    lines.retain(|line| !line.starts_with("deliver"));
+    lines
+}
+
+#[test]
+fn healthy_cluster_needs_one_election_and_no_retransmission() {
+    let expected = [
+        "request C0 put k1 v1",
+        "elect L0",
+        "request C1 put k1 v2",
+        "request C0 put k1 v3",
+    ];
+    assert_eq!(complete(&mut sandbox(2), 3), expected);
+}
+
+#[test]
+fn first_command_completes_before_the_third_acceptor_hears_anything() {
+    let mut run = sandbox(2);
+    follow(&mut run, Workload::Continuous, |world| {
+        responses(world) == 1
+    });
+    assert_eq!(run.world().acceptors()[2].state.ballot_num, None);
+}
+
+#[test]
+fn failed_leader_is_replaced_after_a_ping_and_a_timeout() {
+    for (leaders, fault) in [
+        (2, "crash L0"),
+        (3, "crash L0"),
+        (2, "partition L0 | L1 A0 A1 A2 R0 R1"),
+    ] {
+        let mut run = sandbox(leaders);
+        complete(&mut run, 1);
+        run.apply_line(fault).unwrap();
+        let expected = ["ping L1", "timeout L1", "request C1 put k1 v2"];
+        assert_eq!(complete(&mut run, 1), expected, "{fault}");
+    }
+}
+
+#[test]
+fn stale_leader_is_rejected_by_the_next_command() {
+    let mut run = sandbox(2);
+    complete(&mut run, 1);
+    run.apply_line("elect L1").unwrap();
+    follow(&mut run, Workload::Manual, |_| false);
+    assert!(run.world().leaders().iter().all(|node| node.state.active));
+    complete(&mut run, 1);
+    assert!(!run.world().leaders()[0].state.active);
+}
+
+#[test]
+fn without_a_quorum_nothing_is_suggested() {
+    let mut run = sandbox(2);
+    complete(&mut run, 1);
+    run.apply_line("crash A0").unwrap();
+    run.apply_line("crash A1").unwrap();
+    assert_eq!(run.suggested_action(Workload::Continuous), None);
+}
+
+/// Returns `true` if some client reaches a majority through a replica and a leader.
+fn is_available(world: &World) -> bool {
+    let cluster = world.cluster();
+    let linked = |a: ProcessId, b| world.is_up(a) && world.is_up(b) && world.are_connected(a, b);
+    let mut leaders = cluster.leaders().filter(|&id| reaches_majority(world, id));
+    leaders.any(|leader| {
+        let mut replicas = cluster
+            .replicas()
+            .filter(|&id| linked(id.into(), leader.into()));
+        replicas.any(|replica| {
+            cluster
+                .clients()
+                .any(|id| linked(id.into(), replica.into()))
+        })
+    })
+}
+
+#[test]
+fn after_random_faults_commands_complete_if_and_only_if_the_cluster_is_available() {
+    use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
+    let mut available = 0;
+    let rounds = crate::rounds(60);
+    for seed in 0..rounds {
+        let mut setup = random_setup(seed);
+        if seed % 2 == 0 {
+            setup.config.duplicate_request = OnDuplicateRequest::Answer;
+        }
+        let mut run = RunTree::new(setup).unwrap();
+        let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Partition, Resend]);
+        for _ in 0..120 {
+            if let Some(action) = schedule.next(run.world()) {
+                run.apply(action).unwrap();
+            }
+        }
+        println!("seed {seed}");
+        follow(&mut run, Workload::Manual, |_| false);
+        if is_available(run.world()) {
+            available += 1;
+            complete(&mut run, 2);
+        } else {
+            assert_eq!(run.suggested_action(Workload::Continuous), None);
+        }
+    }
+    assert!(available > rounds / 3 && available < rounds, "{available}");
+}

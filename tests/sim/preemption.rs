@@ -1,0 +1,159 @@
+//! `plan_preemption` succeeds, or gives a reason that is true.
+
+use paxoscope::protocol::{
+    Ballot, Cluster, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolConfig,
+};
+use paxoscope::sim::{Action, ActionKind, CannotPreempt, Setup, Workload, World, plan_preemption};
+use paxoscope::timeline::RunTree;
+
+use crate::common::random_run::Schedule;
+
+const L0: LeaderId = LeaderId(0);
+
+/// Returns the ballot of `leader` if it is active or scouting.
+fn leading_ballot(world: &World, leader: LeaderId) -> Option<Ballot> {
+    let state = &world.leader(leader)?.state;
+    (state.active || state.scouts.contains_key(&state.ballot_num)).then_some(state.ballot_num)
+}
+
+/// Applies `plan`, checks that a rival is then active with a higher ballot, and returns the world.
+fn assert_takeover(world: &World, target: LeaderId, plan: &[Action]) -> World {
+    let ballot = leading_ballot(world, target).unwrap();
+    let mut world = world.clone();
+    for action in plan {
+        world.apply(action).unwrap();
+    }
+    let mut leaders = world.leaders().iter().map(|node| &node.state);
+    assert!(
+        leaders.any(|rival| rival.id != target && rival.active && rival.ballot_num > ballot),
+        "{plan:#?}"
+    );
+    world
+}
+
+pub(super) fn reaches_majority(world: &World, leader: LeaderId) -> bool {
+    let reachable = world.cluster().acceptors().filter(|&acceptor| {
+        world.is_up(acceptor.into()) && world.are_connected(leader.into(), acceptor.into())
+    });
+    2 * reachable.count() > world.acceptors().len()
+}
+
+fn run_of(lines: &[&str]) -> RunTree {
+    let mut run = RunTree::new(Setup::default()).unwrap();
+    for line in lines {
+        run.apply_line(line).unwrap();
+    }
+    run
+}
+
+#[test]
+fn preemption_succeeds_at_every_step_of_the_default_run() {
+    let mut run = run_of(&[]);
+    let mut attempts = 0;
+    for _ in 0..200 {
+        run.apply(run.suggested_action(Workload::Continuous).unwrap())
+            .unwrap();
+        let world = run.world();
+        if leading_ballot(world, L0).is_none() {
+            continue;
+        }
+        attempts += 1;
+        let after = assert_takeover(world, L0, &plan_preemption(world, L0).unwrap());
+        let before = &world.leaders()[0].state;
+        let is_waiting = !before.scouts.is_empty() || !before.commanders.is_empty();
+        assert_eq!(leading_ballot(&after, L0).is_none(), is_waiting);
+    }
+    assert!(attempts > 190, "{attempts}");
+}
+
+#[test]
+fn rival_learns_a_high_ballot_from_one_rejection() {
+    let mut run = run_of(&["elect L0"; 8]);
+    run.apply_line("deliver L0>A2 p1a(7.0)").unwrap();
+    let plan = plan_preemption(run.world(), L0).unwrap();
+    let elections = plan
+        .iter()
+        .filter(|action| action.kind() == ActionKind::Elect);
+    assert_eq!(elections.count(), 2);
+    assert_takeover(run.world(), L0, &plan);
+}
+
+#[test]
+fn higher_ballot_in_flight_is_reused() {
+    let run = run_of(&["elect L0", "elect L1"]);
+    let plan = plan_preemption(run.world(), L0).unwrap();
+    assert!(
+        plan.iter()
+            .all(|action| action.kind() == ActionKind::Deliver)
+    );
+    assert_eq!(plan.len(), 6, "two promises and one rejection");
+}
+
+pub(super) fn random_setup(seed: u64) -> Setup {
+    let mut config = ProtocolConfig::default();
+    match seed % 5 {
+        0 => config.local = LocalDelivery::Stepped,
+        1 => config.on_preempted = OnPreempted::Rescout,
+        2 => config.p2a = P2aRule::AtLeast,
+        _ => {}
+    }
+    let cluster = match seed % 3 {
+        0 => Cluster::default(),
+        1 => Cluster::colocated(3, 2),
+        _ => Cluster {
+            acceptors: 5,
+            leaders: 3,
+            ..Cluster::default()
+        },
+    };
+    Setup {
+        cluster,
+        config,
+        ..Setup::default()
+    }
+}
+
+#[test]
+fn in_random_states_preemption_succeeds_or_its_reason_is_true() {
+    use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
+    let mut outcomes = [0; 4];
+    for seed in 0..crate::rounds(45) {
+        let mut world = World::new(&random_setup(seed)).unwrap();
+        let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Partition, Resend]);
+        for _ in 0..150 {
+            let Some(action) = schedule.next(&world) else {
+                break;
+            };
+            world.apply(&action).unwrap();
+            for target in world.cluster().leaders() {
+                outcomes[check_outcome(&world, target)] += 1;
+            }
+        }
+    }
+    assert!(outcomes.iter().all(|&count| count > 0), "{outcomes:?}");
+}
+
+/// Checks the plan or the refusal, and returns which of the four outcomes it was.
+fn check_outcome(world: &World, target: LeaderId) -> usize {
+    let leaders = world.cluster().leaders();
+    let mut rivals = leaders.filter(|&rival| rival != target && world.is_up(rival.into()));
+    match plan_preemption(world, target) {
+        Ok(plan) => {
+            assert_takeover(world, target, &plan);
+            0
+        }
+        Err(CannotPreempt::NotLeading(_)) => {
+            assert_eq!(leading_ballot(world, target), None);
+            1
+        }
+        Err(CannotPreempt::NoRival(_)) => {
+            assert_eq!(rivals.next(), None);
+            2
+        }
+        Err(CannotPreempt::NoQuorum(_)) => {
+            assert!(!rivals.any(|rival| reaches_majority(world, rival)));
+            3
+        }
+        Err(error) => panic!("{error}: {world:#?}"),
+    }
+}
