@@ -238,7 +238,7 @@ macro_rules! each {
             Layer::Picker($one) => $do,
             Layer::TextViewer($one) => $do,
             Layer::Search($one) => $do,
-            Layer::StudentCheck($one) => $do,
+            Layer::StudentTest($one) => $do,
         }
     };
 }

@@ -54,7 +54,7 @@ pub(super) fn elections(run: &RunTree) -> Vec<LeaderId> {
     let world = run.world();
     let cluster = world.cluster();
     let mut leaders = leaders_up(world);
-    let can_come = !cluster.is_colocated && world.context().own.is_none();
+    let can_come = !cluster.is_colocated;
     if cluster.leaders == 1 && can_come {
         leaders.push(LeaderId(1));
     }

@@ -19,7 +19,6 @@ use super::leader_change::{helps, successor, with_one_more_leader};
 use super::reachability::STEPS_PER_SLICE;
 use super::sandbox::next_request;
 use super::shortcuts::sends;
-use super::student_check::compared;
 use super::{
     App, Effect, Layer, LayerMsg, Picker, PickerEntry, RunViewModel, TextViewer, Transition,
 };
@@ -275,16 +274,6 @@ impl RunScreen {
         match &self.purpose {
             RunMode::Show(end, shows) if *end == self.run.current() => Some(shows),
             _ => None,
-        }
-    }
-
-    /// What somebody's own program did in the last step and what the paper's does: at the end of a wrong run, in the step that
-    /// spoiled it. Nothing if the difference does no harm.
-    pub fn sides(&self) -> Vec<String> {
-        let is_own = self.run.world().context().own.is_some();
-        match self.shown() {
-            Some(mistake) if is_own => mistake.lines().map(str::to_owned).collect(),
-            _ => compared(&self.view, &self.run),
         }
     }
 
@@ -728,9 +717,7 @@ impl RunScreen {
 
     /// Whether it's somebody's own work: what a search has found can be found again.
     pub(super) fn is_own(&self) -> bool {
-        // A saved run couldn't find somebody's own acceptors again.
-        let is_played_again = self.run.world().context().own.is_none();
-        is_played_again && !matches!(self.purpose, RunMode::Show(..))
+        !matches!(self.purpose, RunMode::Show(..))
     }
 
     /// Whether something happens without a key.
@@ -800,8 +787,7 @@ impl Keymap for RunScreen {
         if self.run.steps_ahead() > 0 && self.shown().is_none() {
             all.push(key("right", "forward", Self::forward));
         }
-        let has_rules = self.run.world().context().own.is_none();
-        if has_rules && self.run.first_faulty_step().is_some() && self.solving().is_none() {
+        if self.run.first_faulty_step().is_some() && self.solving().is_none() {
             all.push(key("y", "put the rule back", Self::put_rule_back));
         }
         let messages = self.deliverable();
@@ -857,9 +843,9 @@ impl RunScreen {
     /// Where `q` leads.
     fn end(&self) -> String {
         match self.purpose {
-            RunMode::Sandbox if self.run.world().context().own.is_none() => "home".to_owned(),
+            RunMode::Sandbox => "home".to_owned(),
             RunMode::Task(_) => "leave it".to_owned(),
-            RunMode::Try("") | RunMode::Show(..) | RunMode::Sandbox => "close".to_owned(),
+            RunMode::Try("") | RunMode::Show(..) => "close".to_owned(),
             RunMode::Try(waits) => format!("to the {waits}"),
         }
     }

@@ -153,8 +153,7 @@ impl<'a> RunViewModel<'a> {
             return None;
         }
         let state = self.run.state();
-        let is_own = state.world.context().own.is_some();
-        let shows_all = self.view.shows_everything() && !is_own;
+        let shows_all = self.view.shows_everything();
         let broken_now = state.monitor.new_violations();
         let mut told = broken_now
             .iter()
@@ -162,7 +161,6 @@ impl<'a> RunViewModel<'a> {
         let text = describe_violation(&self.view, state, told.next()?);
         // Harm can come long after the mistake.
         if !self.is_read_only
-            && !is_own
             && let Some((mistake, _)) = self.run.first_faulty_step()
             && mistake != self.run.current()
         {

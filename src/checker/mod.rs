@@ -11,11 +11,9 @@ mod bfs;
 mod budget;
 mod query;
 mod random_walk;
-mod refutation;
 mod reorder;
 
 pub use bfs::BreadthFirstSearch;
 pub use budget::Budget;
 pub use query::{Assumptions, Goal, LimitKind, Query, SearchLimits, SearchOutcome};
 pub use random_walk::RandomWalk;
-pub use refutation::{Harm, Refutation, WrongRun, rivals};

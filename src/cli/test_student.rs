@@ -1,176 +1,194 @@
-//! `paxoscope own FILE.py`: each time somebody saves an own acceptor or leader, a run refutes it, or none does.
-//!
-//! A thread of its own runs the program and searches. The screen only listens.
+//! `paxoscope test`: tests a student's acceptor or leader, once or on every save.
 
+mod driver;
 mod process;
+mod watch;
 
-use std::io::Write;
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
-use std::sync::mpsc::{Sender, channel};
-use std::thread;
-use std::time::Duration;
+use std::sync::atomic::AtomicBool;
+use std::time::{Duration, Instant};
 
-use crate::app::{App, CheckerEvent, ENOUGH, Effect, Layer, StudentCheckScreen, StudentFile};
-use crate::checker::Refutation;
-use crate::protocol::StudentProgram;
+use clap::builder::RangedU64ValueParser;
+
+use crate::app::{Layer, StudentTestScreen};
+use crate::coursework::student_test::{
+    DEFAULT_RUNS, ProgramError, StudentRole, TestPlan, TestProgress, TestStatus, test_program,
+};
 
 use super::input;
 use super::interactive::{load_home, run_app};
 use super::options::Options;
 use super::output::{CliError, stdout, write_new_file};
-use process::Running;
+use driver::Driver;
+use watch::Watcher;
 
-/// What a new file begins with: it runs, and is too simple.
-const ACCEPTOR: &str = include_str!("../../assets/own/acceptor.py");
-const LEADER: &str = include_str!("../../assets/own/leader.py");
-/// What program and driver say to each other.
-pub(crate) const HELP: &str = include_str!("../../assets/own/help.txt");
-/// After so many states the search says how far it is: some hundredths of a second.
-const SLICE: usize = 500;
+/// The end of `paxoscope test --help`.
+pub(crate) const HELP: &str = include_str!("../../assets/student/help.txt");
+const ACCEPTOR_TEMPLATE: &str = include_str!("../../assets/student/acceptor.py");
+const LEADER_TEMPLATE: &str = include_str!("../../assets/student/leader.py");
 
-/// So often somebody looks whether there is an answer, and so long.
-const MOMENT: Duration = Duration::from_millis(50);
-const LONGEST_WAIT: usize = 400;
+/// Time between two progress messages of `--once`, on a terminal and in a log.
+const TERMINAL_PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
+const LOG_PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Args {
-    /// Your acceptor in Python, or your leader; if there is no such file, it's written, and runs
+    /// Your acceptor, your leader, or both. It runs with your own rights, without a sandbox
+    ///
+    /// A file that doesn't exist is created from a template, unless --once is given.
     #[arg(value_name = "FILE.py")]
     file: PathBuf,
-    /// Examine it once, without a screen. Exit codes: 0 no run went wrong, 1 one did, 2 the program doesn't run
+    /// Test once and print the result. Exit codes: 0 passed, 1 failed, 2 could not be tested
     #[arg(long)]
-    check: bool,
-    /// With `--check`: stop after so many states
-    #[arg(long, value_name = "N", default_value_t = ENOUGH, requires = "check")]
-    states: usize,
-    /// Ask the file with this command, and not with Python: it's in another language
+    once: bool,
+    /// Test only this role, and report an error if the file doesn't define it
+    #[arg(long)]
+    role: Option<StudentRole>,
+    /// Seed of the random runs
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    seed: u64,
+    /// Number of random runs per role
+    #[arg(long, value_name = "N", default_value_t = DEFAULT_RUNS)]
+    #[arg(value_parser = RangedU64ValueParser::<usize>::new().range(1..=1_000_000_000))]
+    runs: usize,
+    /// Give up without a verdict after this many seconds
+    #[arg(long, value_name = "SECONDS", default_value_t = 28)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..))]
+    time_limit: u64,
+    /// Run the file with this command instead of Python, to test code in another language
     #[arg(long, value_name = "COMMAND")]
     driver: Option<String>,
 }
 
-/// `paxoscope own`
-pub(crate) fn run(args: Args, options: &Options) -> Result<ExitCode, CliError> {
-    let Args {
-        file,
-        check,
-        states,
-        driver,
-    } = args;
-    let is_awaited = options.is_plain();
-    let own = StudentFile {
-        file,
-        driver,
-        is_awaited,
+/// Runs `paxoscope test`.
+pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
+    if args.once {
+        return test_once(args);
+    }
+    let is_template = !args.file.exists();
+    if is_template {
+        write_new_file(&args.file, template(args))?;
+    }
+    let tested = args.clone();
+    let (watcher, updates) = Watcher::start(args.file.clone(), move |canceled, on_progress| {
+        test_file(&tested, canceled, on_progress)
+    });
+    if options.is_plain() {
+        // Plain mode prints only after input, so it couldn't show a verdict that arrives later.
+        watcher.wait_for_first_verdict();
+    }
+    let name = args.file.file_name().map_or(args.file.as_path(), Path::new);
+    let screen = StudentTestScreen::new(input::display_name(name), is_template, updates);
+    run_app(
+        load_home(),
+        |app| app.open_layer(Layer::StudentTest(screen)),
+        options,
+    )
+}
+
+fn template(args: &Args) -> &'static str {
+    let name = args.file.file_stem().unwrap_or_default().to_string_lossy();
+    match args.role {
+        Some(StudentRole::Leader) => LEADER_TEMPLATE,
+        None if name.contains("leader") => LEADER_TEMPLATE,
+        _ => ACCEPTOR_TEMPLATE,
+    }
+}
+
+/// Starts a driver for the file, and tests its roles until `canceled` is set.
+fn test_file(
+    args: &Args,
+    canceled: Arc<AtomicBool>,
+    on_progress: &mut dyn FnMut(TestProgress),
+) -> TestStatus {
+    if let Err(error) = File::open(&args.file) {
+        let reason = input::describe_io_error(&args.file, &error);
+        return TestStatus::Error(ProgramError::Failed(reason));
+    }
+    let time_limit = Duration::from_secs(args.time_limit);
+    let started = Driver::start(&args.file, args.driver.as_deref(), time_limit, canceled);
+    let (mut driver, defined) = match started {
+        Ok(started) => started,
+        Err(error) => return TestStatus::Error(error),
     };
-    if check {
-        return check_once(&own, states);
-    }
-    let is_new = !own.file.exists();
-    if is_new {
-        write_new_file(&own.file, template(&own.file))?;
-    }
-    let begin = |app: &mut App| {
-        app.settings.student_file = Some(own.clone());
-        play(app, &own, is_new)
+    let roles = match args.role {
+        None => defined,
+        Some(role) if defined.contains(&role) => BTreeSet::from([role]),
+        Some(role) => return TestStatus::Error(ProgramError::MissingRole(Some(role))),
     };
-    run_app(load_home(), begin, options)
+    let plan = TestPlan {
+        roles,
+        seed: args.seed,
+        runs: args.runs,
+    };
+    test_program(&mut driver, &plan, on_progress)
 }
 
-fn template(file: &Path) -> &'static str {
-    let name = file.file_stem().unwrap_or_default().to_string_lossy();
-    if name.contains("leader") {
-        LEADER
-    } else {
-        ACCEPTOR
+fn test_once(args: &Args) -> Result<ExitCode, CliError> {
+    let mut progress = ProgressPrinter::new();
+    let status = test_file(args, Arc::default(), &mut |update| progress.print(update));
+    progress.clear();
+    let (report, code) = match &status {
+        TestStatus::Error(error @ ProgramError::NoPython) => {
+            return Err(CliError::Usage(error.to_string()));
+        }
+        TestStatus::Error(error) => {
+            let name = input::display_name(&args.file);
+            return Err(CliError::Usage(format!("{name}: {error}")));
+        }
+        TestStatus::Failed(counterexample) => (counterexample.to_string(), ExitCode::FAILURE),
+        TestStatus::Passed(_) => {
+            let report = format!("{}\n{}", status.headline(), status.details().join("\n"));
+            (report, ExitCode::SUCCESS)
+        }
+        TestStatus::Running(_) => unreachable!("a finished test has a result"),
+    };
+    match writeln!(stdout(), "{report}") {
+        // A reader that stops early must not turn a failure into a pass.
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
+        _ => Ok(code),
     }
 }
 
-/// Examines the file, and shows what comes of it.
-pub(super) fn play(app: &mut App, own: &StudentFile, is_new: bool) -> Vec<Effect> {
-    let (sender, reports) = channel();
-    let name = own.file.file_name().map_or(own.file.as_path(), Path::new);
-    match StudentCheckScreen::new(input::display_name(name), is_new, reports) {
-        Ok(page) => {
-            let examined = own.clone();
-            thread::spawn(move || examine(&examined, &sender));
-            app.go_home();
-            let effects = app.open_layer(Layer::StudentCheck(page));
-            if own.is_awaited {
-                wait(app);
-            }
-            effects
-        }
-        Err(why) => {
-            app.notice = Some(why);
-            Vec::new()
-        }
-    }
+/// Reports the progress of a long test on standard error. Failures to write are ignored.
+struct ProgressPrinter {
+    is_terminal: bool,
+    printed_at: Instant,
+    /// Width of the message that is on the terminal.
+    width: usize,
 }
 
-/// Waits until there is an answer, or for 20 seconds.
-fn wait(app: &mut App) {
-    for _ in 0..LONGEST_WAIT {
-        thread::sleep(MOMENT);
-        app.tick(MOMENT);
-        if !app.needs_frequent_ticks() {
+impl ProgressPrinter {
+    fn new() -> Self {
+        Self {
+            is_terminal: io::stderr().is_terminal(),
+            printed_at: Instant::now(),
+            width: 0,
+        }
+    }
+
+    fn print(&mut self, progress: TestProgress) {
+        let elapsed = self.printed_at.elapsed();
+        if self.is_terminal && elapsed > TERMINAL_PROGRESS_INTERVAL {
+            self.clear();
+            self.width = progress.to_string().len();
+            let _ = write!(io::stderr(), "{progress}");
+        } else if elapsed > LOG_PROGRESS_INTERVAL {
+            let _ = writeln!(io::stderr(), "{progress}");
+        } else {
             return;
         }
+        self.printed_at = Instant::now();
     }
-}
 
-/// Runs the program and searches, until a run goes wrong, all was tried, or nobody listens any more.
-fn examine(own: &StudentFile, reports: &Sender<CheckerEvent>) {
-    let running = match Running::start(&own.file, own.driver.as_deref()) {
-        Ok(running) => running,
-        Err(why) => {
-            let _ = reports.send(CheckerEvent::Failed(why));
-            return;
-        }
-    };
-    let begun = CheckerEvent::Begun {
-        saved: running.saved.clone(),
-        leads: running.leads,
-    };
-    if reports.send(begun).is_err() {
-        return;
-    }
-    let on_screen = StudentProgram(Arc::new(running.quickly()));
-    let Ok(mut search) = Refutation::new(StudentProgram(Arc::new(running.patiently()))) else {
-        return;
-    };
-    while search.states() < ENOUGH && !search.is_over() {
-        let wrong = search.advance(SLICE);
-        let report = match (running.fault(), wrong) {
-            (Some(fault), _) => CheckerEvent::Failed(fault),
-            (None, Some(wrong)) => CheckerEvent::Wrong(wrong, on_screen.clone()),
-            (None, None) => CheckerEvent::Tried(search.states()),
-        };
-        let is_last = !matches!(report, CheckerEvent::Tried(..));
-        if reports.send(report).is_err() || is_last {
-            return;
+    fn clear(&self) {
+        if self.width > 0 {
+            let _ = write!(io::stderr(), "\r{}\r", " ".repeat(self.width));
         }
     }
-    let _ = reports.send(CheckerEvent::Passed(search.states(), on_screen));
-}
-
-/// `--check`: the same answer on each machine, however quick it is.
-fn check_once(own: &StudentFile, states: usize) -> Result<ExitCode, CliError> {
-    let mut out = stdout();
-    let running = Running::start(&own.file, own.driver.as_deref()).map_err(CliError::Usage)?;
-    let own = StudentProgram(Arc::new(running.patiently()));
-    let mut search = Refutation::new(own.clone())?;
-    while search.states() < states && !search.is_over() {
-        let wrong = search.advance(SLICE);
-        if let Some(fault) = running.fault() {
-            return Err(CliError::Usage(fault));
-        }
-        if let Some(wrong) = wrong {
-            writeln!(out, "{}", StudentCheckScreen::told(wrong, own))?;
-            return Ok(ExitCode::from(1));
-        }
-    }
-    writeln!(out, "{}", StudentCheckScreen::praise(search.states(), &own))?;
-    Ok(ExitCode::SUCCESS)
 }

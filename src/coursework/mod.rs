@@ -2,3 +2,4 @@
 
 pub mod exam;
 pub mod log_check;
+pub mod student_test;

@@ -52,7 +52,7 @@ pub fn built_in_sources() -> &'static [BuiltInLesson] {
         "hole",
         "acceptor-disks",
         "costs",
-        "write-it",
+        "write-in-python",
         "roles",
         "whole-program",
         "lost-message",

@@ -15,7 +15,6 @@ mod log_grid;
 mod messages;
 mod news;
 mod notation;
-mod own;
 #[allow(unreachable_pub, reason = "about to replace `news`")]
 mod phrases;
 mod protocol_help;
@@ -38,7 +37,6 @@ pub use news::{
     leader_phase_label, message_sentence, message_text, narrate, process_status,
 };
 pub use notation::{LabelLength, message_label};
-pub use own::{printed, refuses_silently, sides};
 pub use phrases::NARRATION_WIDTH;
 pub use step::{SUMMARY_WIDTH, summarize};
 pub use view_options::{SpoilerLevel, ViewOptions, Wording};

@@ -51,15 +51,6 @@ pub fn forecast(view: &ViewOptions, state: &State, envelope: &Envelope) -> Strin
 /// `L1 has one promise and leads. With all rules in: L1 has one promise and needs one more.`
 fn sentences(view: &ViewOptions, step: &Step) -> String {
     let told = of_step(view, step);
-    if let Some(own) = &step.after.world.context().own {
-        // Once it has failed, its process does nothing.
-        if step.branches().next().is_none()
-            && let Some(fault) = own.0.fault()
-        {
-            return fault;
-        }
-        return told;
-    }
     if !view.shows(Concept::Rules) || !step.before.monitor.followed_correct_paxos {
         return told;
     }

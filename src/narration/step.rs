@@ -29,11 +29,6 @@ pub const SUMMARY_WIDTH: usize = 32;
 /// unless the view hides [`Concept::Rules`].
 pub fn narrate(view: &ViewOptions, step: &Step) -> String {
     let actual = describe(view, step).into_text(view);
-    if let Some(own) = &step.after.world.context().own {
-        // A student's program that has failed runs no handlers.
-        let has_failed = step.branches().next().is_none();
-        return own.0.fault().filter(|_| has_failed).unwrap_or(actual);
-    }
     if !view.shows(Concept::Rules) || !step.before.monitor.followed_correct_paxos {
         return actual;
     }

@@ -21,17 +21,10 @@ pub struct Acceptor {
     pub ballot_num: Option<Ballot>,
     /// The pvalues accepted so far.
     pub accepted: Arc<BTreeSet<PValue>>,
-    /// The id of this state inside a student program. Not part of the paper.
-    pub number: u32,
 }
 
 impl Role for Acceptor {
     fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
-        if let Some(own) = &ctx.own
-            && !own.0.leads()
-        {
-            return own.handle(self, from, message, effects);
-        }
         match *message {
             Message::P1a { ballot } => self.on_p1a(ctx, from, ballot, effects),
             Message::P2a { pvalue } if !self.ignores_p2a(ctx, pvalue) => {

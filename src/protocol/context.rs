@@ -6,7 +6,6 @@ use super::command::{Command, CommandId};
 use super::config::ProtocolConfig;
 use super::handler_branch::Tally;
 use super::stable_field::StableField;
-use super::student_program::StudentProgram;
 
 /// A phase of the Synod protocol (section 2.2).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,8 +26,6 @@ pub struct Context {
     /// Every command requested so far, indexed by [`CommandId`], so that messages and process
     /// state can carry an id instead of the whole command.
     pub commands: Vec<Command>,
-    /// The student program that replaces the acceptors or the leaders, if any.
-    pub own: Option<StudentProgram>,
 }
 
 impl Context {
@@ -45,8 +42,7 @@ impl Context {
     /// Returns `true` if no bug is enabled, all stable fields survive a crash, and quorums
     /// intersect.
     pub fn is_correct_paxos(&self) -> bool {
-        self.own.is_none()
-            && self.config.bugs.is_empty()
+        self.config.bugs.is_empty()
             && self.config.stable.len() == StableField::ALL.len()
             && self.quorums_intersect()
     }

@@ -332,11 +332,6 @@ impl Leader {
         ctx: &Context,
         pvalues: &BTreeSet<PValue>,
     ) -> BTreeMap<Slot, PValue> {
-        if let Some(own) = &ctx.own
-            && own.0.leads()
-        {
-            return pmax(&own.chosen(&self.proposals, pvalues));
-        }
         if ctx.has_bug(Bug::IgnorePvalues) {
             return BTreeMap::new();
         }

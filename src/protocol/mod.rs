@@ -40,7 +40,6 @@ mod replica;
 mod role;
 mod scout;
 mod stable_field;
-mod student_program;
 
 pub use acceptor::Acceptor;
 pub use ballot::{Ballot, PValue, Slot, pmax};
@@ -63,4 +62,3 @@ pub use replica::Replica;
 pub use role::Role;
 pub use scout::Scout;
 pub use stable_field::StableField;
-pub use student_program::{Choice, Program, StudentProgram, Turn};

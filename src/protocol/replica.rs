@@ -269,7 +269,6 @@ mod tests {
             cluster: Cluster::default(),
             config,
             commands: Vec::new(),
-            own: None,
         };
         let mut replica = Replica::new(ReplicaId(0), &ctx);
         let request = |command| Message::Request {

@@ -32,6 +32,7 @@ mod recovery;
 mod relevance;
 pub mod rng;
 mod step;
+mod substitution;
 mod workload;
 mod world;
 
@@ -57,5 +58,6 @@ pub use process::{AnyProcess, Process, ProcessInput, ProcessRef};
 pub(crate) use recovery::recovery_action;
 pub use relevance::Relevance;
 pub use step::{State, Step};
+pub use substitution::Substitution;
 pub use workload::{Workload, next_request};
 pub use world::{ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, World};

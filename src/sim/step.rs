@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{Ballot, HandlerBranch, Leader, ProcessId, StableField, StudentProgram};
+use crate::protocol::{Ballot, HandlerBranch, Leader, ProcessId, StableField};
 
 use super::invariant_check::InvariantCheck;
 use super::{
@@ -101,13 +101,6 @@ impl State {
         commands + in_flight + self.history().size()
     }
 
-    /// The same state, but from now on this program plays a role, or without one the paper's processes play them all.
-    #[must_use]
-    pub fn with_student_program(mut self, own: Option<StudentProgram>) -> Self {
-        Arc::make_mut(&mut self.world.context).own = own;
-        self
-    }
-
     /// What was ever accepted and decided up to here.
     pub fn history(&self) -> &History {
         self.monitor.history()
@@ -133,7 +126,6 @@ impl Step {
         if context.is_correct_paxos() {
             return None;
         }
-        context.own = None;
         context.config.bugs.clear();
         context.config.stable = StableField::ALL.into();
         // Those that promise don't always share an acceptor with those that accept: any majorities do.

@@ -79,7 +79,6 @@ impl World {
             cluster: setup.cluster,
             config: setup.config.clone(),
             commands: Vec::new(),
-            own: None,
         };
         let mut world = Self {
             clients: setup
@@ -282,7 +281,7 @@ impl World {
         }
     }
 
-    /// The same, but no scout remembers who reported what, and no acceptor has a number: only what breaks a rule does, and at
+    /// The same, but no scout remembers who reported what: only what breaks a rule does, and at
     /// first that changes nothing.
     pub(super) fn without_reports(&self) -> Self {
         let mut world = self.clone();
@@ -290,9 +289,6 @@ impl World {
             for scout in node.state_mut().scouts.values_mut() {
                 scout.reports.clear();
             }
-        }
-        for node in &mut world.acceptors {
-            node.state_mut().number = 0;
         }
         world
     }

@@ -5,7 +5,7 @@ use std::iter;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 
-use crate::protocol::{PValue, StudentProgram};
+use crate::protocol::PValue;
 use crate::sim::{Action, Costs, History, NotEnabled, Setup, SetupError, State, Step, World};
 
 use super::in_flight::InFlightMessage;
@@ -78,11 +78,21 @@ impl RunTree {
         })
     }
 
-    /// Makes `program` replace a role of the protocol. Call this before the first step.
-    #[must_use]
-    pub fn with_student_program(mut self, program: StudentProgram) -> Self {
-        self.start = self.start.with_student_program(Some(program));
-        self
+    /// Creates a tree whose only run is `steps`, positioned at its end. Use this for steps that
+    /// their actions alone don't reproduce; such a run can be viewed but not saved.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
+    pub fn from_steps(setup: Setup, steps: Vec<Step>) -> Result<Self, SetupError> {
+        let mut tree = Self::new(setup)?;
+        if let Some(first) = steps.first() {
+            tree.start = first.before.clone();
+        }
+        for step in steps {
+            tree.push_step(Arc::new(step));
+        }
+        Ok(tree)
     }
 
     /// Applies `action` to the current state and moves to the result.

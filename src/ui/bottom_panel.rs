@@ -12,7 +12,7 @@ use crate::app::{
 };
 use crate::narration::{
     ExecutedLine, ViewOptions, executed_lines, forecast, forecast_action, message_sentence,
-    printed, timer_lines,
+    timer_lines,
 };
 use crate::sim::{Action, Envelope, Step};
 use crate::syntax::{Emphasis, parse_markdown};
@@ -57,7 +57,7 @@ pub(super) fn draw_bottom_panel(
         Layer::Run(play) => draw_run_panel(play, picture, area, buffer),
         Layer::Picker(list) => draw_picker(list, area, buffer, targets),
         Layer::Search(search) => draw_search(search, area, buffer),
-        Layer::StudentCheck(own) => draw_paragraphs(&own.text(), area, buffer),
+        Layer::StudentTest(own) => draw_paragraphs(&own.text(), area, buffer),
         Layer::Exam(exam) => draw_exam_panel(exam, area, buffer, targets),
         _ => {}
     }
@@ -104,15 +104,7 @@ fn draw_run_panel(play: &RunScreen, picture: &RunViewModel<'_>, area: Rect, buff
         draw_panel("", task_lines(solving, picture), area, buffer);
         return;
     }
-    let sides = student_diff_paragraphs(play, picture);
-    if !sides.is_empty() {
-        draw_paragraphs(&sides, area, buffer);
-        return;
-    }
     let mut would = Vec::new();
-    if let Some(text) = picture.run.last_step().and_then(printed) {
-        would.push(format!("It printed: {text}"));
-    }
     match (play.shown(), picture.selected_message()) {
         (Some(shows), _) => would.push(shows.to_owned()),
         (None, Some(envelope)) if picture.hides_message_effects() => {
@@ -128,14 +120,6 @@ fn draw_run_panel(play: &RunScreen, picture: &RunViewModel<'_>, area: Rect, buff
         }),
     }
     draw_next_step_preview(picture, &would, area, buffer);
-}
-
-/// What is said of somebody's own program, once no message moves.
-pub(super) fn student_diff_paragraphs(play: &RunScreen, picture: &RunViewModel<'_>) -> Vec<String> {
-    match picture.animation_progress {
-        Some(_) => Vec::new(),
-        None => play.sides(),
-    }
 }
 
 /// How many rows the task of a game takes in so many columns; none in free play.
@@ -240,10 +224,6 @@ fn next_message_title(picture: &RunViewModel<'_>, envelope: &Envelope) -> String
 
 /// The lines that the last step ran, with what their conditions saw, like a debugger.
 fn draw_executed_code(picture: &RunViewModel<'_>, area: Rect, buffer: &mut Buffer) {
-    if picture.run.world().context().own.is_some() {
-        let text = "Your file says what your program did. The paper's code would give it away.";
-        return draw_paragraphs(&[text.to_owned()], area, buffer);
-    }
     let mut steps = picture.run.past_steps().map(|(_, step)| step);
     // A loss runs no code.
     let step = steps.find(|step| !matches!(step.action, Action::Drop(_)));

@@ -29,7 +29,7 @@ pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickA
     // A phone's keyboard leaves no room for both the picture and a list.
     let has_picture = match app.top_layer() {
         Layer::Lesson(_) | Layer::Run(_) => !bottom_panel::shows_sequence_diagram(app.top_layer()),
-        Layer::Search(_) | Layer::StudentCheck(_) => true,
+        Layer::Search(_) | Layer::StudentTest(_) => true,
         _ => false,
     };
     if app.is_screen_blank || !has_picture {

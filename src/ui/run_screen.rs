@@ -12,8 +12,7 @@ use crate::narration::{Concept, join_with_and};
 use crate::protocol::PValue;
 
 use super::bottom_panel::{
-    draw_bottom_panel, draw_divider, paragraphs_height, split_columns, student_diff_paragraphs,
-    task_height,
+    draw_bottom_panel, draw_divider, paragraphs_height, split_columns, task_height,
 };
 use super::cluster;
 use super::quiz::{draw_exam_context, draw_text_only_page, lesson_panel_height};
@@ -117,7 +116,7 @@ impl RunScreenWidget<'_> {
         match self.run {
             Layer::Lesson(lesson) => lesson_panel_height(lesson, columns) as u16 + 1,
             Layer::Run(play) => task_height(play, self.picture, columns) as u16 + 1,
-            Layer::StudentCheck(own) => paragraphs_height(&own.text(), columns) as u16 + 1,
+            Layer::StudentTest(own) => paragraphs_height(&own.text(), columns) as u16 + 1,
             Layer::Exam(_) => 8,
             _ => 0,
         }
@@ -172,7 +171,7 @@ impl RunScreenWidget<'_> {
                 [Line::styled(title, BOLD), Line::from(place)]
             }
             Layer::Exam(exam) => title_of_exam(exam),
-            Layer::StudentCheck(own) => [
+            Layer::StudentTest(own) => [
                 Line::styled(format!(" {}", own.title()), BOLD),
                 Line::default(),
             ],
@@ -261,10 +260,8 @@ impl RunScreenWidget<'_> {
             }) => return left >= FOR_CODE,
             top if top.is_shortcut_menu_open() => return false,
             Layer::Lesson(lesson) => lesson_panel_height(lesson, left),
-            Layer::StudentCheck(own) => paragraphs_height(&own.text(), left),
-            Layer::Run(play) => {
-                paragraphs_height(&student_diff_paragraphs(play, self.picture), left)
-            }
+            Layer::StudentTest(own) => paragraphs_height(&own.text(), left),
+            Layer::Run(_) => paragraphs_height(&[], left),
             // A list has its own text beside it.
             _ => return false,
         };

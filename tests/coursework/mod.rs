@@ -2,4 +2,3 @@
 
 pub(crate) mod exam;
 mod log_check;
-pub(crate) mod student_test;

@@ -11,12 +11,6 @@ pub(super) fn acted(words: Phrases<'_>, step: &Step, id: AcceptorId) -> String {
         return format!("{id} ~ignore the message.");
     };
     match *reason {
-        // Whatever somebody's own acceptor remembers, it said no.
-        HandlerBranch::P1aReject { ballot, ballot_num }
-            if is_played_by_own(step) && ballot_num <= Some(ballot) =>
-        {
-            format!("{id} ~refuse to promise {ballot}.")
-        }
         HandlerBranch::P1aAdopt { ballot, before } if before != Some(ballot) => {
             promised(words, step, id, ballot)
         }
@@ -43,11 +37,6 @@ pub(super) fn acted(words: Phrases<'_>, step: &Step, id: AcceptorId) -> String {
     }
 }
 
-/// Whether somebody's own program plays a role. Of its reasons nothing is known.
-fn is_played_by_own(step: &Step) -> bool {
-    step.after.world.context().own.is_some()
-}
-
 fn promised(words: Phrases<'_>, step: &Step, id: AcceptorId, ballot: Ballot) -> String {
     let report = report(words, step);
     if !words.view.shows(Concept::Ballots) {
@@ -56,7 +45,7 @@ fn promised(words: Phrases<'_>, step: &Step, id: AcceptorId, ballot: Ballot) -> 
     let context = step.after.world.context();
     let accepts_only_this =
         context.config.p2a == P2aRule::Equal && words.view.may_claim_promises_hold(context);
-    if accepts_only_this && report.is_empty() && !is_played_by_own(step) {
+    if accepts_only_this && report.is_empty() {
         return format!("{id} ~promise {ballot}: it accepts only in {ballot} now.");
     }
     format!("{id} ~promise {ballot}{report}.")
@@ -113,9 +102,6 @@ fn accepted(
     if after.state.accepted.contains(&pvalue) {
         return accepts;
     }
-    if is_played_by_own(step) {
-        return format!("{id} ~answer yes to {what}.{chosen}");
-    }
     format!(
         "{accepts} It keeps nothing of slot {}, which is forgotten.",
         pvalue.slot
@@ -171,9 +157,6 @@ fn refused(
         }
         let why = words.has_promised("it", higher, ballot.leader);
         return format!("{refuses}: {why}.");
-    }
-    if is_played_by_own(step) {
-        return format!("{refuses}.");
     }
     if step.before.history().promises(ballot).contains(id) {
         return format!("{refuses}: it has forgotten its promise.");

@@ -15,7 +15,7 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: AcceptorId) -> Des
         }
         Some(HandlerBranch::P1aAdopt { ballot, .. }) => acceptor.repeats_promise(ballot),
         Some(HandlerBranch::P1aReject { ballot, ballot_num }) => {
-            if ballot_num == Some(ballot) && acceptor.is_built_in() {
+            if ballot_num == Some(ballot) {
                 return acceptor.repeats_promise(ballot);
             }
             acceptor.rejects_p1a(ballot, ballot_num)
@@ -43,11 +43,6 @@ impl AcceptorStep<'_> {
             .state
     }
 
-    /// Returns `false` if a student's program is playing, whose reasons are unknown.
-    fn is_built_in(self) -> bool {
-        self.step.after.world.context().own.is_none()
-    }
-
     fn reported(self) -> ReportedVotes {
         match self.step.sent().next() {
             Some(reply) => ReportedVotes::in_message(&reply.message),
@@ -68,7 +63,7 @@ impl AcceptorStep<'_> {
         let Self { phrases, id, .. } = self;
         let reported = self.reported();
         let context = self.step.after.world.context();
-        let is_binding = self.is_built_in() && phrases.view.may_claim_promises_hold(context);
+        let is_binding = phrases.view.may_claim_promises_hold(context);
         let promise = self.promise(ballot);
         Description {
             notation: match reported.notation(phrases) {
@@ -128,7 +123,7 @@ impl AcceptorStep<'_> {
 
     /// Returns the reason for a rejection in both wordings, if it is a lower `ballot_num`.
     fn lower_ballot(self, ballot: Ballot, ballot_num: Option<Ballot>) -> Option<(String, String)> {
-        if ballot_num >= Some(ballot) || !self.is_built_in() {
+        if ballot_num >= Some(ballot) {
             return None;
         }
         if self

@@ -1,0 +1,216 @@
+//! A failing run, ready to be shown.
+
+use std::fmt;
+
+use crate::protocol::ProcessId;
+use crate::syntax::escape_unprintable;
+use crate::timeline::RunTree;
+
+use super::compare::{CallComparison, describe_vote};
+use super::execute::{Execution, TestFailure};
+use super::program::StudentRole;
+use super::replay::{StepNote, replay};
+
+/// A short run in which a student's code fails. Steps are numbered from 1.
+#[derive(Clone, Debug)]
+pub struct StudentCounterexample {
+    role: StudentRole,
+    failure: TestFailure,
+    run: RunTree,
+    notes: Vec<StepNote>,
+}
+
+/// One line of plain text about a step. It displays with its label.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReportLine {
+    /// What the line is about.
+    pub kind: ReportLineKind,
+    /// The line without its label.
+    pub text: String,
+}
+
+/// What a [`ReportLine`] is about.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ReportLineKind {
+    /// What happens in the cluster.
+    Event,
+    /// A call of the student's code, and its return value.
+    Student,
+    /// What the student's code printed.
+    Printed,
+    /// The paper's return value, where it differs.
+    Paper,
+    /// Why the student's return value is wrong.
+    Mistake,
+}
+
+impl ReportLineKind {
+    /// Returns the label that precedes such a line. Events have none.
+    pub fn label(self) -> Option<&'static str> {
+        match self {
+            Self::Event => None,
+            Self::Student => Some("Your code:"),
+            Self::Printed => Some("Printed:"),
+            Self::Paper => Some("The paper:"),
+            Self::Mistake => Some("Mistake:"),
+        }
+    }
+}
+
+impl fmt::Display for ReportLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.kind.label() {
+            Some(label) => write!(f, "{label:<10} {}", self.text),
+            None => f.write_str(&self.text),
+        }
+    }
+}
+
+impl StudentCounterexample {
+    pub(super) fn new(role: StudentRole, failing: &Execution) -> Self {
+        let failure = failing
+            .failure
+            .expect("only a failing run is a counterexample");
+        let (run, notes) = replay(role, failing, failure);
+        Self {
+            role,
+            failure,
+            run,
+            notes,
+        }
+    }
+
+    /// Returns the role that failed.
+    pub fn role(&self) -> StudentRole {
+        self.role
+    }
+
+    /// Returns the property that the run violates.
+    pub fn failure(&self) -> TestFailure {
+        self.failure
+    }
+
+    /// Returns the run, positioned at its end. It is for viewing only: it holds recorded return
+    /// values, so a new action would be handled by the paper's code. Of the simulator's
+    /// invariants, only agreement is meaningful in it.
+    pub fn run(&self) -> &RunTree {
+        &self.run
+    }
+
+    /// Returns the number of steps.
+    pub fn step_count(&self) -> u32 {
+        self.notes.len() as u32
+    }
+
+    /// Returns the verdict in one short sentence.
+    pub fn title(&self) -> String {
+        let role = self.role;
+        match self.failure {
+            TestFailure::Disagreement(first, _) => {
+                format!(
+                    "Your {role} lets two commands be chosen for slot {}.",
+                    first.slot
+                )
+            }
+            _ => format!("Your {role} prevents progress."),
+        }
+    }
+
+    /// Returns how the run ends.
+    pub fn conclusion(&self) -> String {
+        match self.failure {
+            TestFailure::Disagreement(first, second) => format!(
+                "Agreement is violated: in slot {}, {} is chosen in ballot {} and {} in ballot {}.",
+                first.slot, first.command, first.ballot, second.command, second.ballot
+            ),
+            TestFailure::NotAdopted(ballot) => format!(
+                "{} has the highest ballot, {ballot}, and reaches a majority, but it doesn't get \
+                 their promises.",
+                ballot.leader
+            ),
+            TestFailure::NotChosen(pvalue) => format!(
+                "{} has the highest ballot and reaches a majority, but they don't accept {}.",
+                pvalue.ballot.leader,
+                describe_vote(pvalue)
+            ),
+        }
+    }
+
+    /// Returns the steps in which the student's code returns a wrong value, in order.
+    pub fn mistake_steps(&self) -> impl Iterator<Item = u32> {
+        let has_mistake = |step: &u32| self.calls(*step).iter().any(|call| call.mistake.is_some());
+        (1..=self.step_count()).filter(has_mistake)
+    }
+
+    /// Returns the calls of the student's code during `step`.
+    pub fn calls(&self, step: u32) -> &[CallComparison] {
+        self.note(step).map_or(&[], |note| &note.calls)
+    }
+
+    /// Describes `step`, with the student's behavior next to the paper's. Step 0 has no lines.
+    pub fn lines(&self, step: u32) -> Vec<ReportLine> {
+        let Some(note) = self.note(step) else {
+            return Vec::new();
+        };
+        let mut lines = Vec::new();
+        let mut add = |kind, text| lines.push(ReportLine { kind, text });
+        add(ReportLineKind::Event, note.event.clone());
+        for comparison in &note.calls {
+            let CallComparison {
+                call,
+                returned,
+                expected,
+                trace,
+                mistake,
+            } = comparison;
+            let line = trace
+                .line
+                .map_or(String::new(), |line| format!(" on line {line}"));
+            add(
+                ReportLineKind::Student,
+                format!("{call} returns {returned}{line}"),
+            );
+            for printed in trace.printed.lines() {
+                add(ReportLineKind::Printed, escape_unprintable(printed));
+            }
+            if returned != expected {
+                add(ReportLineKind::Paper, format!("{call} returns {expected}"));
+            }
+            if let Some(mistake) = mistake {
+                add(ReportLineKind::Mistake, mistake.clone());
+            }
+        }
+        lines
+    }
+
+    /// Returns a label for the box of `process` if its fields are not its actual state. The tester
+    /// never looks inside a student's acceptor; it only sees what `p1a` and `p2a` return.
+    pub fn box_label(&self, process: ProcessId) -> Option<&'static str> {
+        let is_acceptor = matches!(process, ProcessId::Acceptor(_));
+        (is_acceptor && self.role == StudentRole::Acceptor).then_some("last returned")
+    }
+
+    fn note(&self, step: u32) -> Option<&StepNote> {
+        self.notes.get(step.checked_sub(1)? as usize)
+    }
+}
+
+impl fmt::Display for StudentCounterexample {
+    /// Writes the title, every step and the conclusion.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}\n", self.title())?;
+        for step in 1..=self.step_count() {
+            for line in self.lines(step) {
+                match line.kind {
+                    ReportLineKind::Event => writeln!(f, "{step:>3}. {line}")?,
+                    _ => writeln!(f, "       {line}")?,
+                }
+            }
+        }
+        write!(f, "\n{}", self.conclusion())?;
+        match self.mistake_steps().next() {
+            Some(step) => write!(f, " The first mistake is at step {step}."),
+            None => Ok(()),
+        }
+    }
+}

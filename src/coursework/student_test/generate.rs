@@ -1,0 +1,329 @@
+//! Generates random schedules.
+//!
+//! A run is a series of elections whose messages are lost, duplicated, or delayed past later
+//! elections. Every run draws its own parameters (swarm testing), because most bugs need one kind
+//! of trouble in quantity and are masked by the others.
+//!
+//! Uniformly random quorums rarely give one acceptor votes for different commands, because leaders
+//! soon hear of the first vote and repeat its command. So half of the runs single out a *witness*:
+//! an acceptor that is too slow to count in phase 1, collects the votes that no one else sees, and
+//! is then the only link between the last two majorities.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, Slot};
+use crate::sim::rng::Rng;
+
+use super::schedule::{Event, EventKind, Schedule};
+
+/// Ticks from one election to the next. Unless they are delayed, both phases fit in between.
+const ELECTION_TICKS: usize = 100;
+/// Maximum number of ticks that a message takes unless it is delayed.
+const LATENCY_TICKS: usize = 15;
+
+/// Slots that collide in a table of fixed size, or sort differently as text.
+const DISTANT_SLOTS: [u32; 14] = [2, 3, 4, 5, 6, 9, 10, 11, 17, 33, 65, 101, 257, 1025];
+
+/// The witness, in runs that have one.
+const WITNESS: AcceptorId = AcceptorId(0);
+
+/// The parameters of one run. Probabilities are in percent.
+struct Profile {
+    acceptors: u8,
+    has_witness: bool,
+    leaders: &'static [u8],
+    slots: Vec<Slot>,
+    elections: usize,
+    commands: u16,
+    /// Just below a value at which a round gains a digit or overflows a byte, or else 0.
+    first_round: u32,
+    /// The most by which an election raises the highest round.
+    max_round_gap: usize,
+    /// A leader hasn't heard of the highest ballot when it picks its own.
+    stale_ballot: usize,
+    restart: usize,
+    /// A leader has a proposal for a given slot.
+    proposal: usize,
+    duplicate: usize,
+    /// An acceptor outside the quorum receives the p1a as well.
+    extra_p1a: usize,
+    p1a_delay: usize,
+    p2a_delay: usize,
+    /// A p2a reaches a majority rather than a minority.
+    p2a_majority: usize,
+}
+
+impl Profile {
+    fn draw(rng: &mut Rng) -> Self {
+        let slots: Vec<u32> = match rng.below(20) {
+            0..10 => vec![1],
+            10..16 => (1..=one_of(rng, &[2, 2, 2, 3, 3, 4])).collect(),
+            16..19 => vec![1, one_of(rng, &DISTANT_SLOTS)],
+            _ => (1..=one_of(rng, &[6, 6, 12, 12, 20])).collect(),
+        };
+        let elections = match slots.len() {
+            1 => one_of(rng, &[2, 2, 2, 3, 3, 3, 4, 5, 6, 8, 12]),
+            2..=4 => one_of(rng, &[1, 2, 2, 2, 3, 3, 4]),
+            _ => one_of(rng, &[1, 1, 2]),
+        };
+        let (two, three, four): (&[u8], &[u8], &[u8]) = (&[0, 1], &[0, 1, 2], &[0, 1, 2, 3]);
+        let has_witness = one_of(rng, &[false, true]);
+        Self {
+            acceptors: one_of(rng, &[3, 3, 3, 3, 3, 5]),
+            has_witness,
+            leaders: one_of(rng, &[two, two, three, three, three, four, &[0, 2, 11]]),
+            slots: slots.into_iter().map(Slot).collect(),
+            elections,
+            commands: one_of(rng, &[2, 3, 6]),
+            first_round: one_of(rng, &[0, 0, 0, 0, 0, 0, 8, 9, 99, 255]),
+            max_round_gap: one_of(rng, &[1, 1, 1, 1, 1, 3, 20]),
+            stale_ballot: one_of(rng, &[0, 0, 30]),
+            restart: one_of(rng, &[0, 50, 100, 100]),
+            proposal: one_of(rng, &[60, 100, 100, 100]),
+            duplicate: one_of(rng, &[0, 0, 30]),
+            extra_p1a: one_of(rng, &[0, 50, 100, 100]),
+            p1a_delay: one_of(rng, &[0, 0, 0, 25]),
+            p2a_delay: one_of(rng, &[0, 0, 30, 60]),
+            p2a_majority: if has_witness {
+                one_of(rng, &[0, 0, 30])
+            } else {
+                one_of(rng, &[20, 50, 80])
+            },
+        }
+    }
+}
+
+/// Returns a random schedule that ends with an uncontested election. That election exposes both
+/// acceptors that block progress and chosen commands that have been forgotten.
+pub(super) fn random_schedule(rng: &mut Rng) -> Schedule {
+    let profile = Profile::draw(rng);
+    let mut generator = Generator {
+        rng,
+        profile,
+        ballots: Vec::new(),
+        events: Vec::new(),
+    };
+    for index in 0..generator.profile.elections {
+        generator.contested_election(index * ELECTION_TICKS);
+    }
+    generator.events.sort_by_key(|(tick, _)| *tick);
+    generator.uncontested_election();
+    Schedule {
+        acceptors: generator.profile.acceptors,
+        events: generator
+            .events
+            .into_iter()
+            .map(|(_, event)| event)
+            .collect(),
+    }
+}
+
+struct Generator<'a> {
+    rng: &'a mut Rng,
+    profile: Profile,
+    ballots: Vec<Ballot>,
+    /// The events so far, each with the tick at which it happens.
+    events: Vec<(usize, Event)>,
+}
+
+impl Generator<'_> {
+    fn contested_election(&mut self, start: usize) {
+        let ballot = self.next_ballot();
+        let restart = self.chance(self.profile.restart);
+        let proposals = self.proposals();
+        let election = self.election(restart, proposals);
+        self.push(start, ballot, election);
+
+        // A bare majority hears the p1a in time: the less quorums overlap, the more each
+        // acceptor's reply matters.
+        let mut acceptors = self.shuffled_acceptors();
+        if self.profile.has_witness {
+            acceptors.sort_by_key(|acceptor| *acceptor == WITNESS);
+        }
+        let (quorum, others) = acceptors.split_at(self.majority());
+        let mut adopted_at = start;
+        for &acceptor in quorum {
+            let tick = self.arrival(start, self.profile.p1a_delay);
+            adopted_at = adopted_at.max(self.deliver_p1a(tick, ballot, acceptor));
+        }
+        for &acceptor in others {
+            if self.chance(self.profile.extra_p1a) {
+                let tick = self.arrival(adopted_at, self.profile.p1a_delay);
+                self.deliver_p1a(tick, ballot, acceptor);
+            }
+        }
+
+        let sent_at = adopted_at + LATENCY_TICKS;
+        for slot in self.profile.slots.clone() {
+            for acceptor in self.p2a_receivers(quorum) {
+                let kind = EventKind::P2a { acceptor, slot };
+                let tick = self.arrival(sent_at, self.profile.p2a_delay);
+                self.push(tick, ballot, kind.clone());
+                if self.chance(self.profile.duplicate) {
+                    let tick = self.arrival(tick, 50);
+                    self.push(tick, ballot, kind);
+                }
+            }
+        }
+    }
+
+    /// Delivers a p1a at `tick`, and perhaps again. Returns the tick of the first reply that
+    /// reaches the scout.
+    fn deliver_p1a(&mut self, tick: usize, ballot: Ballot, acceptor: AcceptorId) -> usize {
+        let p1a = |reply_lost| EventKind::P1a {
+            acceptor,
+            reply_lost,
+        };
+        let is_duplicated = self.chance(self.profile.duplicate);
+        let first_reply_lost = is_duplicated && self.chance(50);
+        self.push(tick, ballot, p1a(first_reply_lost));
+        if !is_duplicated {
+            return tick;
+        }
+        let again = self.arrival(tick, if first_reply_lost { 0 } else { 70 });
+        self.push(again, ballot, p1a(false));
+        if first_reply_lost { again } else { tick }
+    }
+
+    /// Picks a bare majority or a minority. The last contested election always gets a majority,
+    /// so that there is a chosen command to contradict.
+    fn p2a_receivers(&mut self, quorum: &[AcceptorId]) -> Vec<AcceptorId> {
+        let is_last = self.ballots.len() == self.profile.elections;
+        let count = if is_last || self.chance(self.profile.p2a_majority) {
+            self.majority()
+        } else {
+            1 + self.rng.below(self.majority() - 1)
+        };
+        let mut receivers = self.shuffled_acceptors();
+        if self.profile.has_witness {
+            // The witness is first, and the uncontested election takes the others from the end.
+            receivers.sort_unstable();
+        } else if self.chance(50) {
+            receivers.retain(|acceptor| quorum.contains(acceptor));
+        }
+        receivers.truncate(count);
+        receivers
+    }
+
+    /// Appends an election in a new round, with no message lost between it and a majority.
+    fn uncontested_election(&mut self) {
+        let ballot = Ballot {
+            seqnum: self.highest_round() + self.round_gap(),
+            leader: self.any_leader(),
+        };
+        // A command that no other leader has proposed conflicts with whatever is chosen.
+        let mut proposals = self.proposals();
+        if self.chance(70) {
+            let unused = CommandId(self.profile.commands);
+            proposals.values_mut().for_each(|command| *command = unused);
+        }
+        let mut quorum = self.shuffled_acceptors();
+        if self.profile.has_witness {
+            quorum.sort_by_key(|acceptor| (*acceptor != WITNESS, Reverse(*acceptor)));
+        }
+        quorum.truncate(self.majority());
+
+        let mut kinds = vec![self.election(true, proposals)];
+        kinds.extend(quorum.iter().map(|&acceptor| EventKind::P1a {
+            acceptor,
+            reply_lost: false,
+        }));
+        for slot in self.profile.slots.clone() {
+            let p2a = |&acceptor| EventKind::P2a { acceptor, slot };
+            kinds.extend(quorum.iter().map(p2a));
+        }
+        for kind in kinds {
+            self.push(usize::MAX, ballot, kind);
+        }
+    }
+
+    fn proposals(&mut self) -> BTreeMap<Slot, CommandId> {
+        let mut proposals = BTreeMap::new();
+        for slot in self.profile.slots.clone() {
+            if self.chance(self.profile.proposal) {
+                proposals.insert(slot, self.any_command());
+            }
+        }
+        proposals
+    }
+
+    fn election(&mut self, restart: bool, proposals: BTreeMap<Slot, CommandId>) -> EventKind {
+        EventKind::Elect {
+            restart,
+            proposals,
+            report_order: self.rng.below(1000),
+        }
+    }
+
+    /// Picks a leader and a ballot above its earlier ones, and usually above all others too.
+    fn next_ballot(&mut self) -> Ballot {
+        let leader = self.any_leader();
+        let previous = self.ballots.iter().rfind(|ballot| ballot.leader == leader);
+        let seqnum = previous.map_or(self.profile.first_round, |ballot| ballot.seqnum + 1);
+        let mut ballot = Ballot { seqnum, leader };
+        if let Some(&highest) = self.ballots.iter().max()
+            && !self.chance(self.profile.stale_ballot)
+        {
+            let shares_round = leader > highest.leader && self.chance(70);
+            ballot.seqnum = highest.seqnum + if shares_round { 0 } else { self.round_gap() };
+        }
+        self.ballots.push(ballot);
+        ballot
+    }
+
+    /// Returns the tick at which a message arrives. With a probability of `delay` percent, it is
+    /// overtaken by up to two elections.
+    fn arrival(&mut self, sent_at: usize, delay: usize) -> usize {
+        let max_ticks = if self.chance(delay) {
+            3 * ELECTION_TICKS
+        } else {
+            LATENCY_TICKS
+        };
+        sent_at + 1 + self.rng.below(max_ticks)
+    }
+
+    fn push(&mut self, tick: usize, ballot: Ballot, kind: EventKind) {
+        self.events.push((tick, Event { ballot, kind }));
+    }
+
+    fn highest_round(&self) -> u32 {
+        self.ballots.iter().max().map_or(0, |ballot| ballot.seqnum)
+    }
+
+    fn round_gap(&mut self) -> u32 {
+        1 + self.rng.below(self.profile.max_round_gap) as u32
+    }
+
+    fn majority(&self) -> usize {
+        usize::from(self.profile.acceptors) / 2 + 1
+    }
+
+    fn any_leader(&mut self) -> LeaderId {
+        LeaderId(one_of(self.rng, self.profile.leaders))
+    }
+
+    fn any_command(&mut self) -> CommandId {
+        CommandId(self.rng.below(self.profile.commands.into()) as u16)
+    }
+
+    fn shuffled_acceptors(&mut self) -> Vec<AcceptorId> {
+        let mut acceptors: Vec<_> = (0..self.profile.acceptors).map(AcceptorId).collect();
+        shuffle(self.rng, &mut acceptors);
+        acceptors
+    }
+
+    fn chance(&mut self, percent: usize) -> bool {
+        self.rng.below(100) < percent
+    }
+}
+
+fn one_of<T: Copy>(rng: &mut Rng, values: &[T]) -> T {
+    values[rng.below(values.len())]
+}
+
+fn shuffle<T>(rng: &mut Rng, values: &mut [T]) {
+    for last in (1..values.len()).rev() {
+        values.swap(last, rng.below(last + 1));
+    }
+}

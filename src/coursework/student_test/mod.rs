@@ -1,0 +1,81 @@
+//! Tests a student's acceptor or leader with seeded random runs.
+//!
+//! [`test_program`] generates schedules, runs them against a [`StudentProgram`], and shrinks the
+//! first failure. Only return values matter, and only agreement and progress decide the verdict.
+//! A [`StudentCounterexample`] carries the recorded return values, so viewing it needs no running
+//! program.
+
+mod compare;
+mod counterexample;
+mod execute;
+mod generate;
+mod program;
+mod replay;
+mod schedule;
+mod search;
+mod shrink;
+mod status;
+
+use std::collections::BTreeSet;
+
+pub use compare::CallComparison;
+pub use counterexample::{ReportLine, ReportLineKind, StudentCounterexample};
+pub use execute::TestFailure;
+pub use program::{
+    AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
+    StudentProgram, StudentRole, Traced,
+};
+pub use status::{TestPass, TestProgress, TestStatus};
+
+use execute::Subject;
+use search::{find_failure, refuses_silently};
+
+/// Number of runs per role unless the user asks for another.
+pub const DEFAULT_RUNS: usize = 12_000;
+
+/// What to test, and for how long.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TestPlan {
+    /// The roles to test. Each is tested separately, against the paper's version of the other.
+    pub roles: BTreeSet<StudentRole>,
+    /// The same seed and program always give the same verdict.
+    pub seed: u64,
+    /// Number of random runs per role.
+    pub runs: usize,
+}
+
+/// Tests `program`, and returns any status but [`TestStatus::Running`]. Calls `on_progress` after
+/// each batch of runs.
+pub fn test_program(
+    program: &mut dyn StudentProgram,
+    plan: &TestPlan,
+    on_progress: &mut dyn FnMut(TestProgress),
+) -> TestStatus {
+    test_roles(program, plan, on_progress).unwrap_or_else(TestStatus::Error)
+}
+
+fn test_roles(
+    program: &mut dyn StudentProgram,
+    plan: &TestPlan,
+    on_progress: &mut dyn FnMut(TestProgress),
+) -> Result<TestStatus, ProgramError> {
+    if plan.roles.is_empty() {
+        return Err(ProgramError::MissingRole(None));
+    }
+    let total = plan.runs;
+    for &role in &plan.roles {
+        let mut subject = Subject { program, role };
+        let mut report = |tried| on_progress(TestProgress { role, tried, total });
+        if let Some(failing) = find_failure(&mut subject, plan.seed, total, &mut report)? {
+            let counterexample = StudentCounterexample::new(role, &failing);
+            return Ok(TestStatus::Failed(Box::new(counterexample)));
+        }
+    }
+    let has_acceptor = plan.roles.contains(&StudentRole::Acceptor);
+    Ok(TestStatus::Passed(TestPass {
+        roles: plan.roles.clone(),
+        runs: plan.runs,
+        seed: plan.seed,
+        refuses_silently: has_acceptor && refuses_silently(program)?,
+    }))
+}

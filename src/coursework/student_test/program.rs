@@ -1,0 +1,210 @@
+//! The interface between the tester and a student's code.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::time::Duration;
+
+use serde::Deserialize;
+
+use crate::protocol::{Ballot, CommandId, PValue};
+
+/// The part of Paxos that a student implements.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
+pub enum StudentRole {
+    /// The class `Acceptor`, with the methods `p1a` and `p2a`.
+    Acceptor,
+    /// The function `choose`, which picks a newly elected leader's command for a slot.
+    Leader,
+}
+
+impl fmt::Display for StudentRole {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Acceptor => "acceptor",
+            Self::Leader => "leader",
+        })
+    }
+}
+
+/// A message for an acceptor.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum AcceptorRequest {
+    /// A scout asks for a promise.
+    P1a(Ballot),
+    /// A commander asks for a vote.
+    P2a(PValue),
+}
+
+impl AcceptorRequest {
+    /// Returns the sender's ballot. A reply that carries the same ballot means yes.
+    pub fn ballot(self) -> Ballot {
+        match self {
+            Self::P1a(ballot) => ballot,
+            Self::P2a(pvalue) => pvalue.ballot,
+        }
+    }
+}
+
+/// A call of `p1a` or `p2a` on one acceptor object.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct AcceptorCall {
+    /// Identifies the object. The first call with a new number creates it.
+    pub object: usize,
+    /// The method and its arguments.
+    pub request: AcceptorRequest,
+}
+
+/// The return value of `p1a` or `p2a`.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct AcceptorReply {
+    /// The acceptor's `ballot_num`, or `None` for the initial ballot, `(-1, -1)`.
+    pub ballot_num: Option<Ballot>,
+    /// The pvalues that `p1a` reports. Empty for `p2a`.
+    pub accepted: Vec<PValue>,
+}
+
+/// A call of `choose` for one slot.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ChooseCall {
+    /// The leader's proposal for the slot, if it has one.
+    pub wanted: Option<CommandId>,
+    /// The distinct pvalues that a majority reported for the slot, in any order. Never empty.
+    pub accepted: Vec<PValue>,
+}
+
+/// What a call did besides returning a value.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct CallTrace {
+    /// The line of the student's file that the call returned from.
+    pub line: Option<u32>,
+    /// What the call printed.
+    pub printed: String,
+}
+
+/// A return value and the trace of its call.
+pub type Traced<T> = (T, CallTrace);
+
+/// An implementation of the acceptor, the leader's `choose`, or both.
+///
+/// Calls come in batches because a round trip to another process costs far more than a call. Each
+/// method makes its calls in order and returns exactly one result per call.
+pub trait StudentProgram {
+    /// Discards all acceptor objects. Until the next reset, traces may be left empty unless
+    /// `trace` is set.
+    fn reset(&mut self, trace: bool);
+
+    /// Calls `p1a` and `p2a`. A result of `None` means that the acceptor sends no reply.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the program crashes, hangs or returns a value of the wrong form.
+    fn call_acceptors(
+        &mut self,
+        calls: &[AcceptorCall],
+    ) -> Result<Vec<Traced<Option<AcceptorReply>>>, ProgramError>;
+
+    /// Calls `choose`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the program crashes, hangs or returns a value of the wrong form.
+    fn call_choose(&mut self, calls: &[ChooseCall])
+    -> Result<Vec<Traced<CommandId>>, ProgramError>;
+}
+
+/// The reason why a program could not be tested.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum ProgramError {
+    /// The program or its driver failed.
+    #[error("{0}")]
+    Failed(String),
+    /// No Python interpreter was found.
+    #[error(
+        "Python 3.7 or newer is needed, but none of `python3`, `python` and `py -3` starts it. \
+         Install it from https://www.python.org/downloads/"
+    )]
+    NoPython,
+    /// The file defines no role, or not the one that was asked for.
+    #[error("the file must define {}", match .0 {
+        Some(StudentRole::Acceptor) => "a class `Acceptor`",
+        Some(StudentRole::Leader) => "a function `choose`",
+        None => "a class `Acceptor`, a function `choose`, or both",
+    })]
+    MissingRole(Option<StudentRole>),
+    /// The same calls on new objects returned different values.
+    #[error(
+        "the same calls returned different values when they were repeated on new objects. Keep \
+         all state in `self` (set it in `__init__`, not in the class body or in a global \
+         variable), and don't use random numbers or the time"
+    )]
+    Nondeterministic,
+    /// The overall time limit passed.
+    #[error(
+        "the test did not finish within {} seconds, so there is no verdict. Make the code faster, \
+         or raise --time-limit",
+        .0.as_secs()
+    )]
+    TimeLimit(Duration),
+    /// The result is no longer needed.
+    #[error("the test was canceled")]
+    Canceled,
+}
+
+/// The paper's acceptor (Fig. 4) and `pmax`. They play the role that is not being tested.
+#[derive(Debug, Default)]
+pub(super) struct Paper {
+    acceptors: BTreeMap<usize, (Option<Ballot>, BTreeSet<PValue>)>,
+}
+
+impl Paper {
+    fn reply(&mut self, call: AcceptorCall) -> AcceptorReply {
+        let (ballot_num, accepted) = self.acceptors.entry(call.object).or_default();
+        let mut reported = Vec::new();
+        match call.request {
+            AcceptorRequest::P1a(ballot) => {
+                *ballot_num = Some(ballot).max(*ballot_num);
+                reported.extend(accepted.iter());
+            }
+            AcceptorRequest::P2a(pvalue) if Some(pvalue.ballot) == *ballot_num => {
+                accepted.insert(pvalue);
+            }
+            AcceptorRequest::P2a(_) => {}
+        }
+        AcceptorReply {
+            ballot_num: *ballot_num,
+            accepted: reported,
+        }
+    }
+}
+
+impl StudentProgram for Paper {
+    fn reset(&mut self, _trace: bool) {
+        self.acceptors.clear();
+    }
+
+    fn call_acceptors(
+        &mut self,
+        calls: &[AcceptorCall],
+    ) -> Result<Vec<Traced<Option<AcceptorReply>>>, ProgramError> {
+        let reply = |call: &AcceptorCall| (Some(self.reply(*call)), CallTrace::default());
+        Ok(calls.iter().map(reply).collect())
+    }
+
+    fn call_choose(
+        &mut self,
+        calls: &[ChooseCall],
+    ) -> Result<Vec<Traced<CommandId>>, ProgramError> {
+        let choose = |call: &ChooseCall| (call.highest().command, CallTrace::default());
+        Ok(calls.iter().map(choose).collect())
+    }
+}
+
+impl ChooseCall {
+    /// Returns the reported pvalue with the highest ballot: the paper's `pmax` for this slot.
+    pub(super) fn highest(&self) -> PValue {
+        let highest = self.accepted.iter().max();
+        *highest.expect("choose is called only for slots with a reported pvalue")
+    }
+}

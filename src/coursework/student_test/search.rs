@@ -1,0 +1,114 @@
+//! Searches random runs for a failure.
+
+use std::slice;
+
+use crate::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
+use crate::sim::rng::Rng;
+
+use super::execute::{Execution, Subject};
+use super::generate::random_schedule;
+use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram};
+use super::schedule::Schedule;
+use super::shrink::{Complexity, shrink};
+
+/// Size of the first batch. It is small so that a broken program is reported at once.
+const MIN_BATCH_SIZE: usize = 8;
+const MAX_BATCH_SIZE: usize = 256;
+/// Number of runs that are tried after the first failure, in the hope of a simpler one.
+const EXTRA_RUNS: usize = 500;
+/// Number of failures that are shrunk. Shrinking a single one often ends in a local minimum.
+const SHRUNK_FAILURES: usize = 3;
+
+/// Tries `runs` random schedules, and calls `on_progress` with the number tried so far. Returns a
+/// shrunk and traced failure, if there is one.
+pub(super) fn find_failure(
+    subject: &mut Subject<'_>,
+    seed: u64,
+    runs: usize,
+    on_progress: &mut dyn FnMut(usize),
+) -> Result<Option<Execution>, ProgramError> {
+    let mut rng = Rng::new(seed);
+    let mut tried = 0;
+    while tried < runs {
+        let size = tried
+            .clamp(MIN_BATCH_SIZE, MAX_BATCH_SIZE)
+            .min(runs - tried);
+        let schedules = random_schedules(&mut rng, size);
+        let mut executions = subject.execute(&schedules, false)?;
+        if tried == 0 && subject.execute(&schedules, false)? != executions {
+            return Err(ProgramError::Nondeterministic);
+        }
+        executions.retain(|execution| execution.failure.is_some());
+        if let Some(mut failing) = executions.pop() {
+            // Running out of time now only makes the counterexample longer.
+            return match simplify(subject, &mut rng, &mut failing, executions) {
+                Ok(()) | Err(ProgramError::TimeLimit(_)) => Ok(Some(failing)),
+                Err(error) => Err(error),
+            };
+        }
+        tried += size;
+        on_progress(tried);
+    }
+    Ok(None)
+}
+
+fn random_schedules(rng: &mut Rng, count: usize) -> Vec<Schedule> {
+    (0..count).map(|_| random_schedule(rng)).collect()
+}
+
+/// Replaces `best` with the simplest failure that can be found, run again with tracing on.
+fn simplify(
+    subject: &mut Subject<'_>,
+    rng: &mut Rng,
+    best: &mut Execution,
+    mut failures: Vec<Execution>,
+) -> Result<(), ProgramError> {
+    // A violation of agreement is the more serious failure, so it wins even if it is longer.
+    let rank = |run: &Execution| {
+        let is_unsafe = run
+            .failure
+            .is_some_and(|failure| failure.violates_agreement());
+        (!is_unsafe, Complexity::of(run))
+    };
+    failures.push(best.clone());
+    failures.extend(subject.execute(&random_schedules(rng, EXTRA_RUNS), false)?);
+    failures.retain(|execution| execution.failure.is_some());
+    failures.sort_by_cached_key(rank);
+    for mut failing in failures.into_iter().take(SHRUNK_FAILURES) {
+        let result = shrink(subject, &mut failing);
+        if rank(&failing) < rank(best) {
+            *best = failing;
+        }
+        result?;
+    }
+
+    let mut traced = subject.execute(slice::from_ref(&best.schedule), true)?;
+    *best = traced
+        .pop()
+        .filter(|traced| traced.failure == best.failure)
+        .ok_or(ProgramError::Nondeterministic)?;
+    Ok(())
+}
+
+/// Returns `true` if the acceptor sends no reply when it refuses a lower ballot. That is safe, but
+/// it hides from a leader that it has been preempted.
+pub(super) fn refuses_silently(program: &mut dyn StudentProgram) -> Result<bool, ProgramError> {
+    let [lower, higher] = [0, 1].map(|leader| Ballot {
+        seqnum: 0,
+        leader: LeaderId(leader),
+    });
+    let pvalue = PValue {
+        slot: Slot(1),
+        ballot: lower,
+        command: CommandId(0),
+    };
+    let requests = [
+        AcceptorRequest::P1a(higher),
+        AcceptorRequest::P1a(lower),
+        AcceptorRequest::P2a(pvalue),
+    ];
+    program.reset(false);
+    let calls = requests.map(|request| AcceptorCall { object: 0, request });
+    let replies = program.call_acceptors(&calls)?;
+    Ok(replies.iter().any(|(reply, _)| reply.is_none()))
+}

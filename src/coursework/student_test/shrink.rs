@@ -1,0 +1,299 @@
+//! Shrinks a failing run to a short, readable one.
+
+use std::collections::BTreeSet;
+use std::mem::discriminant;
+
+use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, Slot};
+
+use super::execute::{Execution, Outcome, Subject};
+use super::program::ProgramError;
+use super::schedule::{Event, EventKind, Schedule};
+
+/// Number of candidates that are run in one batch.
+const BATCH_SIZE: usize = 24;
+
+/// Each pass lists simpler variants of a schedule. Those that remove the most come first.
+const PASSES: [fn(&Schedule) -> Vec<Schedule>; 7] = [
+    without_a_slot,
+    without_an_election,
+    without_two_acceptors,
+    without_a_delivery,
+    with_a_simpler_election,
+    with_smaller_numbers,
+    with_an_event_moved,
+];
+
+/// How hard a run is to read. Fields are compared in order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Complexity {
+    steps: usize,
+    proposals: usize,
+    /// Sum of all rounds and of the numbers of all leaders, slots and commands.
+    magnitude: u64,
+    /// How often an event belongs to another ballot than the one before it.
+    ballot_switches: usize,
+}
+
+impl Complexity {
+    pub(super) fn of(execution: &Execution) -> Self {
+        let events = &execution.schedule.events;
+        let switches = |pair: &&[Event]| pair[0].ballot != pair[1].ballot;
+        let mut complexity = Self {
+            steps: events.len(),
+            proposals: 0,
+            magnitude: 0,
+            ballot_switches: events.windows(2).filter(switches).count(),
+        };
+        for (event, outcome) in events.iter().zip(&execution.outcomes) {
+            // A restart, and a promise that arrives, are steps of their own in the simulator.
+            complexity.steps += usize::from(match outcome {
+                Outcome::Election { restarted, .. } => *restarted,
+                Outcome::Delivery(delivery) => delivery.reaches_scout,
+            });
+            if let EventKind::Elect { proposals, .. } = &event.kind {
+                complexity.proposals += proposals.len();
+                let ballot = event.ballot;
+                complexity.magnitude += u64::from(ballot.seqnum) + u64::from(ballot.leader.0);
+                for (slot, command) in proposals {
+                    complexity.magnitude += u64::from(slot.0) + u64::from(command.0);
+                }
+            }
+        }
+        complexity
+    }
+}
+
+/// Simplifies `failing` for as long as it still fails in the same way. After an error, `failing`
+/// is the simplest run found so far.
+pub(super) fn shrink(
+    subject: &mut Subject<'_>,
+    failing: &mut Execution,
+) -> Result<(), ProgramError> {
+    loop {
+        let before = Complexity::of(failing);
+        for pass in PASSES {
+            while let Some(simpler) = find_simpler(subject, failing, pass(&failing.schedule))? {
+                *failing = simpler;
+            }
+        }
+        if Complexity::of(failing) == before {
+            return Ok(());
+        }
+    }
+}
+
+fn find_simpler(
+    subject: &mut Subject<'_>,
+    failing: &Execution,
+    mut candidates: Vec<Schedule>,
+) -> Result<Option<Execution>, ProgramError> {
+    candidates.retain(|candidate| *candidate != failing.schedule && candidate.is_valid());
+    let kind = |execution: &Execution| execution.failure.as_ref().map(discriminant);
+    let complexity = Complexity::of(failing);
+    for batch in candidates.chunks(BATCH_SIZE) {
+        let mut executions = subject.execute(batch, false)?;
+        executions.retain(|run| kind(run) == kind(failing) && Complexity::of(run) < complexity);
+        if let Some(simplest) = executions.into_iter().min_by_key(Complexity::of) {
+            return Ok(Some(simplest));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns a copy of `schedule` after `edit` has changed its events.
+fn edited(schedule: &Schedule, edit: impl FnOnce(&mut Vec<Event>)) -> Schedule {
+    let mut schedule = schedule.clone();
+    edit(&mut schedule.events);
+    schedule
+}
+
+/// Returns a copy of `schedule` after `edit` has changed each of its events.
+fn mapped(schedule: &Schedule, edit: impl FnMut(&mut Event)) -> Schedule {
+    edited(schedule, |events| events.iter_mut().for_each(edit))
+}
+
+/// Returns every proposal as the index of its election, its slot and its command.
+fn proposals(schedule: &Schedule) -> Vec<(usize, Slot, CommandId)> {
+    let mut all = Vec::new();
+    for (index, event) in schedule.events.iter().enumerate() {
+        if let EventKind::Elect { proposals, .. } = &event.kind {
+            all.extend(
+                proposals
+                    .iter()
+                    .map(|(slot, command)| (index, *slot, *command)),
+            );
+        }
+    }
+    all
+}
+
+fn slots(schedule: &Schedule) -> BTreeSet<Slot> {
+    let proposals = proposals(schedule).into_iter();
+    proposals.map(|(_, slot, _)| slot).collect()
+}
+
+/// A p2a for a slot without proposals is never sent, so removing the proposals is enough.
+fn without_a_slot(schedule: &Schedule) -> Vec<Schedule> {
+    let keeping = |keep: &dyn Fn(Slot) -> bool| {
+        mapped(schedule, |event| {
+            if let EventKind::Elect { proposals, .. } = &mut event.kind {
+                proposals.retain(|slot, _| keep(*slot));
+            }
+        })
+    };
+    let variants = |slot| [keeping(&|kept| kept == slot), keeping(&|kept| kept != slot)];
+    slots(schedule).into_iter().flat_map(variants).collect()
+}
+
+fn without_an_election(schedule: &Schedule) -> Vec<Schedule> {
+    let without = |ballot| edited(schedule, |events| events.retain(|e| e.ballot != ballot));
+    schedule.ballots().map(without).collect()
+}
+
+/// Reduces five acceptors to three, in every possible way.
+fn without_two_acceptors(schedule: &Schedule) -> Vec<Schedule> {
+    if schedule.acceptors <= 3 {
+        return Vec::new();
+    }
+    let pairs = (0..schedule.acceptors).flat_map(|high| (0..high).map(move |low| (low, high)));
+    let without = |(low, high)| without_acceptor(&without_acceptor(schedule, high), low);
+    pairs.map(without).collect()
+}
+
+fn without_acceptor(schedule: &Schedule, removed: u8) -> Schedule {
+    let mut smaller = edited(schedule, |events| {
+        events.retain(|event| event.acceptor() != Some(AcceptorId(removed)));
+        for acceptor in events.iter_mut().filter_map(receiver) {
+            acceptor.0 -= u8::from(acceptor.0 > removed);
+        }
+    });
+    smaller.acceptors -= 1;
+    smaller
+}
+
+fn receiver(event: &mut Event) -> Option<&mut AcceptorId> {
+    match &mut event.kind {
+        EventKind::Elect { .. } => None,
+        EventKind::P1a { acceptor, .. } | EventKind::P2a { acceptor, .. } => Some(acceptor),
+    }
+}
+
+/// Removes one delivery, or loses the reply to one p1a.
+fn without_a_delivery(schedule: &Schedule) -> Vec<Schedule> {
+    let mut candidates = Vec::new();
+    for (index, event) in schedule.events.iter().enumerate().rev() {
+        if !event.is_election() {
+            candidates.push(edited(schedule, |events| drop(events.remove(index))));
+        }
+        candidates.push(edited(schedule, |events| {
+            if let EventKind::P1a { reply_lost, .. } = &mut events[index].kind {
+                *reply_lost = true;
+            }
+        }));
+    }
+    candidates
+}
+
+/// Removes a restart or a proposal, or hands a ballot to another leader.
+fn with_a_simpler_election(schedule: &Schedule) -> Vec<Schedule> {
+    let mut candidates = Vec::new();
+    for (index, slot, _) in proposals(schedule) {
+        candidates.push(edited(schedule, |events| {
+            if let EventKind::Elect { proposals, .. } = &mut events[index].kind {
+                proposals.remove(&slot);
+            }
+        }));
+    }
+    for ballot in schedule.ballots() {
+        candidates.push(mapped(schedule, |event| match &mut event.kind {
+            EventKind::Elect { restart, .. } if event.ballot == ballot => *restart = false,
+            _ => {}
+        }));
+        for leader in (0..3).map(LeaderId) {
+            let new = Ballot { leader, ..ballot };
+            candidates.push(with_ballots(schedule, |old| {
+                if old == ballot { new } else { old }
+            }));
+        }
+    }
+    candidates
+}
+
+fn with_ballots(schedule: &Schedule, replace: impl Fn(Ballot) -> Ballot) -> Schedule {
+    mapped(schedule, |event| event.ballot = replace(event.ballot))
+}
+
+/// Closes gaps between rounds, leaders, slots and commands.
+fn with_smaller_numbers(schedule: &Schedule) -> Vec<Schedule> {
+    let mut candidates = Vec::new();
+    let rounds = schedule.ballots().map(|ballot| ballot.seqnum).collect();
+    for lower in gap_closers(0, &rounds) {
+        candidates.push(mapped(schedule, |event| {
+            event.ballot.seqnum = lower(event.ballot.seqnum);
+        }));
+    }
+    let leaders = schedule.ballots().map(|ballot| ballot.leader.0.into());
+    for lower in gap_closers(0, &leaders.collect()) {
+        candidates.push(mapped(schedule, |event| {
+            event.ballot.leader.0 = lower(event.ballot.leader.0.into()) as u8;
+        }));
+    }
+    for lower in gap_closers(1, &slots(schedule).iter().map(|slot| slot.0).collect()) {
+        candidates.push(mapped(schedule, |event| match &mut event.kind {
+            EventKind::Elect { proposals, .. } => {
+                let lowered =
+                    |(slot, command): (&Slot, &CommandId)| (Slot(lower(slot.0)), *command);
+                *proposals = proposals.iter().map(lowered).collect();
+            }
+            EventKind::P2a { slot, .. } => slot.0 = lower(slot.0),
+            EventKind::P1a { .. } => {}
+        }));
+    }
+    let commands = proposals(schedule)
+        .into_iter()
+        .map(|(.., command)| command.0.into());
+    for lower in gap_closers(0, &commands.collect()) {
+        candidates.push(mapped(schedule, |event| {
+            if let EventKind::Elect { proposals, .. } = &mut event.kind {
+                for command in proposals.values_mut() {
+                    command.0 = lower(command.0.into()) as u16;
+                }
+            }
+        }));
+    }
+    candidates
+}
+
+/// Returns order-preserving renumberings of `used`. Each closes or halves one gap above `min`.
+fn gap_closers(min: u32, used: &BTreeSet<u32>) -> Vec<impl Fn(u32) -> u32 + use<>> {
+    let mut closers = Vec::new();
+    let mut first_free = min;
+    for &number in used {
+        let gap = number.saturating_sub(first_free);
+        for shift in BTreeSet::from([gap, gap / 2, gap.min(1)]) {
+            closers.push(move |old| if old >= number { old - shift } else { old });
+        }
+        first_free = number + 1;
+    }
+    closers
+}
+
+/// Moves a run of events next to the previous or the next event of the same ballot.
+fn with_an_event_moved(schedule: &Schedule) -> Vec<Schedule> {
+    let mut candidates = Vec::new();
+    let mut start = 0;
+    for group in schedule.events.chunk_by(|a, b| a.ballot == b.ballot) {
+        let end = start + group.len();
+        let same_ballot = |event: &Event| event.ballot == group[0].ballot;
+        if let Some(previous) = schedule.events[..start].iter().rposition(same_ballot) {
+            let move_up = |events: &mut Vec<_>| events[previous + 1..end].rotate_right(group.len());
+            candidates.push(edited(schedule, move_up));
+        }
+        if let Some(gap) = schedule.events[end..].iter().position(same_ballot) {
+            let move_down = |events: &mut Vec<_>| events[start..end + gap].rotate_left(group.len());
+            candidates.push(edited(schedule, move_down));
+        }
+        start = end;
+    }
+    candidates
+}

@@ -1,0 +1,114 @@
+//! The state of a test, as data and as text.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use crate::sim::format::{pluralize, sentence};
+use crate::syntax::escape_unprintable;
+
+use super::counterexample::StudentCounterexample;
+use super::program::{ProgramError, StudentRole};
+
+/// The progress or the result of testing one version of a program.
+#[derive(Clone, Debug)]
+pub enum TestStatus {
+    /// There is no verdict yet. The progress is `None` until the first runs have finished.
+    Running(Option<TestProgress>),
+    /// No run failed.
+    Passed(TestPass),
+    /// A run violated agreement or made no progress.
+    Failed(Box<StudentCounterexample>),
+    /// The program could not be tested.
+    Error(ProgramError),
+}
+
+/// How far a test has come.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TestProgress {
+    /// The role that is being tested.
+    pub role: StudentRole,
+    /// Number of runs that have passed for this role.
+    pub tried: usize,
+    /// Number of runs that are planned for this role.
+    pub total: usize,
+}
+
+impl fmt::Display for TestProgress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let percent = self.tried * 100 / self.total.max(1);
+        let runs = pluralize(self.total, "run", "runs");
+        write!(f, "Testing your {}: {percent}% of {runs}", self.role)
+    }
+}
+
+/// What a passing program was tested with.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TestPass {
+    /// The roles that were tested.
+    pub roles: BTreeSet<StudentRole>,
+    /// Number of runs per role.
+    pub runs: usize,
+    /// The seed of the runs.
+    pub seed: u64,
+    /// Whether the acceptor refuses lower ballots without replying.
+    pub refuses_silently: bool,
+}
+
+impl TestStatus {
+    /// Returns the status in one short sentence.
+    pub fn headline(&self) -> String {
+        match self {
+            Self::Running(None) => "Testing your code".to_owned(),
+            Self::Running(Some(progress)) => progress.to_string(),
+            Self::Passed(pass) => {
+                let runs = pluralize(pass.runs, "random run", "random runs");
+                match Vec::from_iter(&pass.roles)[..] {
+                    [role] => format!("Your {role} passed {runs}."),
+                    _ => format!("Your acceptor and your leader each passed {runs}."),
+                }
+            }
+            Self::Failed(counterexample) => counterexample.title(),
+            Self::Error(_) => "Your code could not be tested.".to_owned(),
+        }
+    }
+
+    /// Returns the paragraphs of plain text that follow the headline.
+    pub fn details(&self) -> Vec<String> {
+        match self {
+            Self::Running(_) => Vec::new(),
+            Self::Passed(pass) => pass.details(),
+            Self::Failed(counterexample) => vec![counterexample.conclusion()],
+            Self::Error(error) => sentence(&error.to_string())
+                .lines()
+                .map(escape_unprintable)
+                .collect(),
+        }
+    }
+}
+
+impl TestPass {
+    /// Returns a suggestion for what the student could do next.
+    pub fn next_step(&self) -> &'static str {
+        if self.roles.contains(&StudentRole::Leader) {
+            "Next, see what else a full implementation needs: `paxoscope lesson whole-program`."
+        } else {
+            "Next, write the leader: `paxoscope test leader.py`."
+        }
+    }
+
+    fn details(&self) -> Vec<String> {
+        let mut details = vec![format!(
+            "No run violated agreement or failed to make progress (seed {}). Testing is not a \
+             proof: a bug may hide in a run that was not tried.",
+            self.seed
+        )];
+        if self.refuses_silently {
+            details.push(
+                "Your acceptor refuses without replying. That is safe, but the paper's acceptor \
+                 returns its ballot_num, so that the leader learns it has been preempted."
+                    .to_owned(),
+            );
+        }
+        details
+    }
+}
