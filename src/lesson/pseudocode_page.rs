@@ -46,7 +46,7 @@ pub fn linked_pseudocode(rules: &ProtocolConfig) -> Vec<LinkedCodeLine> {
         });
         let mut reason = None;
         for line in listing.lines {
-            reason = line.why.or(reason);
+            reason = line.lesson_page.or(reason);
             program.push(LinkedCodeLine {
                 text: line.text(rules),
                 lesson_link: reason,

@@ -1,6 +1,8 @@
-//! The lines of pseudo-code that a step ran, with what their conditions compared.
+//! The lines of pseudocode that a step executed, with the values they used.
 
-use crate::protocol::ProcessId;
+use std::collections::BTreeMap;
+
+use crate::protocol::{HandlerBranch, ProcessId};
 use crate::sim::{Action, Step};
 
 use super::pseudocode::{
@@ -8,77 +10,81 @@ use super::pseudocode::{
     REPLICA_TIMER,
 };
 
-/// A line that was executed in a step.
+/// A loop over slots is annotated for this many iterations. An election may have thousands.
+const MAX_ITERATIONS: usize = 8;
+
+/// A line of pseudocode that was executed in a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExecutedLine {
-    /// As it reads under the rules that hold.
+    /// The line as it reads in the protocol variant in use.
     pub text: &'static str,
-    /// What its condition compared, or what it assigned; equal ones once.
+    /// The distinct values that it compared or assigned, for the first iterations of a loop.
     pub annotations: Vec<Annotation>,
 }
 
-/// The lines that a step executed, listing by listing, in the order of the step.
+/// Returns the lines that `step` executed, grouped by listing, in the order the listings ran.
 pub fn executed_lines(step: &Step) -> Vec<ExecutedLine> {
+    let branches = first_iterations(step);
     let mut listings = Vec::new();
     for listing in LISTINGS {
-        let mut first_event = usize::MAX;
-        let mut lines = Vec::new();
-        for line in listing.lines {
-            if let Some((event, line)) = find_execution(step, line) {
-                first_event = first_event.min(event);
-                lines.push(line);
-            }
-        }
-        listings.push((first_event, lines));
+        let lines = listing.lines.iter();
+        let (positions, lines): (Vec<usize>, Vec<ExecutedLine>) = lines
+            .filter_map(|line| find_execution(step, &branches, line))
+            .unzip();
+        listings.push((positions.into_iter().min(), lines));
     }
-    listings.sort_by_key(|(first_event, _)| *first_event);
+    listings.sort_by_key(|(position, _)| *position);
     listings.into_iter().flat_map(|(_, lines)| lines).collect()
 }
 
-/// The line, if the step ran it, and the index of the first event that did.
-fn find_execution(step: &Step, line: &CodeLine) -> Option<(usize, ExecutedLine)> {
-    let mut first_event = None;
-    let mut notes = Vec::new();
-    for (index, event) in step.events.iter().enumerate() {
-        let note = event
-            .branch()
-            .and_then(|reason| line.annotation(step, reason));
-        if note.is_some() || event.id().is_some_and(|rule| line.is_run_by(rule)) {
-            first_event.get_or_insert(index);
+/// Returns the branches that ran in `step`, at most [`MAX_ITERATIONS`] of each kind.
+fn first_iterations(step: &Step) -> Vec<HandlerBranch> {
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut branches = Vec::new();
+    for branch in step.branches() {
+        let count = counts.entry(branch.id()).or_default();
+        *count += 1;
+        if *count <= MAX_ITERATIONS {
+            branches.push(*branch);
         }
-        if let Some(note) = note
-            && !notes.contains(&note)
-        {
-            notes.push(note);
+    }
+    branches
+}
+
+/// Returns `line` if one of `branches` executed it, with the position of the first that did.
+fn find_execution(
+    step: &Step,
+    branches: &[HandlerBranch],
+    line: &CodeLine,
+) -> Option<(usize, ExecutedLine)> {
+    let position = branches.iter().position(|branch| {
+        line.is_run_by(branch.id()) || line.annotation(step, *branch).is_some()
+    })?;
+    let mut annotations = Vec::new();
+    for annotation in branches
+        .iter()
+        .filter_map(|branch| line.annotation(step, *branch))
+    {
+        if !annotations.contains(&annotation) {
+            annotations.push(annotation);
         }
     }
     let text = line.text(&step.before.world.context().config);
-    Some((
-        first_event?,
-        ExecutedLine {
-            text,
-            annotations: notes,
-        },
-    ))
+    Some((position, ExecutedLine { text, annotations }))
 }
 
-/// The code of the timer that ran in a step.
+/// Returns the pseudocode of the timer that fired in `step`, or nothing if none did.
 pub fn timer_lines(step: &Step) -> Vec<ExecutedLine> {
-    let Some(timer) = timer_listing(step) else {
-        return Vec::new();
-    };
-    let rules = &step.after.world.context().config;
-    let mut lines = Vec::new();
-    for line in timer.lines {
-        if let Some(text) = line.text_if_enabled(rules) {
-            let notes = Vec::new();
-            lines.push(ExecutedLine {
-                text,
-                annotations: notes,
-            });
-        }
-    }
+    let config = &step.after.world.context().config;
+    let lines = timer_listing(step)
+        .into_iter()
+        .flat_map(|timer| timer.lines);
     lines
+        .map(|line| ExecutedLine {
+            text: line.text(config),
+            annotations: Vec::new(),
+        })
+        .collect()
 }
 
 fn timer_listing(step: &Step) -> Option<&'static Listing> {
@@ -101,26 +107,25 @@ mod tests {
     use crate::protocol::{AcceptorId, Bug, LeaderId};
     use crate::sim::{Envelope, Setup, State};
 
-    /// A condition that a deliberate bug overrules is shown with what the process really had.
     #[test]
-    fn conditions_are_shown_as_they_were() {
+    fn condition_overruled_by_a_bug_shows_the_real_values() {
         let mut setup = Setup::default();
         setup.config.bugs.insert(Bug::AdoptLower);
         let mut state = State::new(&setup).unwrap();
-        let mut notes = Vec::new();
+        let mut annotations = Vec::new();
         for leader in [1, 0].map(LeaderId) {
             state.apply(&Action::StartElection(leader)).unwrap();
-            let is_asked =
-                |one: &&Envelope| one.from == leader.into() && one.to == AcceptorId(0).into();
+            let is_p1a_to_a0 =
+                |sent: &&Envelope| sent.from == leader.into() && sent.to == AcceptorId(0).into();
             let p1a = state
                 .world
                 .network()
                 .all_copies()
-                .find(is_asked)
+                .find(is_p1a_to_a0)
                 .unwrap()
                 .clone();
             let step = state.step(Action::Deliver(p1a)).unwrap();
-            notes.extend(
+            annotations.extend(
                 executed_lines(&step)
                     .iter()
                     .flat_map(|line| &line.annotations)
@@ -128,11 +133,11 @@ mod tests {
             );
             state = step.after;
         }
-        assert_eq!(notes, ["yes: 0.1 > 0", "no: 0.0 > 0.1"]);
+        assert_eq!(annotations, ["yes: 0.1 > 0", "no: 0.0 > 0.1"]);
     }
 
     #[test]
-    fn conditions_stand_at_lines_that_have_one() {
+    fn only_conditional_lines_are_annotated_with_yes_or_no() {
         let mut state = State::new(&Setup::default()).unwrap();
         for number in 0..2_000 {
             let enabled = state.world.enabled();
@@ -145,7 +150,7 @@ mod tests {
                     .iter()
                     .any(|word| line.text.contains(word));
                 assert!(
-                    is_condition || line.annotations.iter().all(|note| note.holds.is_none()),
+                    is_condition || line.annotations.iter().all(|each| each.holds.is_none()),
                     "{line:?}"
                 );
             }

@@ -1,29 +1,31 @@
-//! What may be said of the future. Sentences ask here before they say *for ever*, *never* or *no*.
+//! Conservative checks that back claims about the future, such as "final" or "can never happen".
 
-use crate::narration::Concept;
 use crate::protocol::{
     Bug, CommandId, Context, LeaderId, Message, OnDuplicateRequest, Phase, Slot, StableField,
 };
 use crate::sim::{AcceptorSet, State};
 
-use super::ViewOptions;
+use super::view_options::ViewOptions;
+use super::visibility::Concept;
 
 impl State {
-    /// Whether what is chosen stays chosen, and nothing else can be: in a run of Paxos. An
-    /// acceptor that forgot something doesn't remember it when the rule is back.
+    /// Returns `true` if chosen commands are guaranteed to stay chosen.
+    ///
+    /// This needs correct Paxos throughout the run: turning a bug off does not undo its damage.
     pub fn is_chosen_final(&self) -> bool {
-        let past = &self.monitor;
+        let monitor = &self.monitor;
         self.world.context().is_correct_paxos()
-            && past.followed_correct_paxos
-            && past.ever_violated().is_empty()
+            && monitor.followed_correct_paxos
+            && monitor.ever_violated().is_empty()
     }
 
-    /// Whether this slot may still get this command: if somebody asked for it there, or asks for
-    /// it now, or waits for it and may ask again.
+    /// Returns `true` unless `command` can no longer be chosen for `slot` without a new request.
+    ///
+    /// It still can if it was proposed for that slot, or if a process or a message still holds it.
     pub fn may_choose(&self, slot: Slot, command: CommandId) -> bool {
         let world = &self.world;
-        let mut asked = self.history().commanders_in_slot(slot);
-        if asked.any(|(pvalue, _)| pvalue.command == command) {
+        let mut commanders = self.history().commanders_in_slot(slot);
+        if commanders.any(|(pvalue, _)| pvalue.command == command) {
             return true;
         }
         for leader in world.leaders() {
@@ -33,10 +35,11 @@ impl State {
         }
         for replica in world.replicas() {
             let mut proposed = replica.state.proposals.iter();
-            let may_return = |(at, proposal): (&Slot, &CommandId)| {
-                *proposal == command && (*at == slot || !self.is_chosen_for_slot(*at, command))
+            let may_end_up_here = |(proposed_slot, proposal): (&Slot, &CommandId)| {
+                *proposal == command
+                    && (*proposed_slot == slot || !self.is_chosen_for_slot(*proposed_slot, command))
             };
-            if replica.state.requests.contains(&command) || proposed.any(may_return) {
+            if replica.state.requests.contains(&command) || proposed.any(may_end_up_here) {
                 return true;
             }
         }
@@ -47,22 +50,23 @@ impl State {
         }
         let mut in_flight = world.network().distinct();
         in_flight.any(|(envelope, _)| match envelope.message {
-            Message::Request { command: asked } => asked == command,
+            Message::Request { command: carried } => carried == command,
             Message::Propose {
-                slot: at,
-                command: asked,
-            } => at == slot && asked == command,
+                slot: proposed_slot,
+                command: carried,
+            } => proposed_slot == slot && carried == command,
             _ => false,
         })
     }
 
-    /// Whether this command is chosen for this slot. Then no replica proposes it for another one.
+    /// Returns `true` if `command` is chosen for `slot`, so that no replica will move it elsewhere.
     fn is_chosen_for_slot(&self, slot: Slot, command: CommandId) -> bool {
         let mut chosen = self.history().chosen(slot);
         chosen.any(|(chosen, _)| chosen == command)
     }
 
-    /// Whether every replica would only answer, if somebody asked for this command again: no slot gets it then.
+    /// Returns `true` if every replica would answer a repeated request for `command` from its
+    /// cached result, instead of proposing the command again.
     pub fn is_result_cached_everywhere(&self, command: CommandId) -> bool {
         if self.world.context().config.duplicate_request != OnDuplicateRequest::Answer {
             return false;
@@ -72,19 +76,19 @@ impl State {
     }
 }
 
-/// What can't happen as long as what is down stays down, and the network stays cut.
+/// These checks assume that no machine restarts and that no partition heals.
 impl State {
-    /// Whether this leader may still be elected: a majority must promise it its ballot, or a new one.
+    /// Returns `true` if `leader` can still collect a quorum of promises.
     pub fn may_become_active(&self, leader: LeaderId) -> bool {
-        let Some(node) = self.world.leader(leader) else {
+        let Some(process) = self.world.leader(leader) else {
             return false;
         };
-        let promised = self.history().promises(node.state.ballot_num);
+        let promised = self.history().promises(process.state.ballot_num);
         self.may_reach_quorum(promised, leader, Phase::One)
     }
 
-    /// Whether this slot may still get a command: a majority must accept it in one ballot. Somebody must lead, or have asked
-    /// already.
+    /// Returns `true` if some command can still be chosen for `slot`, through a running leader or
+    /// through p2a messages that were already sent.
     pub fn may_choose_any(&self, slot: Slot) -> bool {
         for leader in self.world.cluster().leaders() {
             let is_up = self.world.is_up(leader.into());
@@ -101,13 +105,14 @@ impl State {
         false
     }
 
-    /// Whether these acceptors are enough, with those that hear the leader.
+    /// Returns `true` if `known`, together with the acceptors that `leader` can reach, is a quorum.
     fn may_reach_quorum(&self, known: AcceptorSet, leader: LeaderId, phase: Phase) -> bool {
         let world = &self.world;
         let mut count = 0;
         for id in world.cluster().acceptors() {
-            let hears = world.is_up(id.into()) && world.are_connected(leader.into(), id.into());
-            if hears || known.contains(id) {
+            let is_reachable =
+                world.is_up(id.into()) && world.are_connected(leader.into(), id.into());
+            if is_reachable || known.contains(id) {
                 count += 1;
             }
         }
@@ -116,23 +121,22 @@ impl State {
 }
 
 impl ViewOptions {
-    /// Whether a rule is off and the learner is to find out which: no sentence may give it away,
-    /// nor by its absence.
+    /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
+    /// give it away, not even by leaving out a claim that it makes under other bugs.
     pub fn conceals_bug(&self, context: &Context) -> bool {
         !self.shows(Concept::Rules) && !context.is_correct_paxos()
     }
 
-    /// Whether sentences may say that an acceptor keeps the promises that it has now. Only its own
-    /// rules matter, and only from now on.
+    /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
     pub(super) fn may_claim_promises_hold(&self, context: &Context) -> bool {
         if self.conceals_bug(context) {
             return false;
         }
-        let rules = &context.config;
-        let mut bugs_of_acceptors = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
-        let has_bug = bugs_of_acceptors.any(|bug| rules.has_bug(*bug));
-        let has_disk = rules.is_stable(StableField::AcceptorBallotNum)
-            && rules.is_stable(StableField::AcceptorAccepted);
+        let config = &context.config;
+        let mut acceptor_bugs = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
+        let has_bug = acceptor_bugs.any(|bug| config.has_bug(*bug));
+        let has_disk = config.is_stable(StableField::AcceptorBallotNum)
+            && config.is_stable(StableField::AcceptorAccepted);
         has_disk && !has_bug
     }
 }

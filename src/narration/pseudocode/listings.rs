@@ -1,0 +1,410 @@
+//! The text of the listings.
+
+use crate::protocol::{OnLowerP2b, OnPreempted};
+
+use super::annotations::{self as annotate, caches_results, p2a_adopts_higher_ballots};
+use super::{Listing, line};
+
+/// Id of the lesson that demonstrates the common bugs.
+const BUGS_LESSON: &str = "twelve-bugs";
+
+/// All listings, in display order.
+pub static LISTINGS: [&Listing; 13] = [
+    &ACCEPTOR,
+    &LEADER,
+    &SCOUT,
+    &COMMANDER,
+    &REPLICA,
+    &DEFINITIONS,
+    &STABLE_STORAGE,
+    &CLIENT_TIMER,
+    &REPLICA_TIMER,
+    &LEADER_TIMER,
+    &STALL_RECOVERY,
+    &ELECTION_TIMEOUT,
+    &CLIENT,
+];
+
+static ACCEPTOR: Listing = Listing {
+    title: "Acceptor (ours: `to b`, and the slot in p2b)",
+    lines: &[
+        line("on p1a(b):", &["acceptor.p1a."])
+            .explained_in("roles", "Get A2 to promise L0's ballot"),
+        line("  if b > ballot_num: ballot_num := b", &["acceptor.p1a."])
+            .explained_in("acceptor-disks", "Forget a promise, sell seat 1 twice")
+            .annotated(annotate::p1a_ballot),
+        line("  send p1b(ballot_num, accepted, to b)", &["acceptor.p1a."])
+            .explained_in("past", "Get the seat for Bob"),
+        line("on p2a(b, s, c):", &["acceptor.p2a."])
+            .explained_in("roles", "Get A2 to accept A with 5 messages"),
+        line(
+            "  if b = ballot_num: accepted += (b, s, c)",
+            &["acceptor.p2a."],
+        )
+        .with_variants(&[(
+            p2a_adopts_higher_ballots,
+            "  if b >= ballot_num: raise it; accepted += (b,s,c)",
+        )])
+        .annotated(annotate::p2a_ballot),
+        line("  send p2b(ballot_num, s, to b)", &["acceptor.p2a."])
+            .explained_in("roles", "Stop L0 with three messages"),
+    ],
+};
+
+static LEADER: Listing = Listing {
+    title: "Leader (ping, pong and waiting: the paper says it in words)",
+    lines: &[
+        line("to run for office:", &["leader.elect"]).explained_in("roles", "Make L0 the leader"),
+        line(
+            "  active := false; if it ran: ballot_num := higher",
+            &["leader.elect"],
+        )
+        .explained_in(BUGS_LESSON, "Make A0 accept A and B in one ballot")
+        .annotated(annotate::new_ballot),
+        line(
+            "  start scout: send p1a(ballot_num) to all",
+            &["leader.elect"],
+        )
+        .explained_in("roles", "Make L0 the leader"),
+        line("on propose(s, c):", &["leader.propose."])
+            .explained_in("roles", "Which message comes next?"),
+        line("  if s not in proposals:", &["leader.propose."])
+            .explained_in(BUGS_LESSON, "Make R0 learn A, and R1 learn B")
+            .annotated(annotate::slot_is_free),
+        line("    proposals[s] := c", &["leader.propose.new"])
+            .explained_in("roles", "Which message comes next?"),
+        line(
+            "    if active: start commander(ballot_num, s, c)",
+            &["leader.propose.new"],
+        )
+        .explained_in("every-seat", "Sell seat 2 with 3 messages")
+        .annotated(annotate::is_active),
+        line(
+            "on adopted(b, pvalues):",
+            &["leader.adopted", "leader.adopted.stale"],
+        )
+        .explained_in("roles", "Make L0 the leader"),
+        line(
+            "  if b = ballot_num:",
+            &["leader.adopted", "leader.adopted.stale"],
+        )
+        .annotated(annotate::adopted_ballot),
+        line(
+            "    proposals := proposals <| pmax(pvalues)",
+            &["leader.adopted", "leader.pmax"],
+        )
+        .explained_in("two-pasts", "Why must L0 ask for him?")
+        .annotated(annotate::pmax),
+        line(
+            "    start a commander for every proposal",
+            &["leader.adopted"],
+        )
+        .explained_in("past", "Get the seat for Bob"),
+        line("    active := true", &["leader.adopted"]).explained_in("roles", "Make L0 the leader"),
+        line(
+            "on preempted(b):",
+            &["leader.preempted", "leader.preempted.stale"],
+        )
+        .explained_in("roles", "Stop L0 with three messages"),
+        line(
+            "  if b > ballot_num:",
+            &["leader.preempted", "leader.preempted.stale"],
+        )
+        .annotated(annotate::preempting_ballot),
+        line("    active := false", &["leader.preempted"]),
+        line(
+            "    remember b as rival; run again later",
+            &["leader.preempted", "leader.ping", "leader.pong"],
+        )
+        .with_variants(&[(
+            |config| config.on_preempted == OnPreempted::Rescout,
+            "    run for office again at once",
+        )])
+        .explained_in("duel", "What would you change?")
+        .annotated(annotate::rival),
+        line("on ping(b):", &["leader.ping.answer", "leader.ping.ignore"]).explained_in("duel", "Are you there?"),
+        line("  unless idle: send pong(b) back", &["leader.ping.answer"]),
+    ],
+};
+
+static SCOUT: Listing = Listing {
+    title: "Scout",
+    lines: &[
+        line("on p1b(b', r, to b) from a:", &["scout."])
+            .explained_in("roles", "Make L0 the leader")
+            .annotated(annotate::missing_scout),
+        line("  if b' = b:", &["scout.p1b."])
+            .explained_in(BUGS_LESSON, "Make L0 ask for A, though B is chosen")
+            .annotated(annotate::p1b_matches),
+        line("    pvalues += r; waitfor -= a", &["scout.p1b.count"])
+            .explained_in("past", "Get the seat for Bob"),
+        line(
+            "    if |waitfor| < n/2:",
+            &["scout.p1b.count", "scout.p1b.majority"],
+        )
+        .explained_in("one-seat", "Sell seat 1 twice with A1's help")
+        .annotated(annotate::scout_quorum),
+        line(
+            "      tell leader adopted(b, pvalues); exit",
+            &["scout.p1b.majority"],
+        )
+        .explained_in("roles", "Make L0 the leader"),
+        line("  else if b' > b:", &["scout.p1b.preempted"])
+            .explained_in("roles", "Stop L0 with three messages")
+            .annotated(annotate::p1b_is_higher),
+        line(
+            "    tell leader preempted(b'); exit",
+            &["scout.p1b.preempted"],
+        ),
+    ],
+};
+
+/// Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
+static COMMANDER: Listing = Listing {
+    title: "Commander (its last line is ours)",
+    lines: &[
+        line(
+            "commander(b, s, c): send p2a(b, s, c) to all",
+            &["leader.spawn_commander"],
+        )
+        .explained_in("roles", "Which message comes next?")
+        .annotated(annotate::new_commander),
+        line("on p2b(b', s, to b) from a:", &["commander."]).annotated(annotate::missing_commander),
+        line("  if b' = b:", &["commander.p2b."])
+            .explained_in(BUGS_LESSON, "Get slot 1 decided with a refusal")
+            .annotated(annotate::p2b_matches),
+        line("    waitfor -= a", &["commander.p2b.count"])
+            .explained_in(BUGS_LESSON, "Get slot 1 decided with one accept"),
+        line(
+            "    if |waitfor| < n/2:",
+            &["commander.p2b.count", "commander.p2b.majority"],
+        )
+        .explained_in(BUGS_LESSON, "Get A decided as well as B")
+        .annotated(annotate::commander_quorum),
+        line(
+            "      send decision(s, c) to all replicas; exit",
+            &["commander.p2b.majority"],
+        )
+        .explained_in("roles", "L0 was preempted. Get A into slot 1"),
+        line(
+            "  else if b' > b:",
+            &["commander.p2b.preempted", "commander.p2b.lower"],
+        )
+        .explained_in("roles", "L0 was preempted. Get A into slot 1")
+        .annotated(annotate::p2b_is_higher),
+        line(
+            "    tell leader preempted(b'); exit",
+            &["commander.p2b.preempted"],
+        ),
+        line(
+            "  else: ignore it (ours: the paper exits)",
+            &["commander.p2b.lower"],
+        )
+        .with_variants(&[(
+            |config| config.lower_p2b == OnLowerP2b::Exit,
+            "  else: tell leader preempted(b'); exit",
+        )])
+        .explained_in(BUGS_LESSON, "Get A chosen, but never decided"),
+    ],
+};
+
+static REPLICA: Listing = Listing {
+    title: "Replica (learn, and answering at once, are ours)",
+    lines: &[
+        line("on request(c):", &["replica.request."])
+            .explained_in("roles", "Which message comes next?"),
+        line(
+            "  if c not in requests: requests += c",
+            &["replica.request."],
+        )
+        .with_variants(&[(
+            caches_results,
+            "  if c was performed: send its response; stop",
+        )])
+        .annotated(annotate::request_is_new),
+        line(
+            "  propose()",
+            &["replica.request.new", "replica.request.known"],
+        )
+        .with_variants(&[(
+            caches_results,
+            "  if c not in requests: requests += c; propose()",
+        )]),
+        line("on decision(s, c):", &["replica.decision."])
+            .explained_in("hole", "Slot 2 comes first"),
+        line(
+            "  if s not in decisions: decisions[s] := c",
+            &["replica.decision."],
+        )
+        .annotated(annotate::decision_is_new),
+        line(
+            "  while slot_out in decisions:",
+            &["replica.perform", "replica.skip", "replica.displaced"],
+        )
+        .annotated(annotate::next_decision),
+        line(
+            "    if proposals[slot_out] is another command:",
+            &["replica.displaced"],
+        )
+        .explained_in("hole", "Two slots for Ann?")
+        .annotated(annotate::displaced_proposal),
+        line("      requests += that command", &["replica.displaced"])
+            .explained_in(BUGS_LESSON, "Make all replicas forget B"),
+        line(
+            "    perform(decisions[slot_out])",
+            &["replica.perform", "replica.skip"],
+        )
+        .explained_in("hole", "Why does R0 wait?"),
+        line("  propose()", &["replica.decision."]),
+        line("perform(c):", &["replica.perform", "replica.skip"]),
+        line("  if an earlier slot has c: skip it", &["replica.skip"])
+            .explained_in(BUGS_LESSON, "Get A performed twice")
+            .annotated(annotate::earlier_slot),
+        line(
+            "  else: result[c] := apply(c); send it to client",
+            &["replica.perform"],
+        )
+        .explained_in("hole", "Why does R0 wait?"),
+        line("  slot_out += 1", &["replica.perform", "replica.skip"]),
+        line("propose():", &["replica.propose", "replica.request.new"])
+            .explained_in("roles", "Which message comes next?"),
+        line(
+            "  while requests and slot_in < slot_out + WINDOW:",
+            &["replica.propose", "replica.request.new"],
+        )
+        .explained_in("hole", "Dan comes, too")
+        .annotated(annotate::window),
+        line("    if slot_in not in decisions:", &["replica.propose"])
+            .annotated(annotate::slot_is_undecided),
+        line(
+            "      proposals[slot_in] := take next of requests",
+            &["replica.propose"],
+        )
+        .annotated(annotate::new_proposal),
+        line(
+            "      send propose(slot_in, c) to all leaders",
+            &["replica.propose"],
+        ),
+        line("    slot_in += 1", &["replica.propose"]),
+        line(
+            "on learn(s): if s in decisions: send decision back",
+            &["replica.learn"],
+        )
+        .explained_in("hole", "Close R0's hole")
+        .annotated(annotate::known_decision),
+    ],
+};
+
+/// Initial values, and the notation that the other listings use.
+static DEFINITIONS: Listing = Listing {
+    title: "How each role begins, and what the signs mean",
+    lines: &[
+        line("acceptor: ballot_num = none, accepted = {}", &[])
+            .explained_in("roles", "Get A0 to accept B all the same"),
+        line("leader: ballot_num = (0, its number)", &[])
+            .explained_in("roles", "Make L0 the leader"),
+        line("scout(b), commander(b, s, c): waitfor = acceptors", &[])
+            .explained_in("whole-program", "Why waitfor?"),
+        line("replica: slot_in = slot_out = 1", &[]).explained_in("hole", "Why does R0 wait?"),
+        line("pmax(r): each slot's command of the highest ballot", &[])
+            .explained_in("two-pasts", "Let L0 hear of both, Ann and Bob"),
+        line("x <| y: all of y, and x for slots that y lacks", &[]),
+        line("to b: only b's scout or commander gets this answer", &[])
+            .explained_in(BUGS_LESSON, "Get slot 1 decided with an old refusal"),
+    ],
+};
+
+/// State that must reach the disk before a message reveals it (paper, section 4).
+static STABLE_STORAGE: Listing = Listing {
+    title: "On disk (the paper leaves the details open)",
+    lines: &[
+        line("acceptor, before it answers:", &[])
+            .explained_in("acceptor-disks", "Answer first, write later?"),
+        line("  write ballot_num and accepted to disk", &[]),
+        line("leader, before it sends p1a:", &[])
+            .explained_in("acceptor-disks", "Sell seat 1 twice, in one ballot"),
+        line("  write ballot_num to disk", &[]),
+        line("leader, after a restart:", &[]),
+        line("  take a higher ballot than the one on disk", &[]),
+    ],
+};
+
+/// The client's retransmission timer. The paper leaves retransmission to the reader.
+pub(in crate::narration) static CLIENT_TIMER: Listing = Listing {
+    title: "The client's timer (ours, not the paper's)",
+    lines: &[
+        line("client, when its timer fires:", &[])
+            .explained_in("lost-message", "Sell Ann two seats"),
+        line("  for c without an answer: send request(c) again", &[]),
+        line("replica, on request(c) that it has performed:", &[]),
+        line("  send result[c] to client again", &[]).with_variants(&[(
+            |config| !caches_results(config),
+            "  propose it again, as the paper does",
+        )]),
+    ],
+};
+
+/// The replica's retransmission timer.
+pub(in crate::narration) static REPLICA_TIMER: Listing = Listing {
+    title: "The replica's timer (ours, not the paper's)",
+    lines: &[
+        line("replica, when its timer fires:", &[])
+            .explained_in("lost-message", "Let R1 hear it, too"),
+        line("  for s in proposals, not in decisions:", &[]),
+        line("    send propose(s, proposals[s]) to all leaders", &[]),
+        line("  known := max(slot_in, last decision)", &[]),
+        line("  for s < known, not in decisions: send learn(s)", &[]),
+    ],
+};
+
+/// The leader's retransmission timer.
+pub(in crate::narration) static LEADER_TIMER: Listing = Listing {
+    title: "The leader's timer (ours, not the paper's)",
+    lines: &[
+        line("leader, when its timer fires:", &[])
+            .explained_in("lost-message", "Let R0 hear that Ann has seat 1"),
+        line("  each scout: send p1a again to all in waitfor", &[]),
+        line("  each commander: send p2a again to all in waitfor", &[]),
+        line("    (a refusal by a lower ballot doesn't end it)", &[]).with_variants(&[(
+            |config| config.lower_p2b == OnLowerP2b::Exit,
+            "    (in the paper, any refusal ends it)",
+        )]),
+    ],
+};
+
+/// Recovers from a decision that reached no replica, or from a missing promise.
+static STALL_RECOVERY: Listing = Listing {
+    title: "What no timer makes up for (ours, not the paper's)",
+    lines: &[
+        line("active leader, if replicas keep proposing a slot:", &[])
+            .explained_in("lost-message", "A2 refuses"),
+        line("  run for office, and wait longer the next time", &[]),
+    ],
+};
+
+/// The failure detector, which section 3 of the paper describes in prose.
+pub(in crate::narration) static ELECTION_TIMEOUT: Listing = Listing {
+    title: "When to run for office (the paper says it in words)",
+    lines: &[
+        line("leader that doesn't lead or run, at its timeout:", &[])
+            .explained_in("duel", "No pong"),
+        line("  no rival, or no pong from it: run for office", &[]),
+        line("  else: send ping(rival), and wait again", &[]),
+        line("  after each defeat: wait longer", &[]),
+    ],
+};
+
+/// The client (paper, section 1). It appears only in execution traces.
+static CLIENT: Listing = Listing {
+    title: "",
+    lines: &[
+        line("to have c performed:", &["client.request"]),
+        line("  send request(c) to all replicas", &["client.request"]),
+        line("on response(c, result):", &["client.response"]),
+        line(
+            "  if c has no answer yet: answer := result",
+            &["client.response"],
+        )
+        .annotated(annotate::first_response),
+    ],
+};
