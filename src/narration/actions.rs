@@ -1,10 +1,10 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
-use crate::protocol::{ClientId, CommandId, LeaderId, Op, OptionChange, SetChange};
+use crate::protocol::{ClientId, CommandId, Op, OptionChange, SetChange};
 use crate::sim::{Action, Envelope, World};
 
 use super::messages::quoted_label;
-use super::phrases::Phrases;
+use super::phrases::{Phrases, monitored_leaders};
 use super::view_options::ViewOptions;
 
 /// Returns a sentence that names `action` without its outcome, for the "Next" line:
@@ -39,18 +39,21 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
         }
         Action::StartElection(leader) => format!("{leader} starts an election"),
         Action::Timeout(leader) if plain => {
-            format!("{leader} gives up waiting for {}", rival(world, *leader))
-        }
-        Action::Timeout(leader) => {
-            format!("{leader} times out waiting for {}", rival(world, *leader))
-        }
-        Action::Ping(leader) if plain => {
             format!(
-                "{leader} asks whether {} is still there",
-                rival(world, *leader)
+                "{leader} gives up waiting for {}",
+                monitored_leaders(world, *leader)
             )
         }
-        Action::Ping(leader) => format!("{leader} pings {}", rival(world, *leader)),
+        Action::Timeout(leader) => {
+            format!(
+                "{leader} times out waiting for {}",
+                monitored_leaders(world, *leader)
+            )
+        }
+        Action::Ping(leader) if plain => {
+            format!("{leader} checks on {}", monitored_leaders(world, *leader))
+        }
+        Action::Ping(leader) => format!("{leader} pings {}", monitored_leaders(world, *leader)),
         Action::Crash(machine) if plain => format!("{machine} fails"),
         Action::Crash(machine) => format!("{machine} crashes"),
         Action::Restart(machine) => match (plain, world.is_machine_up(*machine)) {
@@ -80,17 +83,6 @@ fn request(phrases: Phrases<'_>, world: &World, client: ClientId, op: &Op) -> St
         return format!("{} sends a request", phrases.command(next));
     }
     format!("{client} submits {op}")
-}
-
-/// Returns the name of the leader that preempted `leader`.
-fn rival(world: &World, leader: LeaderId) -> String {
-    let ballot = world
-        .leader(leader)
-        .and_then(|process| process.state.preempted_by);
-    match ballot {
-        Some(ballot) => ballot.leader.to_string(),
-        None => "its rival".to_owned(),
-    }
 }
 
 fn option_change(change: OptionChange) -> String {

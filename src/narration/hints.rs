@@ -78,7 +78,7 @@ fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
         .filter(|acceptor| world.are_connected(leader.id.into(), *acceptor))
         .count();
     // A running scout may already hold promises from acceptors that are now out of reach.
-    let may_skip_phase_1 = leader.active || leader.scouts.contains_key(&leader.ballot_num);
+    let may_skip_phase_1 = leader.is_leading();
     reachable >= context.effective_quorum_size(Phase::Two)
         && (may_skip_phase_1 || reachable >= context.effective_quorum_size(Phase::One))
 }

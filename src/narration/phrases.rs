@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::protocol::{Ballot, CommandId, Message, PValue, ProcessId, Slot};
+use crate::protocol::{Ballot, CommandId, LeaderId, Message, PValue, ProcessId, Slot};
 use crate::sim::World;
 use crate::sim::format::pluralize;
 
@@ -47,6 +47,18 @@ pub(super) fn spell_number(count: usize) -> String {
 pub(super) fn spell_count(count: usize, noun: &str) -> String {
     let plural = if count == 1 { "" } else { "s" };
     format!("{} {noun}{plural}", spell_number(count))
+}
+
+/// Returns the leaders that `leader` pings and waits for: `L1`, `L1 and L2` or `the other leaders`.
+pub(super) fn monitored_leaders(world: &World, leader: LeaderId) -> String {
+    let ballots = match world.leader(leader) {
+        Some(process) => process.state.monitored_ballots(world.context()),
+        None => Vec::new(),
+    };
+    if ballots.is_empty() || ballots.len() > MAX_LISTED {
+        return "the other leaders".to_owned();
+    }
+    join_with_and(ballots.iter().map(|ballot| ballot.leader))
 }
 
 /// Formats commands, slots and ballots for a view.

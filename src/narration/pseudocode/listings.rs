@@ -122,7 +122,8 @@ static LEADER: Listing = Listing {
         )])
         .explained_in("duel", "What would you change?")
         .annotated(annotate::rival),
-        line("on ping(b):", &["leader.ping.answer", "leader.ping.ignore"]).explained_in("duel", "Are you there?"),
+        line("on ping(b):", &["leader.ping.answer", "leader.ping.ignore"])
+            .explained_in("duel", "Are you there?"),
         line("  unless idle: send pong(b) back", &["leader.ping.answer"]),
     ],
 };

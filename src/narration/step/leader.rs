@@ -1,6 +1,8 @@
 //! Narration of a leader's steps, including those of its scouts and commanders.
 
-use crate::narration::phrases::{Phrases, ReportedVotes, spell_count, spell_number};
+use crate::narration::phrases::{
+    Phrases, ReportedVotes, monitored_leaders, spell_count, spell_number,
+};
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
     Phase, Slot, Tally,
@@ -145,12 +147,15 @@ impl<'a> LeaderStep<'a> {
 
     fn starts_election(self, ballot: Ballot) -> Description {
         let Self { phrases, id, .. } = self;
-        if let (Action::Timeout(_), Some(rival)) = (&self.step.action, self.before.preempted_by) {
-            let rival = rival.leader;
+        if let Action::Timeout(_) = self.step.action {
+            let rival = monitored_leaders(&self.step.before.world, id);
             let in_ballot = phrases.in_ballot(ballot);
             return Description {
-                notation: format!(
-                    "{id} times out waiting for {rival} and starts an election with ballot {ballot}."
+                notation: fit_line(
+                    format!(
+                        "{id} times out waiting for {rival} and starts an election with ballot {ballot}."
+                    ),
+                    format!("{id} times out and starts an election with ballot {ballot}."),
                 ),
                 plain: format!("{id} gives up on {rival} and starts an election{in_ballot}."),
                 summary: format!("{id} times out, election: {ballot}"),
@@ -572,24 +577,34 @@ impl<'a> LeaderStep<'a> {
         }
     }
 
+    fn is_monitoring(self, ballot: Ballot) -> bool {
+        let context = self.step.before.world.context();
+        self.before.monitored_ballots(context).contains(&ballot)
+    }
+
     /// Describes the failure detector's pings and pongs (paper, section 3).
     fn monitors_rival(self, branch: HandlerBranch) -> Description {
         let id = self.id;
         match branch {
-            HandlerBranch::PingSent { rival } => {
-                let rival = rival.leader;
+            HandlerBranch::PingSent { .. } => {
+                let rival = monitored_leaders(&self.step.before.world, id);
                 Description {
                     notation: format!("{id} pings {rival}."),
-                    plain: format!("{id} asks whether {rival} is still there."),
+                    plain: format!("{id} checks on {rival}: \"are you still there?\""),
                     summary: format!("{id} pings {rival}"),
                 }
             }
+            HandlerBranch::PingIgnored { .. } => Description {
+                notation: format!("{id} ignores the ping: it is neither active nor scouting."),
+                plain: format!("{id} doesn't answer: it isn't trying to lead."),
+                summary: format!("{id} ignores a ping"),
+            },
             HandlerBranch::PingAnswered { .. } => Description {
                 notation: format!("{id} answers the ping with a pong."),
                 plain: format!("{id} answers that it is still there."),
                 summary: format!("{id} answers a ping"),
             },
-            HandlerBranch::PongReceived { ballot, rival } if rival == Some(ballot) => {
+            HandlerBranch::PongReceived { ballot, .. } if self.is_monitoring(ballot) => {
                 let rival = ballot.leader;
                 Description {
                     notation: format!("{id} receives a pong from {rival} and keeps waiting."),
