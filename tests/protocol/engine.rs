@@ -1,6 +1,4 @@
-//! Every branch of every handler, from a table; and every rule's id is given by some step.
-
-// Helpers of tests are tests too, which clippy does not see.
+//! Runs the cases in `engine_table.txt`, which cover every branch of every handler.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -15,8 +13,8 @@ use paxoscope::syntax::{Scenario, SourceLine, format_message};
 
 const TABLE: &str = include_str!("engine_table.txt");
 
-/// What people do to the cluster. No process runs a rule then.
-const STEPS: [&str; 8] = [
+/// The ids of the events that come from the environment rather than from a handler.
+const ENVIRONMENT_EVENTS: [&str; 8] = [
     "drop",
     "duplicate",
     "crash",
@@ -31,7 +29,7 @@ const STEPS: [&str; 8] = [
 struct Case {
     name: String,
     scenario: Scenario,
-    /// `rules:`, `sent:` and `state:` lines as they stand.
+    /// The case's `branches:`, `sent:` and `state:` lines.
     expected: String,
 }
 
@@ -40,25 +38,25 @@ fn cases() -> Vec<Case> {
         .split("\n\n")
         .map(str::trim)
         .filter(|block| block.starts_with("case: "));
-    blocks.map(case).collect()
+    blocks.map(parse_case).collect()
 }
 
-fn case(block: &str) -> Case {
-    let of = |key: &str| {
+fn parse_case(block: &str) -> Case {
+    let values = |key: &str| {
         block
             .lines()
             .filter_map(|line| line.strip_prefix(key))
             .collect::<Vec<_>>()
     };
-    let (name, fields) = (of("case: ").concat(), of("scenario: ").concat());
+    let (name, fields) = (values("case: ").concat(), values("scenario: ").concat());
     let file = Scenario::parse(&name, &format!("(format: 1, {fields})"))
         .unwrap_or_else(|error| panic!("{error}"));
-    let actions = of("given: ")
+    let actions = values("given: ")
         .into_iter()
-        .chain(of("when: "))
+        .chain(values("when: "))
         .map(|text| Arc::new(SourceLine::from(text)))
         .collect();
-    let keys = ["rules: ", "sent: ", "state: "];
+    let keys = ["branches: ", "sent: ", "state: "];
     let outcome = block
         .lines()
         .filter(|line| keys.iter().any(|key| line.starts_with(key)));
@@ -71,31 +69,31 @@ fn case(block: &str) -> Case {
 }
 
 fn last_step(case: &Case) -> Step {
-    let steps = case.scenario.run().expect("a world");
+    let steps = case.scenario.run().unwrap();
     let last = steps
         .map(|step| step.unwrap_or_else(|error| panic!("{}: {error}", case.name)))
         .last();
-    last.expect("a step")
+    last.unwrap()
 }
 
-fn rules(step: &Step) -> Vec<&'static str> {
+fn event_ids(step: &Step) -> Vec<&'static str> {
     step.events.iter().filter_map(Event::id).collect()
 }
 
-/// What a step did, as the table writes it.
+/// Formats the effects of `step` in the table's notation.
 fn outcome(step: &Step) -> String {
-    let mut text = format!("rules: {}\n", rules(step).join(" "));
+    let mut text = format!("branches: {}\n", event_ids(step).join(" "));
     for envelope in step.sent() {
         let message = format_message(envelope, &step.after.world);
-        writeln!(text, "sent: {}>{} {message}", envelope.from, envelope.to).expect("memory");
+        writeln!(text, "sent: {}>{} {message}", envelope.from, envelope.to).unwrap();
     }
     for change in changed_fields(&step.before.world, &step.after.world) {
-        writeln!(text, "state: {}", change_text(&change)).expect("memory");
+        writeln!(text, "state: {}", change_text(&change)).unwrap();
     }
     text
 }
 
-/// `A0.ballot_num was 0, is 0.0`, `R0.proposals gains (1, A)`.
+/// Formats a change like `A0.ballot_num was 0, is 0.0` or `R0.proposals gains (1, A)`.
 fn change_text(change: &FieldChange) -> String {
     let entries = |value: &FieldValue| match value {
         FieldValue::List(items) => Some(items.iter().map(ToString::to_string).collect::<Vec<_>>()),
@@ -112,48 +110,48 @@ fn change_text(change: &FieldChange) -> String {
     };
     if ["scouts", "commanders"].contains(&change.field) {
         // `0.1 {A0, A1}`
-        let at_work: Vec<_> = is
+        let running: Vec<_> = is
             .iter()
-            .map(|one| one.replace(" {", " waiting for ").replace('}', ""))
+            .map(|entry| entry.replace(" {", " waiting for ").replace('}', ""))
             .collect();
         return format!(
             "{change}: {}",
             if is.is_empty() {
                 "none left".to_owned()
             } else {
-                at_work.join("; ")
+                running.join("; ")
             }
         );
     }
     let not_in = |some: &[String], other: &[String]| {
         some.iter()
-            .filter(|one| !other.contains(one))
+            .filter(|entry| !other.contains(entry))
             .cloned()
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let told = [("loses", not_in(&was, &is)), ("gains", not_in(&is, &was))];
-    let told: Vec<_> = told
+    let text = [("loses", not_in(&was, &is)), ("gains", not_in(&is, &was))];
+    let text: Vec<_> = text
         .iter()
         .filter(|(_, all)| !all.is_empty())
         .map(|(verb, all)| format!("{verb} {all}"))
         .collect();
-    format!("{change} {}", told.join(", "))
+    format!("{change} {}", text.join(", "))
 }
 
 #[test]
-fn every_branch_does_what_the_table_says() {
-    let mut wrong = String::new();
+fn every_case_has_the_listed_effects() {
+    let mut mismatches = String::new();
     for case in cases() {
         let step = last_step(&case);
         let found = outcome(&step);
         if found != case.expected {
             writeln!(
-                wrong,
+                mismatches,
                 "{}\nexpected:\n{}found:\n{found}",
                 case.name, case.expected
             )
-            .expect("memory");
+            .unwrap();
         }
         let amnesia = case.name.starts_with("amnesia");
         let violations = step.after.monitor.violations();
@@ -164,42 +162,42 @@ fn every_branch_does_what_the_table_says() {
             case.name
         );
     }
-    assert!(wrong.is_empty(), "{wrong}");
+    assert!(mismatches.is_empty(), "{mismatches}");
 }
 
 #[test]
-fn every_rule_is_given_by_some_step() {
-    let given: BTreeSet<String> = cases()
+fn table_covers_every_branch() {
+    let covered: BTreeSet<String> = cases()
         .iter()
-        .flat_map(|case| rules(&last_step(case)))
+        .flat_map(|case| event_ids(&last_step(case)))
         .map(str::to_owned)
         .collect();
-    let of_processes = HandlerBranch::IDS.iter().map(ToString::to_string);
+    let branches = HandlerBranch::IDS.iter().map(ToString::to_string);
     assert_eq!(
-        given,
-        of_processes
-            .chain(STEPS.map(|step| format!("world.{step}")))
+        covered,
+        branches
+            .chain(ENVIRONMENT_EVENTS.map(|event| format!("world.{event}")))
             .collect()
     );
 }
 
 #[test]
-fn every_rule_has_its_lines_of_pseudo_code() {
+fn every_branch_has_pseudocode() {
     let lines = || LISTINGS.iter().flat_map(|listing| listing.lines);
     let unexplained = HandlerBranch::IDS
         .iter()
-        .filter(|rule| !lines().any(|line| line.is_run_by(rule)));
+        .filter(|id| !lines().any(|line| line.is_run_by(id)));
     assert_eq!(unexplained.collect::<Vec<_>>(), Vec::<&&str>::new());
 }
 
 #[test]
-fn who_answers_is_not_said_to_ignore() {
+fn narration_never_says_ignored_when_a_message_was_sent() {
     for case in cases() {
         let step = last_step(&case);
-        let told = narrate(&ViewOptions::default(), &step);
+        let text = narrate(&ViewOptions::default(), &step);
         assert!(
-            !told.contains("ignored the message") || step.sent().next().is_none(),
-            "{}: {told}",
+            !text.contains("ignored the message") || step.sent().next().is_none(),
+            "{}: {text}",
             case.name
         );
     }

@@ -1,7 +1,8 @@
 //! Tests of the protocol roles, variants and injectable bugs.
 
-pub(crate) mod bugs;
-pub(crate) mod colocation;
-pub(crate) mod engine;
-pub(crate) mod stable_storage;
-pub(crate) mod worked_trace;
+mod bugs;
+mod colocation;
+mod engine;
+mod run;
+mod stable_storage;
+mod worked_trace;

@@ -1,7 +1,5 @@
-//! The worked trace, computed by an independent model, against the engine: after each of its 51
-//! deliveries every process's state and every message sent.
-
-// Helpers of tests are tests too, which clippy does not see.
+//! Compares the engine with a 51-step trace computed by an independent model: after each delivery,
+//! the state of every process and the messages sent must match `worked_trace.txt`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -11,21 +9,21 @@ use paxoscope::protocol::{AcceptorId, Ballot, CommandId, Message, PValue, Proces
 use paxoscope::sim::{Action, Envelope, Step, World};
 use paxoscope::syntax::{Scenario, format_message};
 
-const PAGE: &str = include_str!("worked_trace.txt");
+const TRACE: &str = include_str!("worked_trace.txt");
 const SCENARIO: &str = include_str!("../scenarios/worked_trace.ron");
 
-/// Actions before the page's line 1: the two requests.
-const BEFORE_PAGE: usize = 2;
+/// The number of actions before line 1 of the trace: the two client requests.
+const SETUP_ACTIONS: usize = 2;
 
-struct PageLine<'a> {
+struct TraceLine<'a> {
     number: usize,
     delivery: String,
     states: Vec<&'a str>,
     sent: &'a str,
 }
 
-fn page() -> Vec<PageLine<'static>> {
-    let lines = PAGE.lines().filter(|line| !line.starts_with('#'));
+fn parse_trace() -> Vec<TraceLine<'static>> {
+    let lines = TRACE.lines().filter(|line| !line.starts_with('#'));
     lines
         .map(|line| {
             let mut parts = line.split('|').map(str::trim);
@@ -33,7 +31,7 @@ fn page() -> Vec<PageLine<'static>> {
             let (step, states, sent) = (part(), part(), part());
             let (number, delivery) = step.split_once(' ').expect("a number and a delivery");
             let delivery = leader_for_sender(delivery);
-            PageLine {
+            TraceLine {
                 number: number.parse().expect("a number"),
                 delivery,
                 states: states.split("; ").collect(),
@@ -43,7 +41,7 @@ fn page() -> Vec<PageLine<'static>> {
         .collect()
 }
 
-/// `S0.1->a2 …` and `C0.1/1->a2 …` are sent by L1.
+/// Replaces a sending scout or commander with its leader: `S0.1->a2` becomes `L1->a2`.
 fn leader_for_sender(delivery: &str) -> String {
     let (from, rest) = delivery.split_once("->").expect("a sender");
     let leader = from
@@ -114,27 +112,31 @@ fn waitfor_text(set: &BTreeSet<AcceptorId>) -> String {
     format!("w{{{}}}", names.join(","))
 }
 
-/// Every process, scout and commander of the world in the page's notation.
+/// Formats the state of every process, scout and commander in the trace's notation.
 fn states(world: &World) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
     for node in world.replicas() {
-        let r = &node.state;
-        let (requests, proposals) = (list_text(&r.requests), slots_text(&r.proposals));
-        let (decisions, log) = (slots_text(&r.decisions), list_text(&r.log));
+        let replica = &node.state;
+        let (requests, proposals) = (list_text(&replica.requests), slots_text(&replica.proposals));
+        let (decisions, log) = (slots_text(&replica.decisions), list_text(&replica.log));
         let text = format!(
             "{}/{} q{requests} p{proposals} d{decisions} log{log}",
-            r.slot_in, r.slot_out
+            replica.slot_in, replica.slot_out
         );
-        all.insert(process_name(r.id.into()), text);
+        all.insert(process_name(replica.id.into()), text);
     }
     for node in world.leaders() {
-        let l = &node.state;
-        let active = if l.active { "T" } else { "F" };
+        let leader = &node.state;
+        let active = if leader.active { "T" } else { "F" };
         all.insert(
-            l.id.to_string(),
-            format!("{} {active} {}", l.ballot_num, slots_text(&l.proposals)),
+            leader.id.to_string(),
+            format!(
+                "{} {active} {}",
+                leader.ballot_num,
+                slots_text(&leader.proposals)
+            ),
         );
-        for (ballot, scout) in &l.scouts {
+        for (ballot, scout) in &leader.scouts {
             let text = format!(
                 "{} v{}",
                 waitfor_text(&scout.waitfor),
@@ -142,7 +144,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
             );
             all.insert(format!("S{ballot}"), text);
         }
-        for (pvalue, commander) in &l.commanders {
+        for (pvalue, commander) in &leader.commanders {
             let text = format!(
                 "{} {}",
                 pvalue_text(pvalue),
@@ -187,11 +189,11 @@ fn message(message: &Message) -> String {
             ballot, pvalues, ..
         } => format!("{name}({ballot} {})", pvalues_text(pvalues)),
         Message::Preempted { ballot } => format!("{name}({})", ballot_text(*ballot)),
-        _ => unreachable!("not on the page"),
+        _ => unreachable!("not in the trace"),
     }
 }
 
-/// Answers go to the scout or commander that they are for.
+/// Names the recipient. In the trace, scouts and commanders have addresses of their own.
 fn receiver(envelope: &Envelope) -> String {
     match &envelope.message {
         Message::P1b { to, .. } => format!("S{to}"),
@@ -202,7 +204,7 @@ fn receiver(envelope: &Envelope) -> String {
 
 fn delivery(action: &Action) -> String {
     let Action::Deliver(envelope) = action else {
-        panic!("the page only delivers: {action:?}")
+        panic!("the trace has only deliveries: {action:?}")
     };
     format!(
         "{}->{} {}",
@@ -216,7 +218,7 @@ fn is_response(envelope: &Envelope) -> bool {
     matches!(envelope.message, Message::Response { .. })
 }
 
-/// What a step sent, without responses: equal messages together, in the order sent.
+/// Formats the messages that `step` sent, except responses, grouping each broadcast.
 fn sent(step: &Step) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for envelope in step.sent().filter(|envelope| !is_response(envelope)) {
@@ -237,8 +239,8 @@ fn sent(step: &Step) -> String {
     }
 }
 
-/// Makes the page's line happen to the expected states.
-fn expect(states: &mut BTreeMap<String, String>, line: &PageLine<'_>) {
+/// Applies the state changes listed in `line` to `states`.
+fn apply_line(states: &mut BTreeMap<String, String>, line: &TraceLine<'_>) {
     for state in &line.states {
         let (name, text) = state.split_once(' ').expect("a process and its state");
         let (name, spawned) = name
@@ -259,12 +261,15 @@ fn expect(states: &mut BTreeMap<String, String>, line: &PageLine<'_>) {
 }
 
 #[test]
-fn every_process_and_message_is_as_on_the_page() {
+fn engine_matches_the_independent_trace() {
     let scenario = Scenario::parse("worked_trace.ron", SCENARIO).expect("a scenario");
-    let page = page();
-    assert_eq!((page.len(), scenario.actions.len()), (51, 51 + BEFORE_PAGE));
+    let trace = parse_trace();
+    assert_eq!(
+        (trace.len(), scenario.actions.len()),
+        (51, 51 + SETUP_ACTIONS)
+    );
     let mut run = scenario.run().expect("a world");
-    for _ in 0..BEFORE_PAGE {
+    for _ in 0..SETUP_ACTIONS {
         run.next().expect("a request").expect("enabled");
     }
     let boot = [
@@ -287,7 +292,7 @@ fn every_process_and_message_is_as_on_the_page() {
 
     let mut responses = String::new();
     let mut chosen = Vec::new();
-    for line in &page {
+    for line in &trace {
         let step = run.next().expect("a step").expect("enabled");
         assert_eq!(
             delivery(&step.action),
@@ -295,7 +300,7 @@ fn every_process_and_message_is_as_on_the_page() {
             "line {}",
             line.number
         );
-        expect(&mut expected, line);
+        apply_line(&mut expected, line);
         assert_eq!(states(&step.after.world), expected, "line {}", line.number);
         assert_eq!(sent(&step), line.sent, "line {}", line.number);
         assert_eq!(step.after.monitor.violations(), [], "line {}", line.number);
@@ -331,7 +336,7 @@ fn in_flight(world: &World) -> Vec<String> {
     world.network().all_copies().map(text).collect()
 }
 
-/// The page's 18 and the 4 responses.
+/// The trace's 18 messages, plus the 4 responses that it omits.
 const FINALLY_IN_FLIGHT: [&str; 22] = [
     "C0>R0 request(B)",
     "R0>C0 response(A, v1)",

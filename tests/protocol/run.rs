@@ -1,0 +1,88 @@
+//! A test driver that applies lines of the action language and remembers invariant violations.
+
+use std::collections::BTreeSet;
+
+use paxoscope::sim::{Action, Invariant, State};
+use paxoscope::syntax::{Scenario, parse_action};
+
+/// Loads `tests/scenarios/{name}.ron`.
+pub(super) fn load_scenario(name: &str) -> Scenario {
+    let path = format!("tests/scenarios/{name}.ron");
+    let text = std::fs::read_to_string(&path).unwrap();
+    Scenario::parse(&path, &text).unwrap_or_else(|error| panic!("{error}"))
+}
+
+pub(super) struct Run {
+    pub(super) state: State,
+    violated: BTreeSet<Invariant>,
+}
+
+impl Run {
+    /// Starts a run from the fields of a scenario file, such as `cluster: (servers: 3)`.
+    pub(super) fn new(fields: &str) -> Self {
+        let scenario = Scenario::parse("test", &format!("(format: 1, {fields})"));
+        Self::from_scenario(&scenario.unwrap_or_else(|error| panic!("{error}")))
+    }
+
+    /// Starts a run and applies all of the scenario's actions.
+    pub(super) fn from_scenario(scenario: &Scenario) -> Self {
+        let mut run = Self {
+            state: State::new(&scenario.setup).unwrap(),
+            violated: BTreeSet::new(),
+        };
+        for line in &scenario.actions {
+            run.apply(&line.text);
+        }
+        run
+    }
+
+    /// Applies actions that are separated by semicolons.
+    pub(super) fn apply(&mut self, lines: &str) {
+        for line in lines.split(';') {
+            if let Err(error) = self.try_apply(line) {
+                panic!("{line}: {error}");
+            }
+        }
+    }
+
+    /// Applies one action, or returns the message of its syntax or precondition error.
+    pub(super) fn try_apply(&mut self, line: &str) -> Result<(), String> {
+        let action = parse_action(line.trim(), &self.state.world);
+        self.try_action(&action.map_err(|error| error.to_string())?)
+    }
+
+    fn try_action(&mut self, action: &Action) -> Result<(), String> {
+        let events = self.state.apply(action);
+        events.map_err(|error| error.to_string())?;
+        let violations = self.state.monitor.violations();
+        self.violated
+            .extend(violations.iter().map(|violation| violation.invariant));
+        Ok(())
+    }
+
+    /// Delivers messages until none is deliverable.
+    pub(super) fn deliver_all(&mut self) {
+        loop {
+            let next = self.state.world.deliverable().next().cloned();
+            let Some(envelope) = next else { return };
+            self.try_action(&Action::Deliver(envelope)).unwrap();
+        }
+    }
+
+    /// Returns the invariants that have been violated at any point.
+    pub(super) fn violated(&self) -> Vec<Invariant> {
+        self.violated.iter().copied().collect()
+    }
+
+    /// Returns the value of the key `k` at the replica with index `replica`.
+    pub(super) fn value_at(&self, replica: usize) -> Option<&str> {
+        let app = &self.state.world.replicas()[replica].state.app;
+        app.get("k").map(String::as_str)
+    }
+
+    /// Returns `true` if the first client has a response for `command`.
+    pub(super) fn is_answered(&self, command: &str) -> bool {
+        let responses = &self.state.world.clients()[0].state.responses;
+        responses.contains_key(&command.parse().unwrap())
+    }
+}
