@@ -1,8 +1,6 @@
 //! The state variables displayed in a process's box, formatted as on the slides.
 
-use std::collections::BTreeMap;
-
-use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, Slot};
+use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, SharedMap, Slot};
 use crate::sim::format::ballot_num;
 use crate::sim::{ProcessRef, World};
 
@@ -116,8 +114,8 @@ impl FieldFormatter<'_> {
     fn slot_map(
         &self,
         field: ProcessField,
-        old: &BTreeMap<Slot, CommandId>,
-        new: &BTreeMap<Slot, CommandId>,
+        old: &SharedMap<Slot, CommandId>,
+        new: &SharedMap<Slot, CommandId>,
     ) -> VisibleField {
         let entries = new.iter().map(|(slot, command)| {
             let name = self.view.command_name(*command);

@@ -1,10 +1,8 @@
 //! The acceptor (Figure 4): the fault-tolerant memory of Paxos.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-
 use super::ballot::{Ballot, PValue};
 use super::bug::Bug;
+use super::collections::SharedSet;
 use super::config::P2aRule;
 use super::context::Context;
 use super::effects::Effects;
@@ -20,7 +18,7 @@ pub struct Acceptor {
     /// The highest ballot adopted so far. `None` is the paper's ⊥, which is below every ballot.
     pub ballot_num: Option<Ballot>,
     /// The pvalues accepted so far.
-    pub accepted: Arc<BTreeSet<PValue>>,
+    pub accepted: SharedSet<PValue>,
 }
 
 impl Role for Acceptor {
@@ -39,7 +37,7 @@ impl Role for Acceptor {
             self.ballot_num = None;
         }
         if !ctx.config.is_stable(StableField::AcceptorAccepted) {
-            self.accepted = Arc::default();
+            self.accepted = SharedSet::new();
         }
     }
 }
@@ -101,17 +99,17 @@ impl Acceptor {
     /// `ballot_num := b`
     fn adopt(&mut self, ctx: &Context, ballot: Ballot) {
         if ctx.has_bug(Bug::PromiseForgets) {
-            self.accepted = Arc::default();
+            self.accepted = SharedSet::new();
         }
         self.ballot_num = Some(ballot);
     }
 
     /// The `accepted` in `⟨p1b, self(), ballot_num, accepted⟩`.
-    fn reported_pvalues(&self, ctx: &Context) -> Arc<BTreeSet<PValue>> {
+    fn reported_pvalues(&self, ctx: &Context) -> SharedSet<PValue> {
         if ctx.has_bug(Bug::HideAccepted) {
-            return Arc::default();
+            return SharedSet::new();
         }
-        Arc::clone(&self.accepted)
+        self.accepted.clone()
     }
 
     /// A correct acceptor replies to every `p2a`.
@@ -138,8 +136,6 @@ impl Acceptor {
     fn accept(&mut self, pvalue: PValue) {
         // Under `P2aRule::AtLeast`, accepting a higher ballot also adopts it.
         self.ballot_num = self.ballot_num.max(Some(pvalue.ballot));
-        if !self.accepted.contains(&pvalue) {
-            Arc::make_mut(&mut self.accepted).insert(pvalue);
-        }
+        self.accepted.insert(pvalue);
     }
 }

@@ -1,10 +1,11 @@
 //! Ballots, slots and pvalues (section 2).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use super::collections::SharedSet;
 use super::command::CommandId;
 use super::process::LeaderId;
 
@@ -80,12 +81,12 @@ impl fmt::Display for PValue {
 /// Returns the pvalue with the highest ballot for each slot: the paper's `pmax`.
 ///
 /// The result is unique because a ballot has at most one command per slot (invariant A4).
-pub fn pmax(pvalues: &BTreeSet<PValue>) -> BTreeMap<Slot, PValue> {
+pub fn pmax(pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
     last_per_slot(pvalues.iter())
 }
 
 /// Returns the pvalue with the lowest ballot for each slot. Only bugs use this.
-pub(super) fn pmin(pvalues: &BTreeSet<PValue>) -> BTreeMap<Slot, PValue> {
+pub(super) fn pmin(pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
     last_per_slot(pvalues.iter().rev())
 }
 
@@ -110,7 +111,7 @@ mod tests {
 
     #[test]
     fn pmax_takes_the_highest_ballot_of_each_slot() {
-        let pvalues = BTreeSet::from([
+        let pvalues = SharedSet::from([
             pvalue(0, 0, 1, 0),
             pvalue(0, 1, 1, 1),
             pvalue(0, 0, 2, 1),

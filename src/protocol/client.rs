@@ -1,7 +1,6 @@
 //! The client (section 1): sends each command to all replicas and uses the first response.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use super::collections::{SharedMap, SharedSet};
 use super::command::{CommandId, OpResult};
 use super::context::Context;
 use super::effects::Effects;
@@ -14,9 +13,9 @@ use super::role::Role;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Client {
     /// The commands that have been requested and have no response yet.
-    pub pending: BTreeSet<CommandId>,
+    pub pending: SharedSet<CommandId>,
     /// The first response received for each command.
-    pub responses: BTreeMap<CommandId, OpResult>,
+    pub responses: SharedMap<CommandId, OpResult>,
 }
 
 impl Client {

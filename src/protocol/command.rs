@@ -1,8 +1,8 @@
 //! Client commands and the replicated state machine that they drive, a key-value store.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
+use super::collections::SharedMap;
 use super::process::ClientId;
 
 /// The unique id of a command: the paper's `cid`, and an index into [`super::Context::commands`].
@@ -31,7 +31,7 @@ pub struct Command {
 }
 
 /// The state of the replicated key-value store.
-pub type AppState = BTreeMap<String, String>;
+pub type AppState = SharedMap<String, String>;
 
 /// An operation on the replicated state machine.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -25,7 +25,7 @@ pub struct Context {
     pub config: ProtocolConfig,
     /// Every command requested so far, indexed by [`CommandId`], so that messages and process
     /// state can carry an id instead of the whole command.
-    pub commands: Vec<Command>,
+    pub commands: imbl::Vector<Command>,
 }
 
 impl Context {

@@ -3,10 +3,11 @@
 //! In the paper, scouts and commanders are threads with addresses of their own. Here they are part
 //! of their leader's state, and the leader routes each reply by the request that it echoes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::ballot::{Ballot, PValue, Slot, pmax, pmin};
 use super::bug::Bug;
+use super::collections::{SharedMap, SharedSet};
 use super::command::CommandId;
 use super::commander::Commander;
 use super::config::OnPreempted;
@@ -36,11 +37,11 @@ pub struct Leader {
     /// monitor (section 3).
     pub preempted_by: Option<Ballot>,
     /// The command proposed for each slot.
-    pub proposals: BTreeMap<Slot, CommandId>,
+    pub proposals: SharedMap<Slot, CommandId>,
     /// The running scouts, by ballot. Those of earlier ballots keep running until they exit.
-    pub scouts: BTreeMap<Ballot, Scout>,
+    pub scouts: SharedMap<Ballot, Scout>,
     /// The running commanders, by pvalue. Those of earlier ballots keep running until they exit.
-    pub commanders: BTreeMap<PValue, Commander>,
+    pub commanders: SharedMap<PValue, Commander>,
 }
 
 impl Leader {
@@ -203,7 +204,7 @@ impl Leader {
         &mut self,
         ctx: &Context,
         ballot: Ballot,
-        pvalues: &BTreeSet<PValue>,
+        pvalues: &SharedSet<PValue>,
         effects: &mut Effects,
     ) {
         let ballot_num = self.ballot_num;
@@ -264,7 +265,7 @@ impl Leader {
         to: Ballot,
         from: AcceptorId,
         ballot_num: Option<Ballot>,
-        accepted: &BTreeSet<PValue>,
+        accepted: &SharedSet<PValue>,
         effects: &mut Effects,
     ) {
         let ballot = self.addressed_scout(ctx, to, ballot_num);
@@ -330,7 +331,7 @@ impl Leader {
     fn pvalues_to_repropose(
         &self,
         ctx: &Context,
-        pvalues: &BTreeSet<PValue>,
+        pvalues: &SharedSet<PValue>,
     ) -> BTreeMap<Slot, PValue> {
         if ctx.has_bug(Bug::IgnorePvalues) {
             return BTreeMap::new();

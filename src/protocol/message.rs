@@ -1,13 +1,12 @@
 //! The messages that processes exchange (sections 2 and 3).
 
-use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use super::ballot::{Ballot, PValue, Slot};
+use super::collections::SharedSet;
 use super::command::{CommandId, OpResult};
 
 /// A protocol message. The sender and recipient are not part of it.
@@ -67,7 +66,7 @@ pub enum Message {
         /// The acceptor's ballot after handling the `p1a`.
         ballot_num: Option<Ballot>,
         /// The pvalues that the acceptor has accepted.
-        accepted: Arc<BTreeSet<PValue>>,
+        accepted: SharedSet<PValue>,
         /// The ballot of the `p1a`.
         to: Ballot,
     },
@@ -89,7 +88,7 @@ pub enum Message {
         /// The scout's ballot.
         ballot: Ballot,
         /// The union of the pvalues that the quorum reported.
-        pvalues: Arc<BTreeSet<PValue>>,
+        pvalues: SharedSet<PValue>,
     },
     /// From a scout or commander to its leader: an acceptor has adopted another ballot.
     Preempted {
@@ -293,7 +292,7 @@ fn write_ballot(f: &mut fmt::Formatter<'_>, ballot: Option<Ballot>) -> fmt::Resu
     }
 }
 
-fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &BTreeSet<PValue>) -> fmt::Result {
+fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &SharedSet<PValue>) -> fmt::Result {
     f.write_str("[")?;
     for (index, pvalue) in pvalues.iter().enumerate() {
         if index > 0 {

@@ -27,6 +27,7 @@ mod ballot;
 mod bug;
 mod client;
 mod cluster;
+mod collections;
 mod command;
 mod commander;
 mod config;
@@ -46,6 +47,7 @@ pub use ballot::{Ballot, PValue, Slot, pmax};
 pub use bug::Bug;
 pub use client::Client;
 pub use cluster::Cluster;
+pub use collections::{SharedMap, SharedSet};
 pub use command::{AppState, Command, CommandId, Op, OpResult};
 pub use commander::Commander;
 pub use config::{

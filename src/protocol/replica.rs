@@ -1,9 +1,8 @@
 //! The replica (Figure 1): proposes client commands and performs decided ones in slot order.
 
-use std::collections::BTreeMap;
-
 use super::ballot::Slot;
 use super::bug::Bug;
+use super::collections::SharedMap;
 use super::command::{AppState, CommandId, OpResult};
 use super::config::OnDuplicateRequest;
 use super::context::Context;
@@ -26,15 +25,15 @@ pub struct Replica {
     /// The commands that have been requested but not yet proposed, oldest first.
     pub requests: Vec<CommandId>,
     /// The outstanding proposals, by slot.
-    pub proposals: BTreeMap<Slot, CommandId>,
+    pub proposals: SharedMap<Slot, CommandId>,
     /// The decisions learned so far, by slot.
-    pub decisions: BTreeMap<Slot, CommandId>,
+    pub decisions: SharedMap<Slot, CommandId>,
     /// The commands performed so far, in order. Not in the paper; used to check invariant R3.
     pub log: Vec<CommandId>,
     /// The application state: the paper's `state`.
     pub app: AppState,
     /// The result of each performed command, for [`OnDuplicateRequest::Answer`]. Not in the paper.
-    pub results: BTreeMap<CommandId, OpResult>,
+    pub results: SharedMap<CommandId, OpResult>,
 }
 
 impl Replica {
@@ -268,7 +267,7 @@ mod tests {
         let ctx = Context {
             cluster: Cluster::default(),
             config,
-            commands: Vec::new(),
+            commands: imbl::Vector::new(),
         };
         let mut replica = Replica::new(ReplicaId(0), &ctx);
         let request = |command| Message::Request {

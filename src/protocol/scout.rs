@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::ballot::{Ballot, PValue, Slot, pmin};
 use super::bug::Bug;
+use super::collections::SharedSet;
 use super::command::CommandId;
 use super::context::{Context, Phase};
 use super::effects::Effects;
@@ -19,10 +20,10 @@ pub struct Scout {
     /// The acceptors that have not yet promised the ballot.
     pub waitfor: Arc<BTreeSet<AcceptorId>>,
     /// The union of the pvalues reported so far.
-    pub pvalues: Arc<BTreeSet<PValue>>,
+    pub pvalues: SharedSet<PValue>,
     /// The pvalues reported by each acceptor. Empty unless [`Bug::PmaxMostReported`] is enabled,
     /// which counts reports and so cannot work from their union.
-    pub reports: BTreeMap<AcceptorId, Arc<BTreeSet<PValue>>>,
+    pub reports: BTreeMap<AcceptorId, SharedSet<PValue>>,
 }
 
 impl Scout {
@@ -30,7 +31,7 @@ impl Scout {
     pub(super) fn spawn(ctx: &Context, ballot: Ballot, effects: &mut Effects) -> Self {
         let scout = Self {
             waitfor: Arc::new(ctx.cluster.acceptors().collect()),
-            pvalues: Arc::default(),
+            pvalues: SharedSet::new(),
             reports: BTreeMap::new(),
         };
         scout.send_p1a(ballot, effects);
@@ -49,7 +50,7 @@ impl Scout {
         (leader, ballot): (LeaderId, Ballot),
         from: AcceptorId,
         ballot_num: Option<Ballot>,
-        accepted: &BTreeSet<PValue>,
+        accepted: &SharedSet<PValue>,
         effects: &mut Effects,
     ) -> ThreadStatus {
         if is_promise(ctx, ballot, ballot_num) {
@@ -64,7 +65,7 @@ impl Scout {
             });
             if count.is_quorum() {
                 effects.record_branch(HandlerBranch::P1bQuorum { ballot });
-                let pvalues = Arc::clone(&self.pvalues);
+                let pvalues = self.pvalues.clone();
                 effects.send(leader, Message::Adopted { ballot, pvalues });
                 return ThreadStatus::Exited;
             }
@@ -90,7 +91,7 @@ fn is_promise(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool
 
 impl Scout {
     /// `pvalues := pvalues ∪ r`
-    fn collect_pvalues(&mut self, ctx: &Context, from: AcceptorId, report: &BTreeSet<PValue>) {
+    fn collect_pvalues(&mut self, ctx: &Context, from: AcceptorId, report: &SharedSet<PValue>) {
         if ctx.has_bug(Bug::PmaxMostReported) {
             return self.keep_most_reported(from, report);
         }
@@ -100,35 +101,35 @@ impl Scout {
         if ctx.has_bug(Bug::PmaxFirst) {
             return self.keep_first_reported(report);
         }
-        Arc::make_mut(&mut self.pvalues).extend(report);
+        self.pvalues.insert_all(report);
     }
 
     /// [`Bug::PmaxFirst`]: keeps the first pvalue seen for each slot.
-    fn keep_first_reported(&mut self, report: &BTreeSet<PValue>) {
+    fn keep_first_reported(&mut self, report: &SharedSet<PValue>) {
         let seen: BTreeSet<Slot> = self.pvalues.iter().map(|pvalue| pvalue.slot).collect();
         let mut first = pmin(report);
         first.retain(|slot, _| !seen.contains(slot));
-        Arc::make_mut(&mut self.pvalues).extend(first.into_values());
+        self.pvalues.extend(first.into_values());
     }
 
     /// [`Bug::NewestLog`]: keeps only the report that contains the highest ballot.
-    fn keep_newest_log(&mut self, report: &BTreeSet<PValue>) {
-        let highest_ballot = |log: &BTreeSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
+    fn keep_newest_log(&mut self, report: &SharedSet<PValue>) {
+        let highest_ballot = |log: &SharedSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
         if highest_ballot(report) > highest_ballot(&self.pvalues) {
-            self.pvalues = Arc::new(report.clone());
+            self.pvalues = report.clone();
         }
     }
 
     /// [`Bug::PmaxMostReported`]: keeps, for each slot, the commands that most acceptors report.
-    fn keep_most_reported(&mut self, from: AcceptorId, report: &BTreeSet<PValue>) {
-        self.reports.insert(from, Arc::new(report.clone()));
+    fn keep_most_reported(&mut self, from: AcceptorId, report: &SharedSet<PValue>) {
+        self.reports.insert(from, report.clone());
         let all = || self.reports.values().flat_map(|report| report.iter());
         let is_most_reported = |pvalue: &&PValue| {
             let count = self.reporters(pvalue.slot, pvalue.command);
             let mut rivals = all().filter(|rival| rival.slot == pvalue.slot);
             rivals.all(|rival| self.reporters(rival.slot, rival.command) <= count)
         };
-        self.pvalues = Arc::new(all().filter(is_most_reported).copied().collect());
+        self.pvalues = all().filter(is_most_reported).copied().collect();
     }
 
     /// Counts the acceptors that reported `command` for `slot`, in any ballot.

@@ -1,9 +1,8 @@
 //! A uniform representation of process variables, for display and comparison.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
-use crate::protocol::{AcceptorId, Ballot, CommandId, PValue, Slot};
+use crate::protocol::{AcceptorId, AppState, Ballot, CommandId, PValue, SharedMap, Slot};
 
 /// A variable's name, as in the paper, and its value.
 pub type Field = (&'static str, FieldValue);
@@ -30,7 +29,7 @@ pub enum FieldValue {
     /// The elements of a sequence or a set.
     List(Vec<Self>),
     /// The contents of the key-value store.
-    Map(BTreeMap<String, String>),
+    Map(AppState),
     /// A scout or a commander.
     Thread {
         /// The scout's ballot, or the components of the commander's pvalue.
@@ -47,7 +46,7 @@ impl FieldValue {
     }
 
     /// Creates a list of `(slot, command)` tuples.
-    pub fn by_slot(entries: &BTreeMap<Slot, CommandId>) -> Self {
+    pub fn by_slot(entries: &SharedMap<Slot, CommandId>) -> Self {
         Self::list(entries.iter().map(|(&slot, &command)| {
             Self::Tuple(vec![("slot", slot.into()), ("command", command.into())])
         }))

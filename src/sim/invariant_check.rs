@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::protocol::{
     AcceptorId, AppState, Ballot, CommandId, Context, HandlerBranch, LeaderId, Message, PValue,
-    Phase, ProcessId, Replica, ReplicaId, Slot, StableField,
+    Phase, ProcessId, Replica, ReplicaId, SharedSet, Slot, StableField,
 };
 
 use super::format::ballot_num;
@@ -427,7 +427,7 @@ fn performed(ctx: &Context, replica: &Replica) -> (AppState, Vec<CommandId>) {
 }
 
 /// Whether the pvalues of an answer cover a vote: by itself, or by one of a higher ballot for the same slot.
-fn covers(told: &BTreeSet<PValue>, vote: &PValue) -> bool {
+fn covers(told: &SharedSet<PValue>, vote: &PValue) -> bool {
     // Sorted by slot, then ballot: the last of the slot has its highest ballot.
     let highest = told.range(pvalues_in_slot(vote.slot)).next_back();
     told.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)

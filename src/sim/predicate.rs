@@ -1,11 +1,10 @@
 //! Questions about a state: goals of lessons, and what a search looks for. One type for all.
 
-use std::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId, Slot,
+    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId, SharedMap,
+    Slot,
 };
 
 use super::predicate_args::{BallotNum, CountBound, MentionsMachines, Pattern};
@@ -154,7 +153,7 @@ predicates! {
 
 /// Whether a slot has a command.
 fn has_entry(
-    slots: &BTreeMap<Slot, CommandId>,
+    slots: &SharedMap<Slot, CommandId>,
     slot: &Pattern<Slot>,
     command: &Pattern<CommandId>,
 ) -> bool {

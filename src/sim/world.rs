@@ -78,7 +78,7 @@ impl World {
         let context = Context {
             cluster: setup.cluster,
             config: setup.config.clone(),
-            commands: Vec::new(),
+            commands: imbl::Vector::new(),
         };
         let mut world = Self {
             clients: setup
@@ -195,7 +195,7 @@ impl World {
     /// Adds a command to the table and gives it the next letter.
     pub(crate) fn add_command(&mut self, command: Command) -> CommandId {
         let commands = &mut Arc::make_mut(&mut self.context).commands;
-        commands.push(command);
+        commands.push_back(command);
         CommandId((commands.len() - 1) as u16)
     }
 
@@ -286,8 +286,10 @@ impl World {
     pub(super) fn without_reports(&self) -> Self {
         let mut world = self.clone();
         for node in &mut world.leaders {
-            for scout in node.state_mut().scouts.values_mut() {
+            let scouts = &mut node.state_mut().scouts;
+            for (ballot, mut scout) in scouts.clone() {
                 scout.reports.clear();
+                scouts.insert(ballot, scout);
             }
         }
         world

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use crate::common::playback::Play as _;
-use paxoscope::protocol::{AcceptorId, Ballot, CommandId, Message, PValue, ProcessId, Slot};
+use paxoscope::protocol::{
+    AcceptorId, Ballot, CommandId, Message, PValue, ProcessId, SharedMap, SharedSet, Slot,
+};
 use paxoscope::sim::{Action, Envelope, Step, World};
 use paxoscope::syntax::{Scenario, format_message};
 
@@ -72,7 +74,7 @@ fn pvalue_text(
     format!("{ballot}/{slot}{command}")
 }
 
-fn pvalues_text(set: &BTreeSet<PValue>) -> String {
+fn pvalues_text(set: &SharedSet<PValue>) -> String {
     let mut sorted: Vec<&PValue> = set.iter().collect();
     sorted.sort_by_key(|pvalue| (pvalue.ballot, pvalue.slot));
     format!(
@@ -89,7 +91,7 @@ fn ballot_text(ballot: Option<Ballot>) -> String {
     ballot.map_or_else(|| "_".to_owned(), |ballot| ballot.to_string())
 }
 
-fn slots_text(map: &BTreeMap<Slot, CommandId>) -> String {
+fn slots_text(map: &SharedMap<Slot, CommandId>) -> String {
     let entries: Vec<_> = map
         .iter()
         .map(|(slot, command)| format!("{slot}:{command}"))

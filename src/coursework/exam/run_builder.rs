@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::protocol::{
     AcceptorId, Ballot, Bug, Cluster, CommandId, LeaderId, Message, MessageKind, Op, PValue, Phase,
-    ProcessId, ProtocolConfig, Slot,
+    ProcessId, ProtocolConfig, SharedSet, Slot,
 };
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope, Event, InitialCommand, InitialProposal, Machine, Setup, World};
@@ -172,8 +172,9 @@ impl RunBuilder {
     }
 
     /// What an acceptor has promised and accepted.
-    pub(super) fn acceptor_state(&self, id: AcceptorId) -> (Option<Ballot>, &BTreeSet<PValue>) {
-        static NOTHING: BTreeSet<PValue> = BTreeSet::new();
+    pub(super) fn acceptor_state(&self, id: AcceptorId) -> (Option<Ballot>, &SharedSet<PValue>) {
+        static NOTHING: std::sync::LazyLock<SharedSet<PValue>> =
+            std::sync::LazyLock::new(SharedSet::new);
         match self.world.acceptor(id) {
             Some(node) => (node.state.ballot_num, &node.state.accepted),
             None => (None, &NOTHING),

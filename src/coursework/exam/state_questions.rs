@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::narration::join_with_and;
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, Slot,
+    AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, SharedSet,
+    Slot,
 };
 use crate::sim::format::{ballot_num, sentence};
 use crate::sim::rng::Rng;
@@ -49,7 +50,7 @@ fn acceptor_state_text(run: &RunBuilder, id: AcceptorId) -> String {
     format_acceptor_state(ballot, accepted)
 }
 
-fn format_acceptor_state(ballot: Option<Ballot>, accepted: &BTreeSet<PValue>) -> String {
+fn format_acceptor_state(ballot: Option<Ballot>, accepted: &SharedSet<PValue>) -> String {
     let mut pvalues = Vec::new();
     for pvalue in accepted {
         pvalues.push(format!("{pvalue:#}"));
@@ -128,7 +129,7 @@ fn explain_acceptor_step(run: &RunBuilder, envelope: &Envelope) -> String {
 fn acceptor_state_choices(
     rng: &mut Rng,
     ballots: &[Ballot],
-    accepted: &BTreeSet<PValue>,
+    accepted: &SharedSet<PValue>,
     coming: &[Envelope],
 ) -> Option<Vec<String>> {
     let mut other = accepted.clone();
@@ -140,9 +141,9 @@ fn acceptor_state_choices(
     if other == *accepted {
         // Nobody asks it to accept anything. Does it forget something, or has it accepted something?
         other = if accepted.is_empty() {
-            BTreeSet::from([*rng.pick(&DISTRACTOR_PVALUES)?])
+            SharedSet::from([*rng.pick(&DISTRACTOR_PVALUES)?])
         } else {
-            BTreeSet::new()
+            SharedSet::new()
         };
     }
     let mut boxes = Vec::new();

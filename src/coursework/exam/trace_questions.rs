@@ -1,9 +1,7 @@
 //! Questions about messages that arrive one after the other.
 
-use std::collections::BTreeSet;
-
 use crate::narration::join_with_and;
-use crate::protocol::{CommandId, Message, MessageKind, PValue, ProcessId};
+use crate::protocol::{CommandId, Message, MessageKind, PValue, ProcessId, SharedSet};
 use crate::sim::Envelope;
 use crate::sim::format::ballot_num;
 use crate::sim::rng::Rng;
@@ -106,7 +104,7 @@ pub(super) fn trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
 }
 
 /// `A in 0.0 and B in 0.1`
-fn describe_pvalues(accepted: &BTreeSet<PValue>) -> String {
+fn describe_pvalues(accepted: &SharedSet<PValue>) -> String {
     let mut all = Vec::new();
     for PValue {
         ballot, command, ..

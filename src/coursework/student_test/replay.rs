@@ -1,7 +1,6 @@
 //! Replays a failing run in the simulator, with the student's recorded return values.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use crate::protocol::{
     Acceptor, AcceptorId, Ballot, Cluster, Command, CommandId, Leader, LeaderId, Message, Op,
@@ -179,8 +178,8 @@ impl Replay {
         state.ballot_num = ballot_num;
         let reply = Some(match delivery.request {
             AcceptorRequest::P1a(to) => {
-                state.accepted = Arc::new(reply.accepted.iter().copied().collect());
-                let accepted = Arc::clone(&state.accepted);
+                state.accepted = reply.accepted.iter().copied().collect();
+                let accepted = state.accepted.clone();
                 Message::P1b {
                     ballot_num,
                     accepted,
@@ -206,7 +205,7 @@ impl Replay {
             .scouts
             .get_mut(&ballot)
             .expect("the scout is running");
-        Arc::make_mut(&mut scout.pvalues).extend(picks.iter().map(|pick| PValue {
+        scout.pvalues.extend(picks.iter().map(|pick| PValue {
             slot: pick.call.highest().slot,
             ballot,
             command: pick.command,

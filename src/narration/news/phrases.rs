@@ -1,9 +1,7 @@
 //! The parts that sentences are made of: names, numbers, lists, and verbs in the right tense.
 
-use std::collections::BTreeSet;
-
 use crate::narration::{Concept, ViewOptions};
-use crate::protocol::{Ballot, CommandId, LeaderId, PValue, ProcessId, Slot, pmax};
+use crate::protocol::{Ballot, CommandId, LeaderId, PValue, ProcessId, SharedSet, Slot, pmax};
 use crate::sim::World;
 
 /// Whether something happened or would happen.
@@ -139,7 +137,7 @@ impl<'a> Phrases<'a> {
 
     /// What counts for a new leader of what an acceptor accepted, in the same words; empty if it
     /// is nothing.
-    pub(super) fn accepted(self, pvalues: &BTreeSet<PValue>) -> String {
+    pub(super) fn accepted(self, pvalues: &SharedSet<PValue>) -> String {
         let mut entries = Vec::new();
         for pvalue in latest(pvalues) {
             entries.push((pvalue.slot, pvalue.command));
@@ -170,6 +168,6 @@ impl<'a> Phrases<'a> {
 }
 
 /// Of each slot the pvalue that counts for a new leader.
-pub(super) fn latest(pvalues: &BTreeSet<PValue>) -> Vec<PValue> {
+pub(super) fn latest(pvalues: &SharedSet<PValue>) -> Vec<PValue> {
     pmax(pvalues).into_values().collect()
 }
