@@ -1,4 +1,4 @@
-//! The `paxoscope` program: everything is in the library.
+//! The `paxoscope` executable, a thin wrapper around [`paxoscope::cli`].
 
 use std::process::ExitCode;
 

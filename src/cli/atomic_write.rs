@@ -1,4 +1,4 @@
-//! Writing files: each is there whole, or not at all. It's written beside its place, and moved there at the end.
+//! Atomic file writes: the content goes to a temporary file, which is then renamed.
 
 use std::fs;
 use std::io::{self, Write};
@@ -6,42 +6,56 @@ use std::path::Path;
 
 use tempfile::{Builder, NamedTempFile};
 
-/// What becomes of a file that has this name already.
+const TEMP_PREFIX: &str = ".paxoscope-";
+const TEMP_SUFFIX: &str = ".part";
+
+/// The policy for a target file that already exists.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum IfExists {
-    /// It stays, and nothing is written.
+    /// Leave the file alone and fail with [`io::ErrorKind::AlreadyExists`].
     Keep,
-    /// Only for what the program wrote for this very purpose.
+    /// Overwrite the file. Only for Paxoscope's own data files.
     Replace,
 }
 
-/// Writes a file.
-pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>, old: IfExists) -> io::Result<()> {
-    // A link to a file that is kept elsewhere stays.
+/// Writes `content` to `path`. Even after a crash, the file is never partly written.
+pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>, if_exists: IfExists) -> io::Result<()> {
+    // Write through a symbolic link instead of replacing it.
     let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    let part = write_temp_file(&target, content.as_ref())?;
-    let placed = if old == IfExists::Replace {
-        part.persist(&target)
-    } else {
-        part.persist_noclobber(&target)
+    let temp_file = write_temp_file(&target, content.as_ref())?;
+    match if_exists {
+        IfExists::Keep => temp_file.persist_noclobber(&target)?,
+        IfExists::Replace => temp_file.persist(&target)?,
     };
-    Ok(placed.map(drop)?)
+    Ok(())
 }
 
-/// The file under another name in the same folder. It's removed if it never gets its own.
-fn write_temp_file(path: &Path, content: &[u8]) -> io::Result<NamedTempFile> {
-    let folder = match path.parent() {
-        Some(folder) if folder != Path::new("") => folder,
+/// Deletes the temporary files that killed processes have left in `dir`, ignoring errors.
+///
+/// The caller must ensure that no other process is writing there.
+pub(crate) fn remove_temp_files(dir: &Path) {
+    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
+        let name = entry.file_name();
+        let name = name.to_string_lossy();
+        if name.starts_with(TEMP_PREFIX) && name.ends_with(TEMP_SUFFIX) {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+}
+
+/// Writes a temporary file next to `target`, since a rename can't cross file systems.
+fn write_temp_file(target: &Path, content: &[u8]) -> io::Result<NamedTempFile> {
+    let dir = match target.parent() {
+        Some(dir) if dir != Path::new("") => dir,
         _ => Path::new("."),
     };
     let mut builder = Builder::new();
+    builder.prefix(TEMP_PREFIX).suffix(TEMP_SUFFIX);
+    // Temporary files are private by default; this one should obey the umask like any other file.
     #[cfg(unix)]
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    let part = builder
-        .prefix(".paxoscope-")
-        .suffix(".part")
-        .tempfile_in(folder)?;
-    part.as_file().write_all(content)?;
-    part.as_file().sync_data()?;
-    Ok(part)
+    let file = builder.tempfile_in(dir)?;
+    file.as_file().write_all(content)?;
+    file.as_file().sync_data()?;
+    Ok(file)
 }

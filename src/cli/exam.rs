@@ -1,47 +1,42 @@
-//! `paxoscope exam`: exam papers and their keys.
+//! `paxoscope exam`: interactive practice, printed exams and answer keys.
 
-use std::io::Write;
 use std::process::ExitCode;
 
+use crate::app::App;
 use crate::coursework::exam::{Difficulty, ExamSheet};
 
-use super::interactive;
 use super::options::Options;
-use super::output::{CliError, stdout};
+use super::output::{self, CliError};
+use super::{interactive, load};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// A number or any word, such as 8, prints a paper: the same one gives the same paper. Without it you practise
+    /// Any word or number: print that exam instead of practicing
     seed: Option<String>,
-    /// Print the key: the right answers, and the mistake behind each wrong one
+    /// Print the answers and the misconception behind each wrong one
     #[arg(long, requires = "seed")]
     answer_key: bool,
-    /// Only easy questions
-    #[arg(long)]
+    /// Print easier questions
+    #[arg(long, requires = "seed")]
     easy: bool,
-    /// Only hard questions
-    #[arg(long, conflicts_with = "easy")]
+    /// Print harder questions
+    #[arg(long, requires = "seed", conflicts_with = "easy")]
     hard: bool,
 }
 
-pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
-    let Some(seed) = &args.seed else {
-        return interactive::open_exam(options);
+pub(crate) fn run(args: Args, options: &Options) -> Result<ExitCode, CliError> {
+    let Some(seed) = args.seed else {
+        return interactive::run_app(load::load_home(), App::open_exam, options);
     };
-    let level = match (args.easy, args.hard) {
+    let difficulty = match (args.easy, args.hard) {
         (true, _) => Difficulty::Easy,
         (_, true) => Difficulty::Hard,
         _ => Difficulty::Any,
     };
-    let paper = ExamSheet::new(seed, level);
-    write!(
-        stdout(),
-        "{}",
-        if args.answer_key {
-            paper.answer_key()
-        } else {
-            paper.to_markdown()
-        }
-    )?;
-    Ok(ExitCode::SUCCESS)
+    let sheet = ExamSheet::new(&seed, difficulty);
+    if args.answer_key {
+        output::print(&sheet.answer_key())
+    } else {
+        output::print(&sheet.to_markdown())
+    }
 }

@@ -1,4 +1,4 @@
-//! A lesson on paper: a page that a browser shows and prints. Below each text stands the picture that the screen has there.
+//! A lesson as a printable HTML page, with the cluster diagram below each passage of text.
 
 use std::fmt::Write;
 
@@ -8,16 +8,16 @@ use crate::sim::World;
 use crate::syntax::{Emphasis, LinkedScreen, Paragraph, parse_markdown};
 use crate::ui::{self, DisplayOptions};
 
-/// For whom a lesson is printed.
+/// The intended reader of a handout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Audience {
-    /// Gets everything: the answers, the notes, and after how many presses each page comes.
+    /// Includes answers, speaker notes, and the number of key presses needed to reach each page.
     Lecturer,
-    /// Gets what each page says or asks first.
+    /// Includes only each page's question or opening text.
     Student,
 }
 
-/// So many columns fit on a sheet of A4, and in so many rows no picture loses a message. Spare rows aren't printed.
+/// Columns and rows of a diagram: as wide as a printed page, and tall enough for every message.
 const DIAGRAM_SIZE: (u16, u16) = (80, 40);
 
 const STYLE: &str = "\
@@ -27,109 +27,106 @@ pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-insid
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li { margin: .2em 0 }";
 
-/// A lesson as a page for a browser.
-pub(super) fn render(lesson: &mut LessonScreen, reader: Audience) -> String {
+/// Returns the whole lesson as an HTML document. Leaves `lesson` at its last frame.
+pub(super) fn render(lesson: &mut LessonScreen, audience: Audience) -> String {
     let title = escape_html(&lesson.current_frame().lesson.title.text);
-    let mut printout = HtmlWriter {
+    let mut writer = HtmlWriter {
         body: heading(lesson.current_frame()),
-        audience: reader,
+        audience,
         presses: 0,
         last_page: None,
         last_text: String::new(),
         last_diagram: String::new(),
     };
-    for at in 0..lesson.frames().len() {
-        lesson.seek_to_frame(at);
-        printout.add_frame(lesson);
+    for index in 0..lesson.frames().len() {
+        lesson.seek_to_frame(index);
+        writer.add_frame(lesson);
     }
-    let body = printout.body;
+    let body = writer.body;
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{title}</title>\n<style>\n{STYLE}\n</style>\n{body}</html>\n"
     )
 }
 
-/// How many presses of page down lead on from here.
-fn key_presses(moment: &LessonFrame) -> usize {
-    match &moment.kind {
+/// Returns the number of key presses that lead from `frame` to the next frame.
+fn key_presses(frame: &LessonFrame) -> usize {
+    match &frame.kind {
         FrameKind::Task(task) => task.solution.len(),
         _ => 1,
     }
 }
 
-/// A lesson while it's printed, moment by moment.
+/// Builds the document frame by frame, omitting text and diagrams that repeat the previous frame.
 struct HtmlWriter {
     body: String,
     audience: Audience,
+    /// Key presses from the start of the lesson to the current frame.
     presses: usize,
-    /// What was printed last: it isn't printed twice in a row.
     last_page: Option<usize>,
     last_text: String,
     last_diagram: String,
 }
 
 impl HtmlWriter {
-    /// Adds what the lesson shows now.
     fn add_frame(&mut self, lesson: &LessonScreen) {
-        let moment = lesson.current_frame();
-        if self.last_page != Some(moment.page) {
-            self.begin_page(moment);
+        let frame = lesson.current_frame();
+        if self.last_page != Some(frame.page) {
+            self.begin_page(frame);
         }
-        if self.audience == Audience::Lecturer || is_for_students(moment, lesson.frames()) {
-            self.add_text(moment);
+        if self.audience == Audience::Lecturer || is_for_students(frame, lesson.frames()) {
+            self.add_text(frame);
             self.add_diagram(lesson);
-            self.add_choices(moment);
+            self.add_choices(frame);
         }
-        self.presses += key_presses(moment);
+        self.presses += key_presses(frame);
     }
 
-    fn begin_page(&mut self, moment: &LessonFrame) {
-        self.last_page = Some(moment.page);
+    fn begin_page(&mut self, frame: &LessonFrame) {
+        self.last_page = Some(frame.page);
         self.last_text.clear();
         self.last_diagram.clear();
-        let title = escape_html(&moment.page().title.text);
-        let place = match self.audience {
+        let title = escape_html(&frame.page().title.text);
+        let position = match self.audience {
             Audience::Lecturer => format!(" <small>· press {}</small>", self.presses),
             Audience::Student => String::new(),
         };
-        self.push_line(&format!("<h2>{}. {title}{place}</h2>", moment.page));
-        if let Some(notes) = moment.speaker_notes()
+        self.push_line(&format!("<h2>{}. {title}{position}</h2>", frame.page));
+        if let Some(notes) = frame.speaker_notes()
             && self.audience == Audience::Lecturer
         {
             self.push_line(&format!("<blockquote>{}</blockquote>", block_html(notes)));
         }
     }
 
-    /// What is said, unless it stands there already, and what going on does.
-    fn add_text(&mut self, moment: &LessonFrame) {
-        if self.last_text != moment.text {
-            let text = match moment.kind {
-                // The words above it were said already.
-                FrameKind::Alternative(Some(at)) => {
-                    let future = &moment.page().alternatives[at];
-                    format!("**{}:** {}", future.name, future.say)
+    fn add_text(&mut self, frame: &LessonFrame) {
+        if self.last_text != frame.text {
+            let text = match frame.kind {
+                // The page's introduction has already been printed.
+                FrameKind::Alternative(Some(index)) => {
+                    let alternative = &frame.page().alternatives[index];
+                    format!("**{}:** {}", alternative.name, alternative.say)
                 }
-                _ => moment.text.clone(),
+                _ => frame.text.clone(),
             };
             self.push_line(&block_html(&text));
-            self.last_text.clone_from(&moment.text);
+            self.last_text.clone_from(&frame.text);
         }
     }
 
-    /// The picture that the screen shows, unless it stands there already.
     fn add_diagram(&mut self, lesson: &LessonScreen) {
-        let picture = if lesson.current_frame().page().opens == Some(LinkedScreen::Program) {
+        let diagram = if lesson.current_frame().page().opens == Some(LinkedScreen::Program) {
             pseudocode_listing(lesson.current_frame().run.world())
         } else {
             diagram_text(lesson)
         };
-        if !picture.trim().is_empty() && self.last_diagram != picture {
-            self.push_line(&format!("<pre>\n{}</pre>", escape_html(&picture)));
-            self.last_diagram = picture;
+        if !diagram.trim().is_empty() && self.last_diagram != diagram {
+            self.push_line(&format!("<pre>\n{}</pre>", escape_html(&diagram)));
+            self.last_diagram = diagram;
         }
     }
 
-    fn add_choices(&mut self, moment: &LessonFrame) {
-        let lines: String = match &moment.kind {
+    fn add_choices(&mut self, frame: &LessonFrame) {
+        let lines: String = match &frame.kind {
             FrameKind::Question(choices) => choices.iter().map(choice_html).collect(),
             FrameKind::Answer(choices) => choices.iter().map(choice_with_feedback_html).collect(),
             _ => return,
@@ -143,44 +140,46 @@ impl HtmlWriter {
     }
 }
 
-/// Whether students get this moment of its page: the first question, or the first words where nothing is asked. If a page has no other
-/// words than its futures, they get them all.
-fn is_for_students(moment: &LessonFrame, all: &[LessonFrame]) -> bool {
-    if matches!(moment.kind, FrameKind::Alternative(_))
-        && !moment.page().has_intro_before_alternatives()
+/// Returns `true` if `frame` belongs in the student handout.
+///
+/// Each page contributes its question or else its first text. A page that consists only of
+/// alternatives contributes all of them.
+fn is_for_students(frame: &LessonFrame, frames: &[LessonFrame]) -> bool {
+    if matches!(frame.kind, FrameKind::Alternative(_))
+        && !frame.page().has_intro_before_alternatives()
     {
         return true;
     }
-    let mut page = Vec::from_iter(all);
-    page.retain(|other| other.page == moment.page);
+    let mut page = Vec::from_iter(frames);
+    page.retain(|other| other.page == frame.page);
     let question = page
         .iter()
         .find(|other| matches!(other.kind, FrameKind::Question(_)));
-    let first_words = page.iter().find(|other| !other.text.is_empty());
-    // A page without words shows what its step leads to.
-    let printed = question.or(first_words).or(page.last());
-    printed.is_some_and(|printed| std::ptr::eq(*printed, moment))
+    let first_with_text = page.iter().find(|other| !other.text.is_empty());
+    // For a page without text, print the state after its steps.
+    let printed = question.or(first_with_text).or(page.last());
+    printed.is_some_and(|printed| std::ptr::eq(*printed, frame))
 }
 
-/// The cluster in characters, and below it who accepted what.
+/// Returns the cluster, followed by the vote table, as text.
 fn diagram_text(lesson: &LessonScreen) -> String {
-    let mut picture = lesson.view_model();
+    let mut model = lesson.view_model();
     if matches!(lesson.current_frame().kind, FrameKind::Task(_)) {
-        // Whoever solves it names the messages by their numbers.
-        picture = picture.with_digit_keys();
+        // A written solution refers to messages by number.
+        model = model.with_digit_keys();
     }
-    let cluster = ui::render_cluster(&picture, DisplayOptions::default(), DIAGRAM_SIZE);
+    let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
     let mut text = remove_filler_rows(&ui::buffer_to_string(&cluster));
-    if let Some(board) = ui::render_vote_table(&picture, DisplayOptions::default()) {
+    if let Some(votes) = ui::render_vote_table(&model, DisplayOptions::default()) {
         text.push('\n');
-        text.push_str(&ui::buffer_to_string(&board));
+        text.push_str(&ui::buffer_to_string(&votes));
     }
     text
 }
 
-/// A picture without the rows that only make boxes and lines longer. One empty row is enough between two boxes.
-fn remove_filler_rows(picture: &str) -> String {
-    let mut rows: Vec<&str> = picture.lines().collect();
+/// Removes rows that only lengthen boxes and connectors, and collapses runs of blank rows.
+fn remove_filler_rows(diagram: &str) -> String {
+    let mut rows: Vec<&str> = diagram.lines().collect();
     rows.retain(|row| row.is_empty() || !has_only_vertical_lines(row));
     rows.dedup_by(|row, above| row.is_empty() && above.is_empty());
     rows.join("\n")
@@ -190,7 +189,7 @@ fn has_only_vertical_lines(row: &str) -> bool {
     row.chars().all(|char| " │┃╎╏┊┋".contains(char))
 }
 
-/// The whole program, and beside each line the lesson that shows its reason.
+/// Returns the pseudocode, with the title of the relevant lesson next to each line.
 fn pseudocode_listing(world: &World) -> String {
     let mut text = String::new();
     for line in linked_pseudocode(&world.context().config) {
@@ -220,33 +219,33 @@ fn choice_html(choice: &QuizChoice) -> String {
 }
 
 fn choice_with_feedback_html(choice: &QuizChoice) -> String {
-    let remark = choice.feedback.replacen("This is right.", "✓", 1);
+    let feedback = choice.feedback.replacen("This is right.", "✓", 1);
     format!(
         "<li><b>{}</b> {}</li>\n",
         inline_html(&choice.text),
-        inline_html(&remark)
+        inline_html(&feedback)
     )
 }
 
-/// A lesson's text in HTML.
+/// Converts Markdown to paragraphs and lists.
 fn block_html(text: &str) -> String {
     let lines = parse_markdown(text);
     let mut html = String::new();
-    for list_or_text in lines.chunk_by(|line, next| line.is_list_item && next.is_list_item) {
-        if list_or_text[0].is_list_item {
-            let items: String = list_or_text
+    for block in lines.chunk_by(|line, next| line.is_list_item && next.is_list_item) {
+        if block[0].is_list_item {
+            let items: String = block
                 .iter()
                 .map(|line| format!("<li>{}</li>\n", spans_html(line)))
                 .collect();
             let _ = write!(html, "<ul>\n{items}</ul>\n");
         } else {
-            let _ = writeln!(html, "<p>{}</p>", spans_html(&list_or_text[0]));
+            let _ = writeln!(html, "<p>{}</p>", spans_html(&block[0]));
         }
     }
     html
 }
 
-/// A sentence in HTML.
+/// Converts Markdown to HTML without block elements.
 fn inline_html(text: &str) -> String {
     parse_markdown(text)
         .iter()
@@ -257,9 +256,9 @@ fn inline_html(text: &str) -> String {
 
 fn spans_html(line: &Paragraph) -> String {
     let mut html = String::new();
-    for piece in &line.spans {
-        let text = escape_html(&piece.text);
-        html += &match piece.style {
+    for span in &line.spans {
+        let text = escape_html(&span.text);
+        html += &match span.style {
             Emphasis::Plain => text,
             Emphasis::Bold => format!("<b>{text}</b>"),
             Emphasis::Code => format!("<code>{text}</code>"),
@@ -279,17 +278,16 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::syntax::Lesson as File;
+    use crate::syntax::Lesson;
 
-    /// The lesson that `new lesson` writes, on paper.
-    fn printed(reader: Audience) -> String {
+    fn printed(audience: Audience) -> String {
         let file =
-            File::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
-        render(&mut LessonScreen::new(&Arc::new(file)).unwrap(), reader)
+            Lesson::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
+        render(&mut LessonScreen::new(&Arc::new(file)).unwrap(), audience)
     }
 
     #[test]
-    fn a_lecturer_gets_notes_answers_and_presses() {
+    fn lecturer_handout_has_notes_answers_and_press_counts() {
         let text = printed(Audience::Lecturer);
         for part in [
             "<h1>My lesson</h1>",
@@ -303,8 +301,8 @@ mod tests {
     }
 
     #[test]
-    fn a_printed_picture_has_no_spare_rows() {
-        let on_the_screen = "\
+    fn filler_rows_are_removed_from_diagrams() {
+        let on_screen = "\
 ╭ L0 ────────────╮
 │ ballot_num: 0.0│
 │                │
@@ -330,15 +328,15 @@ mod tests {
 
 ╭ A1 ────────────╮
 ╰────────────────╯";
-        assert_eq!(remove_filler_rows(on_the_screen), on_paper);
+        assert_eq!(remove_filler_rows(on_screen), on_paper);
     }
 
     #[test]
-    fn students_get_each_question_with_its_picture_and_without_its_answer() {
+    fn student_handout_has_questions_and_diagrams_but_no_answers() {
         let text = printed(Audience::Student);
         let (_, question) = text.split_once("What will A0 do?").unwrap();
-        let (picture, choices) = question.split_once("</pre>").unwrap();
-        assert!(picture.contains("ballot_num: 0"), "{picture}");
+        let (diagram, choices) = question.split_once("</pre>").unwrap();
+        assert!(diagram.contains("ballot_num: 0"), "{diagram}");
         assert!(choices.contains("<li>It promises 0.0.</li>"), "{choices}");
         assert!(
             !text.contains("<b>It promises 0.0.</b>") && !text.contains("For the lecturer only"),

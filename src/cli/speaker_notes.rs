@@ -1,4 +1,6 @@
-//! `paxoscope lecture --notes`: a second window, for whoever gives the lecture.
+//! `paxoscope lecture --notes`: speaker notes in a second window.
+//!
+//! The notes follow the lecture by polling the progress that the main window saves.
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -13,10 +15,9 @@ use crate::terminal;
 use super::output::CliError;
 use super::storage;
 
-/// How often it looks whether the first window has turned the page.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Shows the notes of the page that another window has turned to last.
+/// Shows the notes for the most recently saved lecture page until the user quits.
 pub(super) fn run() -> Result<ExitCode, CliError> {
     terminal::ensure_terminal().map_err(CliError::Terminal)?;
     let shown = ratatui::try_init().and_then(|mut terminal| {
@@ -30,7 +31,7 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
                 continue;
             }
             let key = event::read()?.as_key_event();
-            // With `c` ctrl-c, too. Others may be meant for the first window.
+            // `c` covers ctrl-c. Any other key was probably meant for the main window.
             if key.is_some_and(|key| matches!(key.code, KeyCode::Char('q' | 'c') | KeyCode::Esc)) {
                 return Ok(ExitCode::SUCCESS);
             }
@@ -40,7 +41,8 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
     shown.map_err(CliError::Terminal)
 }
 
-/// The title and the notes of the page that is shown, the answer to its question, and the title of the next page.
+/// Returns the current page's title, notes and correct answer, and the next page's title. Returns
+/// `None` unless `progress` belongs to a lecture.
 fn notes_for(progress: &Progress) -> Option<String> {
     let lesson = built_in_lessons()
         .iter()
@@ -54,11 +56,11 @@ fn notes_for(progress: &Progress) -> Option<String> {
     if let Some(notes) = &page.notes {
         parts.push(notes.text.clone());
     }
-    if let Some(right) = page.choices.iter().find(|choice| choice.right) {
+    if let Some(correct) = page.choices.iter().find(|choice| choice.right) {
         parts.push(format!(
             "Answer: {} {}",
-            right.text,
-            strip_markdown(&right.why.text)
+            correct.text,
+            strip_markdown(&correct.why.text)
         ));
     }
     let next = pages.next().map_or("the end", |next| &next.title.text);
@@ -79,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn the_notes_follow_the_page_and_have_its_answer() {
+    fn notes_include_the_answer_and_the_next_title() {
         let shown = notes_for(&progress("lecture", "How many of five?")).unwrap();
         for part in [
             "Fingers up",
@@ -91,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn a_learner_has_no_notes() {
+    fn self_study_lessons_have_no_notes() {
         assert_eq!(notes_for(&progress("past", "Nobody knows")), None);
     }
 }

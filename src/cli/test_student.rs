@@ -21,7 +21,8 @@ use crate::coursework::student_test::{
 };
 
 use super::input;
-use super::interactive::{load_home, run_app};
+use super::interactive::run_app;
+use super::load::load_home;
 use super::options::Options;
 use super::output::{CliError, stdout, write_new_file};
 use driver::Driver;

@@ -1,4 +1,4 @@
-//! A screen as an SVG picture: what a terminal shows, with text that can be selected.
+//! Renders screens as SVG images with selectable text.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -9,33 +9,33 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::ui::{CellSide, box_drawing_sides, same_style_runs};
 
-/// The size of a cell, in pixels.
+/// Size of a terminal cell, in pixels.
 const CELL_WIDTH: u32 = 9;
 const CELL_HEIGHT: u32 = 18;
-/// How far letters stand above the bottom of their cell, in pixels.
+/// Distance from the text baseline to the bottom of its cell, in pixels.
 const DESCENT: u32 = 5;
-/// The empty space around the screen, in pixels.
+/// Padding around the screen, in pixels.
 const MARGIN: u32 = 10;
 
-/// What stands where the terminal has its own colours.
+/// The concrete colors that stand in for a terminal's color scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct SvgTheme {
-    /// Lines and letters in the colour of a command, of this strength: a bright one can't be seen on white.
+    /// Maps a named text color to CSS; `None` means the default foreground.
     palette: fn(Color) -> Option<&'static str>,
     foreground: &'static str,
-    /// A colour and not half a colour: where two lines meet, it would be seen.
+    /// Color of dimmed text. Opacity would leave darker spots where borders overlap.
     dim: &'static str,
     background: &'static str,
 }
 
-/// As most terminals look.
+/// Light text on a dark background, like most terminals.
 pub const DARK: SvgTheme = SvgTheme {
     palette: bright_palette,
     foreground: "#e6e6e6",
     dim: "#969696",
     background: "#1e1e1e",
 };
-/// For white slides and paper.
+/// Dark text on white, for slides and print.
 pub const LIGHT: SvgTheme = SvgTheme {
     palette: dark_palette,
     foreground: "#1e1e1e",
@@ -43,11 +43,11 @@ pub const LIGHT: SvgTheme = SvgTheme {
     background: "#ffffff",
 };
 
-/// How the letters look. No other program draws with the same words.
 const FONT_GROUP: &str = "<g font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
 
-/// The picture of a screen; of several screens a picture that shows one after the other, again and again. `title` says what
-/// it shows to those who can't see it.
+/// Returns an SVG image of one screen, or a looping animation of several.
+///
+/// `title` is the description that screen readers announce.
 pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
     let columns = screens.iter().map(|screen| screen.area.width).max();
     let rows = screens.iter().map(|screen| screen.area.height).max();
@@ -62,8 +62,8 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
     if screens.len() > 1 {
         out.push_str(&animation_style(screens.len() as u16));
     }
-    for (at, screen) in screens.iter().enumerate() {
-        let is_last = at + 1 == screens.len();
+    for (index, screen) in screens.iter().enumerate() {
+        let is_last = index + 1 == screens.len();
         out.push_str(if is_last {
             "<g>\n"
         } else {
@@ -76,25 +76,26 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
     out
 }
 
-/// The style that shows each group in its turn, and the last one longer. Where nothing moves, only the last one is visible.
+/// Returns the CSS that shows `count` screens in turn, the last one for twice as long. A viewer
+/// that does not animate shows only the last one.
 fn animation_style(count: u16) -> String {
-    const SECONDS: u16 = 2;
-    let all = SECONDS * (count + 1);
-    let share = 100.0 / f32::from(count + 1);
+    const SECONDS_PER_SCREEN: u16 = 2;
+    let total_seconds = SECONDS_PER_SCREEN * (count + 1);
+    let percent_per_screen = 100.0 / f32::from(count + 1);
     let mut style = format!(
         "<style>@keyframes show{{0%{{visibility:visible}}{:.3}%{{visibility:hidden}}}}\
          @keyframes last{{0%{{visibility:visible}}{:.3}%{{visibility:hidden}}}}\
-         g g{{animation:show {all}s step-end infinite}}g g:last-of-type{{animation-name:last}}",
-        share,
-        2.0 * share
+         g g{{animation:show {total_seconds}s step-end infinite}}g g:last-of-type{{animation-name:last}}",
+        percent_per_screen,
+        2.0 * percent_per_screen
     );
-    for at in 0..count {
-        // A string never fails to be written to. It began before the picture was opened, so nothing is hidden at first.
+    for index in 0..count {
+        // A negative delay starts each animation mid-cycle, so no screen waits to begin.
         let _ = write!(
             style,
             "g g:nth-of-type({}){{animation-delay:-{}s}}",
-            at + 1,
-            all - SECONDS * at
+            index + 1,
+            total_seconds - SECONDS_PER_SCREEN * index
         );
     }
     style.push_str("@media(prefers-reduced-motion){g g{animation:none}}</style>\n");
@@ -103,32 +104,33 @@ fn animation_style(count: u16) -> String {
 
 fn write_screen(out: &mut String, buffer: &Buffer, theme: SvgTheme) {
     let rows = buffer.content.chunks(usize::from(buffer.area.width).max(1));
-    let mut lines = BorderPaths::new();
+    let mut borders = BorderPaths::new();
     for (y, row) in (0..).zip(rows) {
         let mut x = 0;
-        for piece in same_style_runs(row) {
+        for cells in same_style_runs(row) {
             let area = PixelSpan {
                 left: MARGIN + x * CELL_WIDTH,
                 top: MARGIN + y * CELL_HEIGHT,
-                width: piece.len() as u32 * CELL_WIDTH,
+                width: cells.len() as u32 * CELL_WIDTH,
             };
-            write_span(out, &mut lines, piece, area, theme);
-            x += piece.len() as u32;
+            write_span(out, &mut borders, cells, area, theme);
+            x += cells.len() as u32;
         }
     }
-    for ((ink, is_thick), path) in lines {
+    for ((foreground, is_thick), path) in borders {
         let thickness = if is_thick { 3 } else { 1 };
         let _ = writeln!(
             out,
-            "<path d=\"{path}\" stroke=\"{ink}\" stroke-width=\"{thickness}\" stroke-linecap=\"square\"/>"
+            "<path d=\"{path}\" stroke=\"{foreground}\" stroke-width=\"{thickness}\" stroke-linecap=\"square\"/>"
         );
     }
 }
 
-/// The lines of boxes, by colour and whether they are thick. One path for all, so that no joint is painted twice.
+/// SVG path data for box borders, keyed by color and whether the line is thick. Sharing one path
+/// avoids painting joints twice.
 type BorderPaths = BTreeMap<(&'static str, bool), String>;
 
-/// Where cells beside each other stand, in pixels. They are as high as one.
+/// The position of adjacent cells in one row, in pixels.
 #[derive(Clone, Copy)]
 struct PixelSpan {
     left: u32,
@@ -136,7 +138,7 @@ struct PixelSpan {
     width: u32,
 }
 
-/// Adds the lines of a cell: no font draws them without gaps everywhere.
+/// Adds a box-drawing character as path segments, because fonts leave gaps between such glyphs.
 fn add_border_segments(path: &mut String, sides: &[CellSide], area: PixelSpan) {
     let x = f64::from(area.left) + f64::from(area.width) / 2.0;
     let y = f64::from(area.top) + f64::from(CELL_HEIGHT) / 2.0;
@@ -150,62 +152,61 @@ fn add_border_segments(path: &mut String, sides: &[CellSide], area: PixelSpan) {
     }
 }
 
-/// The colours of a cell's letters and of its background.
+/// Returns the foreground and background colors of `cell`.
 fn cell_colors(cell: &Cell, theme: SvgTheme) -> (&'static str, &'static str) {
     let is_dim = cell.modifier.contains(Modifier::DIM);
-    let usual_ink = if is_dim { theme.dim } else { theme.foreground };
-    let ink = (theme.palette)(cell.fg).unwrap_or(usual_ink);
-    let paper = bright_palette(cell.bg).unwrap_or(theme.background);
+    let default_foreground = if is_dim { theme.dim } else { theme.foreground };
+    let foreground = (theme.palette)(cell.fg).unwrap_or(default_foreground);
+    let background = bright_palette(cell.bg).unwrap_or(theme.background);
     if cell.modifier.contains(Modifier::REVERSED) {
-        return (paper, ink);
+        return (background, foreground);
     }
-    (ink, paper)
+    (foreground, background)
 }
 
-/// Cells that look alike are one text, as wide as its cells in any font.
+/// Writes cells of the same style as one text element, stretched to their width in any font.
 fn write_span(
     out: &mut String,
-    lines: &mut BorderPaths,
-    piece: &[Cell],
+    borders: &mut BorderPaths,
+    cells: &[Cell],
     area: PixelSpan,
     theme: SvgTheme,
 ) {
-    let Some(first) = piece.first() else { return };
-    let (ink, paper) = cell_colors(first, theme);
+    let Some(first) = cells.first() else { return };
+    let (foreground, background) = cell_colors(first, theme);
     let PixelSpan { left, top, width } = area;
-    // A string never fails to be written to.
-    if paper != theme.background {
+    if background != theme.background {
         let _ = writeln!(
             out,
-            "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"{CELL_HEIGHT}\" fill=\"{paper}\"/>"
+            "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"{CELL_HEIGHT}\" fill=\"{background}\"/>"
         );
     }
     if let Some((sides, is_thick)) = box_drawing_sides(first.symbol()) {
-        let path = lines.entry((ink, is_thick)).or_default();
+        let path = borders.entry((foreground, is_thick)).or_default();
         add_border_segments(path, sides, area);
         return;
     }
-    let text: String = piece.iter().map(Cell::symbol).collect();
-    let shown = text.trim();
-    if shown.is_empty() {
+    let text: String = cells.iter().map(Cell::symbol).collect();
+    let trimmed = text.trim();
+    if trimmed.is_empty() {
         return;
     }
-    let blanks_before = text.len() - text.trim_start().len();
-    let x = left + blanks_before as u32 * CELL_WIDTH;
+    let leading_spaces = text.len() - text.trim_start().len();
+    let x = left + leading_spaces as u32 * CELL_WIDTH;
     let y = top + CELL_HEIGHT - DESCENT;
-    let length = shown.width() as u32 * CELL_WIDTH;
+    let length = trimmed.width() as u32 * CELL_WIDTH;
     let is_bold = first.modifier.contains(Modifier::BOLD);
     let bold = if is_bold { " font-weight=\"bold\"" } else { "" };
-    // Not every program keeps several blanks.
-    let shown = escape_xml(shown).replace(' ', "\u{a0}");
+    // Some viewers collapse consecutive spaces.
+    let trimmed = escape_xml(trimmed).replace(' ', "\u{a0}");
     let _ = writeln!(
         out,
-        "<text x=\"{x}\" y=\"{y}\" fill=\"{ink}\"{bold} textLength=\"{length}\" lengthAdjust=\"spacingAndGlyphs\">{shown}</text>"
+        "<text x=\"{x}\" y=\"{y}\" fill=\"{foreground}\"{bold} textLength=\"{length}\" lengthAdjust=\"spacingAndGlyphs\">{trimmed}</text>"
     );
 }
 
-fn bright_palette(colour: Color) -> Option<&'static str> {
-    Some(match colour {
+fn bright_palette(color: Color) -> Option<&'static str> {
+    Some(match color {
         Color::Black => "#000000",
         Color::Red => "#e5484d",
         Color::Green => "#6cc96c",
@@ -220,8 +221,8 @@ fn bright_palette(colour: Color) -> Option<&'static str> {
     })
 }
 
-fn dark_palette(colour: Color) -> Option<&'static str> {
-    Some(match colour {
+fn dark_palette(color: Color) -> Option<&'static str> {
+    Some(match color {
         Color::Green => "#2f8a2f",
         Color::Yellow => "#a37b00",
         Color::Magenta => "#a13fae",
@@ -234,12 +235,25 @@ fn dark_palette(colour: Color) -> Option<&'static str> {
     })
 }
 
-/// Whatever a title or a label holds, it's text in the picture.
+/// Escapes markup, and replaces control characters and those that XML forbids with `?`.
 fn escape_xml(text: &str) -> String {
-    let visible = text.replace(|char: char| char.is_control(), "?");
-    visible
+    let is_invalid = |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}');
+    text.replace(is_invalid, "?")
         .replace('&', "&amp;")
         .replace('<', "&lt;")
         .replace('>', "&gt;")
         .replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn markup_and_characters_invalid_in_xml_are_escaped() {
+        let screen = Buffer::with_lines(["<b>"]);
+        let image = render(&[screen], "a\u{ffff}\u{fffe}\u{1b} & \"b\"", DARK);
+        assert!(image.contains("<title>a??? &amp; &quot;b&quot;</title>"));
+        assert!(image.contains(">&lt;b&gt;</text>"));
+    }
 }

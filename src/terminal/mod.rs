@@ -1,16 +1,20 @@
-//! The real terminal: ratatui's terminal and crossterm's events in one loop. Whatever ends the program, the terminal is
-//! given back.
+//! The full-screen event loop, built on ratatui and crossterm.
 //!
-//! A line that is cut may leave half a paste. Then crossterm waits for the other half, and no key arrives, not even ctrl-c. It
-//! can't be told to give up, and if the terminal itself took ctrl-c, a pasted text with one in it would end the program. So the
-//! window must be closed. All is saved by then.
+//! The terminal is restored however the program ends: by quitting, an error, a signal or a panic.
+//!
+//! Known limitation: if a dropped connection loses the end of a bracketed paste, crossterm waits
+//! for it indefinitely and reports no keys, not even ctrl-c. Letting the terminal handle ctrl-c
+//! instead would allow pasted text to end the program. The user has to close the window, which
+//! loses no work.
 
 mod signals;
 #[cfg(debug_assertions)]
 mod test_hooks;
 
+use std::collections::VecDeque;
 use std::io::{self, IsTerminal, Write};
 use std::mem::ManuallyDrop;
+use std::ops::ControlFlow;
 use std::panic;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -33,72 +37,87 @@ use crate::ui::{self, ClickAreas, DisplayOptions};
 
 use signals::Signals;
 
-/// How long one frame stands while something moves.
+/// Time between frames during an animation.
 const FRAME_INTERVAL: Duration = Duration::from_millis(16);
-/// How long the program sleeps at most, so that it notices signals, changed files and what has to be saved.
+/// Longest wait for input, so that signals and timers are noticed promptly.
 const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// How long to look for an event that is there already. With no time at all crossterm finds none.
+/// Timeout for reading an event that is already queued. With zero, crossterm finds none.
 const PENDING_EVENT_TIMEOUT: Duration = Duration::from_millis(1);
 
-/// How the program ended.
+const PANIC_MESSAGE: &str = concat!(
+    "Paxoscope ",
+    env!("CARGO_PKG_VERSION"),
+    " crashed because of a bug. Please send the lines below, and the keys\n\
+     you last pressed, to your instructor or to the project you got Paxoscope from."
+);
+
+/// The reason the event loop ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExitReason {
-    /// The user left.
+    /// The user quit.
     Quit,
-    /// A signal asked for it.
+    /// The process received the signal with this number.
     Signal(i32),
 }
 
-/// Never dropped: ratatui would write to the terminal then, which panics if it was closed.
+/// Ratatui's terminal, never dropped: its destructor panics if the terminal has been closed.
 type CrosstermTerminal = ManuallyDrop<Terminal<CrosstermBackend<io::Stdout>>>;
 
-/// Fails if there is no terminal.
+/// Checks that the program is running in a terminal.
+///
+/// # Errors
+///
+/// Fails if standard input or standard output is redirected.
 pub fn ensure_terminal() -> io::Result<()> {
     if io::stdin().is_terminal() && io::stdout().is_terminal() {
         return Ok(());
     }
     Err(io::Error::other(
-        "this needs a terminal; with `--plain` it needs none",
+        "input or output is redirected; use `--plain` in pipes and scripts",
     ))
 }
 
-/// Shows the app until the user leaves or a signal ends it. `carry_out` does what only the caller can, like saving.
+/// Shows `app` full screen until the user quits or a signal ends the program.
+///
+/// `run_effect` performs the effects that need the file system, and returns any that follow.
+///
+/// # Errors
+///
+/// Fails if there is no terminal, or if reading from it or writing to it fails.
 pub fn run(
     app: &mut App,
-    look: DisplayOptions,
-    mut carry_out: impl FnMut(&mut App, Effect) -> Vec<Effect>,
+    display: DisplayOptions,
+    mut run_effect: impl FnMut(&mut App, Effect) -> Vec<Effect>,
 ) -> io::Result<ExitReason> {
     ensure_terminal()?;
-    // Without colours crossterm would drop bold and reverse, too: `Look` leaves out the colours alone.
+    // Under `NO_COLOR`, crossterm would drop bold and reverse too. The UI removes only the colors.
     force_color_output(true);
     install_panic_hook();
     let signals = Signals::listen()?;
-    let outcome = event_loop(app, look, &signals, &mut carry_out);
+    let outcome = event_loop(app, display, &signals, &mut run_effect);
     restore_terminal();
     match (outcome, signals.termination_signal()) {
-        // A terminal that was closed can't be written to any more.
+        // Write errors are expected once the terminal has been closed.
         (Err(_), Some(signal)) => Ok(ExitReason::Signal(signal)),
         (outcome, _) => outcome,
     }
 }
 
-/// A panic in any thread ends the program. The terminal is given back first, so that the message can be read.
+/// Makes a panic in any thread restore the terminal, print its message and end the program.
 fn install_panic_hook() {
-    let usual_hook = panic::take_hook();
+    let default_hook = panic::take_hook();
     panic::set_hook(Box::new(move |info| {
-        // The other threads can't draw any more.
+        // Keep other threads from drawing over the message.
         let _out = io::stdout().lock();
         restore_terminal();
-        let what =
-            "Paxoscope had to stop because of a mistake in the program. Please report these lines:";
-        let _ = writeln!(io::stderr(), "{what}");
-        usual_hook(info);
+        let _ = writeln!(io::stderr(), "{PANIC_MESSAGE}");
+        default_hook(info);
         std::process::exit(101);
     }));
 }
 
-/// Takes the terminal, or takes it again if others have used it.
-fn init_terminal(has_mouse: bool) -> io::Result<CrosstermTerminal> {
+/// Enters raw mode and the alternate screen, at startup or after being suspended.
+fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
     restore_terminal();
     enable_raw_mode()?;
     execute!(
@@ -107,116 +126,149 @@ fn init_terminal(has_mouse: bool) -> io::Result<CrosstermTerminal> {
         event::EnableBracketedPaste,
         cursor::Hide
     )?;
-    if has_mouse {
+    if mouse_enabled {
         execute!(io::stdout(), event::EnableMouseCapture)?;
     }
-    let mut screen = Terminal::new(CrosstermBackend::new(io::stdout()))?;
-    clear(&mut screen)?;
-    Ok(ManuallyDrop::new(screen))
+    let mut terminal = Terminal::new(CrosstermBackend::new(io::stdout()))?;
+    clear(&mut terminal)?;
+    Ok(ManuallyDrop::new(terminal))
 }
 
-/// Clears the screen, so that everything is drawn again. Ratatui's own `clear` asks the terminal where its cursor is, and
-/// fails if no answer comes.
-fn clear(screen: &mut Terminal<CrosstermBackend<io::Stdout>>) -> io::Result<()> {
-    let area = screen.get_frame().area();
-    screen.resize(area)
+/// Forces a full repaint. Ratatui's `clear` is avoided because it queries the cursor position, and
+/// fails if the terminal doesn't reply.
+fn clear(terminal: &mut Terminal<CrosstermBackend<io::Stdout>>) -> io::Result<()> {
+    let area = terminal.get_frame().area();
+    terminal.resize(area)
 }
 
-/// Gives the terminal back if it's ours. Fails silently: it may be closed.
+/// Undoes [`init_terminal`], if necessary. Errors are ignored, since the terminal may be closed.
 fn restore_terminal() {
     if !is_raw_mode_enabled().unwrap_or(true) {
         return;
     }
-    let _ = execute!(
-        io::stdout(),
-        event::DisableMouseCapture,
-        event::DisableBracketedPaste,
-        ResetColor,
-        LeaveAlternateScreen,
-        cursor::Show
-    );
+    // `execute!` stops at the first failure, and on Windows disabling the mouse fails if it was
+    // never enabled. Separate calls ensure that every step is attempted.
+    let mut out = io::stdout();
+    let _ = execute!(out, event::DisableMouseCapture);
+    let _ = execute!(out, event::DisableBracketedPaste);
+    let _ = execute!(out, ResetColor);
+    let _ = execute!(out, LeaveAlternateScreen);
+    let _ = execute!(out, cursor::Show);
     let _ = disable_raw_mode();
 }
 
-/// The next event, if one comes in time.
-fn next_event(wait: Duration) -> io::Result<Option<Event>> {
-    if event::poll(wait)? {
+fn next_event(timeout: Duration) -> io::Result<Option<Event>> {
+    if event::poll(timeout)? {
         event::read().map(Some)
     } else {
         Ok(None)
     }
 }
 
-/// Draws the app, waits for a key or for the next frame, lets the app act on it, and carries out what it asks for.
+/// Repeatedly draws `app`, waits for input or the next frame, and performs the resulting effects.
 fn event_loop(
     app: &mut App,
-    look: DisplayOptions,
+    display: DisplayOptions,
     signals: &Signals,
-    carry_out: &mut impl FnMut(&mut App, Effect) -> Vec<Effect>,
+    run_effect: &mut impl FnMut(&mut App, Effect) -> Vec<Effect>,
 ) -> io::Result<ExitReason> {
-    let mut targets = ClickAreas::new();
-    let mut last = Instant::now();
-    let (mut screen, mut is_stale) = (None, true);
+    let mut terminal = None;
+    let mut click_areas = ClickAreas::new();
+    let mut last_tick = Instant::now();
+    let mut needs_redraw = true;
     loop {
         if let Some(signal) = signals.termination_signal() {
             return Ok(ExitReason::Signal(signal));
         }
-        if Signals::is_in_background() {
+        if signals::is_in_background() {
             thread::sleep(IDLE_POLL_INTERVAL);
             continue;
         }
-        if signals.take_resumed() || screen.is_none() {
-            screen = Some(init_terminal(app.settings.mouse_enabled)?);
-            is_stale = true;
+        if signals.take_resumed() {
+            terminal = None;
+            needs_redraw = true;
         }
-        let Some(screen) = &mut screen else { continue };
-        if is_stale || app.needs_frequent_ticks() {
-            screen.draw(|frame| targets = ui::draw(app, look, frame.area(), frame.buffer_mut()))?;
+        let terminal = match &mut terminal {
+            Some(terminal) => terminal,
+            None => terminal.insert(init_terminal(app.settings.mouse_enabled)?),
+        };
+        let is_animating = app.needs_frequent_ticks();
+        if needs_redraw || is_animating {
+            terminal.draw(|frame| {
+                click_areas = ui::draw(app, display, frame.area(), frame.buffer_mut());
+            })?;
         }
-        let was_moving = app.needs_frequent_ticks();
-        let mut event = next_event(if was_moving {
+        let timeout = if is_animating {
             FRAME_INTERVAL
         } else {
             IDLE_POLL_INTERVAL
-        })?;
+        };
+        let event = next_event(timeout)?;
         let now = Instant::now();
-        let mut effects = app.tick(now.duration_since(last));
-        last = now;
-        is_stale = event.is_some() || was_moving;
-        while let Some(received) = event {
-            #[cfg(debug_assertions)]
-            test_hooks::inject_failure()?;
-            effects.extend(handle_event(app, &received, &targets));
-            // Not every letter of a long paste needs a picture of its own.
-            event = if effects.is_empty() && now.elapsed() < FRAME_INTERVAL {
-                next_event(PENDING_EVENT_TIMEOUT)?
-            } else {
-                None
-            };
-        }
+        let mut effects = app.tick(now.duration_since(last_tick));
+        last_tick = now;
+        needs_redraw = event.is_some() || is_animating;
+        handle_queued_events(app, event, &click_areas, &mut effects)?;
         if signals.take_suspend_request() {
             effects.push(Effect::Suspend);
         }
-        is_stale |= !effects.is_empty();
-        while !effects.is_empty() {
-            match effects.remove(0) {
-                Effect::Quit => return Ok(ExitReason::Quit),
-                Effect::RepaintAll => clear(screen)?,
-                Effect::Suspend if !signals::has_job_control() => {
-                    app.notice = Some("There is no shell to go back to.".to_owned());
-                }
-                Effect::Suspend => {
-                    carry_out(app, Effect::Suspend);
-                    restore_terminal();
-                    signals.suspend()?;
-                }
-                other => effects.extend(carry_out(app, other)),
-            }
+        needs_redraw |= !effects.is_empty();
+        if run_effects(app, effects, terminal, signals, run_effect)?.is_break() {
+            return Ok(ExitReason::Quit);
         }
     }
 }
 
-fn handle_event(app: &mut App, event: &Event, targets: &ClickAreas) -> Vec<Effect> {
+/// Handles `first` and the events queued behind it, so that fast input isn't redrawn key by key.
+/// Stops after one frame interval, or as soon as there are effects to perform.
+fn handle_queued_events(
+    app: &mut App,
+    first: Option<Event>,
+    click_areas: &ClickAreas,
+    effects: &mut Vec<Effect>,
+) -> io::Result<()> {
+    let started = Instant::now();
+    let mut next = first;
+    while let Some(event) = next {
+        #[cfg(debug_assertions)]
+        test_hooks::inject_failure()?;
+        effects.extend(handle_event(app, &event, click_areas));
+        if !effects.is_empty() || started.elapsed() >= FRAME_INTERVAL {
+            break;
+        }
+        next = next_event(PENDING_EVENT_TIMEOUT)?;
+    }
+    Ok(())
+}
+
+/// Performs `effects` and those that follow from them. Breaks if one of them quits the program.
+fn run_effects(
+    app: &mut App,
+    effects: Vec<Effect>,
+    terminal: &mut CrosstermTerminal,
+    signals: &Signals,
+    run_effect: &mut impl FnMut(&mut App, Effect) -> Vec<Effect>,
+) -> io::Result<ControlFlow<()>> {
+    let mut queue = VecDeque::from(effects);
+    while let Some(effect) = queue.pop_front() {
+        match effect {
+            Effect::Quit => return Ok(ControlFlow::Break(())),
+            Effect::RepaintAll => clear(terminal)?,
+            Effect::Suspend if !signals::has_job_control() => {
+                app.notice = Some("Can't suspend: there is no shell to return to.".to_owned());
+            }
+            Effect::Suspend => {
+                run_effect(app, Effect::Suspend);
+                restore_terminal();
+                signals.suspend()?;
+            }
+            other => queue.extend(run_effect(app, other)),
+        }
+    }
+    Ok(ControlFlow::Continue(()))
+}
+
+fn handle_event(app: &mut App, event: &Event, click_areas: &ClickAreas) -> Vec<Effect> {
     match event {
         Event::Key(key) if key.kind != KeyEventKind::Release => key_name(key)
             .map(|key| app.handle_key(&key))
@@ -229,28 +281,28 @@ fn handle_event(app: &mut App, event: &Event, targets: &ClickAreas) -> Vec<Effec
             MouseEventKind::ScrollUp => app.handle_key("up"),
             MouseEventKind::ScrollDown => app.handle_key("down"),
             MouseEventKind::Down(MouseButton::Left) => {
-                let at = Position::new(mouse.column, mouse.row);
-                let target = targets.iter().find(|(area, _)| area.contains(at));
+                let position = Position::new(mouse.column, mouse.row);
+                let target = click_areas.iter().find(|(area, _)| area.contains(position));
                 target
                     .map(|(_, target)| app.handle_click(target))
                     .unwrap_or_default()
             }
             _ => Vec::new(),
         },
-        // The terminal may have moved what it shows, even if it has the old size again by now.
+        // The terminal may have reflowed its contents, even if it is back at its old size.
         Event::Resize(..) => vec![Effect::RepaintAll],
         _ => Vec::new(),
     }
 }
 
-/// The name of a key as the app knows it.
+/// Returns the app's name for `key`, or `None` if the app has no use for it.
 fn key_name(key: &KeyEvent) -> Option<String> {
     let name = match key.code {
-        KeyCode::Char(letter) if key.modifiers.contains(KeyModifiers::CONTROL) => {
-            return Some(format!("ctrl-{letter}"));
+        KeyCode::Char(character) if key.modifiers.contains(KeyModifiers::CONTROL) => {
+            return Some(format!("ctrl-{character}"));
         }
         KeyCode::Char(' ') => "space",
-        KeyCode::Char(letter) => return Some(letter.to_string()),
+        KeyCode::Char(character) => return Some(character.to_string()),
         KeyCode::Enter => "enter",
         KeyCode::Esc => "esc",
         KeyCode::Tab => "tab",
@@ -264,7 +316,7 @@ fn key_name(key: &KeyEvent) -> Option<String> {
         KeyCode::End => "end",
         KeyCode::PageUp => "page up",
         KeyCode::PageDown => "page down",
-        // A clicker's second button sends it, and escape the next time.
+        // A presentation remote's start button alternates between F5 and Esc.
         KeyCode::F(5) => "f5",
         _ => return None,
     };

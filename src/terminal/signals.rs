@@ -1,77 +1,65 @@
-//! Signals: they set flags, which the loop looks at. A program that hangs is ended without the loop.
+//! Unix signal handling and job control. On other platforms no signal is ever reported.
+//!
+//! Handlers only set flags, which the event loop polls. If the loop hangs, a watchdog thread ends
+//! the program.
 
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicI32, Ordering};
 
-/// What a closed terminal sends, though not to every program.
+pub(super) use platform::{has_job_control, is_in_background};
+
 const SIGHUP: i32 = 1;
 
-/// The signals that were received.
+/// Flags that record the signals received so far.
 #[derive(Default)]
 pub(super) struct Signals {
-    termination_signal: Arc<AtomicI32>,
-    take_suspend_request: Arc<AtomicBool>,
-    take_resumed: Arc<AtomicBool>,
+    /// Number of the signal that asked the program to end, or 0.
+    termination: Arc<AtomicI32>,
+    suspend_requested: Arc<AtomicBool>,
+    resumed: Arc<AtomicBool>,
 }
 
 impl Signals {
-    /// Begins to listen. Call this before the terminal is taken.
+    /// Installs the signal handlers. Call this before entering raw mode.
     pub(super) fn listen() -> io::Result<Self> {
         let signals = Self::default();
-        #[cfg(unix)]
-        unix::listen(&signals)?;
+        platform::listen(&signals)?;
         Ok(signals)
     }
 
-    /// The signal that asked the program to end. A closed terminal counts as one.
+    /// Returns the signal that asked the program to end, if any.
+    ///
+    /// A closed terminal counts as `SIGHUP`, which only processes in its session receive.
     pub(super) fn termination_signal(&self) -> Option<i32> {
-        let signal = self.termination_signal.load(Ordering::SeqCst);
         let is_closed = || cfg!(unix) && crossterm::terminal::window_size().is_err();
-        if signal == 0 {
-            is_closed().then_some(SIGHUP)
-        } else {
-            Some(signal)
+        match self.termination.load(Ordering::SeqCst) {
+            0 => is_closed().then_some(SIGHUP),
+            signal => Some(signal),
         }
     }
 
-    /// Whether the program was asked to stop until it's continued. This is true once for each request.
+    /// Returns `true` if `SIGTSTP` was received since the last call.
     pub(super) fn take_suspend_request(&self) -> bool {
-        self.take_suspend_request.swap(false, Ordering::SeqCst)
+        self.suspend_requested.swap(false, Ordering::SeqCst)
     }
 
-    /// Whether the program was continued: others may have used the terminal. This is true once each time.
+    /// Returns `true` if the process was resumed since the last call, in which case another program
+    /// may have used the terminal.
     pub(super) fn take_resumed(&self) -> bool {
-        self.take_resumed.swap(false, Ordering::SeqCst)
+        self.resumed.swap(false, Ordering::SeqCst)
     }
 
-    /// Whether the terminal belongs to another program. A program that takes it all the same is stopped, also while ending.
-    pub(super) fn is_in_background() -> bool {
-        #[cfg(unix)]
-        return unix::is_in_background();
-        #[cfg(not(unix))]
-        false
-    }
-
-    /// Stops the program, and what was started together with it, until the shell continues them.
+    /// Suspends the process group, and returns when the shell resumes it.
     pub(super) fn suspend(&self) -> io::Result<()> {
-        #[cfg(unix)]
-        unix::stop()?;
-        self.take_resumed.store(true, Ordering::SeqCst);
+        platform::suspend()?;
+        self.resumed.store(true, Ordering::SeqCst);
         Ok(())
     }
 }
 
-/// Whether a shell could continue the program. None can if the program is all that runs in the terminal.
-pub(super) fn has_job_control() -> bool {
-    #[cfg(unix)]
-    return unix::has_shell();
-    #[cfg(not(unix))]
-    false
-}
-
 #[cfg(unix)]
-mod unix {
+mod platform {
     use std::io;
     use std::sync::Arc;
     use std::sync::atomic::Ordering;
@@ -83,41 +71,68 @@ mod unix {
     use signal_hook::consts::{SIGCONT, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGTSTP};
     use signal_hook::flag;
 
-    /// How long the program may take to save and to end after a signal. Then it's ended, whatever it does.
+    /// Time allowed for saving and exiting after a signal, before the watchdog forces an exit.
     const SHUTDOWN_GRACE_PERIOD: Duration = Duration::from_secs(5);
+    /// Time allowed for restoring the terminal during a forced exit.
+    const RESTORE_TIMEOUT: Duration = Duration::from_millis(200);
 
     pub(super) fn listen(signals: &super::Signals) -> io::Result<()> {
-        flag::register(SIGTSTP, Arc::clone(&signals.take_suspend_request))?;
-        flag::register(SIGCONT, Arc::clone(&signals.take_resumed))?;
+        flag::register(SIGTSTP, Arc::clone(&signals.suspend_requested))?;
+        flag::register(SIGCONT, Arc::clone(&signals.resumed))?;
         let mut received = signal_hook::iterator::Signals::new([SIGTERM, SIGHUP, SIGINT, SIGQUIT])?;
-        let ended = Arc::clone(&signals.termination_signal);
-        let wait = move || {
+        let termination = Arc::clone(&signals.termination);
+        let watchdog = move || {
             if let Some(signal) = received.forever().next() {
-                ended.store(signal, Ordering::SeqCst);
+                termination.store(signal, Ordering::SeqCst);
                 thread::sleep(SHUTDOWN_GRACE_PERIOD);
                 force_exit(signal);
             }
         };
-        thread::Builder::new().spawn(wait).map(drop)
+        thread::Builder::new().spawn(watchdog).map(drop)
     }
 
-    /// Ends a program that hangs. Its output may be blocked, so this doesn't wait for it.
     fn force_exit(signal: i32) {
+        // Output may be blocked, so write from another thread and don't wait for it.
         thread::spawn(crate::terminal::restore_terminal);
-        thread::sleep(Duration::from_millis(200));
+        thread::sleep(RESTORE_TIMEOUT);
         let _ = crossterm::terminal::disable_raw_mode();
         std::process::exit(128 + signal);
     }
 
-    pub(super) fn stop() -> io::Result<()> {
+    pub(super) fn suspend() -> io::Result<()> {
         Ok(kill_current_process_group(Signal::STOP)?)
     }
 
-    pub(super) fn is_in_background() -> bool {
-        tcgetpgrp(std::io::stdin()).is_ok_and(|in_front| in_front != getpgrp())
+    /// Returns `true` if another process group has the terminal. Using it now would stop this
+    /// process, even while it is trying to exit.
+    pub(crate) fn is_in_background() -> bool {
+        tcgetpgrp(io::stdin()).is_ok_and(|foreground| foreground != getpgrp())
     }
 
-    pub(super) fn has_shell() -> bool {
+    /// Returns `true` if there is a shell that could resume this process after a suspend.
+    pub(crate) fn has_job_control() -> bool {
         getsid(None).is_ok_and(|session| session != getpgrp())
+    }
+}
+
+#[cfg(not(unix))]
+mod platform {
+    use std::io;
+
+    #[allow(clippy::unnecessary_wraps, reason = "matches the Unix signature")]
+    pub(super) fn listen(_signals: &super::Signals) -> io::Result<()> {
+        Ok(())
+    }
+
+    pub(super) fn suspend() -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    pub(crate) fn is_in_background() -> bool {
+        false
+    }
+
+    pub(crate) fn has_job_control() -> bool {
+        false
     }
 }

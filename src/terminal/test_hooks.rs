@@ -1,15 +1,15 @@
-//! Faults on purpose, in debug builds only: tests see how the real program ends. `PAXOSCOPE_TEST_FAULT` says what goes
-//! wrong at the next key.
+//! Failure injection for tests of how the program exits. Compiled only into debug builds.
 
 use std::{env, io, thread};
 
-/// Fails as asked: `error`, `panic`, `thread` (another thread panics) or `hang`.
+/// Fails in the way that `PAXOSCOPE_TEST_FAULT` names: `error`, `panic`, `thread` (a panic in
+/// another thread) or `hang`.
 #[allow(clippy::panic)]
 pub(super) fn inject_failure() -> io::Result<()> {
     match env::var("PAXOSCOPE_TEST_FAULT").as_deref() {
-        Ok("error") => return Err(io::Error::other("an error on purpose")),
-        Ok("panic") => panic!("a panic on purpose"),
-        Ok("thread") => drop(thread::spawn(|| panic!("a panic on purpose"))),
+        Ok("error") => return Err(io::Error::other("injected error")),
+        Ok("panic") => panic!("injected panic"),
+        Ok("thread") => drop(thread::spawn(|| panic!("injected panic"))),
         Ok("hang") => loop {
             thread::park();
         },

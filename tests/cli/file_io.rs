@@ -1,5 +1,4 @@
-//! The user's files: written whole or not at all, never replaced by anything else, and kept if they can't be read.
-// Helpers of tests fail as tests do.
+//! File I/O: writes are atomic, and the user's files are never overwritten.
 
 use std::fs;
 use std::path::Path;
@@ -10,56 +9,56 @@ use tempfile::{TempDir, tempdir};
 
 const LESSON: &str = include_str!("../../assets/lesson-template.ron");
 
-/// Another text than any that the program would write, though it has its words in it.
+/// A user's file that merely mentions Paxoscope's formats.
 const NOTES: &str = "# My notes\nA file begins with `Scenario(`, a picture with `<svg `.\n";
 
-fn folder() -> TempDir {
-    let folder = tempdir().unwrap();
-    fs::write(folder.path().join("lesson.ron"), LESSON).unwrap();
-    fs::write(folder.path().join("notes"), NOTES).unwrap();
-    folder
+fn populated_dir() -> TempDir {
+    let dir = tempdir().unwrap();
+    fs::write(dir.path().join("lesson.ron"), LESSON).unwrap();
+    fs::write(dir.path().join("notes"), NOTES).unwrap();
+    dir
 }
 
-/// Types these lines into a program without a screen.
-fn typed(folder: &Path, args: &[&str], lines: &str) -> Said {
-    with_stdin(folder, &[&["--plain"], args].concat(), lines.as_bytes())
+/// Runs a subcommand in line mode with `lines` as its input.
+fn run_plain(dir: &Path, args: &[&str], lines: &str) -> Said {
+    with_stdin(dir, &[&["--plain"], args].concat(), lines.as_bytes())
 }
 
-/// Every way to write a file that the user names: the arguments, and what is typed then.
+/// Every way to write a file that the user names, as arguments and typed input.
 const WRITERS: [(&[&str], &str); 2] = [
     (&["--plain", "sandbox"], "\nsave FILE\n"),
     (&["new-lesson", "FILE"], ""),
 ];
 
-fn write_with(folder: &Path, (args, lines): (&[&str], &str), file: &str) -> Said {
+fn write_with(dir: &Path, (args, lines): (&[&str], &str), file: &str) -> Said {
     let args: Vec<&str> = args
         .iter()
         .map(|arg| if *arg == "FILE" { file } else { arg })
         .collect();
-    with_stdin(folder, &args, lines.replace("FILE", file).as_bytes())
+    with_stdin(dir, &args, lines.replace("FILE", file).as_bytes())
 }
 
 #[test]
-fn no_other_file_is_replaced() {
-    let folder = folder();
+fn existing_files_are_never_overwritten() {
+    let dir = populated_dir();
     for writer in WRITERS {
-        let said = write_with(folder.path(), writer, "notes");
+        let result = write_with(dir.path(), writer, "notes");
         assert!(
-            (said.out + &said.err).contains("notes"),
-            "{writer:?} says which file it leaves"
+            (result.out + &result.err).contains("notes"),
+            "{writer:?} should name the existing file"
         );
         assert_eq!(
-            fs::read_to_string(folder.path().join("notes")).unwrap(),
+            fs::read_to_string(dir.path().join("notes")).unwrap(),
             NOTES,
             "{writer:?}"
         );
     }
 }
 
-/// A limit on the size of files stands for a full disk.
+/// A file size limit of zero simulates the full disk.
 #[test]
-fn on_a_full_disk_files_are_whole_or_not_there() {
-    let folder = folder();
+fn full_disk_leaves_no_partial_files() {
+    let dir = populated_dir();
     for writer in WRITERS {
         let args: Vec<&str> = writer
             .0
@@ -72,13 +71,13 @@ fn on_a_full_disk_files_are_whole_or_not_there() {
         command
             .arg(env!("CARGO_BIN_EXE_paxoscope"))
             .args(args)
-            .env("XDG_DATA_HOME", folder.path().join(".data"));
-        let output = command.current_dir(folder.path()).output().unwrap();
-        let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert!(said.contains("File too large"), "{writer:?}: {said}");
-        let out = folder.path().join("out");
+            .env("XDG_DATA_HOME", dir.path().join(".data"));
+        let output = command.current_dir(dir.path()).output().unwrap();
+        let result = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(result.contains("File too large"), "{writer:?}: {result}");
+        let out = dir.path().join("out");
         assert!(fs::read(&out).is_err(), "{writer:?}");
-        let names = fs::read_dir(folder.path())
+        let names = fs::read_dir(dir.path())
             .unwrap()
             .map(|entry| entry.unwrap().file_name());
         assert!(
@@ -91,36 +90,36 @@ fn on_a_full_disk_files_are_whole_or_not_there() {
     }
 }
 
-/// Reading or writing one would wait for somebody at its other end.
+/// Opening a pipe would block until another process opens its other end.
 #[test]
-fn a_pipe_is_another_file() {
-    let folder = folder();
+fn saving_to_a_named_pipe_is_refused() {
+    let dir = populated_dir();
     assert!(
         Command::new("mkfifo")
-            .arg(folder.path().join("pipe"))
+            .arg(dir.path().join("pipe"))
             .status()
             .unwrap()
             .success()
     );
     assert!(
-        typed(folder.path(), &["sandbox"], "\nsave pipe\n")
+        run_plain(dir.path(), &["sandbox"], "\nsave pipe\n")
             .out
-            .contains("pipe: there is such a file already")
+            .contains("pipe: the file already exists")
     );
 }
 
 #[test]
-fn the_exit_code_is_the_answers_also_if_nobody_reads_on() {
-    let folder = folder();
+fn handout_exits_zero_when_stdout_closes_early() {
+    let dir = populated_dir();
     let code = |line: &str| {
         let script = format!("{{ {line}; echo $? >code; }} | head -1");
         let program = env!("CARGO_BIN_EXE_paxoscope");
         let status = Command::new("sh")
             .args(["-c", &script, program])
-            .current_dir(folder.path())
+            .current_dir(dir.path())
             .status();
         assert!(status.unwrap().success());
-        fs::read_to_string(folder.path().join("code"))
+        fs::read_to_string(dir.path().join("code"))
             .unwrap()
             .trim()
             .to_owned()
@@ -129,31 +128,31 @@ fn the_exit_code_is_the_answers_also_if_nobody_reads_on() {
 }
 
 #[test]
-fn a_run_opens_up_to_its_mistake() {
-    let folder = folder();
+fn scenario_opens_up_to_its_first_invalid_action() {
+    let dir = populated_dir();
     let run = "Scenario(format: 1, actions: [\"elect L0\", \"deliver L0>A0\", \"deliver L1>A0\", \"crash A2\"])";
-    fs::write(folder.path().join("run.ron"), run).unwrap();
-    let said = typed(folder.path(), &["sandbox", "run.ron"], "\n");
+    fs::write(dir.path().join("run.ron"), run).unwrap();
+    let result = run_plain(dir.path(), &["sandbox", "run.ron"], "\n");
     assert!(
-        said.err.contains("run.ron:1:") && said.err.contains("action 3, `deliver L1>A0`"),
-        "{said:?}"
+        result.err.contains("run.ron:1:") && result.err.contains("action 3, `deliver L1>A0`"),
+        "{result:?}"
     );
-    assert!(said.out.contains("A0 promised"), "{said:?}");
-    let said = paxoscope(folder.path(), &["export", "run.ron", "--format=text"]);
+    assert!(result.out.contains("A0 promised"), "{result:?}");
+    let result = paxoscope(dir.path(), &["export", "run.ron", "--format=text"]);
     assert!(
-        said.code == Some(2) && said.err.contains("action 3, `deliver L1>A0`"),
-        "{said:?}"
+        result.code == Some(2) && result.err.contains("action 3, `deliver L1>A0`"),
+        "{result:?}"
     );
     assert_eq!(
-        said.out,
+        result.out,
         paxoscope(
-            folder.path(),
+            dir.path(),
             &["export", "run.ron", "--format=text", "--step", "2"]
         )
         .out
     );
     assert_eq!(
-        paxoscope(folder.path(), &["export", "run.ron", "--step", "3"]).code,
+        paxoscope(dir.path(), &["export", "run.ron", "--step", "3"]).code,
         Some(2)
     );
 }

@@ -1,6 +1,5 @@
-//! Files that were made to hurt: whatever reads them answers with one clear sentence, soon, and nothing of what they hold
-//! reaches the terminal as it is.
-// Helpers of tests fail as tests do.
+//! Adversarial input: every reader fails quickly with one clear error, and no control sequence from
+//! a file reaches the terminal.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -12,16 +11,16 @@ use std::time::{Duration, Instant};
 use crate::common::pty::Terminal;
 
 const HEAD: &str = r#"Lesson(format: 1, id: "x", title: "X", about: "x", "#;
-/// No file takes longer, even on a machine that is busy with other tests.
-const SOON: Duration = Duration::from_secs(60);
+/// Detects hangs; generous enough for a heavily loaded machine.
+const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 fn lesson(pages: &str) -> String {
     format!("{HEAD}pages: [{pages}])")
 }
 
-/// Lessons that none can be, with what is said of them.
+/// Returns invalid lessons as (description, file contents, part of the expected error).
 #[allow(clippy::too_many_lines)]
-fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
+fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
     let say = "Say(title: \"T\", say: \"Words.\"),";
     let megabyte = "word ".repeat(1 << 18);
     let say_this = |text: &str| lesson(&format!("Say(title: \"T\", say: \"{text}\")"));
@@ -79,13 +78,9 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
                 "Say(title: \"{}\", say: \"S.\")",
                 "t".repeat(90_000)
             )),
-            "no room for its text",
+            "doesn't fit",
         ),
-        (
-            "a long word",
-            say_this(&"w".repeat(90_000)),
-            "no room for its text",
-        ),
+        ("a long word", say_this(&"w".repeat(90_000)), "doesn't fit"),
         (
             "a thousand pages",
             lesson(&say.repeat(1_000)),
@@ -100,7 +95,7 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
             "5000 actions: expected 500 at most",
         ),
         (
-            "many pointers",
+            "many assertions",
             lesson(&format!(
                 "Say(title: \"T\", say: \"S.\", expect: [{}])",
                 "\"A9.up: 1\",".repeat(5_000)
@@ -113,7 +108,7 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
             "\\u{1b}",
         ),
         (
-            "a written escape",
+            "an escaped escape",
             say_this("\\u{1b}[2J\\u{7}"),
             "control character",
         ),
@@ -124,12 +119,12 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
         ),
         ("C1 controls", say_this("\u{9b}2J"), "\\u{9b}"),
         (
-            "text turned around",
+            "a bidi override",
             say_this("\u{202e}drow\u{200b}"),
             "\\u{202e}",
         ),
         (
-            "written and turned around",
+            "an escaped bidi override",
             say_this("\\u{202e}drow"),
             "control character",
         ),
@@ -149,13 +144,13 @@ fn hostile_lessons() -> Vec<(&'static str, String, &'static str)> {
     ]
 }
 
-struct Said {
+struct Outcome {
     code: Option<i32>,
     out: String,
     err: String,
 }
 
-fn paxoscope(data: &Path, args: &[&OsStr], input: &[u8]) -> Said {
+fn paxoscope(data: &Path, args: &[&OsStr], input: &[u8]) -> Outcome {
     let start = Instant::now();
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxoscope"));
     command.args(args).env("XDG_DATA_HOME", data);
@@ -164,30 +159,30 @@ fn paxoscope(data: &Path, args: &[&OsStr], input: &[u8]) -> Said {
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
-    // It may end before it has read anything.
+    // The process may exit without reading its input.
     let _ = std::io::Write::write_all(&mut child.stdin.take().unwrap(), input);
     let output = child.wait_with_output().unwrap();
     assert!(
-        start.elapsed() < SOON,
+        start.elapsed() < TIME_LIMIT,
         "{args:?} took {:?}",
         start.elapsed()
     );
     let text = |bytes| String::from_utf8(bytes).unwrap();
-    Said {
+    Outcome {
         code: output.status.code(),
         out: text(output.stdout),
         err: text(output.stderr),
     }
 }
 
-/// Nothing in it steers a terminal, and it is not long.
+/// Asserts that `text` has no control or invisible characters, and at most `max_bytes`.
 #[track_caller]
-fn is_harmless(name: &str, text: &str, most: usize) {
-    let turns = ['\u{200b}', '\u{202a}', '\u{202b}', '\u{202d}', '\u{202e}'];
-    let steers = |char: char| (char.is_control() && char != '\n') || turns.contains(&char);
-    assert!(!text.chars().any(steers), "{name}: {text:?}");
+fn assert_safe_output(name: &str, text: &str, max_bytes: usize) {
+    let invisible = ['\u{200b}', '\u{202a}', '\u{202b}', '\u{202d}', '\u{202e}'];
+    let is_unsafe = |char: char| (char.is_control() && char != '\n') || invisible.contains(&char);
+    assert!(!text.chars().any(is_unsafe), "{name}: {text:?}");
     assert!(
-        text.len() <= most,
+        text.len() <= max_bytes,
         "{name}: {} bytes: {:.600}…",
         text.len(),
         text
@@ -195,13 +190,13 @@ fn is_harmless(name: &str, text: &str, most: usize) {
 }
 
 #[test]
-fn check_and_lesson_say_one_sentence() {
-    let folder = tempfile::tempdir().unwrap();
-    for (name, text, says) in hostile_lessons() {
-        let file = folder.path().join("hostile.ron");
+fn malicious_lesson_produces_one_short_error() {
+    let dir = tempfile::tempdir().unwrap();
+    for (name, text, expected) in malicious_lessons() {
+        let file = dir.path().join("hostile.ron");
         fs::write(&file, &text).unwrap();
         let path = file.as_os_str();
-        let checked = paxoscope(folder.path(), &["check".as_ref(), path], b"");
+        let checked = paxoscope(dir.path(), &["check".as_ref(), path], b"");
         assert_eq!(
             (checked.code, checked.out.as_str()),
             (Some(2), ""),
@@ -210,33 +205,32 @@ fn check_and_lesson_say_one_sentence() {
         );
         let first = checked.err.lines().next().unwrap();
         assert!(
-            first.starts_with("paxoscope: ") && first.contains(says),
+            first.starts_with("paxoscope: ") && first.contains(expected),
             "{name}: {first}"
         );
-        let one = checked.err.lines().count() == 1 || name == "many pointers";
-        assert!(one, "{name}: {}", checked.err);
-        is_harmless(
+        let is_one_line = checked.err.lines().count() == 1 || name == "many assertions";
+        assert!(is_one_line, "{name}: {}", checked.err);
+        assert_safe_output(
             name,
             &checked.err,
-            if name == "many pointers" { 6000 } else { 800 },
+            if name == "many assertions" { 6000 } else { 800 },
         );
-        // What cannot be shown is refused with the same sentence; what can be shown is no danger.
-        let played = paxoscope(
-            folder.path(),
+        // Some of these lessons can still be opened. Their output must be safe, too.
+        let opened = paxoscope(
+            dir.path(),
             &["--plain".as_ref(), "lesson".as_ref(), path],
             b"\n\n",
         );
-        is_harmless(name, &played.err, 800);
-        is_harmless(name, &played.out, 1 << 20);
-        assert_ne!(played.code, Some(101), "{name}: {}", played.err);
+        assert_safe_output(name, &opened.err, 800);
+        assert_safe_output(name, &opened.out, 1 << 20);
+        assert_ne!(opened.code, Some(101), "{name}: {}", opened.err);
     }
 }
 
-/// Comments may be as deep as they like: they are none of the lesson.
 #[test]
-fn a_deep_comment_is_a_comment() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("deep.ron");
+fn deeply_nested_comment_is_accepted() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("deep.ron");
     let comment = format!("{}{}", "/*".repeat(100_000), "*/".repeat(100_000));
     fs::write(
         &file,
@@ -247,25 +241,24 @@ fn a_deep_comment_is_a_comment() {
     )
     .unwrap();
     assert_eq!(
-        paxoscope(folder.path(), &["check".as_ref(), file.as_os_str()], b"").code,
+        paxoscope(dir.path(), &["check".as_ref(), file.as_os_str()], b"").code,
         Some(0)
     );
 }
 
-/// In the user's own folder they keep nobody from the other lessons.
 #[test]
-fn a_folder_of_hostile_lessons_is_told_of() {
-    let folder = tempfile::tempdir().unwrap();
-    let lessons = folder.path().join("paxoscope/lessons");
+fn malicious_user_lessons_are_reported_and_do_not_hide_the_others() {
+    let dir = tempfile::tempdir().unwrap();
+    let lessons = dir.path().join("paxoscope/lessons");
     fs::create_dir_all(&lessons).unwrap();
-    for (at, (_, text, _)) in hostile_lessons().into_iter().enumerate() {
-        fs::write(lessons.join(format!("hostile-{at}.ron")), &text).unwrap();
+    for (index, (_, text, _)) in malicious_lessons().into_iter().enumerate() {
+        fs::write(lessons.join(format!("hostile-{index}.ron")), &text).unwrap();
     }
-    let listed = paxoscope(folder.path(), &["lesson".as_ref()], b"");
+    let listed = paxoscope(dir.path(), &["lesson".as_ref()], b"");
     assert_eq!(listed.code, Some(0), "{}", listed.err);
     assert!(listed.out.contains("\npast "), "the others are there");
-    is_harmless("the list", &listed.err, 20_000);
-    is_harmless("the list", &listed.out, 20_000);
+    assert_safe_output("the list", &listed.err, 20_000);
+    assert_safe_output("the list", &listed.out, 20_000);
     assert!(
         listed.err.lines().count() > 10 && listed.err.lines().all(|line| line.len() < 800),
         "{}",
@@ -274,13 +267,13 @@ fn a_folder_of_hostile_lessons_is_told_of() {
 }
 
 #[test]
-fn scenarios_and_their_errors_are_harmless_too() {
-    let folder = tempfile::tempdir().unwrap();
+fn malicious_scenario_produces_one_short_error() {
+    let dir = tempfile::tempdir().unwrap();
     let scenario =
         |action: &str| format!("Scenario(format: 1, title: \"T\", actions: [\"{action}\"])");
     for (name, text) in [
         ("an escape", scenario("\u{1b}[2J")),
-        ("a written escape", scenario("\\u{1b}]0;evil\\u{7}")),
+        ("an escaped escape", scenario("\\u{1b}]0;evil\\u{7}")),
         (
             "an escape in a request",
             scenario("request C0 put \\u{1b}[2J v"),
@@ -299,49 +292,52 @@ fn scenarios_and_their_errors_are_harmless_too() {
         ("a megabyte of text", scenario(&"elect ".repeat(200_000))),
         ("noise", "\u{0}\u{1}\u{2}".repeat(1000)),
     ] {
-        let file = folder.path().join("hostile.ron");
+        let file = dir.path().join("hostile.ron");
         fs::write(&file, &text).unwrap();
         for command in ["check", "sandbox", "export"] {
-            let said = paxoscope(folder.path(), &[command.as_ref(), file.as_os_str()], b"");
+            let result = paxoscope(dir.path(), &[command.as_ref(), file.as_os_str()], b"");
             assert_eq!(
-                said.code,
+                result.code,
                 Some(2),
                 "{name}, {command}: {} {}",
-                said.out,
-                said.err
+                result.out,
+                result.err
             );
-            is_harmless(name, &said.err, 800);
-            is_harmless(name, &said.out, 1 << 20);
+            assert_safe_output(name, &result.err, 800);
+            assert_safe_output(name, &result.out, 1 << 20);
             assert_eq!(
-                said.err.lines().count(),
+                result.err.lines().count(),
                 1,
                 "{name}, {command}: {}",
-                said.err
+                result.err
             );
         }
     }
 }
 
-/// A small file can make a large run. It's told at once, and what fits is shown.
 #[test]
-fn a_run_that_is_too_large_opens_up_to_there() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("large.ron");
+fn oversized_run_is_exported_up_to_the_limit() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("large.ron");
     let actions = "\n\"request C0 put k v\",".repeat(1_000);
     fs::write(&file, format!("(format: 1, actions: [{actions}])")).unwrap();
-    let said = paxoscope(folder.path(), &["export".as_ref(), file.as_os_str()], b"");
-    assert_eq!(said.code, Some(2), "{}", said.err);
-    assert!(!said.out.is_empty(), "what fits is shown");
-    assert!(said.err.contains("this run is full after"), "{}", said.err);
-    assert_eq!(said.err.lines().count(), 1, "{}", said.err);
+    let result = paxoscope(dir.path(), &["export".as_ref(), file.as_os_str()], b"");
+    assert_eq!(result.code, Some(2), "{}", result.err);
+    assert!(!result.out.is_empty(), "what fits is shown");
+    assert!(
+        result.err.contains("this run is full after"),
+        "{}",
+        result.err
+    );
+    assert_eq!(result.err.lines().count(), 1, "{}", result.err);
 }
 
+/// Linux only: macOS refuses to create such a file.
+#[cfg(target_os = "linux")]
 #[test]
-fn a_files_name_is_harmless() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder
-        .path()
-        .join(OsStr::from_bytes(b"a\x1b[2J\x07\xff.ron"));
+fn non_utf8_file_names_are_escaped() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join(OsStr::from_bytes(b"a\x1b[2J\x07\xff.ron"));
     for (args, code) in [
         (&["new-lesson".as_ref(), file.as_os_str()][..], 0),
         (&["check".as_ref(), file.as_os_str()], 0),
@@ -352,16 +348,22 @@ fn a_files_name_is_harmless() {
         ),
         (&["lesson".as_ref(), OsStr::from_bytes(b"none\x1b[2J")], 2),
     ] {
-        let said = paxoscope(folder.path(), args, b"");
-        assert_eq!(said.code, Some(code), "{args:?}: {} {}", said.out, said.err);
-        is_harmless("a file's name", &said.err, 800);
-        is_harmless("a file's name", &said.out, 800);
+        let result = paxoscope(dir.path(), args, b"");
+        assert_eq!(
+            result.code,
+            Some(code),
+            "{args:?}: {} {}",
+            result.out,
+            result.err
+        );
+        assert_safe_output("a file's name", &result.err, 800);
+        assert_safe_output("a file's name", &result.out, 800);
     }
 }
 
 #[test]
-fn an_argument_can_be_any_bytes() {
-    let folder = tempfile::tempdir().unwrap();
+fn non_utf8_arguments_are_rejected_and_escaped() {
+    let dir = tempfile::tempdir().unwrap();
     let noise = OsStr::from_bytes(b"\xff\x1b[2J");
     for before in [
         &[][..],
@@ -372,23 +374,22 @@ fn an_argument_can_be_any_bytes() {
         &["handout"],
     ] {
         let args: Vec<&OsStr> = before.iter().map(OsStr::new).chain([noise]).collect();
-        let said = paxoscope(folder.path(), &args, b"");
-        assert_eq!(said.code, Some(2), "{before:?}: {}", said.err);
-        is_harmless("an argument", &said.err, 800);
+        let result = paxoscope(dir.path(), &args, b"");
+        assert_eq!(result.code, Some(2), "{before:?}: {}", result.err);
+        assert_safe_output("an argument", &result.err, 800);
     }
 }
 
-/// A file that turns hostile while it is on the screen: the screen goes on, and the terminal gets nothing of it.
 #[test]
-fn a_lesson_that_turns_hostile_is_told_of_in_place() {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("my.ron");
+fn lesson_that_becomes_malicious_while_open_is_reported_safely() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("my.ron");
     let good = include_str!("../../assets/lesson-template.ron");
     fs::write(&file, good).unwrap();
-    let mut terminal = Terminal::start(folder.path(), &["lesson", file.to_str().unwrap()]);
+    let mut terminal = Terminal::start(dir.path(), &["lesson", file.to_str().unwrap()]);
     terminal.wait_for("A leader runs");
-    for (name, text, _) in hostile_lessons() {
-        if !["an escape", "C1 controls", "text turned around", "nothing"].contains(&name) {
+    for (name, text, _) in malicious_lessons() {
+        if !["an escape", "C1 controls", "a bidi override", "nothing"].contains(&name) {
             continue;
         }
         fs::write(&file, &text).unwrap();
@@ -397,7 +398,11 @@ fn a_lesson_that_turns_hostile_is_told_of_in_place() {
         fs::write(&file, good).unwrap();
         let start = Instant::now();
         while terminal.contents().contains("my.ron:") {
-            assert!(start.elapsed() < SOON, "{name}:\n{}", terminal.contents());
+            assert!(
+                start.elapsed() < TIME_LIMIT,
+                "{name}:\n{}",
+                terminal.contents()
+            );
             std::thread::sleep(Duration::from_millis(10));
         }
     }

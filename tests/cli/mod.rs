@@ -1,8 +1,9 @@
 //! Tests that run the binary without a terminal.
 
+mod check_and_export;
 #[cfg(unix)]
-pub(crate) mod file_io;
-pub(crate) mod help;
+mod file_io;
+mod help;
 #[cfg(unix)]
-pub(crate) mod malicious_input;
-pub(crate) mod plain;
+mod malicious_input;
+mod plain;

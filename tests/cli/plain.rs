@@ -1,40 +1,40 @@
-//! `--plain`: every key ends, and nothing that happened is left out.
+//! Line mode (`--plain`): every input terminates, and the output omits nothing that happened.
 
 use crate::common::binary::with_stdin;
 
-/// What the program says to these lines.
-fn says(arguments: &[&str], lines: &str) -> String {
-    let folder = tempfile::tempdir().unwrap();
+/// Runs a subcommand in line mode with `lines` as its input, and returns its output.
+fn run_plain(arguments: &[&str], lines: &str) -> String {
+    let dir = tempfile::tempdir().unwrap();
     let lesson = r#"Lesson(format: 1, id: "x", title: "X", about: "x", pages: [
         Do(title: "First", say: "Words.", actions: []),
         Do(title: "Three", say: "Words.", actions: ["elect L0", "deliver L0>A0", "deliver L0>A1"]),
     ])"#;
-    std::fs::write(folder.path().join("x.ron"), lesson).unwrap();
-    let said = with_stdin(
-        folder.path(),
+    std::fs::write(dir.path().join("x.ron"), lesson).unwrap();
+    let result = with_stdin(
+        dir.path(),
         &[&["--plain"], arguments].concat(),
         lines.as_bytes(),
     );
-    assert_eq!((said.code, said.err.as_str()), (Some(0), ""));
-    said.out
+    assert_eq!((result.code, result.err.as_str()), (Some(0), ""));
+    result.out
 }
 
 #[track_caller]
-fn says_all(said: &str, sentences: &[&str]) {
-    let mut rest = said;
+fn assert_in_order(output: &str, sentences: &[&str]) {
+    let mut rest = output;
     for sentence in sentences {
         rest = rest
             .split_once(sentence)
-            .unwrap_or_else(|| panic!("{sentence:?} isn't in its place in:\n{said}"))
+            .unwrap_or_else(|| panic!("{sentence:?} is missing or out of order in:\n{output}"))
             .1;
     }
 }
 
 #[test]
-fn a_page_with_several_steps_tells_each() {
-    let said = says(&["lesson", "x.ron"], "page down\n");
-    says_all(
-        &said,
+fn every_step_of_a_page_is_narrated() {
+    let result = run_plain(&["lesson", "x.ron"], "page down\n");
+    assert_in_order(
+        &result,
         &[
             "First",
             "Three",
@@ -46,40 +46,42 @@ fn a_page_with_several_steps_tells_each() {
 }
 
 #[test]
-fn a_question_is_answered_at_once() {
-    says_all(
-        &says(&["sandbox"], "space\nf\ndown\nenter\nspace\n"),
+fn search_finishes_before_the_next_prompt() {
+    assert_in_order(
+        &run_plain(&["sandbox"], "space\nf\ndown\nenter\nspace\n"),
         &["Yes, after ", "L0 started an election"],
     );
 }
 
 #[test]
-fn an_action_may_begin_as_on_the_whole_screen() {
-    says_all(
-        &says(&["sandbox"], ":elect L0\n"),
+fn action_may_start_with_a_colon() {
+    assert_in_order(
+        &run_plain(&["sandbox"], ":elect L0\n"),
         &["L0 started an election"],
     );
 }
 
-/// On the screen it's a red line.
 #[test]
-fn a_broken_promise_is_told() {
+fn invariant_violation_is_reported() {
     let lines = "rule bugs +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\nrule bugs +amnesia\ncrash A0\n";
-    says_all(
-        &says(&["sandbox"], lines),
+    assert_in_order(
+        &run_plain(&["sandbox"], lines),
         &["A0's ballot_num went from 0.1 to 0."],
     );
 }
 
 #[test]
-fn what_plays_by_itself_is_played() {
-    says_all(
-        &says(&["build-paxos"], "g\n"),
+fn autoplay_finishes_before_the_next_prompt() {
+    assert_in_order(
+        &run_plain(&["build-paxos"], "g\n"),
         &["started an election", "L1 had heard only from A2"],
     );
 }
 
 #[test]
-fn a_lesson_opens_at_any_of_its_pages() {
-    says_all(&says(&["lesson", "past/5"], ""), &["Get the seat for Bob"]);
+fn lesson_opens_at_the_requested_page() {
+    assert_in_order(
+        &run_plain(&["lesson", "past/5"], ""),
+        &["Get the seat for Bob"],
+    );
 }

@@ -1,14 +1,12 @@
-//! Lessons as their authors write them: what the checker says, and what the course promises.
+//! Tests of lesson validation and of the built-in lessons.
 
-mod checker;
-#[cfg(feature = "terminal")]
-mod command_line;
+mod lint;
 mod readme;
-mod review;
+mod validate;
 
 const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
-/// Two leaders run, and one promise is on its way to L1. Nobody can make it the leader.
+/// A task that can't be won: only one promise can reach L1, so it never becomes active.
 const DARE: &str = r#"
     setup: ["elect L0", "elect L1", "deliver L1>A0 p1a(0.1)", "drop L1>A1 p1a(0.1)", "drop L1>A2 p1a(0.1)"],
     pages: [Dare(
@@ -23,7 +21,7 @@ const DARE: &str = r#"
     )],
 "#;
 
-/// A lesson of which only this matters: `setup: […], pages: […]`.
+/// Returns a lesson file with a minimal header, followed by `fields`.
 fn lesson(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
 }

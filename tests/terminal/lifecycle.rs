@@ -1,5 +1,4 @@
-//! The real program in a pseudo-terminal: whatever ends it, the terminal is given back and no work is lost.
-// Helpers of tests fail as tests do.
+//! The binary in a pseudo-terminal: however it ends, the terminal is restored and no work is lost.
 
 use std::fs;
 use std::io::Write;
@@ -15,8 +14,8 @@ use paxoscope::syntax::Scenario;
 use portable_pty::CommandBuilder;
 use tempfile::{TempDir, tempdir};
 
-/// A sandbox with one step that the user took.
-fn playing() -> (TempDir, Terminal) {
+/// Starts a sandbox and crashes A2, so that there is something to save.
+fn start_sandbox() -> (TempDir, Terminal) {
     with_environment(&[])
 }
 
@@ -41,8 +40,8 @@ fn crash(terminal: &mut Terminal) {
     terminal.wait_for("A2 failed");
 }
 
-/// All saved runs with the names of their files; each is whole.
-fn saved(data: &Path) -> Vec<(String, Scenario)> {
+/// Returns each saved run with its file name. Panics if one doesn't parse.
+fn saved_runs(data: &Path) -> Vec<(String, Scenario)> {
     let files = fs::read_dir(data.join("paxoscope/runs"))
         .into_iter()
         .flatten()
@@ -61,8 +60,8 @@ fn saved(data: &Path) -> Vec<(String, Scenario)> {
     runs.collect()
 }
 
-/// How many steps of a saved run are crashes and restarts, in all its branches.
-fn crashes(run: &Scenario) -> usize {
+/// Counts the crashes and restarts of A2 in all branches of `run`.
+fn count_crashes_and_restarts(run: &Scenario) -> usize {
     let actions = run
         .actions
         .iter()
@@ -73,44 +72,46 @@ fn crashes(run: &Scenario) -> usize {
 }
 
 #[track_caller]
-fn is_saved(data: &TempDir) {
-    let runs = saved(data.path());
+fn assert_run_saved(data: &TempDir) {
+    let runs = saved_runs(data.path());
     assert_eq!(
-        runs.iter().map(|(_, run)| crashes(run)).collect::<Vec<_>>(),
+        runs.iter()
+            .map(|(_, run)| count_crashes_and_restarts(run))
+            .collect::<Vec<_>>(),
         [1]
     );
 }
 
 #[test]
-fn quitting_gives_the_terminal_back_and_saves() {
+fn quitting_restores_the_terminal_and_saves() {
     for keys in ["qq", "\x03"] {
-        let (data, mut terminal) = playing();
+        let (data, mut terminal) = start_sandbox();
         terminal.type_keys(keys);
         assert_eq!(terminal.ends(0), "");
-        is_saved(&data);
+        assert_run_saved(&data);
     }
 }
 
 #[test]
-fn a_signal_ends_it_and_the_run_is_saved() {
+fn termination_signal_saves_and_exits() {
     for (signal, code) in [("TERM", 143), ("HUP", 129), ("INT", 130), ("QUIT", 131)] {
-        let (data, mut terminal) = playing();
+        let (data, mut terminal) = start_sandbox();
         terminal.signal(signal);
         assert_eq!(terminal.ends(code), "");
-        is_saved(&data);
+        assert_run_saved(&data);
     }
 }
 
 #[test]
-fn a_closed_terminal_ends_it_and_the_run_is_saved() {
-    let (data, terminal) = playing();
+fn closing_the_terminal_saves_and_exits() {
+    let (data, terminal) = start_sandbox();
     assert_eq!(terminal.close(), 129);
-    is_saved(&data);
+    assert_run_saved(&data);
 }
 
-/// A program that isn't in the terminal's session gets no SIGHUP.
+/// A process outside the terminal's session receives no SIGHUP.
 #[test]
-fn a_closed_terminal_ends_it_without_a_signal_too() {
+fn closed_terminal_is_detected_without_sighup() {
     let data = tempdir().unwrap();
     let mut command = CommandBuilder::new(PROGRAM);
     command.arg("sandbox");
@@ -119,26 +120,26 @@ fn a_closed_terminal_ends_it_without_a_signal_too() {
     terminal.wait_for("C0 asks for A");
     crash(&mut terminal);
     assert_eq!(terminal.close(), 129);
-    is_saved(&data);
+    assert_run_saved(&data);
 }
 
 #[cfg(debug_assertions)]
 #[test]
-fn errors_and_panics_are_told_after_the_terminal_is_given_back() {
-    for (fault, code, said) in [
+fn errors_and_panics_are_printed_after_restoring_the_terminal() {
+    for (fault, code, expected) in [
         (
             "error",
             2,
-            "paxoscope: the terminal failed: an error on purpose",
+            "paxoscope: can't use the terminal: injected error",
         ),
-        ("panic", 101, "Please report these lines:"),
-        ("thread", 101, "Please report these lines:"),
+        ("panic", 101, "crashed because of a bug"),
+        ("thread", 101, "crashed because of a bug"),
     ] {
         let (_data, mut terminal) = with_environment(&[("PAXOSCOPE_TEST_FAULT", fault)]);
         terminal.type_keys("x");
         let screen = terminal.ends(code);
         assert!(
-            screen.contains(said) && screen.contains("on purpose"),
+            screen.contains(expected) && screen.contains("injected"),
             "{fault}: {screen}"
         );
     }
@@ -146,7 +147,7 @@ fn errors_and_panics_are_told_after_the_terminal_is_given_back() {
 
 #[cfg(debug_assertions)]
 #[test]
-fn a_signal_ends_it_even_when_it_hangs() {
+fn signal_ends_a_hung_process() {
     let (_data, mut terminal) = with_environment(&[("PAXOSCOPE_TEST_FAULT", "hang")]);
     terminal.type_keys("x");
     thread::sleep(Duration::from_millis(300));
@@ -154,10 +155,10 @@ fn a_signal_ends_it_even_when_it_hangs() {
     assert_eq!(terminal.ends(143), "");
 }
 
-/// As after ctrl-s, or behind a network that is gone.
+/// Output blocks after ctrl-s, or when an SSH connection stalls.
 #[test]
-fn a_signal_ends_it_even_when_its_output_is_blocked() {
-    let (data, mut terminal) = playing();
+fn signal_ends_a_process_whose_output_is_blocked() {
+    let (data, mut terminal) = start_sandbox();
     let mut keyboard = terminal.take_keyboard();
     let blocked = terminal.received();
     for _ in 0..100 {
@@ -169,24 +170,24 @@ fn a_signal_ends_it_even_when_its_output_is_blocked() {
     while !terminal.has_old_modes() {
         assert!(
             start.elapsed() < Duration::from_secs(30),
-            "the keys are not given back"
+            "raw mode is still on"
         );
         thread::sleep(Duration::from_millis(50));
     }
     drop(blocked);
     assert_eq!(terminal.wait_for_end(), 143);
-    is_saved(&data);
+    assert_run_saved(&data);
 }
 
 #[test]
-fn a_shell_gets_the_terminal_and_gives_it_back() {
+fn ctrl_z_suspends_and_fg_resumes() {
     let data = tempdir().unwrap();
     let line = "set -m; \"$0\" --mouse sandbox; echo stopped; read line; fg; echo code $?";
     let mut terminal = Terminal::shell(data.path(), line);
     terminal.wait_for("C0 asks for A");
     terminal.type_keys("\x1a");
     terminal.wait_for("stopped");
-    terminal.wait_until("the terminal is given back", Terminal::is_given_back);
+    terminal.wait_until("the terminal is restored", Terminal::is_given_back);
     terminal.type_keys("\r");
     terminal.wait_for("C0 asks for A");
     terminal.type_keys("\x03");
@@ -194,11 +195,11 @@ fn a_shell_gets_the_terminal_and_gives_it_back() {
     terminal.ends(0);
 }
 
-/// A stopped program that is ended must not take the terminal back first: the shell has it, and would stop it again.
+/// It must not re-enter raw mode on its way out, or the shell would stop it again.
 #[test]
-fn a_stopped_program_can_be_ended() {
+fn suspended_process_can_be_terminated() {
     let data = tempdir().unwrap();
-    // As long as it's stopped, the shell has 147 for it.
+    // `wait` returns 147 while the job is still stopped.
     let line = "set -m; \"$0\" sandbox; kill -s TERM %1; kill -s CONT %1; \
                 while wait %1; code=$?; [ $code = 147 ]; do sleep 0.1; done; echo code $code";
     for _ in 0..10 {
@@ -210,9 +211,8 @@ fn a_stopped_program_can_be_ended() {
     }
 }
 
-/// Whoever stops it may end it in a way that nothing can be done against.
 #[test]
-fn it_saves_before_it_stops() {
+fn work_is_saved_before_suspending() {
     let data = tempdir().unwrap();
     let mut terminal = Terminal::shell(
         data.path(),
@@ -221,35 +221,35 @@ fn it_saves_before_it_stops() {
     terminal.wait_for("C0 asks for A");
     terminal.type_keys(":crash A2\r\x1a");
     terminal.wait_for("killed");
-    is_saved(&data);
+    assert_run_saved(&data);
 }
 
 #[test]
-fn without_a_shell_nothing_stops_it() {
-    let (_data, mut terminal) = playing();
+fn suspend_is_refused_without_a_shell() {
+    let (_data, mut terminal) = start_sandbox();
     terminal.type_keys("\x1a");
-    terminal.wait_for("There is no shell to go back to.");
+    terminal.wait_for("there is no shell to return to");
     terminal.type_keys("\x1b[B");
-    terminal.wait_until("it goes on", |terminal| {
+    terminal.wait_until("the notice is gone", |terminal| {
         !terminal.contents().contains("no shell")
     });
     terminal.signal("TSTP");
-    terminal.wait_for("There is no shell to go back to.");
+    terminal.wait_for("there is no shell to return to");
     terminal.type_keys("\x03");
     assert_eq!(terminal.ends(0), "");
 }
 
-/// Nothing can be done against SIGSTOP, and the shell writes on the screen then.
+/// SIGSTOP can't be caught, so the shell writes over the screen.
 #[test]
-fn what_others_wrote_is_drawn_over_when_it_is_continued() {
-    let (_data, mut terminal) = playing();
+fn screen_is_repainted_after_sigcont() {
+    let (_data, mut terminal) = start_sandbox();
     terminal.signal("STOP");
     terminal
         .received()
         .screen
         .process(b"\x1b[H\x1b[2Jscribble\x1b[?25h");
     terminal.signal("CONT");
-    terminal.wait_until("it is drawn over", |terminal| {
+    terminal.wait_until("the screen is repainted", |terminal| {
         !terminal.contents().contains("scribble")
     });
     terminal.wait_for("is down");
@@ -258,8 +258,8 @@ fn what_others_wrote_is_drawn_over_when_it_is_continued() {
 }
 
 #[test]
-fn every_size_is_survived() {
-    let (_data, mut terminal) = playing();
+fn extreme_window_sizes_do_not_crash() {
+    let (_data, mut terminal) = start_sandbox();
     for (columns, rows) in [
         (1, 1),
         (0, 0),
@@ -276,18 +276,18 @@ fn every_size_is_survived() {
     terminal.wait_for("is down");
     terminal.type_keys("\x03");
     assert_eq!(terminal.wait_for_end(), 0);
-    terminal.wait_until("the terminal is given back", Terminal::is_given_back);
+    terminal.wait_until("the terminal is restored", Terminal::is_given_back);
 }
 
 #[test]
-fn a_large_paste_is_text_and_no_keys() {
-    let (_data, mut terminal) = playing();
+fn large_paste_is_treated_as_text_not_keys() {
+    let (_data, mut terminal) = start_sandbox();
     terminal.type_keys(":");
     terminal.type_keys(&format!(
         "\x1b[200~{}\x1b[201~",
         "crash A1\rq\x03".repeat(10_000)
     ));
-    // An old terminal sends each letter as a key.
+    // Terminals without bracketed paste send each character as a key.
     terminal.type_keys(&"crash A1 ".repeat(1_000));
     terminal.type_keys("\x1b");
     terminal.wait_for("C0 asks for A");
@@ -296,7 +296,7 @@ fn a_large_paste_is_text_and_no_keys() {
 }
 
 #[test]
-fn without_a_screen_it_speaks_in_lines() {
+fn line_mode_works_without_a_full_terminal() {
     let data = tempdir().unwrap();
     let mut terminal = Terminal::shell(data.path(), "TERM=dumb exec \"$0\" sandbox");
     terminal.wait_for("> ");
@@ -324,7 +324,7 @@ fn without_a_screen_it_speaks_in_lines() {
                 .unwrap()
                 .contains("A2 is down")
     );
-    is_saved(&data);
+    assert_run_saved(&data);
 
     let output = Command::new(PROGRAM)
         .env("XDG_DATA_HOME", data.path())
@@ -339,10 +339,11 @@ fn without_a_screen_it_speaks_in_lines() {
     );
 }
 
-/// A limit on the size of files stands for a full disk: it needs no rights, and can be lifted from outside.
+/// A file size limit simulates the full disk: it needs no privileges and can be lifted from
+/// outside.
 #[cfg(target_os = "linux")]
 #[test]
-fn a_disk_that_was_full_gets_the_run_later() {
+fn save_is_retried_after_a_full_disk() {
     use rustix::process::{Pid, Resource, Rlimit, prlimit};
     let data = tempdir().unwrap();
     let mut terminal = Terminal::shell(
@@ -351,11 +352,11 @@ fn a_disk_that_was_full_gets_the_run_later() {
     );
     terminal.wait_for("C0 asks for A");
     terminal.type_keys(":crash A2\r");
-    terminal.wait_for("This can't be saved");
-    // It goes on saying so.
+    terminal.wait_for("Can't save");
+    // The notice goes away, but the status stays.
     terminal.type_keys("\x1b[B");
-    terminal.wait_until("the news is there again", |terminal| {
-        !terminal.contents().contains("This can't be saved")
+    terminal.wait_until("the notice is gone", |terminal| {
+        !terminal.contents().contains("Can't save")
     });
     terminal.wait_for("not saved");
     let id = Pid::from_raw(terminal.process_id() as i32);
@@ -371,34 +372,34 @@ fn a_disk_that_was_full_gets_the_run_later() {
         .unwrap()
     };
     limit(None);
-    terminal.wait_until("the run is saved", |_| !saved(data.path()).is_empty());
-    is_saved(&data);
+    terminal.wait_until("the run is saved", |_| !saved_runs(data.path()).is_empty());
+    assert_run_saved(&data);
     limit(Some(0));
     terminal.type_keys(":restart A2\r\x03");
-    terminal.wait_for("Quit again to lose it.");
+    terminal.wait_for("Quit again");
     terminal.type_keys("\x03");
-    assert!(terminal.ends(0).contains("your run could not be saved"));
-    is_saved(&data);
+    assert!(terminal.ends(0).contains("could not be saved"));
+    assert_run_saved(&data);
 }
 
 #[test]
-fn runs_with_a_name_stay_on_the_home_screen() {
-    let (data, mut terminal) = playing();
+fn named_runs_stay_listed_among_many_unnamed_ones() {
+    let (data, mut terminal) = start_sandbox();
     terminal.type_keys(":name Two leaders\r\x03");
     terminal.ends(0);
-    let (named, run) = saved(data.path()).pop().unwrap();
-    let others = Path::new(&named).parent().unwrap();
+    let (named, run) = saved_runs(data.path()).pop().unwrap();
+    let runs_dir = Path::new(&named).parent().unwrap();
     let unnamed = Scenario {
         title: DEFAULT_RUN_TITLE.to_owned(),
         ..run
     }
     .to_ron();
     for number in 0..30 {
-        fs::write(others.join(format!("{number}.ron")), &unnamed).unwrap();
+        fs::write(runs_dir.join(format!("{number}.ron")), &unnamed).unwrap();
     }
-    fs::write(others.join("broken.ron"), &unnamed[..50]).unwrap();
+    fs::write(runs_dir.join("broken.ron"), &unnamed[..50]).unwrap();
     let mut terminal = Terminal::start(data.path(), &[]);
-    // Behind the third door, from the newest run up to the last entry.
+    // Open the list of saved runs and move to its last entry.
     terminal.type_keys("\x1b[B\x1b[B\x1b[C");
     terminal.wait_for("Saved runs");
     terminal.type_keys(&"\x1b[A".repeat(7));
@@ -411,8 +412,8 @@ fn runs_with_a_name_stay_on_the_home_screen() {
     terminal.ends(0);
 }
 
-/// Signals at moments from the start until the first picture is drawn, and a little longer.
-fn signals_while_it_starts(tries: u32) {
+/// Sends signals at evenly spaced times from launch until shortly after the first frame.
+fn signal_during_startup(tries: u32) {
     let data = tempdir().unwrap();
     let start = Instant::now();
     let terminal = Terminal::start(data.path(), &["sandbox"]);
@@ -425,29 +426,29 @@ fn signals_while_it_starts(tries: u32) {
             thread::sleep(longest * number / tries);
             terminal.signal(signal);
             terminal.wait_for_end();
-            terminal.wait_until("the terminal is given back", Terminal::is_given_back);
+            terminal.wait_until("the terminal is restored", Terminal::is_given_back);
         }
     }
 }
 
 #[test]
-fn a_signal_may_come_at_any_moment() {
-    signals_while_it_starts(8);
+fn signal_during_startup_restores_the_terminal() {
+    signal_during_startup(8);
 }
 
 #[test]
 #[ignore = "minutes; see .ci/run"]
-fn a_signal_may_come_at_any_of_100_moments() {
-    signals_while_it_starts(100);
+fn signal_at_100_points_of_startup_restores_the_terminal() {
+    signal_during_startup(100);
 }
 
-/// Somebody presses anything, changes the window's size and pastes: nothing hangs, and what was played before is kept.
-fn press_any_keys(sessions: u64, count: usize) {
+/// Sends random keys, resizes and pastes, then checks that the process exits and its run is saved.
+fn send_random_input(sessions: u64, count: usize) {
     let special = [
         "\r", "\t", "\x1b", "\x7f", "\x0c", "\x1a", "\x1b[A", "\x1b[B", "\x1b[C", "\x1b[D",
         "\x1b[5~", "\x1b[6~",
     ];
-    // No key here quits. Ctrl-l ends an escape sequence that others have begun by chance.
+    // None of these keys quits. Ctrl-l ends any escape sequence that they start by accident.
     let letters: Vec<String> = (' '..='~')
         .filter(|letter| *letter != 'q')
         .map(String::from)
@@ -458,7 +459,7 @@ fn press_any_keys(sessions: u64, count: usize) {
         .collect();
     for seed in 0..sessions {
         let mut rng = Rng::new(seed);
-        let (data, mut terminal) = playing();
+        let (data, mut terminal) = start_sandbox();
         for _ in 0..count {
             assert!(!terminal.has_ended(), "seed {seed}");
             match rng.below(200) {
@@ -473,21 +474,23 @@ fn press_any_keys(sessions: u64, count: usize) {
         }
         terminal.type_keys("\x0c\x03");
         assert_eq!(terminal.wait_for_end(), 0, "seed {seed}");
-        terminal.wait_until("the terminal is given back", Terminal::is_given_back);
+        terminal.wait_until("the terminal is restored", Terminal::is_given_back);
         assert!(
-            saved(data.path()).iter().any(|(_, run)| crashes(run) > 0),
+            saved_runs(data.path())
+                .iter()
+                .any(|(_, run)| count_crashes_and_restarts(run) > 0),
             "seed {seed}"
         );
     }
 }
 
 #[test]
-fn any_keys_lose_nothing() {
-    press_any_keys(1, 50);
+fn random_input_loses_no_work() {
+    send_random_input(1, 50);
 }
 
 #[test]
 #[ignore = "minutes; see .ci/run"]
-fn any_2000_keys_lose_nothing() {
-    press_any_keys(30, 2000);
+fn random_input_of_2000_keys_loses_no_work() {
+    send_random_input(30, 2000);
 }

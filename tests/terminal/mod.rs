@@ -1,4 +1,4 @@
 //! Tests that run the binary in a pseudo-terminal.
 
-pub(crate) mod lifecycle;
-pub(crate) mod saving;
+mod lifecycle;
+mod saving;

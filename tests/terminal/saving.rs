@@ -1,4 +1,5 @@
-//! What is saved, by the real program: each change at once, and nothing else. Several windows may play the same lesson.
+//! Saving, tested on the binary: every change is written at once, and windows that share a file
+//! merge their work.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,13 +13,13 @@ use tempfile::tempdir;
 
 use crate::common::pty::Terminal;
 
-/// Two tasks that one step solves.
+/// A lesson with two tasks, each solved in one step.
 const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", setup: ["elect L0"], pages: [
     Try(title: "First", say: "Words.", goal: BallotNum("A0", "0.0"), hints: ["x"], solution: ["deliver L0>A0 p1a"]),
     Try(title: "Second", say: "Words.", goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"]),
 ])"#;
 
-/// Waits until the program trusts the key: a double press was meant for the page before.
+/// Types `key` after a pause, so that it isn't ignored as a double press.
 fn press(terminal: &mut Terminal, key: &str) {
     thread::sleep(Duration::from_millis(350));
     terminal.type_keys(key);
@@ -28,8 +29,8 @@ fn page_down(terminal: &mut Terminal) {
     press(terminal, "\x1b[6~");
 }
 
-/// A window with the lesson of two tasks.
-fn window(data: &Path) -> Terminal {
+/// Opens [`TASKS`] in a new terminal.
+fn open_lesson(data: &Path) -> Terminal {
     let file = data.join("own.ron");
     if !file.exists() {
         fs::write(&file, TASKS).unwrap();
@@ -39,12 +40,12 @@ fn window(data: &Path) -> Terminal {
     terminal
 }
 
-/// All that was saved, by the names of the files.
-fn saved(data: &Path) -> BTreeMap<String, String> {
-    let folders = ["progress", "runs"].map(|folder| data.join("paxoscope").join(folder));
-    let files = folders
+/// Returns the contents of all progress and run files, by file name.
+fn saved_files(data: &Path) -> BTreeMap<String, String> {
+    let dirs = ["progress", "runs"].map(|dir| data.join("paxoscope").join(dir));
+    let files = dirs
         .iter()
-        .filter_map(|folder| fs::read_dir(folder).ok())
+        .filter_map(|dir| fs::read_dir(dir).ok())
         .flatten()
         .map(|file| file.unwrap().path());
     files
@@ -57,36 +58,37 @@ fn saved(data: &Path) -> BTreeMap<String, String> {
         .collect()
 }
 
-fn solved(data: &Path) -> Vec<String> {
-    let text = saved(data).remove("lesson-own.ron").unwrap_or_default();
+fn solved_tasks(data: &Path) -> Vec<String> {
+    let text = saved_files(data)
+        .remove("lesson-own.ron")
+        .unwrap_or_default();
     Progress::parse("own", &text)
         .map_or(Vec::new(), |progress| progress.solved.into_keys().collect())
 }
 
-/// Whatever is on the screen is on the disk.
 #[test]
-fn a_kill_loses_nothing_that_was_seen() {
+fn kill_loses_nothing_that_was_on_screen() {
     for _ in 0..3 {
         let data = tempdir().unwrap();
-        let mut terminal = window(data.path());
+        let mut terminal = open_lesson(data.path());
         page_down(&mut terminal);
         terminal.wait_for("Solved.");
         terminal.kill();
-        assert_eq!(solved(data.path()), ["First"]);
+        assert_eq!(solved_tasks(data.path()), ["First"]);
 
         let mut terminal = Terminal::start(data.path(), &["sandbox"]);
         terminal.wait_for("C0 asks for A");
-        for (action, news) in [
+        for (action, narration) in [
             ("crash A2", "A2 failed"),
             ("restart A2", "A2 came back"),
             ("crash A1", "A1 failed"),
         ] {
             terminal.type_keys(&format!(":{action}\r"));
-            terminal.wait_for(news);
+            terminal.wait_for(narration);
         }
         terminal.kill();
         assert!(
-            saved(data.path())
+            saved_files(data.path())
                 .values()
                 .any(|run| run.contains("\"crash A1\""))
         );
@@ -94,20 +96,20 @@ fn a_kill_loses_nothing_that_was_seen() {
 }
 
 #[test]
-fn what_two_windows_have_solved_adds_up() {
+fn tasks_solved_in_two_windows_are_merged() {
     let data = tempdir().unwrap();
-    let mut windows = [window(data.path()), window(data.path())];
+    let mut windows = [open_lesson(data.path()), open_lesson(data.path())];
     page_down(&mut windows[0]);
     windows[0].wait_for("Solved.");
     windows[1].type_keys("qJ2\r");
     windows[1].wait_for("Second");
     page_down(&mut windows[1]);
     windows[1].wait_for("Solved.");
-    assert_eq!(solved(data.path()), ["First", "Second"]);
+    assert_eq!(solved_tasks(data.path()), ["First", "Second"]);
 }
 
 #[test]
-fn two_windows_on_one_deck_both_go_on() {
+fn two_windows_on_the_slides_advance_independently() {
     let data = tempdir().unwrap();
     let mut windows = [0, 1].map(|_| Terminal::start(data.path(), &["lesson", "slides"]));
     for page in ["2 of 39", "3 of 39"] {
@@ -120,27 +122,26 @@ fn two_windows_on_one_deck_both_go_on() {
 }
 
 #[test]
-fn a_window_that_changes_nothing_writes_nothing() {
+fn idle_window_does_not_overwrite_progress() {
     let data = tempdir().unwrap();
-    let mut terminal = window(data.path());
+    let mut terminal = open_lesson(data.path());
     terminal.type_keys("\x03");
     terminal.ends(0);
-    let before = saved(data.path());
-    let mut forgotten = window(data.path());
-    let mut other = window(data.path());
+    let before = saved_files(data.path());
+    let mut idle = open_lesson(data.path());
+    let mut other = open_lesson(data.path());
     page_down(&mut other);
     other.wait_for("Solved.");
-    forgotten.type_keys("?");
-    forgotten.wait_for("All keys");
-    forgotten.type_keys("q\x03");
-    forgotten.ends(0);
-    assert_ne!(before, saved(data.path()));
-    assert_eq!(solved(data.path()), ["First"]);
+    idle.type_keys("?");
+    idle.wait_for("All keys");
+    idle.type_keys("q\x03");
+    idle.ends(0);
+    assert_ne!(before, saved_files(data.path()));
+    assert_eq!(solved_tasks(data.path()), ["First"]);
 }
 
-/// The same saved run, opened behind the third door in two windows: both branches stay.
 #[test]
-fn what_two_windows_have_played_adds_up() {
+fn branches_from_two_windows_are_merged() {
     let data = tempdir().unwrap();
     let mut first = Terminal::start(data.path(), &["sandbox"]);
     first.wait_for("C0 asks for A");
@@ -166,7 +167,7 @@ fn what_two_windows_have_played_adds_up() {
     for window in windows {
         window.kill();
     }
-    let runs = saved(data.path());
+    let runs = saved_files(data.path());
     assert_eq!(runs.len(), 1);
     for step in ["crash A2", "restart A1", "restart A0"] {
         assert!(runs.values().all(|run| run.contains(step)), "{runs:?}");
@@ -174,7 +175,7 @@ fn what_two_windows_have_played_adds_up() {
 }
 
 #[test]
-fn exam_answers_in_two_windows_add_up() {
+fn exam_answers_from_two_windows_are_merged() {
     let data = tempdir().unwrap();
     let answer = |window: &mut Terminal, number: usize| {
         window.wait_for(&format!("question {number} "));
@@ -195,9 +196,8 @@ fn exam_answers_in_two_windows_add_up() {
     assert_eq!(PracticeHistory::parse(&text).unwrap().answer_count(), 5);
 }
 
-/// After a power cut the lecture is begun again: the page where it was is still known.
 #[test]
-fn a_lecture_that_is_only_opened_again_keeps_its_page() {
+fn reopening_the_lecture_keeps_its_saved_page() {
     let data = tempdir().unwrap();
     let mut lecture = Terminal::start(data.path(), &["lecture"]);
     lecture.wait_for("1 of");
@@ -205,11 +205,11 @@ fn a_lecture_that_is_only_opened_again_keeps_its_page() {
         page_down(&mut lecture);
     }
     lecture.kill();
-    let before = saved(data.path());
+    let before = saved_files(data.path());
     let mut again = Terminal::start(data.path(), &["lecture"]);
     again.wait_for("1 of");
     again.type_keys("\x03");
     again.ends(0);
     assert!(before.contains_key("lesson-lecture.ron"));
-    assert_eq!(saved(data.path()), before);
+    assert_eq!(saved_files(data.path()), before);
 }

@@ -1,26 +1,20 @@
-//! `check` and `new lesson` on the command line.
-
-use std::process::Command;
+//! The `check` and `export` subcommands.
 
 use paxoscope::lesson::built_in_sources;
 
-use super::TEMPLATE;
+use crate::common::binary;
 
-pub(crate) fn paxoscope(arguments: &[&str]) -> (Option<i32>, String, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_paxoscope"))
-        .args(arguments)
-        .output()
-        .unwrap();
-    let text = |bytes| String::from_utf8(bytes).unwrap();
-    (
-        output.status.code(),
-        text(output.stdout),
-        text(output.stderr),
-    )
+const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
+
+/// Runs the binary with an empty data directory; returns its exit code, stdout and stderr.
+fn paxoscope(arguments: &[&str]) -> (Option<i32>, String, String) {
+    let directory = tempfile::tempdir().unwrap();
+    let output = binary::paxoscope(directory.path(), arguments);
+    (output.code, output.out, output.err)
 }
 
 #[test]
-fn every_lesson_of_the_course_passes_without_a_warning() {
+fn check_accepts_every_built_in_lesson() {
     let (code, out, err) = paxoscope(&["check"]);
     assert_eq!((code, err.as_str()), (Some(0), ""));
     for lesson in built_in_sources() {
@@ -28,15 +22,15 @@ fn every_lesson_of_the_course_passes_without_a_warning() {
             .lines()
             .find(|line| line.starts_with(lesson.file))
             .unwrap();
-        // There the class asks, and not the lesson.
-        let asks =
+        // The slides and the FAQ have no questions or tasks of their own.
+        let is_interactive =
             ["slides", "what-if"].contains(&lesson.id) || !line.contains(" 0 questions, 0 tasks");
-        assert!(line.contains(": ok, ") && asks, "{line}");
+        assert!(line.contains(": ok, ") && is_interactive, "{line}");
     }
 }
 
 #[test]
-fn check_tells_a_lesson_from_a_scenario() {
+fn check_recognizes_a_lesson_after_a_leading_comment() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("mine.ron");
     let wrong = TEMPLATE.replace("A0.ballot_num: 0\"", "A0.ballot_num: 3.1\"");
@@ -47,7 +41,7 @@ fn check_tells_a_lesson_from_a_scenario() {
 }
 
 #[test]
-fn a_page_of_a_file_is_named_like_one_of_the_course() {
+fn page_suffix_works_for_lesson_ids_and_files() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("my-lesson.ron");
     std::fs::write(&file, TEMPLATE).unwrap();
@@ -58,9 +52,8 @@ fn a_page_of_a_file_is_named_like_one_of_the_course() {
     }
 }
 
-/// Files that lecturers hand on, and what is said of them.
 #[test]
-fn pictures_and_links_are_what_was_asked_for() {
+fn export_honors_step_view_and_end_step() {
     let directory = tempfile::tempdir().unwrap();
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
     let run = r#"(format: 1, actions: ["elect L0", "deliver L0>A0"], at: (run: 0, step: 1))"#;
@@ -71,33 +64,34 @@ fn pictures_and_links_are_what_was_asked_for() {
             .1
             .starts_with("<svg")
     );
-    let at = |arguments: &[&str]| paxoscope(&[&["export", &path("run.ron")], arguments].concat()).1;
+    let export =
+        |arguments: &[&str]| paxoscope(&[&["export", &path("run.ron")], arguments].concat()).1;
     assert!(
-        at(&[]) == at(&["--step", "1"]) && at(&[]) != at(&["--step", "2"]),
-        "it was left at step 1"
+        export(&[]) == export(&["--step", "1"]) && export(&[]) != export(&["--step", "2"]),
+        "the default is the saved position, step 1"
     );
 
-    for (part, expected) in [
+    for (view, expected) in [
         ("cluster", "╭ A0 "),
         ("votes", "─ Slot 1: accepted by ─"),
         ("sequence", "promise 0.0?"),
         ("screen", "go on"),
     ] {
-        let figure = paxoscope(&["export", "past", "--format=text", "--view", part]).1;
-        assert!(figure.contains(expected), "{part}: {figure}");
+        let figure = paxoscope(&["export", "past", "--format=text", "--view", view]).1;
+        assert!(figure.contains(expected), "{view}: {figure}");
     }
 
-    let moving = at(&["--step", "0", "--end-step", "2"]);
-    assert!(moving.contains("@keyframes"), "{moving}");
+    let animation = export(&["--step", "0", "--end-step", "2"]);
+    assert!(animation.contains("@keyframes"), "{animation}");
 }
 
 #[test]
-fn check_tells_a_text_that_a_small_screen_cuts_off() {
+fn check_rejects_text_that_does_not_fit_the_smallest_screen() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("mine.ron");
     let long = format!("say: \"{}", "word ".repeat(200));
     std::fs::write(&file, TEMPLATE.replacen("say: \"", &long, 1)).unwrap();
     let (code, _, err) = paxoscope(&["check", file.to_str().unwrap()]);
     assert_eq!(code, Some(2));
-    assert!(err.contains("page 1 has no room for its text"), "{err}");
+    assert!(err.contains("the text of page 1 doesn't fit"), "{err}");
 }

@@ -1,0 +1,75 @@
+//! `paxoscope lesson`, `slides` and `lecture`: the subcommands that open a lesson.
+
+use std::io::Write;
+use std::process::ExitCode;
+
+use crate::app::Layer;
+use crate::lesson::split_page_suffix;
+
+use super::options::Options;
+use super::output::{CliError, stdout};
+use super::{interactive, load, speaker_notes};
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct LessonArgs {
+    /// Lesson to open; add /5 to start at page 5. Omit it to list the lessons
+    #[arg(value_name = "ID|FILE")]
+    name: Option<String>,
+}
+
+#[derive(clap::Args, Clone, Copy, Debug)]
+pub(crate) struct SlidesArgs {
+    /// Slide to start at
+    #[arg(default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=39))]
+    slide: u8,
+}
+
+#[derive(clap::Args, Clone, Copy, Debug)]
+pub(crate) struct LectureArgs {
+    /// Show speaker notes that follow the lecture in another window
+    #[arg(long)]
+    notes: bool,
+}
+
+pub(crate) fn open_lesson(args: LessonArgs, options: &Options) -> Result<ExitCode, CliError> {
+    let Some(name) = args.name else {
+        return list_lessons();
+    };
+    let (id, page) = split_page_suffix(&name);
+    open(id, page, options)
+}
+
+pub(crate) fn open_slides(args: SlidesArgs, options: &Options) -> Result<ExitCode, CliError> {
+    open("slides", Some(args.slide.into()), options)
+}
+
+/// Opens the lecture at its first page, from which one key returns to the saved position.
+pub(crate) fn open_lecture(args: LectureArgs, options: &Options) -> Result<ExitCode, CliError> {
+    if args.notes {
+        return speaker_notes::run();
+    }
+    let mut home = load::load_home();
+    let lecture = load::find_lesson(&mut home, "lecture")?;
+    let mut screen = home.open_lesson(&lecture)?;
+    screen.show_first_page();
+    interactive::run_app(home, |app| app.open_layer(Layer::Lesson(screen)), options)
+}
+
+/// Opens a lesson at `page`, or at its saved position if `page` is `None`.
+fn open(name: &str, page: Option<usize>, options: &Options) -> Result<ExitCode, CliError> {
+    let mut home = load::load_home();
+    let lesson = load::find_lesson(&mut home, name)?;
+    let screen = match page {
+        Some(page) => load::open_at_page(&lesson, page)?,
+        None => home.open_lesson(&lesson)?,
+    };
+    interactive::run_app(home, |app| app.open_layer(Layer::Lesson(screen)), options)
+}
+
+fn list_lessons() -> Result<ExitCode, CliError> {
+    let mut out = stdout();
+    for lesson in load::load_home().listed_lessons() {
+        writeln!(out, "{:<18} {}", lesson.id.text, lesson.about.text)?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
