@@ -28,12 +28,9 @@ mod setup_fields;
 
 pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
-#[cfg(feature = "terminal")]
 pub(crate) use did_you_mean::did_you_mean;
-#[cfg(feature = "terminal")]
-pub(crate) use error::escape_unprintable;
 pub use error::{ActionError, FileError};
-pub(crate) use error::{is_unprintable, suggestion};
+pub(crate) use error::{escape_unprintable, is_unprintable, suggestion};
 pub use lesson::{Lesson, Track, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
 pub use message::format_message;

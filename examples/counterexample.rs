@@ -1,0 +1,44 @@
+//! Injects a bug, and has the model checker find a shortest run that violates agreement.
+//!
+//! Run it with `cargo run --release --example counterexample --no-default-features`.
+
+use std::error::Error;
+
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::sim::{ActionKind, State};
+use paxoscope::syntax::{Scenario, format_action};
+
+/// Two leaders compete for slot 1. The bug makes a new leader ignore previously accepted pvalues.
+const SCENARIO: &str = r#"Scenario(
+    format: 1,
+    cluster: (acceptors: 3, leaders: 2, replicas: 1),
+    rules: (bugs: [ignore_pvals]),
+    proposals: ["L0 1 Put k1 red", "L1 1 Put k1 blue"],
+)"#;
+
+fn main() -> Result<(), Box<dyn Error>> {
+    let scenario = Scenario::parse("example", SCENARIO)?;
+    let mut state = State::new(&scenario.setup)?;
+
+    // Allow two elections and any order of delivery, but no faults.
+    let query = Query {
+        goal: Goal::AgreementViolated,
+        budget: Budget::default().with(ActionKind::Elect, Some(2)),
+        limits: SearchLimits::default(),
+    };
+    let mut search = BreadthFirstSearch::new(&state, query);
+    let SearchOutcome::Found { actions } = search.run_to_completion() else {
+        return Err("no run within the budget violates agreement".into());
+    };
+
+    println!("Found a counterexample after {} states:", search.state_count());
+    for (action, number) in actions.iter().zip(1..) {
+        println!("{number:>3}. {}", format_action(action, &state.world));
+        state.apply(action)?;
+        for violation in state.monitor.new_violations() {
+            println!("     violates {}: {}", violation.invariant.code(), violation.description);
+        }
+    }
+    assert!(state.violates_agreement());
+    Ok(())
+}
