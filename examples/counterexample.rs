@@ -31,12 +31,19 @@ fn main() -> Result<(), Box<dyn Error>> {
         return Err("no run within the budget violates agreement".into());
     };
 
-    println!("Found a counterexample after {} states:", search.state_count());
+    println!(
+        "Found a counterexample after {} states:",
+        search.state_count()
+    );
     for (action, number) in actions.iter().zip(1..) {
         println!("{number:>3}. {}", format_action(action, &state.world));
         state.apply(action)?;
         for violation in state.monitor.new_violations() {
-            println!("     violates {}: {}", violation.invariant.code(), violation.description);
+            println!(
+                "     violates {}: {}",
+                violation.invariant.code(),
+                violation.description
+            );
         }
     }
     assert!(state.violates_agreement());
