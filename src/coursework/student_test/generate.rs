@@ -3,13 +3,7 @@
 //! A run is a series of elections whose messages are lost, duplicated, or delayed past later
 //! elections. Every run draws its own parameters (swarm testing), because most bugs need one kind
 //! of trouble in quantity and are masked by the others.
-//!
-//! Uniformly random quorums rarely give one acceptor votes for different commands, because leaders
-//! soon hear of the first vote and repeat its command. So half of the runs single out a *witness*:
-//! an acceptor that is too slow to count in phase 1, collects the votes that no one else sees, and
-//! is then the only link between the last two majorities.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, Slot};
@@ -25,13 +19,30 @@ const LATENCY_TICKS: usize = 15;
 /// Slots that collide in a table of fixed size, or sort differently as text.
 const DISTANT_SLOTS: [u32; 14] = [2, 3, 4, 5, 6, 9, 10, 11, 17, 33, 65, 101, 257, 1025];
 
-/// The witness, in runs that have one.
-const WITNESS: AcceptorId = AcceptorId(0);
+/// The acceptor that is singled out unless quorums are [`Quorums::Uniform`].
+const PIVOT: AcceptorId = AcceptorId(0);
+
+/// The way in which a run picks its quorums.
+///
+/// A faulty reply only does harm if its sender is all that two majorities have in common, and
+/// chance rarely arranges that. So the last contested election may use the pivot with the *low*
+/// acceptors, and the elections around it the pivot with the *high* ones.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Quorums {
+    /// Every quorum is random. This covers whatever the other two don't anticipate.
+    Uniform,
+    /// The pivot takes no part in phase 1, so it collects votes for different commands that no
+    /// leader hears of until the end. This tests what it reports, and what `choose` makes of it.
+    HiddenVotes,
+    /// Early ballots lack only the pivot's vote, and their p2a messages reach it at the very end.
+    /// This tests whether it keeps its promises.
+    LateVotes,
+}
 
 /// The parameters of one run. Probabilities are in percent.
 struct Profile {
     acceptors: u8,
-    has_witness: bool,
+    quorums: Quorums,
     leaders: &'static [u8],
     slots: Vec<Slot>,
     elections: usize,
@@ -68,10 +79,10 @@ impl Profile {
             _ => one_of(rng, &[1, 1, 2]),
         };
         let (two, three, four): (&[u8], &[u8], &[u8]) = (&[0, 1], &[0, 1, 2], &[0, 1, 2, 3]);
-        let has_witness = one_of(rng, &[false, true]);
+        let quorums = one_of(rng, &[Quorums::Uniform, Quorums::HiddenVotes, Quorums::LateVotes]);
         Self {
             acceptors: one_of(rng, &[3, 3, 3, 3, 3, 5]),
-            has_witness,
+            quorums,
             leaders: one_of(rng, &[two, two, three, three, three, four, &[0, 2, 11]]),
             slots: slots.into_iter().map(Slot).collect(),
             elections,
@@ -81,11 +92,11 @@ impl Profile {
             stale_ballot: one_of(rng, &[0, 0, 30]),
             restart: one_of(rng, &[0, 50, 100, 100]),
             proposal: one_of(rng, &[60, 100, 100, 100]),
-            duplicate: one_of(rng, &[0, 0, 30]),
+            duplicate: one_of(rng, &[0, 0, 0, 30, 60]),
             extra_p1a: one_of(rng, &[0, 50, 100, 100]),
             p1a_delay: one_of(rng, &[0, 0, 0, 25]),
             p2a_delay: one_of(rng, &[0, 0, 30, 60]),
-            p2a_majority: if has_witness {
+            p2a_majority: if quorums == Quorums::HiddenVotes {
                 one_of(rng, &[0, 0, 30])
             } else {
                 one_of(rng, &[20, 50, 80])
@@ -137,10 +148,7 @@ impl Generator<'_> {
 
         // A bare majority hears the p1a in time: the less quorums overlap, the more each
         // acceptor's reply matters.
-        let mut acceptors = self.shuffled_acceptors();
-        if self.profile.has_witness {
-            acceptors.sort_by_key(|acceptor| *acceptor == WITNESS);
-        }
+        let acceptors = self.phase1_order();
         let (quorum, others) = acceptors.split_at(self.majority());
         let mut adopted_at = start;
         for &acceptor in quorum {
@@ -157,14 +165,40 @@ impl Generator<'_> {
         let sent_at = adopted_at + LATENCY_TICKS;
         for slot in self.profile.slots.clone() {
             for acceptor in self.p2a_receivers(quorum) {
-                let kind = EventKind::P2a { acceptor, slot };
-                let tick = self.arrival(sent_at, self.profile.p2a_delay);
-                self.push(tick, ballot, kind.clone());
-                if self.chance(self.profile.duplicate) {
-                    let tick = self.arrival(tick, 50);
-                    self.push(tick, ballot, kind);
-                }
+                self.deliver_p2a(sent_at, ballot, acceptor, slot);
             }
+        }
+    }
+
+    /// Returns all acceptors, starting with the majority that takes part in phase 1.
+    fn phase1_order(&mut self) -> Vec<AcceptorId> {
+        match self.profile.quorums {
+            Quorums::Uniform => self.shuffled_acceptors(),
+            Quorums::HiddenVotes => {
+                let mut acceptors = self.shuffled_acceptors();
+                acceptors.sort_by_key(|acceptor| *acceptor == PIVOT);
+                acceptors
+            }
+            Quorums::LateVotes if self.is_last_contested() => self.pivot_then_low(),
+            Quorums::LateVotes => self.pivot_then_high(),
+        }
+    }
+
+    /// Delivers a p2a, and perhaps again.
+    fn deliver_p2a(&mut self, sent_at: usize, ballot: Ballot, acceptor: AcceptorId, slot: Slot) {
+        let kind = EventKind::P2a { acceptor, slot };
+        let is_held = self.profile.quorums == Quorums::LateVotes
+            && acceptor == PIVOT
+            && !self.is_last_contested()
+            && self.chance(75);
+        let mut tick = self.arrival(sent_at, self.profile.p2a_delay);
+        if is_held {
+            tick = self.after_all_elections(tick);
+        }
+        self.push(tick, ballot, kind.clone());
+        if self.chance(self.profile.duplicate) {
+            let tick = self.duplicate_arrival(tick);
+            self.push(tick, ballot, kind);
         }
     }
 
@@ -181,7 +215,7 @@ impl Generator<'_> {
         if !is_duplicated {
             return tick;
         }
-        let again = self.arrival(tick, if first_reply_lost { 0 } else { 70 });
+        let again = if first_reply_lost { self.arrival(tick, 0) } else { self.duplicate_arrival(tick) };
         self.push(again, ballot, p1a(false));
         if first_reply_lost { again } else { tick }
     }
@@ -189,17 +223,17 @@ impl Generator<'_> {
     /// Picks a bare majority or a minority. The last contested election always gets a majority,
     /// so that there is a chosen command to contradict.
     fn p2a_receivers(&mut self, quorum: &[AcceptorId]) -> Vec<AcceptorId> {
-        let is_last = self.ballots.len() == self.profile.elections;
-        let count = if is_last || self.chance(self.profile.p2a_majority) {
+        let count = if self.is_last_contested() || self.chance(self.profile.p2a_majority) {
             self.majority()
         } else {
             1 + self.rng.below(self.majority() - 1)
         };
-        let mut receivers = self.shuffled_acceptors();
-        if self.profile.has_witness {
-            // The witness is first, and the uncontested election takes the others from the end.
-            receivers.sort_unstable();
-        } else if self.chance(50) {
+        let mut receivers = match self.profile.quorums {
+            Quorums::LateVotes => return quorum.to_vec(),
+            Quorums::HiddenVotes => self.pivot_then_low(),
+            Quorums::Uniform => self.shuffled_acceptors(),
+        };
+        if self.profile.quorums == Quorums::Uniform && self.chance(50) {
             receivers.retain(|acceptor| quorum.contains(acceptor));
         }
         receivers.truncate(count);
@@ -218,10 +252,10 @@ impl Generator<'_> {
             let unused = CommandId(self.profile.commands);
             proposals.values_mut().for_each(|command| *command = unused);
         }
-        let mut quorum = self.shuffled_acceptors();
-        if self.profile.has_witness {
-            quorum.sort_by_key(|acceptor| (*acceptor != WITNESS, Reverse(*acceptor)));
-        }
+        let mut quorum = match self.profile.quorums {
+            Quorums::Uniform => self.shuffled_acceptors(),
+            Quorums::HiddenVotes | Quorums::LateVotes => self.pivot_then_high(),
+        };
         quorum.truncate(self.majority());
 
         let mut kinds = vec![self.election(true, proposals)];
@@ -283,6 +317,22 @@ impl Generator<'_> {
         sent_at + 1 + self.rng.below(max_ticks)
     }
 
+    fn duplicate_arrival(&mut self, first_arrival: usize) -> usize {
+        if self.chance(40) {
+            return self.after_all_elections(first_arrival);
+        }
+        self.arrival(first_arrival, 50)
+    }
+
+    /// Postpones `tick` past the last contested election, keeping postponed messages in order.
+    fn after_all_elections(&self, tick: usize) -> usize {
+        tick + (self.profile.elections + 3) * ELECTION_TICKS
+    }
+
+    fn is_last_contested(&self) -> bool {
+        self.ballots.len() == self.profile.elections
+    }
+
     fn push(&mut self, tick: usize, ballot: Ballot, kind: EventKind) {
         self.events.push((tick, Event { ballot, kind }));
     }
@@ -307,8 +357,18 @@ impl Generator<'_> {
         CommandId(self.rng.below(self.profile.commands.into()) as u16)
     }
 
+    fn pivot_then_low(&self) -> Vec<AcceptorId> {
+        (0..self.profile.acceptors).map(AcceptorId).collect()
+    }
+
+    fn pivot_then_high(&self) -> Vec<AcceptorId> {
+        let mut acceptors = self.pivot_then_low();
+        acceptors[1..].reverse();
+        acceptors
+    }
+
     fn shuffled_acceptors(&mut self) -> Vec<AcceptorId> {
-        let mut acceptors: Vec<_> = (0..self.profile.acceptors).map(AcceptorId).collect();
+        let mut acceptors = self.pivot_then_low();
         shuffle(self.rng, &mut acceptors);
         acceptors
     }

@@ -15,7 +15,7 @@ use super::shrink::{Complexity, shrink};
 const MIN_BATCH_SIZE: usize = 8;
 const MAX_BATCH_SIZE: usize = 256;
 /// Number of runs that are tried after the first failure, in the hope of a simpler one.
-const EXTRA_RUNS: usize = 500;
+const EXTRA_RUNS: usize = 256;
 /// Number of failures that are shrunk. Shrinking a single one often ends in a local minimum.
 const SHRUNK_FAILURES: usize = 3;
 
