@@ -2,3 +2,4 @@
 
 pub(crate) mod exam;
 mod log_check;
+mod student_test;

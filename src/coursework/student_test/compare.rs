@@ -19,6 +19,8 @@ pub struct CallComparison {
     pub returned: String,
     /// The value that the paper's code returns after the same promises and votes.
     pub expected: String,
+    /// Why the two may differ, if the student's code follows a known variant of Paxos.
+    pub remark: Option<&'static str>,
     /// The line that the call returned from, and what it printed.
     pub trace: CallTrace,
     /// Why the returned value is wrong, or `None` if it does no harm.
@@ -32,6 +34,8 @@ pub(super) struct Commitments {
     highest: Option<(AcceptorRequest, u32)>,
     /// Its votes, each with the step at which it was first cast.
     votes: BTreeMap<PValue, u32>,
+    /// All requests that it has handled, by step.
+    requests: BTreeMap<u32, AcceptorRequest>,
 }
 
 impl Commitments {
@@ -52,13 +56,18 @@ impl Commitments {
                 needless_refusal(delivery, AcceptorRequest::P2a(pvalue))
             }
         };
+        let accepts_higher = matches!(request, AcceptorRequest::P2a(_))
+            && delivery.is_granted()
+            && Some(request.ballot()) > self.promised();
         let comparison = CallComparison {
             call: python_call(request),
             returned: python_reply(request, delivery.reply.as_ref()),
             expected: python_reply(request, Some(&self.paper_reply(request))),
+            remark: accepts_higher.then_some("accepting is also safe if it raises the promise"),
             trace: delivery.trace.clone(),
             mistake,
         };
+        self.requests.insert(step, request);
         if delivery.is_granted() {
             self.record(request, step);
         }
@@ -139,9 +148,19 @@ impl Commitments {
             .values()
             .find(|(vote, _)| !reported.contains(vote))?;
         let vote = describe_vote(**missing);
+        let describe =
+            |(step, request): (_, &_)| format!("{} at step {step}", python_call(*request));
+        let later: Vec<_> = self.requests.range(**step + 1..).map(describe).collect();
+        let cause = if later.is_empty() {
+            "Either p2a didn't store it, or p1a drops it.".to_owned()
+        } else {
+            format!(
+                "Either p2a didn't store it, or this call or {} drops it.",
+                later.join(" or ")
+            )
+        };
         Some(format!(
-            "{id} accepted {vote} at step {step}, but doesn't report it. Either it wasn't stored \
-             then, or it was removed since, or p1a leaves it out."
+            "{id} accepted {vote} at step {step}, but doesn't report it. {cause}"
         ))
     }
 }
@@ -190,6 +209,7 @@ pub(super) fn compare_pick(pick: &Pick) -> CallComparison {
         call: format!("choose({wanted}, [{}])", accepted.join(", ")),
         returned: python_command(pick.command),
         expected: python_command(command),
+        remark: None,
         trace: pick.trace.clone(),
         mistake: (pick.command != command).then_some(mistake),
     }

@@ -124,12 +124,12 @@ impl StudentCounterexample {
                 first.slot, first.command, first.ballot, second.command, second.ballot
             ),
             TestFailure::NotAdopted(ballot) => format!(
-                "{} has the highest ballot, {ballot}, and reaches a majority, but it doesn't get \
-                 their promises.",
+                "{} has the highest ballot, {ballot}, and reaches a majority, but not all of them \
+                 promise.",
                 ballot.leader
             ),
             TestFailure::NotChosen(pvalue) => format!(
-                "{} has the highest ballot and reaches a majority, but they don't accept {}.",
+                "{} has the highest ballot and reaches a majority, but not all of them accept {}.",
                 pvalue.ballot.leader,
                 describe_vote(pvalue)
             ),
@@ -160,6 +160,7 @@ impl StudentCounterexample {
                 call,
                 returned,
                 expected,
+                remark,
                 trace,
                 mistake,
             } = comparison;
@@ -174,7 +175,11 @@ impl StudentCounterexample {
                 add(ReportLineKind::Printed, escape_unprintable(printed));
             }
             if returned != expected {
-                add(ReportLineKind::Paper, format!("{call} returns {expected}"));
+                let remark = remark.map_or(String::new(), |remark| format!("; {remark}"));
+                add(
+                    ReportLineKind::Paper,
+                    format!("{call} returns {expected}{remark}"),
+                );
             }
             if let Some(mistake) = mistake {
                 add(ReportLineKind::Mistake, mistake.clone());

@@ -79,7 +79,10 @@ impl Profile {
             _ => one_of(rng, &[1, 1, 2]),
         };
         let (two, three, four): (&[u8], &[u8], &[u8]) = (&[0, 1], &[0, 1, 2], &[0, 1, 2, 3]);
-        let quorums = one_of(rng, &[Quorums::Uniform, Quorums::HiddenVotes, Quorums::LateVotes]);
+        let quorums = one_of(
+            rng,
+            &[Quorums::Uniform, Quorums::HiddenVotes, Quorums::LateVotes],
+        );
         Self {
             acceptors: one_of(rng, &[3, 3, 3, 3, 3, 5]),
             quorums,
@@ -215,7 +218,11 @@ impl Generator<'_> {
         if !is_duplicated {
             return tick;
         }
-        let again = if first_reply_lost { self.arrival(tick, 0) } else { self.duplicate_arrival(tick) };
+        let again = if first_reply_lost {
+            self.arrival(tick, 0)
+        } else {
+            self.duplicate_arrival(tick)
+        };
         self.push(again, ballot, p1a(false));
         if first_reply_lost { again } else { tick }
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use crate::sim::format::{pluralize, sentence};
+use crate::sim::format::pluralize;
 use crate::syntax::escape_unprintable;
 
 use super::counterexample::StudentCounterexample;
@@ -78,7 +78,7 @@ impl TestStatus {
             Self::Running(_) => Vec::new(),
             Self::Passed(pass) => pass.details(),
             Self::Failed(counterexample) => vec![counterexample.conclusion()],
-            Self::Error(error) => sentence(&error.to_string())
+            Self::Error(error) => format!("Error: {error}")
                 .lines()
                 .map(escape_unprintable)
                 .collect(),

@@ -1,8 +1,8 @@
-"""Acceptors that students write. Each begins with what it is: wrong, or only different from the paper's."""
+"""Typical student acceptors. Each docstring begins with the expected verdict."""
 
 
 class Paper:
-    """Right: as in the paper."""
+    """Correct: the paper's acceptor."""
 
     def __init__(self):
         self.ballot_num = (-1, -1)
@@ -20,7 +20,7 @@ class Paper:
 
 
 class AcceptsEverything(Paper):
-    """Wrong: it accepts in any ballot."""
+    """Wrong: accepts in any ballot."""
 
     def p2a(self, ballot, slot, command):
         self.accepted.append((ballot, slot, command))
@@ -28,7 +28,7 @@ class AcceptsEverything(Paper):
 
 
 class PromisesLower(Paper):
-    """Wrong: it promises a lower ballot, too."""
+    """Wrong: lowers its promise."""
 
     def p1a(self, ballot):
         self.ballot_num = ballot
@@ -36,14 +36,14 @@ class PromisesLower(Paper):
 
 
 class ForgetsItsPromise(Paper):
-    """Wrong: it says that it has promised, but doesn't write it down. So it accepts in no ballot."""
+    """Wrong: never stores its promise, so it never accepts."""
 
     def p1a(self, ballot):
         return max(ballot, self.ballot_num), self.accepted
 
 
-class StartsAnew(Paper):
-    """Wrong: with a new ballot, it forgets what it has accepted."""
+class ClearsVotesOnPromise(Paper):
+    """Wrong: clears its pvalues on each new promise."""
 
     def p1a(self, ballot):
         if ballot > self.ballot_num:
@@ -53,29 +53,29 @@ class StartsAnew(Paper):
 
 
 class ReportsNothing(Paper):
-    """Wrong: its promise doesn't say what it has accepted."""
+    """Wrong: reports no pvalues."""
 
     def p1a(self, ballot):
         return super().p1a(ballot)[0], []
 
 
 class ReportsThisBallotOnly(Paper):
-    """Wrong: it reports only what it has accepted in the ballot that it promises."""
+    """Wrong: reports only the pvalues of the ballot being promised."""
 
     def p1a(self, ballot):
         super().p1a(ballot)
-        return self.ballot_num, [one for one in self.accepted if one[0] == self.ballot_num]
+        return self.ballot_num, [vote for vote in self.accepted if vote[0] == self.ballot_num]
 
 
-class SaysYesAndKeepsNothing(Paper):
-    """Wrong: it accepts, but keeps nothing."""
+class NeverStoresVotes(Paper):
+    """Wrong: votes without storing the pvalue."""
 
     def p2a(self, ballot, slot, command):
         return self.ballot_num
 
 
 class RefusesWithYes(Paper):
-    """Wrong: where it refuses, it answers with the leader's ballot, which means yes."""
+    """Wrong: replies with the leader's ballot even when it refuses."""
 
     def p2a(self, ballot, slot, command):
         if ballot == self.ballot_num:
@@ -84,7 +84,7 @@ class RefusesWithYes(Paper):
 
 
 class KeepsTheLastOnly(Paper):
-    """Wrong: it has one variable for all slots."""
+    """Wrong: stores one pvalue for all slots."""
 
     def p2a(self, ballot, slot, command):
         if ballot == self.ballot_num:
@@ -93,32 +93,32 @@ class KeepsTheLastOnly(Paper):
 
 
 class KeepsTheFirstOfEachSlot(Paper):
-    """Wrong: it says yes to another command, but keeps the first one."""
+    """Wrong: votes again in a slot but stores only the first pvalue."""
 
     def p2a(self, ballot, slot, command):
-        if ballot == self.ballot_num and slot not in [one[1] for one in self.accepted]:
+        if ballot == self.ballot_num and slot not in [vote[1] for vote in self.accepted]:
             self.accepted.append((ballot, slot, command))
         return self.ballot_num
 
 
 class AcceptsOneCommandInASlot(Paper):
-    """Wrong: it never accepts a second command in a slot."""
+    """Wrong: refuses a second command for a slot."""
 
     def p2a(self, ballot, slot, command):
-        if any(one[1] == slot and one[2] != command for one in self.accepted):
+        if any(vote[1] == slot and vote[2] != command for vote in self.accepted):
             return None
         return super().p2a(ballot, slot, command)
 
 
 class AcceptsOnce(Paper):
-    """Wrong: it accepts once."""
+    """Wrong: accepts only one pvalue."""
 
     def p2a(self, ballot, slot, command):
         return None if self.accepted else super().p2a(ballot, slot, command)
 
 
 class PromisesOnce(Paper):
-    """Wrong: once it has promised, it promises no higher ballot."""
+    """Wrong: promises only one ballot."""
 
     def p1a(self, ballot):
         if self.ballot_num == (-1, -1):
@@ -127,7 +127,7 @@ class PromisesOnce(Paper):
 
 
 class AnswersItsOldBallot(Paper):
-    """Wrong: its answer is the ballot that it had promised before."""
+    """Wrong: replies with its previous promise."""
 
     def p1a(self, ballot):
         before = self.ballot_num
@@ -136,7 +136,7 @@ class AnswersItsOldBallot(Paper):
 
 
 class WantsAHigherBallotToAccept(Paper):
-    """Wrong: it accepts only in a ballot above the one that it has promised."""
+    """Wrong: accepts only above its promise."""
 
     def p2a(self, ballot, slot, command):
         if ballot > self.ballot_num:
@@ -145,7 +145,7 @@ class WantsAHigherBallotToAccept(Paper):
 
 
 class ComparesRoundsForAPromise(Paper):
-    """Wrong: to it, (0, 0) is as high as (0, 1)."""
+    """Wrong: p1a ignores the leader id."""
 
     def p1a(self, ballot):
         if ballot[0] >= self.ballot_num[0]:
@@ -154,7 +154,7 @@ class ComparesRoundsForAPromise(Paper):
 
 
 class ComparesRoundsToAccept(Paper):
-    """Wrong: it accepts in (0, 0), though it has promised (0, 1)."""
+    """Wrong: p2a ignores the leader id."""
 
     def p2a(self, ballot, slot, command):
         if ballot[0] == self.ballot_num[0]:
@@ -164,7 +164,7 @@ class ComparesRoundsToAccept(Paper):
 
 
 class ComparesLeadersFirst(Paper):
-    """Wrong: to it, (0, 1) is higher than (1, 0). So L0 never leads again."""
+    """Wrong: compares leader ids before rounds."""
 
     def p1a(self, ballot):
         if ballot[::-1] > self.ballot_num[::-1]:
@@ -173,14 +173,14 @@ class ComparesLeadersFirst(Paper):
 
 
 class RefusesIfItHasAccepted(Paper):
-    """Wrong: it promises nothing more once it has accepted a command."""
+    """Wrong: stops promising after its first vote."""
 
     def p1a(self, ballot):
         return None if self.accepted else super().p1a(ballot)
 
 
 class LowersItsBallotToAccept(Paper):
-    """Wrong: it accepts in any ballot, and that's its promise from then on."""
+    """Wrong: adopts the ballot of every p2a."""
 
     def p2a(self, ballot, slot, command):
         self.ballot_num = ballot
@@ -189,7 +189,7 @@ class LowersItsBallotToAccept(Paper):
 
 
 class ComparesTheWrongWayRound(Paper):
-    """Wrong: it promises a ballot if it's lower than the last one."""
+    """Wrong: promises lower ballots instead of higher ones."""
 
     def p1a(self, ballot):
         if self.ballot_num == (-1, -1) or self.ballot_num >= ballot:
@@ -198,7 +198,7 @@ class ComparesTheWrongWayRound(Paper):
 
 
 class RefusesHigherBallots(Paper):
-    """Wrong: it refuses a higher ballot, and promises a lower one. So it never promises anything."""
+    """Wrong: refuses higher ballots, so it never promises."""
 
     def p1a(self, ballot):
         if ballot > self.ballot_num:
@@ -208,32 +208,32 @@ class RefusesHigherBallots(Paper):
 
 
 class ForgetsTheBallotOfACommand(Paper):
-    """Wrong: it remembers only commands. So it reports them with the ballot that it promises."""
+    """Wrong: reports every pvalue with the ballot being promised."""
 
     def p1a(self, ballot):
         super().p1a(ballot)
         return self.ballot_num, [(self.ballot_num, slot, command) for _, slot, command in self.accepted]
 
 
-class LooksAtItsLastAcceptOnly(Paper):
-    """Wrong: it accepts unless it has accepted in a higher ballot. What it has promised doesn't count."""
+class IgnoresItsPromise(Paper):
+    """Wrong: p2a checks its votes instead of its promise."""
 
     def p2a(self, ballot, slot, command):
-        if all(ballot >= one[0] for one in self.accepted):
+        if all(ballot >= vote[0] for vote in self.accepted):
             self.accepted.append((ballot, slot, command))
             return ballot
         return self.ballot_num
 
 
 class ReportsItsLastAcceptOnly(Paper):
-    """Wrong: it reports only what it has accepted last, and not that of each slot."""
+    """Wrong: reports its latest pvalue, not the latest of each slot."""
 
     def p1a(self, ballot):
         return super().p1a(ballot)[0], self.accepted[-1:]
 
 
-class IsFreeOnceItHasAccepted(Paper):
-    """Wrong: once it has accepted, it forgets its promise."""
+class ForgetsPromiseAfterVote(Paper):
+    """Wrong: forgets its promise after voting."""
 
     def p2a(self, ballot, slot, command):
         if ballot != self.ballot_num:
@@ -243,8 +243,8 @@ class IsFreeOnceItHasAccepted(Paper):
         return ballot
 
 
-class RefusesWithoutAnAnswer(Paper):
-    """Right: no answer means no."""
+class RefusesSilently(Paper):
+    """Correct: a missing reply counts as a refusal."""
 
     def p2a(self, ballot, slot, command):
         if ballot == self.ballot_num:
@@ -253,7 +253,7 @@ class RefusesWithoutAnAnswer(Paper):
 
 
 class AcceptsHigherBallots(Paper):
-    """Right: to accept is to promise."""
+    """Correct: a vote in a higher ballot is also a promise."""
 
     def p2a(self, ballot, slot, command):
         if ballot >= self.ballot_num:
@@ -263,7 +263,7 @@ class AcceptsHigherBallots(Paper):
 
 
 class KeepsADictionary(Paper):
-    """Right: in each slot, only the last command counts."""
+    """Correct: only the latest pvalue of each slot matters."""
 
     def __init__(self):
         self.ballot_num = (-1, -1)
@@ -276,9 +276,37 @@ class KeepsADictionary(Paper):
 
 
 class PromisesHigherRoundsOnly(Paper):
-    """Right: it refuses more than it must."""
+    """Correct: refuses more than it has to."""
 
     def p1a(self, ballot):
         if ballot[0] > self.ballot_num[0]:
             self.ballot_num = ballot
         return self.ballot_num, self.accepted
+
+
+class VotesWithoutRaisingItsPromise(KeepsADictionary):
+    """Wrong: accepts a higher ballot, and then lets a lower one overwrite that vote."""
+
+    def p2a(self, ballot, slot, command):
+        if ballot < self.ballot_num:
+            return self.ballot_num
+        self.accepted[slot] = (ballot, command)
+        return ballot
+
+
+class ReportsOnlyOnce(Paper):
+    """Wrong: reports nothing in reply to a duplicate p1a."""
+
+    def p1a(self, ballot):
+        is_duplicate = ballot == self.ballot_num
+        super().p1a(ballot)
+        return self.ballot_num, [] if is_duplicate else self.accepted
+
+
+class HasSixteenBuckets(Paper):
+    """Wrong: slots 1 and 17 overwrite each other."""
+
+    def p2a(self, ballot, slot, command):
+        if ballot == self.ballot_num:
+            self.accepted = [vote for vote in self.accepted if vote[1] % 16 != slot % 16]
+        return super().p2a(ballot, slot, command)
