@@ -1,6 +1,12 @@
 //! Tests of the model checker.
 
-pub(crate) mod differential;
-pub(crate) mod search;
+mod differential;
+mod random_case;
+mod search;
 pub(crate) mod stateright_model;
-pub(crate) mod unreachable;
+mod unreachable;
+
+/// Reads a numeric setting of a long-running test from the environment.
+fn env_or(name: &str, default: u64) -> u64 {
+    std::env::var(name).map_or(default, |text| text.parse().unwrap())
+}

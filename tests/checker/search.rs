@@ -1,4 +1,4 @@
-//! The search counts exactly as many states as Stateright's does, and finds schedules of the published length.
+//! Breadth-first search: state counts, shortest schedules and limits.
 
 use crate::common::playback::Play as _;
 use paxoscope::checker::{BreadthFirstSearch, Goal, LimitKind, Query, SearchLimits, SearchOutcome};
@@ -6,7 +6,11 @@ use paxoscope::protocol::ProcessId;
 use paxoscope::sim::{Action, ActionKind, Setup, State};
 use paxoscope::syntax::{Scenario, parse_ron};
 
-use crate::checker::stateright_model::{BIG, by_stateright, ends, faults};
+use super::stateright_model::{count_quiescent_states, parse_budget, stateright_state_count};
+
+/// Two leaders compete for one slot, with three acceptors and two replicas: 1,345,494 states.
+const LARGE: &str = r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
+    proposals: ["L0 1 put k A", "L1 1 put k B"])"#;
 
 fn setup(text: &str) -> Setup {
     Scenario::parse("test", text)
@@ -14,33 +18,33 @@ fn setup(text: &str) -> Setup {
         .setup
 }
 
-fn find(predicate: &str) -> Goal {
+fn predicate_goal(predicate: &str) -> Goal {
     Goal::Predicate(parse_ron("find", predicate).unwrap())
 }
 
-/// It's never reached, and is about messages: so all that can happen makes a difference.
-fn never() -> Goal {
-    find("All([InFlight(p1a), Not(InFlight(p1a))])")
+/// Returns a contradiction. It mentions messages, so the search prunes nothing.
+fn unreachable_goal() -> Goal {
+    predicate_goal("All([InFlight(p1a), Not(InFlight(p1a))])")
 }
 
-fn question(goal: Goal, allow: &str) -> Query {
+fn unbounded_query(goal: Goal, budget: &str) -> Query {
     Query {
         goal,
-        budget: faults(allow),
+        budget: parse_budget(budget),
         limits: SearchLimits::default(),
     }
 }
 
-/// The state after all actions of a scenario.
-fn end(text: &str) -> State {
+/// Returns the state after all actions of the scenario `text`.
+fn final_state(text: &str) -> State {
     let scenario = Scenario::parse("test", text).unwrap_or_else(|error| panic!("{error}"));
     let mut run = scenario.run().unwrap();
     assert!(run.by_ref().all(|step| step.is_ok()), "{text}");
     run.state().clone()
 }
 
-/// The length of the shortest schedule; `None` if there is none.
-fn length(mut search: BreadthFirstSearch) -> Option<usize> {
+/// Returns the length of the schedule that `search` finds, or `None` if it is exhausted.
+fn schedule_length(mut search: BreadthFirstSearch) -> Option<usize> {
     match search.run_to_completion() {
         SearchOutcome::Found { actions } => Some(actions.len()),
         SearchOutcome::Exhausted => None,
@@ -48,71 +52,110 @@ fn length(mut search: BreadthFirstSearch) -> Option<usize> {
     }
 }
 
-/// The same after the actions of a scenario.
-fn shortest(text: &str, allow: &str, goal: &Goal) -> Option<usize> {
-    length(BreadthFirstSearch::new(
-        &end(text),
-        question(goal.clone(), allow),
+/// Searches from the final state of the scenario `text`.
+fn shortest_schedule_length(text: &str, budget: &str, goal: &Goal) -> Option<usize> {
+    schedule_length(BreadthFirstSearch::new(
+        &final_state(text),
+        unbounded_query(goal.clone(), budget),
     ))
 }
 
-/// Configurations that are small enough to be searched in every way. No decision is lost in them: the search remembers those,
-/// and Stateright doesn't.
+/// Scenarios and budgets that are small enough for a debug build.
+///
+/// No decision can be lost in them. The checker's history would tell such states apart, and
+/// Stateright's model would not.
 const SMALL: &[(&str, &str)] = &[
-    ("(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1), workload: [\"C0 put k v\"])", "request,elect=2"),
-    ("(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1), proposals: [\"L0 1 put k v\"])", "elect=2,drop=2"),
     (
-        "(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0), rules: (start: run),
-          proposals: [\"L0 1 put k v\"])",
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1),
+            workload: ["C0 put k v"])"#,
+        "request,elect=2",
+    ),
+    (
+        r#"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
+            proposals: ["L0 1 put k v"])"#,
+        "elect=2,drop=2",
+    ),
+    (
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
+            rules: (start: run),
+            proposals: ["L0 1 put k v"])"#,
         "restart",
     ),
     (
-        "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2), rules: (window: 1), workload: [\"C0 put k v\"])",
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
+            rules: (window: 1),
+            workload: ["C0 put k v"])"#,
         "request,elect",
     ),
     (
-        "(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1), proposals: [\"L0 1 put k v\"])",
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
+            proposals: ["L0 1 put k v"])"#,
         "elect=2,timeout=1,resend=1",
     ),
-    ("(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1), rules: (stable: []))", "crash=*,elect=1"),
-    ("(format: 1, cluster: (acceptors: 3, leaders: 1, replicas: 1), proposals: [\"L0 1 noop\"])", "elect"),
-    ("(format: 1, cluster: (servers: 1), rules: (start: run), workload: [\"C0 put k v\"])", "request,elect"),
-    ("(format: 1, cluster: (servers: 2, clients: 0), proposals: [\"L0 1 put k v\"])", "elect=1,resend"),
     (
-        "(format: 1, cluster: (servers: 2, clients: 0), rules: (local: stepped), proposals: [\"L0 1 noop\"])",
+        r"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
+            rules: (stable: []))",
+        "crash=*,elect=1",
+    ),
+    (
+        r#"(format: 1, cluster: (acceptors: 3, leaders: 1, replicas: 1),
+            proposals: ["L0 1 noop"])"#,
+        "elect",
+    ),
+    (
+        r#"(format: 1, cluster: (servers: 1),
+            rules: (start: run),
+            workload: ["C0 put k v"])"#,
+        "request,elect",
+    ),
+    (
+        r#"(format: 1, cluster: (servers: 2, clients: 0),
+            proposals: ["L0 1 put k v"])"#,
+        "elect=1,resend",
+    ),
+    (
+        r#"(format: 1, cluster: (servers: 2, clients: 0),
+            rules: (local: stepped),
+            proposals: ["L0 1 noop"])"#,
         "elect,duplicate",
     ),
 ];
 
-/// The same a size larger: for the release build.
+/// Scenarios and budgets that need a release build.
 const MEDIUM: &[(&str, &str)] = &[
     (
-        "(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0), rules: (start: run, local: stepped),
-          proposals: [\"L0 1 put k v\"])",
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
+            rules: (start: run, local: stepped),
+            proposals: ["L0 1 put k v"])"#,
         "duplicate,crash",
     ),
     (
-        "(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1), rules: (start: run, local: stepped),
-          proposals: [\"L0 1 put k v\", \"L1 1 put k w\"])",
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
+            rules: (start: run, local: stepped),
+            proposals: ["L0 1 put k v", "L1 1 put k w"])"#,
         "duplicate,crash",
     ),
     (
-        "(format: 1, cluster: (acceptors: 2, leaders: 2, replicas: 1, clients: 0), rules: (start: run),
-          proposals: [\"L0 1 put k v\"])",
+        r#"(format: 1, cluster: (acceptors: 2, leaders: 2, replicas: 1, clients: 0),
+            rules: (start: run),
+            proposals: ["L0 1 put k v"])"#,
         "restart",
     ),
     (
-        "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2), rules: (window: 1),
-          workload: [\"C0 put k v\", \"C0 get k\"])",
+        r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
+            rules: (window: 1),
+            workload: ["C0 put k v", "C0 get k"])"#,
         "request,elect",
     ),
 ];
 
-fn counts(configurations: &[(&str, &str)]) {
-    for (text, allow) in configurations {
+fn assert_same_state_counts(configurations: &[(&str, &str)]) {
+    for (text, budget) in configurations {
         let setup = setup(text);
-        let mut search =
-            BreadthFirstSearch::new(&State::new(&setup).unwrap(), question(never(), allow));
+        let mut search = BreadthFirstSearch::new(
+            &State::new(&setup).unwrap(),
+            unbounded_query(unreachable_goal(), budget),
+        );
         assert_eq!(
             search.run_to_completion(),
             SearchOutcome::Exhausted,
@@ -120,44 +163,45 @@ fn counts(configurations: &[(&str, &str)]) {
         );
         assert_eq!(
             search.state_count(),
-            by_stateright(&setup, allow),
-            "{text} {allow}"
+            stateright_state_count(&setup, budget),
+            "{text} {budget}"
         );
     }
 }
 
 #[test]
-fn it_counts_what_there_is() {
-    counts(SMALL);
+fn state_counts_match_stateright() {
+    assert_same_state_counts(SMALL);
 }
 
 #[test]
 #[ignore = "half a minute with --release"]
-fn it_counts_what_there_is_on_larger_configurations() {
-    counts(MEDIUM);
+fn state_counts_match_stateright_on_medium_clusters() {
+    assert_same_state_counts(MEDIUM);
 }
 
-/// Two leaders, three acceptors, two commands for one slot: more than a million states.
 #[test]
 #[ignore = "minutes with --release"]
-fn stateright_counts_the_same_on_a_million_states() {
-    let setup = setup(BIG);
-    let mut search = BreadthFirstSearch::new(&State::new(&setup).unwrap(), question(never(), ""));
+fn state_count_matches_stateright_on_a_million_states() {
+    let setup = setup(LARGE);
+    let mut search = BreadthFirstSearch::new(
+        &State::new(&setup).unwrap(),
+        unbounded_query(unreachable_goal(), ""),
+    );
     search.run_to_completion();
     assert_eq!(
-        (search.state_count(), by_stateright(&setup, "")),
+        (search.state_count(), stateright_state_count(&setup, "")),
         (1_345_494, 1_345_494)
     );
 }
 
-/// Two leaders get two commands chosen. A shortest schedule may alternate between them; the one that is shown doesn't.
 #[test]
-fn a_schedule_shows_one_leader_after_the_other() {
+fn counterexample_is_reordered_to_show_one_leader_at_a_time() {
     let text = std::fs::read_to_string("tests/scenarios/bugs/ignore_pvals.ron").unwrap();
     let (start, goal) = (State::new(&setup(&text)).unwrap(), Goal::AgreementViolated);
-    let mut search = BreadthFirstSearch::new(&start, question(goal, ""));
+    let mut search = BreadthFirstSearch::new(&start, unbounded_query(goal, ""));
     let SearchOutcome::Found { actions, .. } = search.run_to_completion() else {
-        panic!("there is a schedule")
+        panic!("the bug should violate agreement")
     };
     let leader = |action: &Action| {
         let envelope = action.message().unwrap();
@@ -171,64 +215,67 @@ fn a_schedule_shows_one_leader_after_the_other() {
 }
 
 #[test]
-fn quorums_may_be_smaller_if_they_meet() {
-    let find = |promises: u32| {
+fn flexible_quorums_are_safe_only_if_they_intersect() {
+    let check = |phase1_quorum: u32| {
         let text = format!(
-            "(format: 1, cluster: (acceptors: 2, replicas: 1), rules: (phase1_quorum: {promises}, phase2_quorum: 1),
+            "(format: 1, cluster: (acceptors: 2, replicas: 1),
+              rules: (phase1_quorum: {phase1_quorum}, phase2_quorum: 1),
               proposals: [\"L0 1 put k A\", \"L1 1 put k B\"])"
         );
         (
-            end(&text).world.context().is_correct_paxos(),
-            shortest(&text, "elect=2", &Goal::AgreementViolated),
+            final_state(&text).world.context().is_correct_paxos(),
+            shortest_schedule_length(&text, "elect=2", &Goal::AgreementViolated),
         )
     };
-    assert_eq!([2, 1].map(find), [(true, None), (false, Some(8))]);
+    assert_eq!([2, 1].map(check), [(true, None), (false, Some(8))]);
 }
 
-/// A leader that forgot its ballot runs with it again, so that votes from before the crash count for its new commander.
 #[test]
-fn an_answer_to_a_ballot_that_is_used_again_is_not_dead() {
+fn old_votes_count_when_a_ballot_is_reused() {
     let text = "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1, clients: 0),
         rules: (bugs: [reuse_ballot]), proposals: [\"L0 1 put k A\"],
         actions: [\"elect L0\", \"deliver L0>A0 p1a(0.0)\", \"deliver A0>L0 p1b(0.0, [])\",
             \"deliver L0>A0 p2a(0.0, 1, A)\", \"restart L0\"])";
     // elect, p1a, p1b, then the old p2b, decision.
     assert_eq!(
-        shortest(text, "elect", &find("Decided(\"R0\", 1, _)")),
+        shortest_schedule_length(text, "elect", &predicate_goal("Decided(\"R0\", 1, _)")),
         Some(5)
     );
 }
 
-/// Also messages that are in flight when the search begins.
 #[test]
-fn what_is_held_back_never_arrives() {
+fn blocked_kinds_are_never_delivered() {
     let text = "(format: 1, cluster: (acceptors: 1, leaders: 1), rules: (start: run))";
     let start = State::new(&setup(text)).unwrap();
-    let held_back = |kind: &str| {
-        let search = BreadthFirstSearch::new(&start, question(find("Active(_)"), ""));
-        length(search.with_blocked_kinds([kind.parse().unwrap()].into()))
+    let length_without = |kind: &str| {
+        let search =
+            BreadthFirstSearch::new(&start, unbounded_query(predicate_goal("Active(_)"), ""));
+        schedule_length(search.with_blocked_kinds([kind.parse().unwrap()].into()))
     };
-    assert_eq!(["p1a", "p1b", "p2a"].map(held_back), [None, None, Some(2)]);
+    assert_eq!(
+        ["p1a", "p1b", "p2a"].map(length_without),
+        [None, None, Some(2)]
+    );
 }
 
-/// With the rule `lower_p2b: exit`, the published listing can end without a decision although every message is delivered.
+/// The paper's listing can end without a decision even though every message is delivered.
 #[test]
-fn a_commander_that_takes_a_late_promise_for_a_refusal_can_hang() {
-    let ends = |rules: &str| ends(&setup(&ending(rules, 1)));
-    assert_eq!(ends("lower_p2b: exit"), (7, 3));
-    assert_eq!(ends("lower_p2b: ignore"), (4, 0));
-    assert_eq!(ends("p2a: at_least"), (1, 0));
+fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
+    let counts = |rules: &str| count_quiescent_states(&setup(&stepped_scenario(rules, 1)));
+    assert_eq!(counts("lower_p2b: exit"), (7, 3));
+    assert_eq!(counts("lower_p2b: ignore"), (4, 0));
+    assert_eq!(counts("p2a: at_least"), (1, 0));
 }
 
 #[test]
 #[ignore = "a minute with --release"]
-fn with_two_leaders_it_can_hang_in_more_ways() {
-    let ends = |rules: &str| ends(&setup(&ending(rules, 2)));
-    assert_eq!(ends("lower_p2b: exit"), (108, 42));
-    assert_eq!(ends("lower_p2b: ignore"), (47, 0));
+fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided_with_two_leaders() {
+    let counts = |rules: &str| count_quiescent_states(&setup(&stepped_scenario(rules, 2)));
+    assert_eq!(counts("lower_p2b: exit"), (108, 42));
+    assert_eq!(counts("lower_p2b: ignore"), (47, 0));
 }
 
-fn ending(rules: &str, leaders: usize) -> String {
+fn stepped_scenario(rules: &str, leaders: usize) -> String {
     let proposals = ["\"L0 1 put k A\"", "\"L1 1 put k B\""][..leaders].join(", ");
     format!(
         "(format: 1, rules: (start: run, local: stepped, {rules}), proposals: [{proposals}],
@@ -236,13 +283,12 @@ fn ending(rules: &str, leaders: usize) -> String {
     )
 }
 
-/// Whoever asks is answered again soon, also while a state with thousands of successors is expanded.
 #[test]
-fn a_search_stops_in_the_middle_of_a_large_state() {
+fn advance_returns_partway_through_expanding_a_state() {
     let setup = setup("(format: 1, cluster: (acceptors: 40, leaders: 40), rules: (start: run))");
     let mut search = BreadthFirstSearch::new(
         &State::new(&setup).unwrap(),
-        question(Goal::AgreementViolated, "drop,duplicate,crash,elect"),
+        unbounded_query(Goal::AgreementViolated, "drop,duplicate,crash,elect"),
     );
     search.advance(600);
     let states = search.state_count();
@@ -250,32 +296,32 @@ fn a_search_stops_in_the_middle_of_a_large_state() {
 }
 
 #[test]
-fn limits_end_it_and_say_so() {
-    let start = State::new(&setup(BIG)).unwrap();
+fn outcome_names_the_limit_that_was_reached() {
+    let start = State::new(&setup(LARGE)).unwrap();
     let stopped = |limits: SearchLimits| {
         let mut search = BreadthFirstSearch::new(
             &start,
             Query {
                 limits,
-                ..question(never(), "")
+                ..unbounded_query(unreachable_goal(), "")
             },
         );
         (search.run_to_completion(), search.state_count())
     };
-    let most_states = SearchLimits {
+    let state_limit = SearchLimits {
         max_states: Some(1000),
         ..SearchLimits::default()
     };
     assert_eq!(
-        stopped(most_states),
+        stopped(state_limit),
         (SearchOutcome::LimitReached(LimitKind::States), 1000)
     );
-    let most_steps = SearchLimits {
+    let depth_limit = SearchLimits {
         max_depth: Some(5),
         ..SearchLimits::default()
     };
     assert_eq!(
-        stopped(most_steps),
+        stopped(depth_limit),
         (
             SearchOutcome::LimitReached(LimitKind::Depth),
             1 + 6 + 24 + 68 + 153 + 285
@@ -283,28 +329,36 @@ fn limits_end_it_and_say_so() {
     );
 }
 
-/// L0 got A accepted by one acceptor, and then L1 got B chosen. A third leader that takes the lowest ballot asks for A.
+/// One acceptor has accepted A, and B is chosen. The next leader picks A, whose ballot is lower.
 #[test]
-fn a_third_election_finds_what_two_do_not() {
-    let start = end(
+fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
+    let start = final_state(
         r#"(format: 1, cluster: (replicas: 1), rules: (bugs: [pmax_lowest]),
         proposals: ["L0 1 put k A", "L1 1 put k B"], actions: [
-            "elect L0", "deliver L0>A0 p1a", "deliver L0>A1 p1a", "deliver A0>L0 p1b", "deliver A1>L0 p1b", "deliver L0>A0 p2a",
-            "elect L1", "deliver L1>A1 p1a", "deliver L1>A2 p1a", "deliver A1>L1 p1b", "deliver A2>L1 p1b", "deliver L1>A1 p2a",
-            "deliver L1>A2 p2a"])"#,
+            "elect L0", "deliver L0>A0 p1a", "deliver L0>A1 p1a",
+            "deliver A0>L0 p1b", "deliver A1>L0 p1b", "deliver L0>A0 p2a",
+            "elect L1", "deliver L1>A1 p1a", "deliver L1>A2 p1a",
+            "deliver A1>L1 p1b", "deliver A2>L1 p1b", "deliver L1>A1 p2a", "deliver L1>A2 p2a"])"#,
     );
-    let asked = question(Goal::AgreementViolated, "elect=1");
-    assert_eq!(length(BreadthFirstSearch::new(&start, asked)), Some(7));
-    let mut two = BreadthFirstSearch::new(&start, question(Goal::AgreementViolated, ""));
-    assert_eq!(two.run_to_completion(), SearchOutcome::Exhausted);
+    let one_more_election = unbounded_query(Goal::AgreementViolated, "elect=1");
+    assert_eq!(
+        schedule_length(BreadthFirstSearch::new(&start, one_more_election)),
+        Some(7)
+    );
+    let mut no_more_elections =
+        BreadthFirstSearch::new(&start, unbounded_query(Goal::AgreementViolated, ""));
+    assert_eq!(
+        no_more_elections.run_to_completion(),
+        SearchOutcome::Exhausted
+    );
     let default_budget = Query::new(&start, Goal::AgreementViolated).budget;
     assert_eq!(default_budget.remaining(ActionKind::Elect), Some(3));
 }
 
 #[test]
 fn completed_depth_counts_only_fully_checked_levels() {
-    let start = State::new(&setup(BIG)).unwrap();
-    let mut query = question(never(), "");
+    let start = State::new(&setup(LARGE)).unwrap();
+    let mut query = unbounded_query(unreachable_goal(), "");
     // Levels 0 to 2 have 1 + 6 + 24 states, so this stops partway through level 3.
     query.limits.max_states = Some(40);
     let mut search = BreadthFirstSearch::new(&start, query);

@@ -1,6 +1,6 @@
-//! Stateright's search, to compare with.
+//! A naive model of the cluster, used as an oracle for the checker. It shares only the simulator
+//! with the code under test, and prunes nothing.
 
-#![allow(dead_code, clippy::unwrap_used, clippy::panic)]
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -8,152 +8,139 @@ use paxoscope::checker::Budget;
 use paxoscope::sim::{Action, ActionKind, Machine, Setup, World};
 use stateright::{Checker, Model, Property};
 
-/// Two leaders run for office with a command each for one slot, three acceptors, two replicas: 1,345,494 states.
-pub(crate) const BIG: &str =
-    "(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
-    proposals: [\"L0 1 put k A\", \"L1 1 put k B\"])";
+/// The oracle's version of a [`Budget`]: how often each kind may occur, or `None` for no limit.
+pub(crate) type Allowance = Vec<(ActionKind, Option<u8>)>;
 
-/// How often each fault may still happen.
-pub(crate) type Used = Vec<(ActionKind, Option<u8>)>;
-
-/// What may happen besides deliveries: `drop,elect=2,crash=*`. A name alone means once, but `request` the whole workload.
-pub(crate) fn budget(allow: &str) -> Used {
-    let part = |item: &str| {
-        let (name, times) = item
-            .split_once('=')
-            .unwrap_or((item, if item == "request" { "*" } else { "1" }));
-        let fault = ActionKind::from_name(name).unwrap();
-        (fault, times.parse().ok())
+/// Parses a list such as `drop,elect=2,crash=*`.
+///
+/// A bare name means once, except that `request` means the whole workload.
+pub(crate) fn parse_allowance(text: &str) -> Allowance {
+    let parse_entry = |entry: &str| {
+        let (name, limit) = match entry.split_once('=') {
+            Some((name, limit)) => (name, limit.parse().ok()),
+            None if entry == "request" => (entry, None),
+            None => (entry, Some(1)),
+        };
+        (ActionKind::from_name(name).unwrap(), limit)
     };
-    allow
-        .split(',')
-        .filter(|item| !item.is_empty())
-        .map(part)
+    let entries = text.split(',').filter(|entry| !entry.is_empty());
+    entries.map(parse_entry).collect()
+}
+
+/// Parses a [`Budget`] in the syntax of [`parse_allowance`].
+pub(crate) fn parse_budget(text: &str) -> Budget {
+    parse_allowance(text)
+        .into_iter()
+        .fold(Budget::default(), |budget, (kind, limit)| {
+            budget.with(kind, limit)
+        })
+}
+
+/// Returns each enabled action that `allowance` permits, with the allowance left after it.
+pub(crate) fn allowed_actions(world: &World, allowance: &Allowance) -> Vec<(Action, Allowance)> {
+    if allowance.is_empty() {
+        // Listing every enabled action would dominate the running time of the large searches.
+        let deliveries = world.deliverable().cloned().map(Action::Deliver);
+        return deliveries.map(|action| (action, Vec::new())).collect();
+    }
+    let reboots = Machine::all(world.cluster())
+        .filter(|machine| world.is_machine_up(*machine))
+        .map(Action::Restart);
+    let actions = world.enabled().into_iter().chain(reboots);
+    actions
+        .filter_map(|action| spend(world, allowance, &action).map(|left| (action, left)))
         .collect()
 }
 
-/// The same for a search.
-pub(crate) fn faults(allow: &str) -> Budget {
-    let mut faults = Budget::default();
-    for (verb, times) in budget(allow) {
-        faults = faults.with(verb, times);
+/// Returns the allowance left after `action`, or `None` if it is not permitted.
+fn spend(world: &World, allowance: &Allowance, action: &Action) -> Option<Allowance> {
+    let mut left = allowance.clone();
+    match action {
+        Action::Deliver(_) => {}
+        // Recovering from a crash is free whenever crashes or restarts are allowed at all.
+        Action::Restart(machine) if !world.is_machine_up(*machine) => {
+            let mut kinds = allowance.iter().map(|(kind, _)| kind);
+            kinds.find(|kind| matches!(kind, ActionKind::Crash | ActionKind::Restart))?;
+        }
+        _ => {
+            let (_, limit) = left
+                .iter_mut()
+                .find(|(kind, limit)| *kind == action.kind() && *limit != Some(0))?;
+            *limit = limit.map(|count| count - 1);
+        }
     }
-    faults
+    Some(left)
 }
 
-/// Everything that may happen in a world, by the slow way: what `enabled` lists and the budget allows.
-pub(crate) fn possible(world: &World, left: &Used) -> Vec<(Action, Used)> {
-    if left.is_empty() {
-        // Nothing but deliveries: the other actions are not even listed, so that Stateright is not slowed down by them.
-        let messages = world.network().distinct().map(|(envelope, _)| envelope);
-        let deliverable = messages.filter(|envelope| world.can_deliver(envelope).is_ok());
-        return deliverable
-            .map(|envelope| (Action::Deliver(envelope.clone()), Vec::new()))
-            .collect();
-    }
-    let restarts = left
-        .iter()
-        .any(|(fault, _)| matches!(fault, ActionKind::Crash | ActionKind::Restart));
-    let ups = Machine::all(world.cluster())
-        .filter(|machine| world.is_machine_up(*machine))
-        .map(Action::Restart);
-    let all = world.enabled().into_iter().chain(ups);
-    all.filter_map(|action| {
-        let fault = match &action {
-            Action::Deliver(_) => return Some((action, left.clone())),
-            Action::Restart(machine) if !world.is_machine_up(*machine) => {
-                return restarts.then(|| (action, left.clone()));
-            }
-            other => other.kind(),
-        };
-        let mut after = left.clone();
-        let (_, times) = after
-            .iter_mut()
-            .find(|(one, times)| *one == fault && *times != Some(0))?;
-        *times = times.map(|times| times - 1);
-        Some((action, after))
-    })
-    .collect()
-}
-
-/// How many states have no message in flight, and in how many of these no replica knows a decision.
-pub(crate) fn ends(setup: &Setup) -> (usize, usize) {
-    let name = |world: &World| {
+/// Counts the reachable states with no deliverable message, and those among them with no decision.
+pub(super) fn count_quiescent_states(setup: &Setup) -> (usize, usize) {
+    let fingerprint = |world: &World| {
         [0_u64, 1].map(|salt| {
             let mut hasher = DefaultHasher::new();
             (salt, world).hash(&mut hasher);
             hasher.finish()
         })
     };
-    let mut level = vec![World::new(setup).unwrap()];
-    let mut seen: BTreeSet<[u64; 2]> = level.iter().map(name).collect();
-    let (mut all, mut undecided) = (0, 0);
-    while let Some(world) = level.pop() {
-        let possible = possible(&world, &Vec::new());
-        if possible.is_empty() {
-            all += 1;
-            undecided += usize::from(
-                world
-                    .replicas()
-                    .iter()
-                    .all(|node| node.state.decisions.is_empty()),
-            );
+    let mut stack = vec![World::new(setup).unwrap()];
+    let mut visited: BTreeSet<[u64; 2]> = stack.iter().map(fingerprint).collect();
+    let (mut quiescent, mut undecided) = (0, 0);
+    while let Some(world) = stack.pop() {
+        let deliveries = allowed_actions(&world, &Vec::new());
+        if deliveries.is_empty() {
+            quiescent += 1;
+            let mut replicas = world.replicas().iter();
+            undecided += usize::from(replicas.all(|replica| replica.state.decisions.is_empty()));
         }
-        for (action, _) in possible {
-            let mut after = world.clone();
-            after.apply(&action).unwrap();
-            if seen.insert(name(&after)) {
-                level.push(after);
+        for (action, _) in deliveries {
+            let mut next = world.clone();
+            next.apply(&action).unwrap();
+            if visited.insert(fingerprint(&next)) {
+                stack.push(next);
             }
         }
     }
-    (all, undecided)
+    (quiescent, undecided)
 }
 
-/// The world behind Stateright's model.
-pub(crate) struct Cluster {
-    pub(crate) setup: Setup,
-    pub(crate) allow: String,
+struct ClusterModel {
+    setup: Setup,
+    allowance: Allowance,
 }
 
-impl Model for Cluster {
-    type State = (World, Used);
-    type Action = (Action, Used);
+impl Model for ClusterModel {
+    type State = (World, Allowance);
+    type Action = (Action, Allowance);
 
     fn init_states(&self) -> Vec<Self::State> {
-        vec![(World::new(&self.setup).unwrap(), budget(&self.allow))]
+        vec![(World::new(&self.setup).unwrap(), self.allowance.clone())]
     }
 
-    fn actions(&self, (world, left): &Self::State, actions: &mut Vec<Self::Action>) {
-        actions.extend(possible(world, left));
+    fn actions(&self, (world, allowance): &Self::State, actions: &mut Vec<Self::Action>) {
+        actions.extend(allowed_actions(world, allowance));
     }
 
     fn next_state(
         &self,
         (world, _): &Self::State,
-        (action, left): Self::Action,
+        (action, allowance): Self::Action,
     ) -> Option<Self::State> {
-        let mut after = world.clone();
-        after.apply(&action).ok()?;
-        Some((after, left))
+        let mut next = world.clone();
+        next.apply(&action).ok()?;
+        Some((next, allowance))
     }
 
     fn properties(&self) -> Vec<Property<Self>> {
-        // Without any it would stop at once; this one always holds.
-        vec![Property::always("visited", |_, _| true)]
+        // Stateright stops as soon as no property is left to check.
+        vec![Property::always("true", |_, _| true)]
     }
 }
 
-/// How many states Stateright counts, with one thread.
-pub(crate) fn by_stateright(setup: &Setup, allow: &str) -> usize {
-    let model = Cluster {
+/// Returns the number of distinct states that Stateright reaches from `setup`.
+pub(super) fn stateright_state_count(setup: &Setup, allowance: &str) -> usize {
+    let model = ClusterModel {
         setup: setup.clone(),
-        allow: allow.to_owned(),
+        allowance: parse_allowance(allowance),
     };
-    model
-        .checker()
-        .threads(1)
-        .spawn_bfs()
-        .join()
-        .unique_state_count()
+    let checker = model.checker().threads(1).spawn_bfs().join();
+    checker.unique_state_count()
 }

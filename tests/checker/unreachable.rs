@@ -1,27 +1,30 @@
-//! What is said to be impossible is tried against the engine: timers fire, messages are doubled and lost, processes fail and
-//! come back. Nothing of that may lead where a search found no way with as many elections and requests, or to what is
-//! answered without a search.
+//! Soundness of negative answers.
+//!
+//! When a search is exhausted, or the simulator rules a state out without searching, random runs
+//! try to reach that state anyway. They may use faults that the search did not try.
 
-use crate::checker::stateright_model::{Used, budget};
-use crate::rounds;
-use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
 use paxoscope::protocol::{Bug, CommandId, Slot};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ActionKind, Machine, State, World};
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_ron};
 
-/// How many steps a run has before the question.
-const MOST_STEPS: u64 = 40;
-/// How many runs try to refute an answer, and how many steps each has.
+use super::env_or;
+use super::stateright_model::{Allowance, parse_allowance};
+use crate::rounds;
+
+/// Maximum length of the random prefix before the search.
+const MAX_PREFIX_STEPS: usize = 40;
+/// Number of random runs that try to refute each claim.
 const RUNS: usize = 60;
-const STEPS: usize = 50;
-/// Where a search stops: then it says nothing that could be refuted.
-const MOST_STATES: usize = 20_000;
+const STEPS_PER_RUN: usize = 50;
+/// A search that hits this limit makes no claim.
+const MAX_STATES: usize = 20_000;
 
-/// What may happen without being counted, and what only as often as the search allowed it.
-const FREE: &str = "duplicate=*,crash=*,restart=*,resend=*";
+/// Faults that a negative answer is supposed to withstand in any number.
+const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
 
-fn start(rng: &mut Rng) -> Scenario {
+fn random_scenario(rng: &mut Rng) -> Scenario {
     let acceptors = rng.pick(&[1, 2, 3]).unwrap();
     let replicas = rng.pick(&[1, 2]).unwrap();
     let bug = if rng.below(3) == 0 {
@@ -29,44 +32,42 @@ fn start(rng: &mut Rng) -> Scenario {
     } else {
         ""
     };
-    // From a copy, so that the other rounds stay as they are.
-    let local = if rng.clone().below(4) == 0 {
+    let local = if rng.below(4) == 0 {
         "stepped"
     } else {
         "instant"
     };
     let text = |bug: &str| {
         format!(
-            "(format: 1, cluster: (acceptors: {acceptors}, replicas: {replicas}), rules: (local: {local}, bugs: [{bug}]),
+            "(format: 1, cluster: (acceptors: {acceptors}, replicas: {replicas}),
+              rules: (local: {local}, bugs: [{bug}]),
               workload: [\"C0 put k A\", \"C0 put k B\"])"
         )
     };
-    let is_possible = |scenario: &Scenario| State::new(&scenario.setup).is_ok();
-    let with_bug = Scenario::parse("random", &text(bug))
-        .ok()
-        .filter(is_possible);
+    let is_valid = |scenario: &Scenario| State::new(&scenario.setup).is_ok();
+    let with_bug = Scenario::parse("random", &text(bug)).ok().filter(is_valid);
     with_bug.unwrap_or_else(|| Scenario::parse("random", &text("")).unwrap())
 }
 
-/// A state after some steps, and the steps.
-fn some_state(rng: &mut Rng) -> (State, Vec<String>) {
-    let mut state = State::new(&start(rng).setup).unwrap();
+/// Returns a state after a random prefix, and a description of that prefix.
+fn random_state(rng: &mut Rng) -> (State, Vec<String>) {
+    let mut state = State::new(&random_scenario(rng).setup).unwrap();
     let mut steps = vec![format!("{:?}", state.world.context().config.bugs)];
-    for _ in 0..rng.below(MOST_STEPS as usize) {
+    for _ in 0..rng.below(MAX_PREFIX_STEPS) {
         let enabled = state.world.enabled();
-        let likely: Vec<&Action> = enabled
+        let deliveries: Vec<&Action> = enabled
             .iter()
-            .filter(|one| matches!(one, Action::Deliver(_)))
+            .filter(|action| matches!(action, Action::Deliver(_)))
             .collect();
-        let any = if rng.below(3) > 0 {
-            rng.pick(&likely).copied()
+        let action = if rng.below(3) > 0 {
+            rng.pick(&deliveries).copied()
         } else {
             rng.pick(&enabled)
         };
-        let cut = parse_action("partition A0", &state.world)
+        let partition = parse_action("partition A0", &state.world)
             .ok()
             .filter(|_| rng.below(60) == 0);
-        let Some(action) = cut.or(any.cloned()) else {
+        let Some(action) = partition.or(action.cloned()) else {
             continue;
         };
         let text = format_action(&action, &state.world);
@@ -84,37 +85,32 @@ fn some_state(rng: &mut Rng) -> (State, Vec<String>) {
     (state, steps)
 }
 
-/// What people ask then.
-fn goal(rng: &mut Rng) -> (String, Goal) {
-    let asked = *rng
-        .pick(&[
-            "Active(\"L0\")",
-            "Active(\"L1\")",
-            "Chosen(1, \"A\")",
-            "Chosen(1, \"B\")",
-            "Chosen(2, \"A\")",
-            "Chosen(2, \"B\")",
-            "",
-        ])
-        .unwrap();
-    if asked.is_empty() {
-        return ("sold twice".to_owned(), Goal::AgreementViolated);
+/// Returns one of the goals that the "Can it happen that…?" screen offers.
+fn random_goal(rng: &mut Rng) -> Goal {
+    let predicates = [
+        Some("Active(L0)"),
+        Some("Active(L1)"),
+        Some("Chosen(1, A)"),
+        Some("Chosen(1, B)"),
+        Some("Chosen(2, A)"),
+        Some("Chosen(2, B)"),
+        None,
+    ];
+    match rng.pick(&predicates).unwrap() {
+        Some(text) => Goal::Predicate(parse_ron("goal", text).unwrap()),
+        None => Goal::AgreementViolated,
     }
-    (
-        asked.to_owned(),
-        Goal::Predicate(parse_ron("goal", asked).unwrap()),
-    )
 }
 
-/// Whether a state is one that can't be.
-type IsImpossible = Box<dyn Fn(&State) -> bool>;
+/// Tests whether a state contradicts a claim.
+type IsRefuted = Box<dyn Fn(&State) -> bool>;
 
-/// What is answered without a search.
-fn ruled_out(state: &State) -> Vec<(String, IsImpossible)> {
-    let mut all: Vec<(String, IsImpossible)> = Vec::new();
+/// Returns the claims that the simulator makes about the future of `state` without searching.
+fn static_claims(state: &State) -> Vec<(String, IsRefuted)> {
+    let mut claims: Vec<(String, IsRefuted)> = Vec::new();
     if state.is_chosen_final() {
-        all.push((
-            "for ever".to_owned(),
+        claims.push((
+            "agreement holds from now on".to_owned(),
             Box::new(|state| state.violates_agreement()),
         ));
     }
@@ -122,63 +118,81 @@ fn ruled_out(state: &State) -> Vec<(String, IsImpossible)> {
     for (command, slot) in commands.flat_map(|command| [1, 2, 3].map(|slot| (command, Slot(slot))))
     {
         if state.is_chosen_final() && !state.may_choose(slot, command) {
-            let is_chosen =
-                move |state: &State| state.history().chosen(slot).any(|(one, _)| one == command);
-            all.push((
-                format!("slot {slot}: nobody asks for {command}"),
+            let is_chosen = move |state: &State| {
+                state
+                    .history()
+                    .chosen(slot)
+                    .any(|(chosen, _)| chosen == command)
+            };
+            claims.push((
+                format!("{command} is never chosen in slot {slot}"),
                 Box::new(is_chosen),
             ));
         }
     }
-    all
+    claims
 }
 
-/// What happens next: mostly something arrives, else each kind of action is as likely as the others. Lists no more than it
-/// needs, for that takes most of the time.
-fn next(rng: &mut Rng, world: &World, left: &mut Used, calm: usize) -> Option<Action> {
-    let arriving: Vec<_> = world.deliverable().collect();
-    if rng.below(calm) > 0 && !arriving.is_empty() {
+/// Picks a delivery or, one time in `fault_one_in`, an action of a random kind from `allowance`.
+fn random_action(
+    rng: &mut Rng,
+    world: &World,
+    allowance: &mut Allowance,
+    fault_one_in: usize,
+) -> Option<Action> {
+    let deliverable: Vec<_> = world.deliverable().collect();
+    if rng.below(fault_one_in) > 0 && !deliverable.is_empty() {
         return rng
-            .pick(&arriving)
-            .map(|one| Action::Deliver((*one).clone()));
+            .pick(&deliverable)
+            .map(|envelope| Action::Deliver((*envelope).clone()));
     }
-    let at = rng.below(left.len());
-    let (verb, times) = &mut left[at];
+    let index = rng.below(allowance.len());
+    let (kind, limit) = &mut allowance[index];
     let action = rng
-        .pick(&world.enabled_of_kind(*verb))
-        .filter(|_| *times != Some(0))?
+        .pick(&world.enabled_of_kind(*kind))
+        .filter(|_| *limit != Some(0))?
         .clone();
-    *times = times.map(|times| times - 1);
+    *limit = limit.map(|limit| limit - 1);
     Some(action)
 }
 
-/// A run that refutes a no, if one is found. Some machines neither fail nor come back in it.
-fn refuted(
+/// Returns a random run from `start` to a state that satisfies `is_refuted`, if it finds one.
+///
+/// The machines in `frozen` are never crashed or restarted.
+fn find_refutation(
     rng: &mut Rng,
     start: &State,
-    is_impossible: impl Fn(&State) -> bool,
-    (allowed, unchanged): (&Used, &[Machine]),
+    is_refuted: impl Fn(&State) -> bool,
+    allowance: &Allowance,
+    frozen: &[Machine],
 ) -> Option<Vec<String>> {
-    (0..RUNS).find_map(|_| {
-        let (mut state, mut left, mut done) = (start.clone(), allowed.clone(), Vec::new());
-        let calm = *rng.pick(&[3, 8, 20])?;
-        for _ in 0..STEPS {
-            let is_left_alone = |action: &Action| {
-                matches!(action, Action::Crash(machine) | Action::Restart(machine) if unchanged.contains(machine))
+    for _ in 0..RUNS {
+        let mut state = start.clone();
+        let mut allowance = allowance.clone();
+        let mut schedule = Vec::new();
+        let fault_one_in = *rng.pick(&[3, 8, 20]).unwrap();
+        for _ in 0..STEPS_PER_RUN {
+            let attempt = |_| random_action(rng, &state.world, &mut allowance, fault_one_in);
+            let action = match (0..8).find_map(attempt) {
+                None => continue,
+                Some(Action::Crash(machine) | Action::Restart(machine))
+                    if frozen.contains(&machine) =>
+                {
+                    continue;
+                }
+                Some(action) => action,
             };
-            let drawn = (0..8).find_map(|_| next(rng, &state.world, &mut left, calm));
-            let Some(action) = drawn.filter(|action| !is_left_alone(action)) else { continue };
             state.apply(&action).unwrap();
-            done.push(action);
-            if is_impossible(&state) {
-                return Some(texts(start, &done));
+            schedule.push(action);
+            if is_refuted(&state) {
+                return Some(format_schedule(start, &schedule));
             }
         }
-        None
-    })
+    }
+    None
 }
 
-fn texts(start: &State, actions: &[Action]) -> Vec<String> {
+fn format_schedule(start: &State, actions: &[Action]) -> Vec<String> {
     let mut world = start.world.clone();
     let text = |action| {
         let text = format_action(action, &world);
@@ -188,103 +202,96 @@ fn texts(start: &State, actions: &[Action]) -> Vec<String> {
     actions.iter().map(text).collect()
 }
 
-/// Whether the search said no. What is answered without one is tried, too.
-fn doubted(seed: u64) -> bool {
-    let rng = &mut Rng::new(seed);
-    let (state, steps) = some_state(rng);
-    let ruled_out = ruled_out(&state);
-    let is_impossible = |state: &State| {
-        ruled_out
-            .iter()
-            .any(|(_, is_impossible)| is_impossible(state))
-    };
-    // As the answer says, what is down stays down.
-    let mut unchanged: Vec<Machine> = Machine::all(state.world.cluster())
-        .filter(|one| !state.world.is_machine_up(*one))
-        .collect();
-    if !ruled_out.is_empty()
-        && let Some(run) = refuted(
-            rng,
-            &state,
-            is_impossible,
-            (&budget(&format!("{FREE},request,elect=*")), &unchanged),
-        )
-    {
-        let claims: Vec<_> = ruled_out.iter().map(|(claim, _)| claim).collect();
-        panic!("seed {seed}: not all of {claims:?}\nafter {steps:?}\nbut {run:?}");
+fn crashed_machines(world: &World) -> Vec<Machine> {
+    let machines = Machine::all(world.cluster());
+    machines
+        .filter(|machine| !world.is_machine_up(*machine))
+        .collect()
+}
+
+/// Tries to refute what the simulator rules out in `state` without a search.
+fn check_static_claims(rng: &mut Rng, state: &State, context: &str) {
+    let (claims, checks): (Vec<_>, Vec<_>) = static_claims(state).into_iter().unzip();
+    if claims.is_empty() {
+        return;
     }
-    let (asked, goal) = goal(rng);
-    let question = Query::new(&state, goal.clone());
-    if goal.is_reached_in(&state) {
-        return false;
+    let is_refuted = |state: &State| checks.iter().any(|check| check(state));
+    let allowance = parse_allowance(&format!("{UNLIMITED_FAULTS},request,elect=*"));
+    // The claims assume that crashed machines stay down.
+    let frozen = crashed_machines(&state.world);
+    if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, &frozen) {
+        panic!("{context}\none of {claims:?} is refuted by {run:?}");
     }
-    let limits = SearchLimits {
-        max_states: Some(MOST_STATES),
-        ..SearchLimits::default()
-    };
-    let mut search = BreadthFirstSearch::new(&state, Query { limits, ..question });
+}
+
+/// Searches for a random goal, and tries to refute the result if the search is exhausted.
+///
+/// Returns whether it was exhausted.
+fn check_search(rng: &mut Rng, state: &State, context: &str) -> bool {
+    let goal = random_goal(rng);
+    let mut query = Query::new(state, goal.clone());
+    query.limits.max_states = Some(MAX_STATES);
+    let mut search = BreadthFirstSearch::new(state, query);
     if search.run_to_completion() != SearchOutcome::Exhausted {
         return false;
     }
-    let elections = if goal == Goal::AgreementViolated {
-        3
+
+    let budget = search.query().budget;
+    // Restarts are in the budget only if they lose state. Then the answer covers just the budget.
+    let mut allowance = if budget.allows(ActionKind::Restart) {
+        [
+            ActionKind::Restart,
+            ActionKind::Resend,
+            ActionKind::Duplicate,
+        ]
+        .into_iter()
+        .filter(|kind| budget.allows(*kind))
+        .map(|kind| (kind, Some(1)))
+        .collect()
     } else {
-        2
+        parse_allowance(UNLIMITED_FAULTS)
     };
-    let assumptions = search.assumptions();
-    // An answer that names restarts means no more than it names.
-    let is_named = |verb: &ActionKind| search.query().budget.allows(*verb);
-    let named = [
-        ActionKind::Restart,
-        ActionKind::Resend,
-        ActionKind::Duplicate,
-    ]
-    .into_iter()
-    .filter(is_named)
-    .map(ActionKind::name);
-    let free = if is_named(&ActionKind::Restart) {
-        named.collect::<Vec<_>>().join(",")
-    } else {
-        FREE.to_owned()
-    };
-    let allowed = budget(&format!("{free},request,elect={elections}"));
-    if assumptions.no_replica_restarts {
-        unchanged.extend(
-            state
-                .world
-                .cluster()
-                .replicas()
-                .map(|replica| Machine::Process(replica.into())),
-        );
+    allowance.push((ActionKind::Request, None));
+    allowance.push((ActionKind::Elect, budget.remaining(ActionKind::Elect)));
+
+    let mut frozen = crashed_machines(&state.world);
+    if search.assumptions().no_replica_restarts {
+        let replicas = state.world.cluster().replicas();
+        frozen.extend(replicas.map(|replica| Machine::Process(replica.into())));
     }
-    if let Some(run) = refuted(
-        rng,
-        &state,
-        |state| goal.is_reached_in(state),
-        (&allowed, &unchanged),
-    ) {
-        panic!("seed {seed}: {asked}: {assumptions:?}\nafter {steps:?}\nbut {run:?}");
+    let is_refuted = |state: &State| goal.is_reached_in(state);
+    if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, &frozen) {
+        panic!("{context}\n{goal:?} was reported unreachable, but is reached by {run:?}");
     }
     true
 }
 
-/// How often the search said no in these rounds.
-fn times_no(seeds: std::ops::Range<u64>) -> usize {
-    seeds.filter(|seed| doubted(*seed)).count()
+/// Checks the claims for each seed, and returns the number of exhausted searches.
+fn check_seeds(seeds: std::ops::Range<u64>) -> u64 {
+    let mut exhausted = 0;
+    for seed in seeds {
+        let rng = &mut Rng::new(seed);
+        let (state, prefix) = random_state(rng);
+        let context = format!("seed {seed}, after {prefix:?}");
+        check_static_claims(rng, &state, &context);
+        exhausted += u64::from(check_search(rng, &state, &context));
+    }
+    exhausted
 }
 
 #[test]
-fn a_search_that_says_no_is_right() {
-    let times = times_no(0..rounds(10)) as u64;
-    assert!(times >= rounds(1), "{times}");
+fn goals_reported_unreachable_are_never_reached() {
+    let exhausted = check_seeds(0..rounds(10));
+    assert!(
+        exhausted >= rounds(1),
+        "only {exhausted} searches were exhausted"
+    );
 }
 
-/// `NO_FIRST=10000` asks others.
+/// Set `FIRST_SEED` in the environment to check other cases.
 #[test]
 #[ignore = "minutes with --release"]
-fn a_search_that_says_no_is_right_ten_thousand_times() {
-    let first = std::env::var("NO_FIRST").map_or(0, |text| text.parse().unwrap());
-    for rounds in (first..first + 10_000).step_by(500) {
-        println!("{rounds}: {} times no", times_no(rounds..rounds + 500));
-    }
+fn goals_reported_unreachable_are_never_reached_in_ten_thousand_cases() {
+    let first = env_or("FIRST_SEED", 0);
+    assert!(check_seeds(first..first + 10_000) > 0);
 }

@@ -225,7 +225,7 @@ fn no_run_reaches_what_an_answer_rules_out() {
         let verdict = BreadthFirstSearch::new(
             start,
             Query {
-                budget: stateright_model::faults(allowed),
+                budget: stateright_model::parse_budget(allowed),
                 limits,
                 ..Query::new(start, never)
             },

@@ -27,7 +27,7 @@ fn states_of(name: &str) -> Vec<State> {
 fn is_reachable(start: &State, predicate: &str, budget: &str) -> bool {
     let query = Query {
         goal: Goal::Predicate(parse_ron("goal", predicate).unwrap()),
-        budget: stateright_model::faults(budget),
+        budget: stateright_model::parse_budget(budget),
         limits: SearchLimits::default(),
     };
     match BreadthFirstSearch::new(start, query).run_to_completion() {
