@@ -1,47 +1,47 @@
-//! What can be done to a world: one action is one step.
+//! Actions: the inputs that move a cluster from one state to the next.
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, IntoStaticStr, VariantArray};
 
 use crate::protocol::{ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId};
 
-use super::{Envelope, Machine, Partition, World};
+use super::{Envelope, Machine, Partition};
 
-/// One action. Its text, one line, is the action language's.
+/// The input of one step. It corresponds to one line of the action language.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Action {
-    /// A client asks every replica for a new command.
+    /// A client sends a new command to every replica.
     Request(ClientId, Op),
-    /// A client asks again for a command that was requested before.
+    /// A client sends one of its earlier commands again.
     RetryRequest(ClientId, CommandId),
-    /// A leader runs for office.
+    /// A leader starts phase 1 with a new ballot.
     StartElection(LeaderId),
-    /// A message arrives and is handled.
+    /// A message is delivered, and its receiver handles it.
     Deliver(Envelope),
     /// One copy of a message is lost.
     Drop(Envelope),
-    /// One more copy of a message is in flight.
+    /// The network makes another copy of a message.
     Duplicate(Envelope),
-    /// A machine goes down; what its processes had not in stable storage is gone.
+    /// A machine crashes and loses everything that is not in stable storage.
     Crash(Machine),
-    /// A machine comes back with what it had in stable storage; if it was up, it crashes first, in this one step.
+    /// A machine restarts from stable storage. If it is up, it crashes first, in the same step.
     Restart(Machine),
-    /// The network is cut; replaces any earlier cut.
+    /// The network is partitioned. This replaces any earlier partition.
     Partition(Partition),
-    /// The network is whole again.
+    /// The partition heals.
     Heal,
-    /// A process sends again what was not answered.
+    /// A process retransmits its unanswered messages.
     Resend(ProcessId),
-    /// A leader asks the rival that preempted it whether it is still there.
+    /// A leader pings the leaders that it monitors (paper, section 3).
     Ping(LeaderId),
-    /// A leader's failure detector gives up on its rival, and the leader runs for office.
+    /// A leader suspects the leaders that it monitors, and starts phase 1.
     Timeout(LeaderId),
-    /// From here on another rule holds.
+    /// An option of the protocol changes for the rest of the run.
     SetOption(OptionChange),
 }
 
 impl Action {
-    /// What is done in it.
+    /// Returns the kind of this action.
     pub const fn kind(&self) -> ActionKind {
         match self {
             Self::Request(..) | Self::RetryRequest(..) => ActionKind::Request,
@@ -60,7 +60,7 @@ impl Action {
         }
     }
 
-    /// The message that it delivers, loses or doubles, if it is about one.
+    /// Returns the message that this action delivers, drops or duplicates.
     pub fn message(&self) -> Option<&Envelope> {
         match self {
             Self::Deliver(envelope) | Self::Drop(envelope) | Self::Duplicate(envelope) => {
@@ -70,9 +70,9 @@ impl Action {
         }
     }
 
-    /// The processes that act in it, and the sender of the message that it delivers.
+    /// Returns the processes that take a step, and the sender of the message concerned, if any.
     pub fn involved_processes(&self) -> impl Iterator<Item = ProcessId> {
-        let parties = match self {
+        let processes = match self {
             Self::Request(client, _) | Self::RetryRequest(client, _) => vec![(*client).into()],
             Self::StartElection(leader) | Self::Ping(leader) | Self::Timeout(leader) => {
                 vec![(*leader).into()]
@@ -83,11 +83,11 @@ impl Action {
             Self::Crash(machine) | Self::Restart(machine) => machine.processes().collect(),
             Self::Partition(_) | Self::Heal | Self::SetOption(_) => Vec::new(),
         };
-        parties.into_iter()
+        processes.into_iter()
     }
 }
 
-/// The first word of an action's line.
+/// An [`Action`] without its arguments: the first word of its line.
 #[derive(
     Clone,
     Copy,
@@ -106,35 +106,34 @@ impl Action {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ActionKind {
-    /// A client asks every replica to perform a command: `request C0 put k1 v1`. There are also `get k1`,
-    /// `append k1 v1` and `noop`. `request C0 A` asks for
-    /// command A again.
+    /// A client submits a command: `request C0 put k1 v1`, or `get k1`, `append k1 v1` or `noop`.
+    /// `request C0 A` retries command A.
     Request,
-    /// A leader starts an election, and asks every acceptor for a promise: `elect L0`.
+    /// A leader starts phase 1: `elect L0`.
     Elect,
-    /// A message arrives, and its receiver answers: `deliver L0>A1 p1a(0.0)`. `deliver L0>A1` is enough if that means
-    /// one message.
+    /// A message is delivered: `deliver L0>A1 p1a(0.0)`, or `deliver L0>A1` if that is unambiguous.
     Deliver,
     /// A message is lost: `drop L0>A1 p1a(0.0)`.
     Drop,
-    /// One more copy of a message is in flight: `duplicate L0>A1 p1a(0.0)`.
+    /// A message is duplicated: `duplicate L0>A1 p1a(0.0)`.
     Duplicate,
-    /// A process or a server fails: `crash A1`.
+    /// A process or server crashes: `crash A1`.
     Crash,
-    /// It comes back with what is on its disk: `restart A1`. If it was up, it fails first.
+    /// A process or server restarts, after crashing if it is up: `restart A1`.
     Restart,
-    /// Messages between the groups wait: `partition L0 A0 | L1 A1 A2`. A process that isn't named reaches everybody.
+    /// Messages between the groups are held: `partition L0 A0 | L1 A1 A2`. A process in no group
+    /// can still reach all others.
     Partition,
-    /// The network is whole again: `heal`.
+    /// The partition heals: `heal`.
     Heal,
-    /// The timer of a client, a replica or a leader fires: `resend L0`. It asks again for what it still waits for.
+    /// A client, replica or leader retransmits its unanswered messages: `resend L0`.
     Resend,
-    /// A leader asks the one that preempted it whether it is still there: `ping L1`.
+    /// A leader pings the leaders that it monitors: `ping L1`.
     Ping,
-    /// A leader gives up on the one that preempted it, and starts an election: `timeout L1`.
+    /// A leader suspects the leaders that it monitors, and starts phase 1: `timeout L1`.
     Timeout,
-    /// A rule changes from here on: `rule window 3`. With `rule bugs +ignore_pvals` a bug begins, with `-ignore_pvals`
-    /// it ends.
+    /// An option changes: `rule window 3`. `rule bugs +ignore_pvals` enables a bug, and `rule bugs
+    /// -ignore_pvals` disables it.
     Rule,
 }
 
@@ -146,39 +145,14 @@ impl ActionKind {
     pub fn name(self) -> &'static str {
         self.into()
     }
-}
 
-impl ActionKind {
-    /// The verb of this name.
+    /// Returns the kind whose [`name`](Self::name) is `name`.
     pub fn from_name(name: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|verb| verb.name() == name)
+        Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
-    /// The names of all verbs.
+    /// Returns the names of all kinds.
     pub fn names() -> impl Iterator<Item = &'static str> {
-        Self::ALL.iter().map(|verb| verb.name())
-    }
-}
-
-impl World {
-    /// What can be done now with this verb, in a fixed order. Of the requests it's only the workload's next one, and no
-    /// partition or rule: there are too many.
-    pub fn enabled_of_kind(&self, verb: ActionKind) -> Vec<Action> {
-        match verb {
-            ActionKind::Heal if self.partition.is_some() => vec![Action::Heal],
-            ActionKind::Ping => {
-                let mut leaders: Vec<_> = self.leaders.iter().collect();
-                leaders.retain(|node| node.up && node.state.preempted_by.is_some());
-                let pings = leaders.iter().map(|node| Action::Ping(node.state.id));
-                pings.collect()
-            }
-            // One that is up fails first.
-            ActionKind::Restart => Machine::all(self.cluster()).map(Action::Restart).collect(),
-            _ => {
-                let mut actions = self.enabled();
-                actions.retain(|action| action.kind() == verb);
-                actions
-            }
-        }
+        Self::ALL.iter().map(|kind| kind.name())
     }
 }

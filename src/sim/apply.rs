@@ -1,4 +1,4 @@
-//! Making one action happen.
+//! Applies an action to a [`World`].
 
 use std::sync::Arc;
 
@@ -12,60 +12,88 @@ use super::{
     Action, Envelope, EnvironmentEvent, Event, Machine, Partition, ProcessInput, SetupError, World,
 };
 
-/// Why an action is not enabled. The world is as it was.
+/// The reason why an action can't be applied in a state.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[allow(missing_docs)]
 pub enum NotEnabled {
+    /// The process that would take the step is down.
     #[error("{0} is crashed; restart it first")]
     ProcessDown(ProcessId),
+    /// The machine to crash is already down.
     #[error("{0} is already crashed")]
     AlreadyDown(Machine),
+    /// A fault names one process of a server instead of the whole server.
     #[error(
-        "{process} runs on {server}: only the whole server can fail, come back or be cut off, as in `crash {server}`"
+        "{process} runs on {server}: only the whole server can crash, restart or be partitioned, as in `crash {server}`"
     )]
     Colocated {
+        /// The process that was named.
         process: ProcessId,
+        /// The server that it runs on.
         server: ServerId,
     },
+    /// The message is not in the network.
     #[error("{} from {} to {} is not in flight", .0.message, .0.from, .0.to)]
     NotInFlight(Box<Envelope>),
-    #[error("it waits: {0} is crashed; restart it first")]
+    /// The message's receiver is down.
+    #[error("can't deliver: {0} is crashed; restart it first")]
     ReceiverDown(ProcessId),
-    #[error("it waits: {from} is cut off from {to}; heal the network first")]
-    Partitioned { from: ProcessId, to: ProcessId },
+    /// A partition separates the message's sender from its receiver.
+    #[error("can't deliver: a partition separates {from} from {to}; heal the network first")]
+    Partitioned {
+        /// The sender.
+        from: ProcessId,
+        /// The receiver.
+        to: ProcessId,
+    },
+    /// The message stays within one machine, so the network can't drop or duplicate it.
     #[error("this message stays inside {0}: it cannot be lost or duplicated")]
     LocalMessage(Machine),
+    /// The command to retry does not exist.
     #[error("{0} was never requested")]
     NeverRequested(CommandId),
-    #[error("{command} is not a command of {client}: only who asked for it can ask again")]
+    /// The command to retry belongs to another client.
+    #[error(
+        "{command} is not a command of {client}: only the client that submitted it can retry it"
+    )]
     WrongClient {
+        /// The client that tried to retry it.
         client: ClientId,
+        /// The command.
         command: CommandId,
     },
+    /// All command ids are in use.
     #[error("a run can have at most {0} commands")]
     TooManyCommands(usize),
+    /// The run has reached the size limit of a [`RunTree`](crate::timeline::RunTree).
     #[error(
-        "this run is full after {steps} steps, with {commands} commands: go back some steps, or begin another run"
+        "this run is full after {0} steps, and all of them are kept: go back or start a new run"
     )]
-    RunIsFull { steps: u32, commands: usize },
+    RunIsFull(u32),
+    /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]
     InvalidSetup(#[from] SetupError),
+    /// There is no partition to heal.
     #[error("the network is not partitioned")]
     NotPartitioned,
-    #[error("acceptors only answer: {0} has nothing to send again")]
+    /// Acceptors have nothing to retransmit.
+    #[error("acceptors only reply: {0} has nothing to resend")]
     NothingToResend(ProcessId),
+    /// The leader has no other leader to ping or suspect.
     #[error("{0} is not monitoring another leader")]
     NoRival(LeaderId),
 }
 
-/// The most commands that a run can have: as many as there are command ids.
+/// The limit on commands per run, set by the range of [`CommandId`].
 const MAX_COMMANDS: usize = u16::MAX as usize;
 
 type ApplyResult = Result<Vec<Event>, NotEnabled>;
 
 impl World {
-    /// Makes one action happen and tells what happened, in order. An action that is not enabled is refused with why,
-    /// and changes nothing.
+    /// Applies `action` and returns its events in order.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied. The world is then unchanged.
     pub fn apply(&mut self, action: &Action) -> ApplyResult {
         match action {
             Action::Request(client, op) => self.request(*client, op),
@@ -107,7 +135,7 @@ impl World {
         self.require_up(client.into())?;
         match self.context.command(command) {
             None => return Err(NotEnabled::NeverRequested(command)),
-            // Replicas would answer the other client, and this one would wait for ever.
+            // The response would go to the original client, so this one would wait forever.
             Some(known) if known.client != Some(client) => {
                 return Err(NotEnabled::WrongClient { client, command });
             }
@@ -150,7 +178,11 @@ impl World {
         Ok(self.run_handler(envelope.to, &input))
     }
 
-    /// Whether this message could be delivered now, and if not, why.
+    /// Checks that `envelope` can be delivered now.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the message is not in flight, its receiver is down, or its link is cut.
     pub fn can_deliver(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
         if !self.network.contains(envelope) {
             return Err(NotEnabled::NotInFlight(Box::new(envelope.clone())));
@@ -179,7 +211,11 @@ impl World {
         Ok(vec![Event::Environment(EnvironmentEvent::Duplicate)])
     }
 
-    /// Whether this message could be lost or duplicated now, and if not, why.
+    /// Checks that `envelope` can be dropped or duplicated now.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the message is not in flight, or stays within one machine.
     pub fn can_drop(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
         if !self.network.contains(envelope) {
             return Err(NotEnabled::NotInFlight(Box::new(envelope.clone())));
@@ -206,7 +242,7 @@ impl World {
         Ok(self.crash_or_restart(machine, &ProcessInput::Restart))
     }
 
-    /// All processes of a machine go down, or come back. What was in flight inside it is lost.
+    /// Passes `input` to every process of `machine`. Messages within the machine are lost.
     fn crash_or_restart(&mut self, machine: Machine, input: &ProcessInput<'_>) -> Vec<Event> {
         let cluster = self.cluster();
         self.network
@@ -242,28 +278,34 @@ impl World {
     }
 
     fn set_option(&mut self, change: OptionChange) -> ApplyResult {
-        let mut rules = self.context.config.clone();
-        rules.apply(change);
-        check_config(self.cluster(), &rules)?;
-        Arc::make_mut(&mut self.context).config = rules;
+        let mut config = self.context.config.clone();
+        config.apply(change);
+        check_config(self.cluster(), &config)?;
+        Arc::make_mut(&mut self.context).config = config;
         Ok(vec![Event::Environment(EnvironmentEvent::OptionChanged)])
     }
 
-    /// One process handles one input; all that it sends is put in flight.
+    /// Lets `process` handle `input`, and puts the messages that it sends in flight.
     pub(super) fn run_handler(
         &mut self,
         process: ProcessId,
         input: &ProcessInput<'_>,
     ) -> Vec<Event> {
         let ctx = &self.context;
-        let at = usize::from(process.index());
+        let index = usize::from(process.index());
         let mut effects = Effects::default();
         match process {
-            ProcessId::Client(_) => handle_input(&mut self.clients[at], ctx, input, &mut effects),
-            ProcessId::Replica(_) => handle_input(&mut self.replicas[at], ctx, input, &mut effects),
-            ProcessId::Leader(_) => handle_input(&mut self.leaders[at], ctx, input, &mut effects),
+            ProcessId::Client(_) => {
+                handle_input(&mut self.clients[index], ctx, input, &mut effects)
+            }
+            ProcessId::Replica(_) => {
+                handle_input(&mut self.replicas[index], ctx, input, &mut effects)
+            }
+            ProcessId::Leader(_) => {
+                handle_input(&mut self.leaders[index], ctx, input, &mut effects)
+            }
             ProcessId::Acceptor(_) => {
-                handle_input(&mut self.acceptors[at], ctx, input, &mut effects)
+                handle_input(&mut self.acceptors[index], ctx, input, &mut effects)
             }
         }
         let events = collect_events(process, input, effects);
@@ -275,7 +317,7 @@ impl World {
         events
     }
 
-    /// Refuses a machine that isn't there, and a process that doesn't run alone.
+    /// Checks that `machine` exists and is not just one process of a server.
     fn require_machine(&self, machine: Machine) -> Result<(), NotEnabled> {
         self.check_exists(machine)?;
         if let Machine::Process(process) = machine

@@ -1,18 +1,20 @@
-//! What can happen next.
+//! Lists the actions that are enabled in a state.
 
 use crate::protocol::{Cluster, ProcessId};
 
-use super::{Action, Envelope, Machine, ProcessRef, World};
+use super::{Action, ActionKind, Envelope, Machine, ProcessRef, World};
 
 impl World {
-    /// What can happen next, in a fixed order: deliver, drop, duplicate of each distinct message; elect, crash or
-    /// restart, resend, timeout of each process; the next request of the workload. [`World::apply`] accepts more:
-    /// any request, any partition, any rule.
+    /// Returns the enabled actions in a fixed order: those on messages, those of each process, and
+    /// the next request of the workload.
+    ///
+    /// [`World::apply`] accepts more than these: any request, partition or option change, for
+    /// example.
     pub fn enabled(&self) -> Vec<Action> {
         let mut actions = Vec::new();
         self.push_message_actions(&mut actions);
-        for (process, local) in self.processes() {
-            push_process_actions(self.cluster(), process, local, &mut actions);
+        for (process, state) in self.processes() {
+            push_process_actions(self.cluster(), process, state, &mut actions);
         }
         if let Some(next) = self.next_workload_request()
             && self.is_up(next.client.into())
@@ -22,7 +24,30 @@ impl World {
         actions
     }
 
-    /// The messages that can arrive now.
+    /// Returns the enabled actions of `kind`, in a fixed order.
+    ///
+    /// The only request listed is the workload's next one. Partitions and option changes are never
+    /// listed, because there are too many.
+    pub fn enabled_of_kind(&self, kind: ActionKind) -> Vec<Action> {
+        match kind {
+            ActionKind::Heal if self.partition.is_some() => vec![Action::Heal],
+            ActionKind::Ping => {
+                let mut leaders: Vec<_> = self.leaders.iter().collect();
+                leaders.retain(|leader| leader.up && leader.state.preempted_by.is_some());
+                let pings = leaders.iter().map(|leader| Action::Ping(leader.state.id));
+                pings.collect()
+            }
+            // Includes the machines that are up.
+            ActionKind::Restart => Machine::all(self.cluster()).map(Action::Restart).collect(),
+            _ => {
+                let mut actions = self.enabled();
+                actions.retain(|action| action.kind() == kind);
+                actions
+            }
+        }
+    }
+
+    /// Returns the messages that can be delivered now, once per copy.
     pub fn deliverable(&self) -> impl Iterator<Item = &Envelope> {
         let messages = self.network.all_copies();
         messages.filter(|envelope| self.can_deliver(envelope).is_ok())
@@ -41,17 +66,16 @@ impl World {
     }
 }
 
-/// What a process can do by itself: elect, crash or restart, resend, timeout. What a whole server does stands at its first
-/// process.
+/// Appends the actions of one process. Those of a server are listed with its first process.
 fn push_process_actions(
     cluster: Cluster,
     process: ProcessId,
-    local: ProcessRef<'_>,
+    state: ProcessRef<'_>,
     actions: &mut Vec<Action>,
 ) {
     let machine = Machine::hosting(process, cluster);
     let is_first = machine.processes().next() == Some(process);
-    if !local.is_up() {
+    if !state.is_up() {
         if is_first {
             actions.push(Action::Restart(machine));
         }
@@ -66,9 +90,9 @@ fn push_process_actions(
     if !matches!(process, ProcessId::Acceptor(_)) {
         actions.push(Action::Resend(process));
     }
-    if let ProcessRef::Leader(node) = local
-        && node.state.preempted_by.is_some()
+    if let ProcessRef::Leader(leader) = state
+        && leader.state.preempted_by.is_some()
     {
-        actions.push(Action::Timeout(node.state.id));
+        actions.push(Action::Timeout(leader.state.id));
     }
 }

@@ -1,4 +1,4 @@
-//! What happened in a step, in order.
+//! Events: the record of what happened in a step.
 
 use crate::protocol::{HandlerBranch, ProcessId};
 
@@ -7,35 +7,42 @@ use super::Envelope;
 /// One thing that happened in a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Event {
-    /// A process executed a rule of the protocol.
+    /// A process took a branch of a handler.
     Executed {
-        /// The process that did.
+        /// The process.
         process: ProcessId,
-        /// Which rule, with the values that its guard saw.
+        /// The branch, with the values that its guard tested.
         branch: HandlerBranch,
     },
-    /// The world around the protocol did something.
+    /// Something happened outside the protocol.
     Environment(EnvironmentEvent),
-    /// A message was put in flight by the process that handled the step.
+    /// A process sent a message.
     Sent(Envelope),
 }
 
-/// What the world around the protocol can do.
+/// A fault, a recovery, a timer or an option change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)]
 pub enum EnvironmentEvent {
+    /// A message was lost.
     Drop,
+    /// A message was duplicated.
     Duplicate,
+    /// This process crashed.
     Crash(ProcessId),
+    /// A process restarted.
     Restart,
+    /// The network was partitioned.
     Partition,
+    /// The partition healed.
     Heal,
+    /// A process's retransmission timer fired.
     Resend,
+    /// An option of the protocol changed.
     OptionChanged,
 }
 
 impl EnvironmentEvent {
-    /// The rule's id.
+    /// Returns a stable name, such as `world.drop`, in the style of [`HandlerBranch::id`].
     pub const fn id(self) -> &'static str {
         match self {
             Self::Drop => "world.drop",
@@ -51,19 +58,19 @@ impl EnvironmentEvent {
 }
 
 impl Event {
-    /// The rule of the protocol that was executed, with the values that its guard saw.
+    /// Returns the handler branch, if this event is one.
     pub const fn branch(&self) -> Option<&HandlerBranch> {
         match self {
-            Self::Executed { branch: reason, .. } => Some(reason),
+            Self::Executed { branch, .. } => Some(branch),
             _ => None,
         }
     }
 
-    /// The id of the rule that was executed; `None` for a message sent.
+    /// Returns the id of the handler branch or environment event, or `None` for a sent message.
     pub fn id(&self) -> Option<&'static str> {
         match self {
-            Self::Executed { branch: reason, .. } => Some(reason.id()),
-            Self::Environment(rule) => Some(rule.id()),
+            Self::Executed { branch, .. } => Some(branch.id()),
+            Self::Environment(event) => Some(event.id()),
             Self::Sent(_) => None,
         }
     }

@@ -1,5 +1,4 @@
-//! A process's fields, by the names that they have in the paper and on the slides: for narration, lessons and the page of all
-//! values. And which of them differ between two worlds.
+//! The variables of each process by name, for display and comparison.
 
 use std::fmt;
 
@@ -7,17 +6,18 @@ use crate::protocol::{Acceptor, Client, Leader, ProcessId, Replica};
 
 use super::{Field, FieldValue, ProcessRef, World};
 
-/// The fields of a process, in a fixed order, the first being `up`; empty if there is no such process.
+/// Returns the variables of `process` in a fixed order, starting with `up`. The result is empty if
+/// the process doesn't exist.
 pub fn process_fields(world: &World, process: ProcessId) -> Vec<Field> {
-    let own = match world.process(process) {
+    let role_fields = match world.process(process) {
         None => return Vec::new(),
-        Some(ProcessRef::Client(node)) => client_fields(&node.state),
-        Some(ProcessRef::Replica(node)) => replica_fields(&node.state),
-        Some(ProcessRef::Leader(node)) => leader_fields(&node.state),
-        Some(ProcessRef::Acceptor(node)) => acceptor_fields(&node.state),
+        Some(ProcessRef::Client(process)) => client_fields(&process.state),
+        Some(ProcessRef::Replica(process)) => replica_fields(&process.state),
+        Some(ProcessRef::Leader(process)) => leader_fields(&process.state),
+        Some(ProcessRef::Acceptor(process)) => acceptor_fields(&process.state),
     };
     let mut fields = vec![("up", FieldValue::Bool(world.is_up(process)))];
-    fields.extend(own);
+    fields.extend(role_fields);
     fields
 }
 
@@ -49,7 +49,6 @@ fn leader_fields(state: &Leader) -> Vec<Field> {
     }
     vec![
         ("active", FieldValue::Bool(state.active)),
-        // It has its first ballot from the start.
         ("ballot_num", state.ballot_num.into()),
         ("ran", FieldValue::Bool(state.has_scouted)),
         (
@@ -87,13 +86,16 @@ fn client_fields(state: &Client) -> Vec<Field> {
     ]
 }
 
-/// A field that differs, by the name that it has in the paper: `A0.ballot_num`.
+/// A variable that differs between two states. It is displayed as its name: `A0.ballot_num`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[allow(missing_docs)]
 pub struct FieldChange {
+    /// The process that has the variable.
     pub process: ProcessId,
+    /// The variable's name.
     pub field: &'static str,
+    /// The old value.
     pub before: FieldValue,
+    /// The new value.
     pub after: FieldValue,
 }
 
@@ -103,7 +105,7 @@ impl fmt::Display for FieldChange {
     }
 }
 
-/// The fields of processes that differ between two worlds of one cluster, in the fixed order of processes.
+/// Returns the variables that differ between two states of one cluster, in process order.
 pub fn changed_fields(before: &World, after: &World) -> Vec<FieldChange> {
     let mut changes = Vec::new();
     for process in after.cluster().processes() {
@@ -125,7 +127,7 @@ pub fn changed_fields(before: &World, after: &World) -> Vec<FieldChange> {
     changes
 }
 
-/// `A0, A1, A2`.
+/// Joins `items` with commas: `A0, A1, A2`.
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     let items = items.into_iter().map(|item| item.to_string());
     items.collect::<Vec<_>>().join(", ")

@@ -1,13 +1,13 @@
-//! How numbers and sentences are written, and ballots that may not be there.
+//! Formats counts, sentences and ballots.
 
 use std::fmt;
 
 use crate::protocol::Ballot;
 
-/// `1 step`, `12,345 steps`
-pub fn pluralize(number: impl fmt::Display, one: &str, many: &str) -> String {
+/// Formats a count with its noun and thousands separators: `1 step`, `12,345 steps`.
+pub fn pluralize(number: impl fmt::Display, singular: &str, plural: &str) -> String {
     let digits = number.to_string();
-    let unit = if digits == "1" { one } else { many };
+    let unit = if digits == "1" { singular } else { plural };
     let mut text = String::new();
     for (index, digit) in digits.chars().enumerate() {
         if index > 0 && (digits.len() - index).is_multiple_of(3) {
@@ -18,18 +18,18 @@ pub fn pluralize(number: impl fmt::Display, one: &str, many: &str) -> String {
     format!("{text} {unit}")
 }
 
-/// `a majority must accept` as a sentence: `A majority must accept.` A name such as `srv.3` stays as it is.
-pub fn sentence(words: &str) -> String {
-    let first_word = words.split(' ').next().unwrap_or_default();
+/// Capitalizes `clause` and appends a period. A leading name such as `srv.3` keeps its case.
+pub fn sentence(clause: &str) -> String {
+    let first_word = clause.split(' ').next().unwrap_or_default();
     let is_name = !first_word.chars().all(char::is_alphabetic);
-    let mut letters = words.chars();
+    let mut letters = clause.chars();
     match letters.next() {
         Some(first) if !is_name => format!("{}{}.", first.to_uppercase(), letters.as_str()),
-        _ => format!("{words}."),
+        _ => format!("{clause}."),
     }
 }
 
-/// A ballot, `0.1`; before the first one it is `0`, as on the slides.
+/// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
 pub fn ballot_num(ballot: Option<Ballot>) -> String {
     ballot.map_or_else(|| "0".to_owned(), |ballot| ballot.to_string())
 }
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sentence_does_not_change_the_name_that_it_begins_with() {
+    fn sentence_capitalizes_words_but_not_names() {
         assert_eq!(
             [sentence("srv.3 knows it"), sentence("nobody knows it")],
             ["srv.3 knows it.", "Nobody knows it."]

@@ -1,4 +1,4 @@
-//! What fails as a whole: a process that runs alone, or a server with its replica, its leader and its acceptor.
+//! Machines: the units of failure.
 
 use std::fmt;
 use std::str::FromStr;
@@ -7,17 +7,17 @@ use crate::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, Serve
 
 use super::ParseNameError;
 
-/// A machine of the cluster. All that runs on it fails and comes back together.
+/// A machine. All processes on it crash and restart together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Machine {
-    /// This process has a machine of its own.
+    /// A machine that runs a single process.
     Process(ProcessId),
-    /// Server `S0` runs `R0`, `L0` and `A0`.
+    /// A server that runs a replica, a leader and an acceptor: `S0` runs `R0`, `L0` and `A0`.
     Server(ServerId),
 }
 
 impl Machine {
-    /// The machine on which a process runs.
+    /// Returns the machine that `process` runs on.
     pub fn hosting(process: ProcessId, cluster: Cluster) -> Self {
         match process {
             ProcessId::Client(_) => Self::Process(process),
@@ -26,7 +26,7 @@ impl Machine {
         }
     }
 
-    /// All machines of a cluster: clients first, then the others in the order of their processes.
+    /// Returns the machines of `cluster`, in the order of their first processes.
     pub fn all(cluster: Cluster) -> impl Iterator<Item = Self> {
         let mut machines = Vec::new();
         for process in cluster.processes() {
@@ -38,20 +38,21 @@ impl Machine {
         machines.into_iter()
     }
 
-    /// What runs on it. The leader comes last: when it's back it may run for office at once, and its acceptor must hear it.
+    /// Returns the processes on this machine, in the order in which they restart. The leader is
+    /// last because it may start an election at once.
     pub fn processes(self) -> impl Iterator<Item = ProcessId> {
         let all = match self {
             Self::Process(process) => [Some(process), None, None],
-            Self::Server(ServerId(at)) => [
-                Some(ReplicaId(at).into()),
-                Some(AcceptorId(at).into()),
-                Some(LeaderId(at).into()),
+            Self::Server(ServerId(index)) => [
+                Some(ReplicaId(index).into()),
+                Some(AcceptorId(index).into()),
+                Some(LeaderId(index).into()),
             ],
         };
         all.into_iter().flatten()
     }
 
-    /// Whether a cluster has it.
+    /// Returns `true` if `cluster` has this process or server.
     pub fn exists_in(self, cluster: Cluster) -> bool {
         match self {
             Self::Process(process) => cluster.contains(process),
@@ -59,7 +60,7 @@ impl Machine {
         }
     }
 
-    /// Whether this process runs on it.
+    /// Returns `true` if `process` runs on this machine.
     pub fn hosts(self, process: ProcessId) -> bool {
         self.processes().any(|running| running == process)
     }

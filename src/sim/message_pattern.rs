@@ -1,13 +1,13 @@
-//! Messages as people write them: `p1a`, `p1a(0.0)`.
+//! Patterns that match messages, for use in predicates.
 
 use std::fmt;
 use std::str::FromStr;
 
 use crate::protocol::{Message, MessageKind};
 
-use super::message_tokens;
+use super::notation::{ParseNameError, message_tokens};
 
-/// Which messages are meant: all of a kind, `p1a`, or those that read like this one, `p1a(0.0)`.
+/// Matches either every message of a kind (`p1a`) or one with given fields (`p1a(0.0)`).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MessagePattern {
     kind: MessageKind,
@@ -15,7 +15,7 @@ pub struct MessagePattern {
 }
 
 impl MessagePattern {
-    /// Whether this message is meant.
+    /// Returns `true` if `message` matches. Spacing and punctuation are ignored.
     pub fn matches(&self, message: &Message) -> bool {
         if message.kind() != self.kind {
             return false;
@@ -32,19 +32,21 @@ impl fmt::Display for MessagePattern {
 }
 
 impl FromStr for MessagePattern {
-    type Err = ();
+    type Err = ParseNameError;
 
-    fn from_str(text: &str) -> Result<Self, ()> {
-        let (name, values) = text.split_once('(').unwrap_or((text, ")"));
-        let kind = name.trim().parse().map_err(|_| ())?;
-        if values.trim_end().ends_with(')') {
-            Ok(Self {
-                kind,
-                text: text.to_owned(),
-            })
-        } else {
-            Err(())
-        }
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let error = ParseNameError {
+            example: "p1a(0.0)",
+        };
+        let name = match text.split_once('(') {
+            None => text,
+            Some((name, fields)) if fields.trim_end().ends_with(')') => name,
+            Some(_) => return Err(error),
+        };
+        Ok(Self {
+            kind: name.trim().parse().map_err(|_| error)?,
+            text: text.to_owned(),
+        })
     }
 }
 
@@ -55,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_is_found_however_it_is_written() {
+    fn matching_ignores_spacing_and_brackets() {
         let ballot = Ballot {
             seqnum: 0,
             leader: LeaderId(1),
@@ -67,24 +69,23 @@ mod tests {
                 command: CommandId(0),
             },
         };
-        let fits = |written: &str| {
-            written
-                .parse::<MessagePattern>()
+        let matches = |text: &str| {
+            text.parse::<MessagePattern>()
                 .map(|pattern| pattern.matches(&message))
         };
-        for same in [
+        for equivalent in [
             "p2a",
             "p2a(0.1, 1, A)",
             "p2a(⟨0.1,1,A⟩)",
             " p2a ( 0.1 , 1, A ) ",
         ] {
-            assert_eq!(fits(same), Ok(true), "{same}");
+            assert_eq!(matches(equivalent), Ok(true), "{equivalent}");
         }
         for other in ["p2b", "p2a(0.1, 1, B)", "p2a(0.1)"] {
-            assert_eq!(fits(other), Ok(false), "{other}");
+            assert_eq!(matches(other), Ok(false), "{other}");
         }
-        for none in ["", "p3a", "p2a(0.1", "(p2a)"] {
-            assert_eq!(fits(none), Err(()), "{none}");
+        for invalid in ["", "p3a", "p2a(0.1", "(p2a)"] {
+            assert!(matches(invalid).is_err(), "{invalid}");
         }
     }
 }

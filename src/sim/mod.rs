@@ -1,10 +1,12 @@
-//! The cluster around the protocol: which processes are up, what is in flight, what can happen next and what then happens.
+//! The simulated cluster: processes, network, faults and invariants.
 //!
-//! [`World`] is the cluster, a plain value. A [`State`] is a world with its [`Past`]: what was ever voted and decided, and
-//! which invariants broke. [`World::enabled`] lists what can happen, in a fixed order; [`State::step`] makes one action
-//! happen, and everything else reads the [`Step`].
+//! A [`World`] holds the state of every process and the messages in flight. A [`State`] adds a
+//! [`Monitor`], which remembers all votes and decisions and checks the invariants.
+//! [`World::enabled`] lists the possible [`Action`]s, and [`State::step`] applies one and returns a
+//! [`Step`] that describes what happened.
 //!
-//! Architecture invariant: no clock, no I/O, no randomness and no user interface is known here.
+//! The simulation is deterministic: it does no I/O and reads no real clock, and its only randomness
+//! is the seeded [`rng::Rng`].
 
 mod action;
 mod apply;

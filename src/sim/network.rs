@@ -1,32 +1,36 @@
-//! The messages in flight: a sorted multiset. There is no age and no order between them: any may be next.
+//! The messages in flight. They have no age and no order: any of them may be delivered next.
 
-use std::collections::BTreeMap;
 use std::iter::repeat_n;
 use std::sync::Arc;
 
 use crate::protocol::{
-    AcceptorId, ClientId, Cluster, CommandId, LeaderId, Message, ProcessId, ReplicaId,
+    AcceptorId, ClientId, Cluster, CommandId, LeaderId, Message, ProcessId, ReplicaId, SharedMap,
 };
 
 use super::Machine;
 
-/// A message on its way.
+/// A message with its sender and receiver.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[allow(missing_docs)]
 pub struct Envelope {
+    /// The sender.
     pub from: ProcessId,
+    /// The receiver.
     pub to: ProcessId,
+    /// The message.
     pub message: Message,
 }
 
 impl Envelope {
-    /// Its two processes in their fixed order, whichever of them sent it: a question and its answer have the same.
+    /// Returns the sender and receiver in process order, so a request and its reply give the same
+    /// pair.
     pub fn endpoints(&self) -> (ProcessId, ProcessId) {
         (self.from.min(self.to), self.from.max(self.to))
     }
 
-    /// Where it stands between the boxes, sorted as the eye goes: in which column, at whose door, and the process at its other
-    /// end. It waits at its receiver's door; clients have none.
+    /// Returns a sort key for diagrams: the column, the process that the message is drawn next to,
+    /// and the process at the other end.
+    ///
+    /// A message is drawn next to its receiver, except that a response stays with its replica.
     pub fn display_order(&self) -> [ProcessId; 3] {
         let (left, right) = self.endpoints();
         let column = match right {
@@ -42,40 +46,38 @@ impl Envelope {
         }
     }
 
-    /// Whether it stays inside a machine. Then it can't be lost, doubled or cut off, and costs nothing.
+    /// Returns `true` if the message stays within one machine. Such a message is free, and can't be
+    /// dropped, duplicated or held by a partition.
     pub fn is_local(&self, cluster: Cluster) -> bool {
         Machine::hosting(self.from, cluster) == Machine::hosting(self.to, cluster)
     }
 }
 
-/// All messages in flight. Equal messages are interchangeable, so only their number is kept.
+/// The multiset of messages in flight. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Network {
-    /// Shared between worlds as long as it is the same.
-    copies: Arc<BTreeMap<Envelope, u32>>,
+    /// The keys are boxed to keep the tree nodes small, since every step copies some of them.
+    copies: SharedMap<Arc<Envelope>, u32>,
 }
 
 impl Network {
-    /// Puts one more copy in flight.
+    /// Adds one copy of `envelope`.
     pub fn add(&mut self, envelope: Envelope) {
-        let copies = Arc::make_mut(&mut self.copies).entry(envelope).or_default();
+        let copies = self.copies.entry(Arc::new(envelope)).or_default();
         *copies = copies.saturating_add(1);
     }
 
-    /// Takes one copy out; false if there was none.
+    /// Removes one copy of `envelope`. Returns `false` if there is none.
     pub fn remove_one(&mut self, envelope: &Envelope) -> bool {
-        let all = Arc::make_mut(&mut self.copies);
-        match all.get_mut(envelope) {
-            None => false,
-            Some(1) => all.remove(envelope).is_some(),
-            Some(copies) => {
-                *copies -= 1;
-                true
-            }
+        match self.copies(envelope) {
+            0 => return false,
+            1 => _ = self.copies.remove(envelope),
+            _ => self.copies[envelope] -= 1,
         }
+        true
     }
 
-    /// Whether a copy is in flight.
+    /// Returns `true` if at least one copy of `envelope` is in flight.
     pub fn contains(&self, envelope: &Envelope) -> bool {
         self.copies.contains_key(envelope)
     }
@@ -84,7 +86,7 @@ impl Network {
     pub fn get(&self, envelope: &Envelope) -> Option<&Envelope> {
         self.copies
             .get_key_value(envelope)
-            .map(|(stored, _)| stored)
+            .map(|(stored, _)| stored.as_ref())
     }
 
     /// Returns the number of copies of `envelope` in flight.
@@ -92,19 +94,19 @@ impl Network {
         self.copies.get(envelope).copied().unwrap_or(0)
     }
 
-    /// The distinct messages with how many copies of each, in order.
+    /// Returns the distinct messages in sorted order, each with its number of copies.
     pub fn distinct(&self) -> impl ExactSizeIterator<Item = (&Envelope, u32)> {
         let copies = self.copies.iter();
-        copies.map(|(envelope, copies)| (envelope, *copies))
+        copies.map(|(envelope, copies)| (envelope.as_ref(), *copies))
     }
 
-    /// Every message, equal ones as often as they are in flight.
+    /// Returns the messages in sorted order, once per copy.
     pub fn all_copies(&self) -> impl Iterator<Item = &Envelope> {
         let copies = self.copies.iter();
-        copies.flat_map(|(envelope, copies)| repeat_n(envelope, *copies as usize))
+        copies.flat_map(|(envelope, copies)| repeat_n(envelope.as_ref(), *copies as usize))
     }
 
-    /// The distinct messages from this process, in order.
+    /// Like [`Self::distinct`], but only for the messages sent by `from`.
     pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = (&Envelope, u32)> {
         let first = Envelope {
             from,
@@ -115,12 +117,12 @@ impl Network {
         };
         let copies = self.copies.range(first..);
         copies
-            .map(|(envelope, copies)| (envelope, *copies))
+            .map(|(envelope, copies)| (envelope.as_ref(), *copies))
             .take_while(move |(envelope, _)| envelope.from == from)
     }
 
-    /// Keeps only the messages for which this holds.
+    /// Removes all copies of the messages for which `keep` returns `false`.
     pub fn retain(&mut self, mut keep: impl FnMut(&Envelope) -> bool) {
-        Arc::make_mut(&mut self.copies).retain(|envelope, _| keep(envelope));
+        self.copies.retain(|envelope, _| keep(envelope));
     }
 }

@@ -1,4 +1,4 @@
-//! A network in which links are cut.
+//! Network partitions.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -8,18 +8,20 @@ use crate::protocol::ProcessId;
 
 use super::Machine;
 
-/// The links that are cut: between two machines, the smaller one first, nothing gets through either way.
+/// A non-empty set of cut links. A cut link holds messages in both directions.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Partition {
+    /// The smaller machine of each pair comes first.
     cut_links: BTreeSet<(Machine, Machine)>,
 }
 
-/// Groups of machines that can't reach each other.
+/// Disjoint groups of machines that can't reach one another.
 pub type PartitionGroups = Vec<BTreeSet<Machine>>;
 
 impl Partition {
-    /// A partition into these groups; their order does not matter. `None` if a machine is in two of them, a group is
-    /// empty, or there are fewer than two.
+    /// Creates a partition that cuts every link between different `groups`.
+    ///
+    /// Returns `None` if there are fewer than two groups, a group is empty, or two groups overlap.
     pub fn new(groups: impl IntoIterator<Item = BTreeSet<Machine>>) -> Option<Self> {
         let mut links = BTreeSet::new();
         let mut earlier: BTreeSet<Machine> = BTreeSet::new();
@@ -38,14 +40,14 @@ impl Partition {
         Some(Self { cut_links: links })
     }
 
-    /// All links that are cut in one of the two.
+    /// Returns the partition that also cuts the links of `other`.
     #[must_use]
     pub fn union(mut self, other: &Self) -> Self {
         self.cut_links.extend(&other.cut_links);
         self
     }
 
-    /// The links that are still cut once the other ones are whole again, if any.
+    /// Restores the links that `other` cuts. Returns `None` if no cut link remains.
     pub fn difference(&self, other: &Self) -> Option<Self> {
         let links = &self.cut_links - &other.cut_links;
         if links.is_empty() {
@@ -54,12 +56,12 @@ impl Partition {
         Some(Self { cut_links: links })
     }
 
-    /// Whether all links are cut that the other one cuts.
+    /// Returns `true` if this partition cuts every link that `other` cuts.
     pub fn is_superset(&self, other: &Self) -> bool {
         other.cut_links.is_subset(&self.cut_links)
     }
 
-    /// Whether messages between these two get through.
+    /// Returns `true` if the link between `a` and `b` is not cut.
     pub fn connects(&self, a: ProcessId, b: ProcessId) -> bool {
         let is_between = |one: &Machine, other: &Machine| one.hosts(a) && other.hosts(b);
         !self
@@ -68,7 +70,7 @@ impl Partition {
             .any(|(one, other)| is_between(one, other) || is_between(other, one))
     }
 
-    /// All machines that can't reach another one.
+    /// Returns the machines that have at least one cut link.
     pub fn machines(&self) -> BTreeSet<Machine> {
         self.cut_links
             .iter()
@@ -76,17 +78,17 @@ impl Partition {
             .collect()
     }
 
-    /// Whom a machine can't reach.
     fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
         let mut all = self.machines();
         all.retain(|other| self.cut_links.contains(&link(machine, *other)));
         all
     }
 
-    /// The groups that can't reach each other, the largest first. None if only single links are cut.
+    /// Returns the groups, largest first, or no groups if one grouping can't describe the cut
+    /// links.
     pub fn groups_by_size(&self) -> PartitionGroups {
-        let cuts = self.groupings();
-        let [groups] = &cuts[..] else {
+        let groupings = self.groupings();
+        let [groups] = &groupings[..] else {
             return Vec::new();
         };
         let mut groups = groups.clone();
@@ -94,38 +96,41 @@ impl Partition {
         groups
     }
 
-    /// The fewest cuts that make it up: mostly one, between groups. Links that were cut one by one can need several.
+    /// Returns groupings that together cut exactly these links.
+    ///
+    /// Usually there is one. Links that were cut one at a time may need several, chosen greedily.
     pub fn groupings(&self) -> Vec<PartitionGroups> {
-        let mut cuts = Vec::new();
+        let mut groupings = Vec::new();
         let mut rest = Some(self.clone());
-        while let Some(left) = rest {
-            let groups = left.largest_grouping();
-            rest = Self::new(groups.clone()).and_then(|cut| left.difference(&cut));
-            cuts.push(groups);
+        while let Some(remaining) = rest {
+            let groups = remaining.largest_grouping();
+            rest = Self::new(groups.clone()).and_then(|cut| remaining.difference(&cut));
+            groupings.push(groups);
         }
-        cuts
+        groupings
     }
 
-    /// The groups into which it cuts the network. If it can't be said in groups, the two that separate the most links.
+    /// Returns the grouping that equals this partition, or else two groups that cover many of its
+    /// links.
     fn largest_grouping(&self) -> PartitionGroups {
         let machines = self.machines();
-        // Machines that can't reach the same ones belong together.
-        let alike: BTreeSet<BTreeSet<Machine>> = machines
+        // Machines that are cut off from the same machines form a group.
+        let groups: BTreeSet<BTreeSet<Machine>> = machines
             .iter()
             .map(|machine| {
-                let apart = self.unreachable_from(*machine);
-                &machines - &apart
+                let unreachable = self.unreachable_from(*machine);
+                &machines - &unreachable
             })
             .collect();
-        if Self::new(alike.clone()).as_ref() == Some(self) {
-            return alike.into_iter().collect();
+        if Self::new(groups.clone()).as_ref() == Some(self) {
+            return groups.into_iter().collect();
         }
         let pairs = machines.iter().map(|machine| {
             let others = self.unreachable_from(*machine);
             let group = machines
                 .iter()
                 .copied()
-                .filter(|like| others.is_subset(&self.unreachable_from(*like)))
+                .filter(|candidate| others.is_subset(&self.unreachable_from(*candidate)))
                 .collect();
             vec![group, others]
         });
@@ -135,16 +140,15 @@ impl Partition {
     }
 }
 
-/// The link between two machines.
 fn link(one: Machine, other: Machine) -> (Machine, Machine) {
     (one.min(other), one.max(other))
 }
 
 impl fmt::Display for Partition {
-    /// The groups as the action language writes them: `A0 L0 | A1 A2`, and after a comma the next cut.
+    /// Formats the groupings as in the action language, separated by commas: `A0 L0 | A1 A2`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let cuts: Vec<String> = self.groupings().iter().map(format_groups).collect();
-        f.write_str(&cuts.join(", "))
+        let groupings: Vec<String> = self.groupings().iter().map(format_groups).collect();
+        f.write_str(&groupings.join(", "))
     }
 }
 
@@ -172,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn links_add_up_and_are_mended_one_by_one() {
+    fn links_can_be_cut_and_restored_individually() {
         let both = cut("L0 | A0").union(&cut("L1 | A2"));
         assert_eq!(both.groupings().len(), 2);
         let other = both.difference(&cut("L0 | A0")).unwrap();
@@ -181,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn links_that_make_groups_are_told_as_groups() {
+    fn links_that_form_groups_need_only_one_grouping() {
         assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).groupings().len(), 1);
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
         let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));

@@ -1,4 +1,4 @@
-//! Questions about a state: goals of lessons, and what a search looks for. One type for all.
+//! Predicates on states, used as the goals of lessons and searches.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,148 +10,147 @@ use crate::protocol::{
 use super::predicate_args::{BallotNum, CountBound, MentionsMachines, Pattern};
 use super::{Envelope, History, Machine, MessagePattern, ProcessRef, SetupError, State, World};
 
-/// A part of a state. A predicate without parts holds in a state if it holds of any such thing there.
+/// A part of a state. An atomic predicate holds in a state if it holds for any part.
 #[derive(Clone, Copy, Debug)]
 enum StatePart<'a> {
     Process(ProcessId, ProcessRef<'a>),
     Message(&'a Envelope),
-    /// What was ever voted and sent.
     History(&'a History),
 }
 
-/// A predicate, as the program lists it.
+/// The name and parameters of a kind of predicate, for help texts.
 #[derive(Clone, Copy, Debug)]
 pub struct PredicateSignature {
-    /// What it begins with: `Chosen`.
+    /// The name, such as `Chosen`.
     pub name: &'static str,
-    /// When it holds, in a sentence.
+    /// A sentence that says when the predicate holds.
     pub description: &'static str,
-    /// What each of its places is called.
+    /// The names of the parameters.
     pub parameters: &'static [&'static str],
 }
 
-/// Makes everything that lists the predicates from one list: name, what it asks for, and when it holds.
-/// `tests/doubt.rs` asks random questions with each predicate.
+/// Generates [`Predicate`] from one list of names, parameters and conditions. The doc comment of
+/// each entry is also its [`PredicateSignature::description`].
 macro_rules! predicates {
-    ($($(#[doc = $about:literal])+ $name:ident($($place:ident: $type:ty),+) { $($fact:pat => $holds:expr,)* })+) => {
-        /// A question about a state.
+    ($($(#[doc = $description:literal])+ $name:ident($($parameter:ident: $type:ty),+) { $($part:pat => $holds:expr,)* })+) => {
+        /// A condition on a [`State`].
         #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-        pub enum Predicate { $($(#[doc = $about])+ $name($($type),+)),+ }
+        pub enum Predicate { $($(#[doc = $description])+ $name($($type),+)),+ }
 
         impl Predicate {
-            /// All predicates.
+            /// The signature of every kind of predicate.
             pub const FORMS: &[PredicateSignature] = &[$(PredicateSignature {
                 name: stringify!($name),
-                description: concat!($($about),+),
-                parameters: &[$(stringify!($place)),+],
+                description: concat!($($description),+),
+                parameters: &[$(stringify!($parameter)),+],
             }),+];
 
-            /// Whether a predicate without parts holds of this.
+            /// Evaluates an atomic predicate on one part of a state.
             #[allow(unused_variables, clippy::match_single_binding)]
-            fn holds_of(&self, fact: StatePart<'_>) -> bool {
+            fn holds_for(&self, part: StatePart<'_>) -> bool {
                 use StatePart::{History, Message, Process};
                 use ProcessRef::{Acceptor, Client, Leader, Replica};
-                match self { $(Self::$name($($place),+) => match fact { $($fact => $holds,)* _ => false }),+ }
+                match self { $(Self::$name($($parameter),+) => match part { $($part => $holds,)* _ => false }),+ }
             }
         }
 
         impl MentionsMachines for Predicate {
             fn machines(&self) -> Vec<Machine> {
-                match self { $(Self::$name($($place),+) => [$($place.machines()),+].concat()),+ }
+                match self { $(Self::$name($($parameter),+) => [$($parameter.machines()),+].concat()),+ }
             }
         }
     };
 }
 
 predicates! {
-    /// The leader leads: a majority has promised, and no refusal or restart has stopped it since.
+    /// The leader is active: its ballot was adopted, and it has not been preempted or restarted
+    /// since.
     Active(leader: Pattern<LeaderId>) {
-        Process(_, Leader(node)) => leader.matches(&node.state.id) && node.state.active,
+        Process(_, Leader(found)) => leader.matches(&found.state.id) && found.state.active,
     }
-    /// A majority has accepted the command for the slot, under one ballot, now or before.
+    /// A quorum has accepted the command for the slot in one ballot, now or earlier.
     Chosen(slot: Pattern<Slot>, command: Pattern<CommandId>) {
         History(history) => was_chosen(history, slot, command),
     }
-    /// The replica knows that the slot has this command.
+    /// The replica has learned this decision for the slot.
     Decided(replica: Pattern<ReplicaId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(_, Replica(node)) => replica.matches(&node.state.id) && has_entry(&node.state.decisions, slot, command),
+        Process(_, Replica(found)) => replica.matches(&found.state.id) && has_entry(&found.state.decisions, slot, command),
     }
-    /// A client has the answer to this command.
+    /// A client has received a response to the command.
     Answered(command: Pattern<CommandId>) {
-        Process(_, Client(node)) => node.state.responses.keys().any(|what| command.matches(what)),
+        Process(_, Client(found)) => found.state.responses.keys().any(|answered| command.matches(answered)),
     }
-    /// The acceptor has accepted this command for this slot, in this ballot.
+    /// The acceptor has accepted the command for the slot in the ballot.
     Accepted(acceptor: Pattern<AcceptorId>, ballot: Pattern<Ballot>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(ProcessId::Acceptor(id), Acceptor(node)) => {
-            let fits = |vote: &PValue| {
+        Process(ProcessId::Acceptor(id), Acceptor(found)) => {
+            let is_match = |vote: &PValue| {
                 ballot.matches(&vote.ballot) && slot.matches(&vote.slot) && command.matches(&vote.command)
             };
-            acceptor.matches(&id) && node.state.accepted.iter().any(fits)
+            acceptor.matches(&id) && found.state.accepted.iter().any(is_match)
         },
     }
-    /// The leader or replica proposes this command for this slot.
+    /// The leader or replica has this proposal for the slot.
     Proposal(leader_or_replica: Pattern<ProcessId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(id, Leader(node)) => leader_or_replica.matches(&id) && has_entry(&node.state.proposals, slot, command),
-        Process(id, Replica(node)) => leader_or_replica.matches(&id) && has_entry(&node.state.proposals, slot, command),
+        Process(id, Leader(found)) => leader_or_replica.matches(&id) && has_entry(&found.state.proposals, slot, command),
+        Process(id, Replica(found)) => leader_or_replica.matches(&id) && has_entry(&found.state.proposals, slot, command),
     }
-    /// The leader or acceptor has this `ballot_num`. That of an acceptor is "0" until it has promised one.
+    /// The leader or acceptor has this `ballot_num`. An acceptor starts with "0".
     BallotNum(leader_or_acceptor: Pattern<ProcessId>, ballot_num: Pattern<BallotNum>) {
-        Process(id, Leader(node)) => {
-            leader_or_acceptor.matches(&id) && ballot_num.matches(&BallotNum(Some(node.state.ballot_num)))
+        Process(id, Leader(found)) => {
+            leader_or_acceptor.matches(&id) && ballot_num.matches(&BallotNum(Some(found.state.ballot_num)))
         },
-        Process(id, Acceptor(node)) => {
-            leader_or_acceptor.matches(&id) && ballot_num.matches(&BallotNum(node.state.ballot_num))
+        Process(id, Acceptor(found)) => {
+            leader_or_acceptor.matches(&id) && ballot_num.matches(&BallotNum(found.state.ballot_num))
         },
     }
-    /// The leader waits for promises.
+    /// The leader has a scout that is waiting for p1b replies.
     Scouting(leader: Pattern<LeaderId>) {
-        Process(_, Leader(node)) => leader.matches(&node.state.id) && !node.state.scouts.is_empty(),
+        Process(_, Leader(found)) => leader.matches(&found.state.id) && !found.state.scouts.is_empty(),
     }
-    /// The replica has this `slot_out`: it has performed all slots below.
+    /// The replica has this `slot_out`, so it has performed all earlier slots.
     SlotOut(replica: Pattern<ReplicaId>, slot: Pattern<Slot>) {
-        Process(_, Replica(node)) => replica.matches(&node.state.id) && slot.matches(&node.state.slot_out),
+        Process(_, Replica(found)) => replica.matches(&found.state.id) && slot.matches(&found.state.slot_out),
     }
-    /// The replica has stored this value under this key.
+    /// The replica's key-value store has this value for the key.
     App(replica: Pattern<ReplicaId>, key: Pattern<String>, value: Pattern<String>) {
-        Process(_, Replica(node)) => {
-            let fits = |(at, stored): (&String, &String)| key.matches(at) && value.matches(stored);
-            replica.matches(&node.state.id) && node.state.app.iter().any(fits)
+        Process(_, Replica(found)) => {
+            let is_match = |(stored_key, stored_value): (&String, &String)| key.matches(stored_key) && value.matches(stored_value);
+            replica.matches(&found.state.id) && found.state.app.iter().any(is_match)
         },
     }
-    /// A message of this kind, "p1a", or this message, "p1a(0.0)", is in flight.
+    /// A message of this kind ("p1a"), or this exact message ("p1a(0.0)"), is in flight.
     InFlight(message: Pattern<MessagePattern>) {
         Message(envelope) => match message {
             Pattern::Any => true,
             Pattern::Exact(wanted) => wanted.matches(&envelope.message),
         },
     }
-    /// A message to this process is in flight.
+    /// A message to the process is in flight.
     InFlightTo(process: Pattern<ProcessId>) {
         Message(envelope) => process.matches(&envelope.to),
     }
-    /// So many messages of this kind were sent: AtLeast(2), AtMost(2) or Exactly(2).
+    /// The number of messages of this kind sent so far is AtLeast(n), AtMost(n) or Exactly(n).
     Sent(message: Pattern<MessageKind>, times: CountBound) {
         History(history) => {
             let kinds = MessageKind::ALL.iter().filter(|kind| message.matches(kind));
             times.matches(kinds.map(|kind| history.sent(*kind)).sum())
         },
     }
-    /// The process or the server is up.
+    /// The process or server is up.
     Up(process_or_server: Pattern<Machine>) {
-        Process(process, local) => local.is_up() && match process_or_server {
+        Process(process, found) => found.is_up() && match process_or_server {
             Pattern::Any => true,
             Pattern::Exact(machine) => machine.hosts(process),
         },
     }
-    /// All of these hold.
+    /// All of the predicates hold.
     All(predicates: Vec<Predicate>) {}
-    /// At least one of these holds.
+    /// At least one of the predicates holds.
     Any(predicates: Vec<Predicate>) {}
-    /// This doesn't hold.
+    /// The predicate does not hold.
     Not(predicate: Box<Predicate>) {}
 }
 
-/// Whether a slot has a command.
 fn has_entry(
     slots: &SharedMap<Slot, CommandId>,
     slot: &Pattern<Slot>,
@@ -161,7 +160,6 @@ fn has_entry(
     slots.any(|(known, decided)| slot.matches(known) && command.matches(decided))
 }
 
-/// Whether a slot was ever given a command.
 fn was_chosen(history: &History, slot: &Pattern<Slot>, command: &Pattern<CommandId>) -> bool {
     for known in history.slots() {
         let mut chosen = history.chosen(known);
@@ -185,14 +183,18 @@ impl MentionsMachines for Box<Predicate> {
 }
 
 impl Predicate {
-    /// Refuses a predicate that names a process which this cluster doesn't have.
+    /// Checks that every process and server named in this predicate exists in `world`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] for the first one that does not.
     pub fn check_processes_exist(&self, world: &World) -> Result<(), SetupError> {
         self.machines()
             .into_iter()
             .try_for_each(|machine| world.check_exists(machine))
     }
 
-    /// Whether it holds in this state.
+    /// Returns `true` if this predicate holds in `state`.
     pub fn holds(&self, state: &State) -> bool {
         match self {
             Self::Not(inner) => !inner.holds(state),
@@ -202,18 +204,17 @@ impl Predicate {
         }
     }
 
-    /// Whether a predicate without parts holds of a process, of a message, or of the past.
     fn holds_for_any_part(&self, state: &State) -> bool {
-        for (process, local) in state.world.processes() {
-            if self.holds_of(StatePart::Process(process, local)) {
+        for (process, found) in state.world.processes() {
+            if self.holds_for(StatePart::Process(process, found)) {
                 return true;
             }
         }
         for (envelope, _) in state.world.network().distinct() {
-            if self.holds_of(StatePart::Message(envelope)) {
+            if self.holds_for(StatePart::Message(envelope)) {
                 return true;
             }
         }
-        self.holds_of(StatePart::History(state.history()))
+        self.holds_for(StatePart::History(state.history()))
     }
 }

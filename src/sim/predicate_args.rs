@@ -1,4 +1,4 @@
-//! What a predicate names: processes, ballots, slots, commands, messages.
+//! The arguments of a [`Predicate`](super::Predicate), and their RON syntax.
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,18 +13,17 @@ use crate::protocol::{
 
 use super::{Machine, MessagePattern, ParseNameError, format};
 
-/// One of several, or any (written `_`).
+/// A specific value, or the wildcard `_`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Pattern<T> {
-    /// Any will do.
+    /// Matches every value.
     Any,
-    /// This one.
+    /// Matches only this value.
     Exact(T),
 }
 
-/// What a place of a predicate names.
+/// An argument that may name machines, which must exist in the cluster.
 pub(super) trait MentionsMachines {
-    /// The machines, each of which must exist.
     fn machines(&self) -> Vec<Machine> {
         Vec::new()
     }
@@ -34,8 +33,8 @@ impl MentionsMachines for CountBound {}
 
 impl<T: PredicateArg> MentionsMachines for Pattern<T> {
     fn machines(&self) -> Vec<Machine> {
-        if let Self::Exact(this) = self {
-            this.machine().into_iter().collect()
+        if let Self::Exact(expected) = self {
+            expected.machine().into_iter().collect()
         } else {
             Vec::new()
         }
@@ -43,24 +42,26 @@ impl<T: PredicateArg> MentionsMachines for Pattern<T> {
 }
 
 impl<T: PartialEq> Pattern<T> {
-    pub(super) fn matches(&self, one: &T) -> bool {
+    pub(super) fn matches(&self, value: &T) -> bool {
         match self {
             Self::Any => true,
-            Self::Exact(this) => this == one,
+            Self::Exact(expected) => expected == value,
         }
     }
 }
 
-/// How often.
+/// A condition on a count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[allow(missing_docs)]
 pub enum CountBound {
+    /// The count is this number or more.
     AtLeast(u64),
+    /// The count is this number or less.
     AtMost(u64),
+    /// The count is this number.
     Exactly(u64),
 }
 
-/// A `ballot_num` that may be none yet, written `0`.
+/// A `ballot_num`. `None` is the paper's ⊥, written `0`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BallotNum(pub Option<Ballot>);
 
@@ -85,24 +86,28 @@ impl fmt::Display for BallotNum {
 impl CountBound {
     pub(super) const fn matches(self, count: u64) -> bool {
         match self {
-            Self::AtLeast(least) => count >= least,
-            Self::AtMost(most) => count <= most,
+            Self::AtLeast(min) => count >= min,
+            Self::AtMost(max) => count <= max,
             Self::Exactly(exactly) => count == exactly,
         }
     }
 }
 
-/// What can stand in a place of a predicate.
+/// A type that can appear in a [`Pattern`].
 pub trait PredicateArg: FromStr + fmt::Display {
-    /// What is expected there, with an example.
+    /// A description with an example, for error messages.
     const EXPECTED: &'static str;
 
-    /// The machine that it names.
+    /// Returns the machine that this value names, if any.
     fn machine(&self) -> Option<Machine> {
         None
     }
 
-    /// As it is written in a file: in quotes.
+    /// Serializes this value, by default as a string.
+    ///
+    /// # Errors
+    ///
+    /// Passes on the errors of `serializer`.
     fn serialize_arg<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }
@@ -147,18 +152,16 @@ impl<T: PredicateArg> Serialize for Pattern<T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Any => serializer.serialize_unit_struct("_"),
-            Self::Exact(this) => this.serialize_arg(serializer),
+            Self::Exact(expected) => expected.serialize_arg(serializer),
         }
     }
 }
 
 impl<'de, T: PredicateArg> Deserialize<'de> for Pattern<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let written = <&RawValue>::deserialize(deserializer)?.trim();
-        // Names need no quotes.
-        let text = written
-            .into_rust()
-            .unwrap_or_else(|_| written.get_ron().to_owned());
+        let raw = <&RawValue>::deserialize(deserializer)?.trim();
+        // The quotes around a name are optional.
+        let text = raw.into_rust().unwrap_or_else(|_| raw.get_ron().to_owned());
         if text == "_" {
             return Ok(Self::Any);
         }

@@ -1,4 +1,4 @@
-//! One process handles one input.
+//! A process in the simulation, and how it handles one input.
 
 use std::sync::Arc;
 
@@ -9,12 +9,13 @@ use crate::protocol::{
 
 use super::{Envelope, EnvironmentEvent, Event};
 
-/// A process with its state, up or down. A process that is down keeps only what is in stable storage.
+/// A role's state, and whether the process is up. While it is down, it holds only what is in stable
+/// storage.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[allow(missing_docs)]
 pub struct Process<T> {
+    /// Whether the process is running.
     pub up: bool,
-    /// Shared between worlds as long as it is the same: a step changes one process, and worlds are kept by the thousand.
+    /// The role's variables. States share them until the process takes a step.
     pub state: Arc<T>,
 }
 
@@ -24,27 +25,27 @@ impl<T: Clone> Process<T> {
     }
 }
 
-/// What can come to a process in one step.
+/// The input that a process handles in one step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProcessInput<'a> {
     /// A message arrives.
     Receive {
         /// The sender.
         from: ProcessId,
-        /// What it says.
+        /// The message.
         message: &'a Message,
     },
-    /// A client asks for this command.
+    /// A client submits or retries this command.
     Request(CommandId),
-    /// A leader runs for office.
+    /// A leader starts phase 1.
     StartElection,
-    /// A leader asks its rival whether it is still there.
+    /// A leader pings the leaders that it monitors.
     Ping,
-    /// The process goes down.
+    /// The process crashes.
     Crash,
-    /// The process comes back, or crashes and comes back.
+    /// The process restarts, after crashing if it is up.
     Restart,
-    /// The process sends again what was not answered.
+    /// The process retransmits its unanswered messages.
     Resend,
 }
 
@@ -118,35 +119,39 @@ pub(super) fn handle_input<R: Driven>(
     }
 }
 
-/// Adopted and preempted go from one part of a leader to another: handled at once, in the order sent.
+/// Lets a leader handle the `adopted` and `preempted` messages of its own threads at once, in
+/// order.
 fn deliver_local_messages<R: Role>(role: &mut R, ctx: &Context, effects: &mut Effects) {
-    while let Some(at) = effects
+    while let Some(index) = effects
         .sent
         .iter()
         .position(|(_, message)| message.is_local())
     {
-        let (to, message) = effects.sent.remove(at);
+        let (to, message) = effects.sent.remove(index);
         role.handle(ctx, to, &message, effects);
     }
 }
 
-/// What happened in a step, in order: what the world did, the reasons, what was sent.
+/// Returns the events of one input: the environment's event, the handler branches, then the sent
+/// messages.
 pub(super) fn collect_events(
     process: ProcessId,
     input: &ProcessInput<'_>,
     effects: Effects,
 ) -> Vec<Event> {
-    let of_world = match input {
+    let environment = match input {
         ProcessInput::Crash => Some(EnvironmentEvent::Crash(process)),
         ProcessInput::Restart => Some(EnvironmentEvent::Restart),
         ProcessInput::Resend => Some(EnvironmentEvent::Resend),
         _ => None,
     };
-    let mut events: Vec<_> = of_world.map(Event::Environment).into_iter().collect();
-    events.extend(effects.branches.into_iter().map(|reason| Event::Executed {
-        process,
-        branch: reason,
-    }));
+    let mut events: Vec<_> = environment.map(Event::Environment).into_iter().collect();
+    events.extend(
+        effects
+            .branches
+            .into_iter()
+            .map(|branch| Event::Executed { process, branch }),
+    );
     let envelope = |(to, message)| {
         Event::Sent(Envelope {
             from: process,
@@ -158,75 +163,82 @@ pub(super) fn collect_events(
     events
 }
 
-/// The state of one process, by itself.
+/// An owned process of any role.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[allow(missing_docs)]
 pub enum AnyProcess {
+    /// A client.
     Client(Process<Client>),
+    /// A replica.
     Replica(Process<Replica>),
+    /// A leader.
     Leader(Process<Leader>),
+    /// An acceptor.
     Acceptor(Process<Acceptor>),
 }
 
-/// The state of one process, to be looked at.
+/// A borrowed process of any role.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)]
 pub enum ProcessRef<'a> {
+    /// A client.
     Client(&'a Process<Client>),
+    /// A replica.
     Replica(&'a Process<Replica>),
+    /// A leader.
     Leader(&'a Process<Leader>),
+    /// An acceptor.
     Acceptor(&'a Process<Acceptor>),
 }
 
 impl AnyProcess {
-    /// To be looked at.
+    /// Borrows this process.
     pub fn as_ref(&self) -> ProcessRef<'_> {
         match self {
-            Self::Client(node) => ProcessRef::Client(node),
-            Self::Replica(node) => ProcessRef::Replica(node),
-            Self::Leader(node) => ProcessRef::Leader(node),
-            Self::Acceptor(node) => ProcessRef::Acceptor(node),
+            Self::Client(process) => ProcessRef::Client(process),
+            Self::Replica(process) => ProcessRef::Replica(process),
+            Self::Leader(process) => ProcessRef::Leader(process),
+            Self::Acceptor(process) => ProcessRef::Acceptor(process),
         }
     }
 
-    /// The process handles one input: its state afterwards, and what happened.
+    /// Lets a copy of this process, whose id is `id`, handle `input`. Returns the copy and the
+    /// events.
     #[must_use]
     pub fn handle(
         &self,
         ctx: &Context,
-        process: ProcessId,
+        id: ProcessId,
         input: &ProcessInput<'_>,
     ) -> (Self, Vec<Event>) {
         let mut after = self.clone();
         let mut effects = Effects::default();
         match &mut after {
-            Self::Client(node) => handle_input(node, ctx, input, &mut effects),
-            Self::Replica(node) => handle_input(node, ctx, input, &mut effects),
-            Self::Leader(node) => handle_input(node, ctx, input, &mut effects),
-            Self::Acceptor(node) => handle_input(node, ctx, input, &mut effects),
+            Self::Client(process) => handle_input(process, ctx, input, &mut effects),
+            Self::Replica(process) => handle_input(process, ctx, input, &mut effects),
+            Self::Leader(process) => handle_input(process, ctx, input, &mut effects),
+            Self::Acceptor(process) => handle_input(process, ctx, input, &mut effects),
         }
-        (after, collect_events(process, input, effects))
+        (after, collect_events(id, input, effects))
     }
 }
 
 impl ProcessRef<'_> {
-    /// A copy to keep.
+    /// Returns an owned copy, which shares the role's state.
     pub fn to_owned(self) -> AnyProcess {
         match self {
-            Self::Client(node) => AnyProcess::Client(node.clone()),
-            Self::Replica(node) => AnyProcess::Replica(node.clone()),
-            Self::Leader(node) => AnyProcess::Leader(node.clone()),
-            Self::Acceptor(node) => AnyProcess::Acceptor(node.clone()),
+            Self::Client(process) => AnyProcess::Client(process.clone()),
+            Self::Replica(process) => AnyProcess::Replica(process.clone()),
+            Self::Leader(process) => AnyProcess::Leader(process.clone()),
+            Self::Acceptor(process) => AnyProcess::Acceptor(process.clone()),
         }
     }
 
-    /// Whether the process is up.
+    /// Returns `true` if the process is running.
     pub fn is_up(self) -> bool {
         match self {
-            Self::Client(node) => node.up,
-            Self::Replica(node) => node.up,
-            Self::Leader(node) => node.up,
-            Self::Acceptor(node) => node.up,
+            Self::Client(process) => process.up,
+            Self::Replica(process) => process.up,
+            Self::Leader(process) => process.up,
+            Self::Acceptor(process) => process.up,
         }
     }
 }

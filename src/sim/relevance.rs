@@ -1,4 +1,4 @@
-//! What a message can still change.
+//! Determines whether delivering a message would have any effect.
 
 use std::sync::Arc;
 
@@ -6,19 +6,20 @@ use crate::protocol::{Message, Slot};
 
 use super::{AnyProcess, Envelope, Event, ProcessInput, ProcessRef, World};
 
-/// When a message changes something.
+/// Whether delivering a message would have an effect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Relevance {
-    /// If it arrives now.
+    /// It would have an effect now.
     Live,
-    /// Not now: the acceptor hasn't promised its ballot yet, or the replica doesn't know the slot yet.
+    /// It may have an effect later: the acceptor has not adopted its ballot yet, or the replica
+    /// does not know the slot's decision yet.
     Early,
-    /// It comes too late, unless its receiver fails and forgets something.
+    /// It has no effect, and normally never will unless a crash makes a process forget something.
     Stale,
 }
 
 impl World {
-    /// When a message changes something.
+    /// Returns the relevance of `envelope`, by simulating its delivery and that of the replies.
     pub fn relevance_of(&self, envelope: &Envelope) -> Relevance {
         if !self.has_no_effect(envelope) {
             Relevance::Live
@@ -29,20 +30,18 @@ impl World {
         }
     }
 
-    /// Whether its receiver can't do anything with it yet.
     fn is_early(&self, envelope: &Envelope) -> bool {
         match (self.process(envelope.to), &envelope.message) {
-            (Some(ProcessRef::Acceptor(node)), Message::P2a { pvalue }) => {
-                node.state.ballot_num < Some(pvalue.ballot)
+            (Some(ProcessRef::Acceptor(found)), Message::P2a { pvalue }) => {
+                found.state.ballot_num < Some(pvalue.ballot)
             }
-            (Some(ProcessRef::Replica(node)), Message::Learn { slot }) => {
-                !node.state.decisions.contains_key(slot)
+            (Some(ProcessRef::Replica(found)), Message::Learn { slot }) => {
+                !found.state.decisions.contains_key(slot)
             }
             _ => false,
         }
     }
 
-    /// What a message would make of its receiver, and what would happen.
     fn simulate_delivery(
         &self,
         receiver: ProcessRef<'_>,
@@ -57,14 +56,16 @@ impl World {
             .handle(self.context(), envelope.to, &input)
     }
 
-    /// Whether a message can't change anything if it arrives now: its receiver stays as it is, and whatever it answers is
-    /// useless, too. A refusal that stops a leader is of use, and so is what leads to one.
+    /// Returns `true` if delivering `envelope` now would leave its receiver unchanged, and the same
+    /// is true of every reply.
+    ///
+    /// A request that is rejected does have an effect if the rejection would preempt its leader.
     pub fn has_no_effect(&self, envelope: &Envelope) -> bool {
         match (self.process(envelope.to), &envelope.message) {
             (None, _) => true,
             (_, Message::Propose { slot, .. }) if self.is_decided_at_all_replicas(*slot) => true,
-            // What a leader makes of a pong is a matter of time, which its state doesn't have.
-            (Some(ProcessRef::Leader(node)), Message::Pong { ballot }) => !node
+            // A pong only resets a timer, which is not part of the leader's state.
+            (Some(ProcessRef::Leader(found)), Message::Pong { ballot }) => !found
                 .state
                 .monitored_ballots(self.context())
                 .contains(ballot),
@@ -78,25 +79,24 @@ impl World {
         }
     }
 
-    /// Whether every replica knows the decision of this slot.
     fn is_decided_at_all_replicas(&self, slot: Slot) -> bool {
         let mut replicas = self.replicas.iter();
-        replicas.all(|node| node.state.decisions.contains_key(&slot))
+        replicas.all(|found| found.state.decisions.contains_key(&slot))
     }
 
-    /// Whether nothing comes of what happened.
     fn event_has_no_effect(&self, event: &Event) -> bool {
         match event {
-            Event::Sent(answer) => self.has_no_effect(answer),
+            Event::Sent(reply) => self.has_no_effect(reply),
             _ => true,
         }
     }
 }
 
-/// A scout of an older ballot can't get its leader elected any more, so what it counts is of no use.
+/// Removes the scouts of a leader's earlier ballots. They can no longer make it active, so their
+/// progress doesn't count as an effect.
 fn without_old_scouts(mut process: AnyProcess) -> AnyProcess {
-    if let AnyProcess::Leader(node) = &mut process {
-        let leader = Arc::make_mut(&mut node.state);
+    if let AnyProcess::Leader(found) = &mut process {
+        let leader = Arc::make_mut(&mut found.state);
         leader
             .scouts
             .retain(|ballot, _| *ballot >= leader.ballot_num);

@@ -1,25 +1,27 @@
-//! Seeded randomness: the same seed means the same run, for years. `SplitMix64` (Steele, Lea, Flood 2014), written here
-//! because a library may change its stream from one version to the next.
+//! A seeded random number generator: `SplitMix64` (Steele, Lea and Flood, 2014).
+//!
+//! It is implemented here because a seed must produce the same run in every version of Paxoscope,
+//! and a library may change its output between releases.
 
-/// A stream of random numbers from a seed.
+/// A deterministic random number generator. Not suitable for cryptography.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Rng {
     state: u64,
 }
 
 impl Rng {
-    /// The stream of this seed.
+    /// Creates a generator from `seed`.
     pub const fn new(seed: u64) -> Self {
         Self { state: seed }
     }
 
-    /// The stream of this word: it's hashed as FNV-1a.
-    pub fn from_text(word: &str) -> Self {
+    /// Creates a generator seeded with the FNV-1a hash of `text`.
+    pub fn from_text(text: &str) -> Self {
         let add = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3);
-        Self::new(word.bytes().fold(0xCBF2_9CE4_8422_2325, add))
+        Self::new(text.bytes().fold(0xCBF2_9CE4_8422_2325, add))
     }
 
-    /// The next number.
+    /// Returns the next 64 random bits.
     pub fn next_u64(&mut self) -> u64 {
         self.state = self.state.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut mixed = self.state;
@@ -28,15 +30,15 @@ impl Rng {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below `bound`; 0 if there is none.
+    /// Returns a number in `0..bound`, or 0 if `bound` is 0.
     pub fn below(&mut self, bound: usize) -> usize {
         let bound = bound as u64;
         self.next_u64().checked_rem(bound).unwrap_or(0) as usize
     }
 
-    /// One of them; `None` if there are none.
-    pub fn pick<'a, T>(&mut self, from: &'a [T]) -> Option<&'a T> {
-        from.get(self.below(from.len()))
+    /// Returns a random element of `items`, or `None` if it is empty.
+    pub fn pick<'a, T>(&mut self, items: &'a [T]) -> Option<&'a T> {
+        items.get(self.below(items.len()))
     }
 }
 
@@ -45,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_seed_means_the_same_stream_for_ever() {
+    fn output_matches_the_reference_implementation() {
         // The published test vector of SplitMix64 for seed 1234567.
         let mut rng = Rng::new(1_234_567);
         let first: Vec<_> = std::iter::repeat_with(|| rng.next_u64()).take(3).collect();

@@ -1,4 +1,4 @@
-//! A moment of a run, and the step to the next one.
+//! A state of a run, and the step from one state to the next.
 
 use std::sync::Arc;
 
@@ -9,28 +9,29 @@ use super::{
     Action, ClientRequest, Envelope, Event, History, Monitor, NotEnabled, Setup, SetupError, World,
 };
 
-/// A moment of a run: the cluster, and what is remembered of how it got there.
+/// A state of a run: the cluster, and what has been observed on the way to it. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[allow(missing_docs)]
 pub struct State {
+    /// The processes and the network.
     pub world: World,
+    /// The history of the run and its invariant violations.
     pub monitor: Arc<Monitor>,
 }
 
-/// The only thing that happens: an action leads from one state to the next.
+/// A transition between two states.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Step {
-    /// The state before it.
+    /// The state before the step.
     pub before: State,
-    /// What was done.
+    /// The action that was applied.
     pub action: Action,
-    /// What happened, in order.
+    /// The events, in order.
     pub events: Vec<Event>,
-    /// The state after it.
+    /// The resulting state.
     pub after: State,
 }
 
-/// A cluster of which nothing is remembered.
+/// Treats the world as the initial state of a run, with no history.
 impl From<World> for State {
     fn from(world: World) -> Self {
         Self {
@@ -41,12 +42,23 @@ impl From<World> for State {
 }
 
 impl State {
-    /// The state before step 1. It fails if there can be no such cluster.
+    /// Returns the initial state of `setup`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
     pub fn new(setup: &Setup) -> Result<Self, SetupError> {
         World::new(setup).map(Self::from)
     }
 
-    /// Takes a step from here. An action that is not possible is refused with why.
+    /// Applies `action` to a copy of this state and returns the resulting [`Step`].
+    ///
+    /// An invariant violation is not an error: it is recorded in the new state's monitor.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied, for example because it delivers a
+    /// message that is not in flight.
     pub fn step(&self, action: Action) -> Result<Step, NotEnabled> {
         let mut after = self.clone();
         let events = after.apply(&action)?;
@@ -56,13 +68,19 @@ impl State {
             events,
             after,
         };
-        // A rule that is off may have changed nothing.
+        // An enabled bug may not have affected this step.
         Arc::make_mut(&mut step.after.monitor).followed_correct_paxos =
             self.monitor.followed_correct_paxos && step.replay_without_bugs().is_none();
         Ok(step)
     }
 
-    /// The same for whoever needs no state twice: this state becomes the next one.
+    /// Applies `action` in place, checks the invariants, and returns the events in order.
+    ///
+    /// Use [`Self::step`] if you also need the previous state.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied. The state is then unchanged.
     pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
         let before = self.world.clone();
         let events = self.world.apply(action)?;
@@ -70,15 +88,24 @@ impl State {
         Ok(events)
     }
 
-    /// The same for searches and runs by chance, which take millions of steps: what was accepted and decided is remembered, and
-    /// no invariant is judged.
+    /// Applies `action` in place without checking invariants.
+    ///
+    /// This is the fast path for searches and random walks. It still updates the [`History`], so
+    /// goals about chosen and decided commands can be evaluated.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied. The state is then unchanged.
     pub fn apply_unmonitored(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
         let events = self.world.apply(action)?;
         Arc::make_mut(&mut self.monitor).record_unchecked(&events);
         Ok(events)
     }
 
-    /// Whether a slot has got two commands.
+    /// Returns `true` if agreement is violated in any slot.
+    ///
+    /// That is, two different commands were chosen or two were decided (D2), or two replicas hold
+    /// different decisions (the paper's invariant R1).
     pub fn violates_agreement(&self) -> bool {
         InvariantCheck {
             world: &self.world,
@@ -87,7 +114,7 @@ impl State {
         .violates_agreement()
     }
 
-    /// The same state with these requests ahead: what a search may request.
+    /// Replaces the remaining workload, from which searches take their requests, with `requests`.
     #[must_use]
     pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
         (self.world.workload, self.world.requests_issued) = (Arc::new(requests), 0);
@@ -101,14 +128,14 @@ impl State {
         commands + in_flight + self.history().size()
     }
 
-    /// What was ever accepted and decided up to here.
+    /// Returns the votes and decisions up to this state.
     pub fn history(&self) -> &History {
         self.monitor.history()
     }
 }
 
 impl Step {
-    /// The leader that handles a message in it, before and after.
+    /// If the action concerns a message to a leader, returns that leader before and after the step.
     pub fn leader_before_and_after(&self) -> Option<[&Leader; 2]> {
         let ProcessId::Leader(id) = self.action.message()?.to else {
             return None;
@@ -119,7 +146,8 @@ impl Step {
         ])
     }
 
-    /// The same step with all rules of Paxos in; `None` if it is no different.
+    /// Returns the step that correct Paxos would take from the same state, or `None` if it is no
+    /// different or the action is not enabled there.
     pub fn replay_without_bugs(&self) -> Option<Self> {
         let mut before = self.before.clone();
         let context = Arc::make_mut(&mut before.world.context);
@@ -128,24 +156,25 @@ impl Step {
         }
         context.config.bugs.clear();
         context.config.stable = StableField::ALL.into();
-        // Those that promise don't always share an acceptor with those that accept: any majorities do.
+        // The quorums don't intersect, so fall back to majorities.
         if !context.is_correct_paxos() {
             (context.config.phase1_quorum, context.config.phase2_quorum) = (None, None);
         }
-        let right = before.step(self.action.clone()).ok()?;
-        let [right_world, world] = [&right, self].map(|step| step.after.world.without_reports());
-        let is_same = right.branches().eq(self.branches())
-            && right.sent().eq(self.sent())
-            && right_world.processes().eq(world.processes());
-        (!is_same).then_some(right)
+        let correct = before.step(self.action.clone()).ok()?;
+        let [correct_world, world] =
+            [&correct, self].map(|step| step.after.world.without_reports());
+        let is_same = correct.branches().eq(self.branches())
+            && correct.sent().eq(self.sent())
+            && correct_world.processes().eq(world.processes());
+        (!is_same).then_some(correct)
     }
 
-    /// The rules of the protocol that ran in it, in order.
+    /// Returns the handler branches that ran, in order.
     pub fn branches(&self) -> impl Iterator<Item = &HandlerBranch> {
         self.events.iter().filter_map(Event::branch)
     }
 
-    /// The messages that were sent in it, in order.
+    /// Returns the messages that were sent, in order.
     pub fn sent(&self) -> impl Iterator<Item = &Envelope> {
         self.events.iter().filter_map(|event| match event {
             Event::Sent(envelope) => Some(envelope),
@@ -153,9 +182,11 @@ impl Step {
         })
     }
 
-    /// The ballot of the election that a leader started in it.
+    /// Returns the ballot for which a leader started phase 1 in this step, if any.
+    ///
+    /// The ballot has not been adopted yet, and may never be.
     pub(crate) fn started_election(&self) -> Option<Ballot> {
-        self.branches().find_map(|reason| match reason {
+        self.branches().find_map(|branch| match branch {
             HandlerBranch::SpawnScout { ballot } => Some(*ballot),
             _ => None,
         })

@@ -109,10 +109,7 @@ impl RunTree {
             return Ok(());
         }
         if self.node(self.current).size > MAX_RUN_SIZE {
-            return Err(NotEnabled::RunIsFull {
-                steps: self.step_number(),
-                commands: self.world().context().commands.len(),
-            });
+            return Err(NotEnabled::RunIsFull(self.step_number()));
         }
         let step = self.state().step(action)?;
         self.push_step(Arc::new(step));
