@@ -35,6 +35,7 @@ mod relevance;
 pub mod rng;
 mod step;
 mod substitution;
+mod timed;
 mod workload;
 mod world;
 
@@ -61,5 +62,8 @@ pub(crate) use recovery::recovery_action;
 pub use relevance::Relevance;
 pub use step::{State, Step};
 pub use substitution::Substitution;
+pub use timed::{
+    BackOff, Clock, FailureDetector, InvalidTiming, Metrics, Simulation, TimeMark, TimingSettings,
+};
 pub use workload::{Workload, next_request};
 pub use world::{ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, World};

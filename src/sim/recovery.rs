@@ -80,7 +80,7 @@ pub(super) fn current_leader<'a>(world: &'a World, leaders: &[LeaderId]) -> Opti
         .max_by_key(|leader| leader.ballot_num)
 }
 
-fn is_before_first_election(world: &World) -> bool {
+pub(super) fn is_before_first_election(world: &World) -> bool {
     let mut leaders = world.leaders().iter();
     leaders.all(|node| node.up && !node.state.has_scouted)
 }

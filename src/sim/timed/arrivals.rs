@@ -1,0 +1,110 @@
+//! When each message in flight arrives, and whether it is lost on the way.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use crate::sim::rng::Rng;
+use crate::sim::{Action, Envelope, Machine, World};
+
+use super::settings::TimingSettings;
+
+/// Every message crosses the network in some time, or a run could go on without time passing.
+const MIN_DELAY: Duration = Duration::from_millis(1);
+
+#[derive(Clone, Debug)]
+struct Arrival {
+    envelope: Envelope,
+    is_lost: bool,
+}
+
+/// One entry for each copy of each message in flight.
+#[derive(Clone, Debug)]
+pub(super) struct Arrivals {
+    /// Keyed by arrival time, then by the order of sending.
+    queue: OrdMap<(Duration, u64), Arc<Arrival>>,
+    sent: u64,
+    rng: Rng,
+}
+
+impl Arrivals {
+    pub(super) fn new(seed: u64) -> Self {
+        Self {
+            queue: OrdMap::new(),
+            sent: 0,
+            rng: Rng::new(seed),
+        }
+    }
+
+    pub(super) fn reseed(&mut self, seed: u64) {
+        self.rng = Rng::new(seed);
+    }
+
+    /// Draws the fate of a message sent at `now`. Within a machine it arrives at once.
+    pub(super) fn add(
+        &mut self,
+        envelope: &Envelope,
+        now: Duration,
+        settings: &TimingSettings,
+        world: &World,
+    ) {
+        let (delay, is_lost) = if envelope.is_local(world.cluster()) {
+            (Duration::ZERO, false)
+        } else {
+            let is_lost = self.rng.below(100) < usize::from(settings.loss_percent);
+            (self.draw_delay(envelope, settings), is_lost)
+        };
+        let envelope = envelope.clone();
+        let arrival = Arc::new(Arrival { envelope, is_lost });
+        self.queue.insert((now + delay, self.sent), arrival);
+        self.sent += 1;
+    }
+
+    fn draw_delay(&mut self, envelope: &Envelope, settings: &TimingSettings) -> Duration {
+        let spread = 2 * settings.jitter.as_millis() as usize;
+        let extra = Duration::from_millis(self.rng.below(spread + 1) as u64);
+        let delay = (settings.delay.saturating_sub(settings.jitter) + extra).max(MIN_DELAY);
+        let is_endpoint = |node: &Machine| node.hosts(envelope.from) || node.hosts(envelope.to);
+        if settings.slow.iter().any(is_endpoint) {
+            return delay * TimingSettings::SLOWDOWN;
+        }
+        delay
+    }
+
+    /// Removes the earliest copy of `envelope`. In a scheduled step, that is the first entry.
+    pub(super) fn remove(&mut self, envelope: &Envelope) {
+        if let Some(key) = self.earliest_key(envelope) {
+            self.queue.remove(&key);
+        }
+    }
+
+    /// Removes the messages that were lost inside a machine when it crashed.
+    pub(super) fn retain_in_flight(&mut self, world: &World) {
+        for (key, arrival) in &self.queue.clone() {
+            if !world.network().contains(&arrival.envelope) {
+                self.queue.remove(key);
+            }
+        }
+    }
+
+    pub(super) fn time_of(&self, envelope: &Envelope) -> Option<Duration> {
+        self.earliest_key(envelope).map(|(time, _)| time)
+    }
+
+    fn earliest_key(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
+        let mut entries = self.queue.iter();
+        let (key, _) = entries.find(|(_, arrival)| arrival.envelope == *envelope)?;
+        Some(*key)
+    }
+
+    /// Returns the next arrival. A message that meets a crashed node or a cut link is dropped.
+    pub(super) fn next(&self, world: &World) -> Option<(Duration, Action)> {
+        let ((time, _), arrival) = self.queue.get_min()?;
+        let envelope = arrival.envelope.clone();
+        if arrival.is_lost || world.can_deliver(&envelope).is_err() {
+            return Some((*time, Action::Drop(envelope)));
+        }
+        Some((*time, Action::Deliver(envelope)))
+    }
+}

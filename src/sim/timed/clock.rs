@@ -1,0 +1,221 @@
+//! The virtual clock and its timers.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use imbl::OrdSet;
+
+use crate::protocol::{LeaderId, ProcessId};
+use crate::sim::recovery::is_before_first_election;
+use crate::sim::workload::{clients_in_turn, next_op};
+use crate::sim::{Action, Envelope, Event, Machine, World};
+
+use super::arrivals::Arrivals;
+use super::failure_detector::{FailureDetector, FailureDetectors};
+use super::metrics::Metrics;
+use super::retransmission::{Retransmissions, retry_action};
+use super::settings::{InvalidTiming, TimingSettings, whole_millis};
+
+/// The virtual time, timers and metrics that belong to one state of a run.
+///
+/// A clock is a function of its settings and of the timed steps that it has observed, whether it
+/// scheduled them or not. Cloning it takes constant time, so every state can keep its own.
+#[derive(Clone, Debug)]
+pub struct Clock {
+    now: Duration,
+    settings: Arc<TimingSettings>,
+    /// The leaders that have yet to run for office at startup, as in Figure 7.
+    starting: OrdSet<LeaderId>,
+    arrivals: Arrivals,
+    detectors: FailureDetectors,
+    retransmissions: Retransmissions,
+    metrics: Metrics,
+}
+
+impl Clock {
+    /// Starts a clock at time zero. The messages in flight in `world` count as just sent. If there
+    /// has been no election yet, all leaders run for office.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    pub fn new(settings: TimingSettings, world: &World) -> Result<Self, InvalidTiming> {
+        settings.validate()?;
+        let mut clock = Self {
+            now: Duration::ZERO,
+            starting: OrdSet::new(),
+            arrivals: Arrivals::new(settings.seed),
+            detectors: FailureDetectors::default(),
+            retransmissions: Retransmissions::default(),
+            metrics: Metrics::default(),
+            settings: Arc::new(settings),
+        };
+        if is_before_first_election(world) {
+            clock.starting = world.cluster().leaders().collect();
+        }
+        for envelope in world.network().all_copies() {
+            clock.schedule_arrival(envelope, world);
+        }
+        for process in world.cluster().processes() {
+            clock.sync_timers(process, world);
+        }
+        Ok(clock)
+    }
+
+    /// Returns this clock with other settings. Messages in flight keep their arrival times. A new
+    /// back-off policy or base timeout restarts the countdowns and the metrics.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    pub fn with_settings(
+        &self,
+        settings: TimingSettings,
+        world: &World,
+    ) -> Result<Self, InvalidTiming> {
+        settings.validate()?;
+        let old = &self.settings;
+        let mut clock = self.clone();
+        if settings.seed != old.seed {
+            clock.arrivals.reseed(settings.seed);
+        }
+        if (settings.back_off, settings.timeout) != (old.back_off, old.timeout) {
+            clock.metrics.restart(self.now);
+            for leader in world.cluster().leaders() {
+                clock.detectors.reset(leader);
+                clock.detectors.sync(leader, self.now, world);
+            }
+        }
+        clock.settings = Arc::new(settings);
+        Ok(clock)
+    }
+
+    /// Returns the time of the last step.
+    pub fn now(&self) -> Duration {
+        self.now
+    }
+
+    /// Returns the settings in effect.
+    pub fn settings(&self) -> &TimingSettings {
+        &self.settings
+    }
+
+    /// Returns the measurements so far.
+    pub fn metrics(&self) -> &Metrics {
+        &self.metrics
+    }
+
+    /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if
+    /// it is not in flight.
+    pub fn arrival_time(&self, envelope: &Envelope) -> Option<Duration> {
+        self.arrivals.time_of(envelope)
+    }
+
+    /// Returns the failure detector of `leader`, or `None` if it is active, scouting or crashed.
+    pub fn failure_detector(&self, leader: LeaderId) -> Option<FailureDetector> {
+        self.detectors.get(leader, &self.settings)
+    }
+
+    /// Returns the current timeout of `leader`. Only AIMD makes it differ from the base timeout.
+    pub fn timeout_of(&self, leader: LeaderId) -> Duration {
+        self.detectors.timeout_of(leader, &self.settings)
+    }
+
+    /// Returns the action that is due next in `world`, and its time. Returns `None` if nothing will
+    /// ever happen.
+    ///
+    /// `world` must be the result of the last step that this clock observed.
+    pub fn next_action(&self, world: &World) -> Option<(Duration, Action)> {
+        if let Some(action) = self.immediate_action(world) {
+            return Some((self.now, action));
+        }
+        let arrival = self.arrivals.next(world);
+        let detection = self.detectors.next(world, &self.settings);
+        let events = arrival.into_iter().chain(detection);
+        let event = events.min_by_key(|(time, _)| self.now.max(*time));
+        let retry = self
+            .retransmissions
+            .next(self.settings.retransmission_interval())
+            .filter(|(due, _)| event.as_ref().is_none_or(|(time, _)| due < time))
+            .map(|(due, process)| (due, retry_action(world, process)));
+        let (time, action) = retry.or(event)?;
+        Some((self.now.max(time), action))
+    }
+
+    /// Returns a startup election, or the next command of a client that is not waiting for one.
+    fn immediate_action(&self, world: &World) -> Option<Action> {
+        if let Some(&leader) = self.starting.get_min() {
+            return Some(Action::StartElection(leader));
+        }
+        let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
+        let client = clients_in_turn(world).find(|&client| is_ready(client.into()))?;
+        Some(Action::Request(client, next_op(world)))
+    }
+
+    /// Returns the time at which a step requested for `time` takes place: rounded down to whole
+    /// milliseconds, and never in the past.
+    pub fn step_time(&self, time: Duration) -> Duration {
+        self.now.max(whole_millis(time))
+    }
+
+    /// Advances to `time` and takes in a step, in which `action` caused `events` and led to `world`.
+    pub fn observe(&mut self, time: Duration, action: &Action, events: &[Event], world: &World) {
+        self.now = self.step_time(time);
+        self.metrics.observe(self.now, action, events, world);
+        self.observe_action(action, world);
+        for event in events {
+            match event {
+                Event::Sent(envelope) => self.schedule_arrival(envelope, world),
+                Event::Executed {
+                    process: ProcessId::Leader(leader),
+                    branch,
+                } => self
+                    .detectors
+                    .observe_branch(*leader, branch, self.now, &self.settings),
+                _ => {}
+            }
+        }
+        for process in action.involved_processes() {
+            self.sync_timers(process, world);
+        }
+    }
+
+    fn observe_action(&mut self, action: &Action, world: &World) {
+        match action {
+            Action::Deliver(envelope) | Action::Drop(envelope) => self.arrivals.remove(envelope),
+            Action::Duplicate(envelope) => self.schedule_arrival(envelope, world),
+            Action::Crash(machine) | Action::Restart(machine) => self.reset_timers(*machine, world),
+            Action::Ping(leader) => self.detectors.observe_ping(*leader, self.now),
+            Action::Resend(process) => self.retransmissions.reset(*process),
+            Action::Request(client, _) | Action::RetryRequest(client, _) => {
+                self.retransmissions.reset((*client).into());
+            }
+            _ => {}
+        }
+    }
+
+    fn schedule_arrival(&mut self, envelope: &Envelope, world: &World) {
+        self.arrivals.add(envelope, self.now, &self.settings, world);
+    }
+
+    fn reset_timers(&mut self, machine: Machine, world: &World) {
+        self.arrivals.retain_in_flight(world);
+        for process in machine.processes() {
+            self.retransmissions.reset(process);
+            if let ProcessId::Leader(leader) = process {
+                self.detectors.reset(leader);
+            }
+        }
+    }
+
+    fn sync_timers(&mut self, process: ProcessId, world: &World) {
+        self.retransmissions.sync(process, self.now, world);
+        let ProcessId::Leader(leader) = process else {
+            return;
+        };
+        self.detectors.sync(leader, self.now, world);
+        if !world.is_up(process) || world.leader_state(leader).has_scouted {
+            self.starting.remove(&leader);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+//! Pings, timeouts and back-off (section 3 of the paper).
+
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use crate::protocol::{Ballot, HandlerBranch, LeaderId, Slot};
+use crate::sim::{Action, World};
+
+use super::settings::{BackOff, TimingSettings};
+
+/// The additive decrease of an AIMD timeout, per command chosen.
+const AIMD_DECREASE: Duration = Duration::from_millis(100);
+
+/// The limit of an AIMD timeout, as a multiple of the base timeout.
+const MAX_AIMD_FACTOR: u32 = 64;
+
+/// The failure detector of a passive leader.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FailureDetector {
+    /// The leader that it pings, or `None` if it knows no rival and pings all its peers.
+    pub rival: Option<LeaderId>,
+    /// The number of times that it has pinged since the last pong.
+    pub unanswered_pings: u32,
+    /// The full length of the countdown.
+    pub timeout: Duration,
+    /// The time at which it starts an election, unless a pong arrives first.
+    pub deadline: Duration,
+}
+
+impl FailureDetector {
+    /// Returns the remaining length of the countdown at time `now`.
+    pub fn time_left(&self, now: Duration) -> Duration {
+        self.deadline.saturating_sub(now)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Watch {
+    rival: Option<Ballot>,
+    unanswered_pings: u32,
+    /// The time of the last pong, or else the time at which the watch began.
+    last_heard: Duration,
+    last_ping: Option<Duration>,
+}
+
+/// The failure detectors of all leaders.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FailureDetectors {
+    /// Has an entry for each leader that is up and neither active nor scouting.
+    watches: OrdMap<LeaderId, Watch>,
+    /// The timeouts that AIMD has changed.
+    timeouts: OrdMap<LeaderId, Duration>,
+    /// A new leader repeats phase 2 for all slots up to here, which does not count as progress.
+    last_chosen: Option<Slot>,
+}
+
+impl FailureDetectors {
+    pub(super) fn timeout_of(&self, leader: LeaderId, settings: &TimingSettings) -> Duration {
+        self.timeouts
+            .get(&leader)
+            .copied()
+            .unwrap_or(settings.timeout)
+    }
+
+    pub(super) fn get(
+        &self,
+        leader: LeaderId,
+        settings: &TimingSettings,
+    ) -> Option<FailureDetector> {
+        let watch = self.watches.get(&leader)?;
+        let timeout = match (settings.back_off, watch.rival) {
+            (BackOff::AtOnce, Some(_)) => Duration::ZERO,
+            _ => self.timeout_of(leader, settings),
+        };
+        Some(FailureDetector {
+            rival: watch.rival.map(|ballot| ballot.leader),
+            unanswered_pings: watch.unanswered_pings,
+            timeout,
+            deadline: watch.last_heard + timeout,
+        })
+    }
+
+    /// Returns the earliest ping or timeout.
+    pub(super) fn next(
+        &self,
+        world: &World,
+        settings: &TimingSettings,
+    ) -> Option<(Duration, Action)> {
+        let events = self.watches.iter().filter_map(|(&leader, watch)| {
+            let deadline = self.get(leader, settings)?.deadline;
+            let monitored = world
+                .leader_state(leader)
+                .monitored_ballots(world.context());
+            if monitored.is_empty() {
+                return Some((deadline, Action::StartElection(leader)));
+            }
+            let next_ping = watch.last_ping.map(|time| time + settings.ping_interval);
+            let next_ping = next_ping.unwrap_or(watch.last_heard);
+            if next_ping < deadline {
+                return Some((next_ping, Action::Ping(leader)));
+            }
+            Some((deadline, Action::Timeout(leader)))
+        });
+        events.min_by_key(|(time, _)| *time)
+    }
+
+    /// Starts, redirects or ends the watch of `leader` to match its state.
+    pub(super) fn sync(&mut self, leader: LeaderId, now: Duration, world: &World) {
+        let state = world.leader_state(leader);
+        let watched = self.watches.get(&leader).map(|watch| watch.rival);
+        if !world.is_up(leader.into()) || state.is_leading() {
+            if watched.is_some() {
+                self.watches.remove(&leader);
+            }
+        } else if watched != Some(state.preempted_by) {
+            let watch = Watch {
+                rival: state.preempted_by,
+                unanswered_pings: 0,
+                last_heard: now,
+                last_ping: None,
+            };
+            self.watches.insert(leader, watch);
+        }
+    }
+
+    /// Forgets the volatile state of a leader that crashes or restarts.
+    pub(super) fn reset(&mut self, leader: LeaderId) {
+        self.watches.remove(&leader);
+        self.timeouts.remove(&leader);
+    }
+
+    pub(super) fn observe_ping(&mut self, leader: LeaderId, now: Duration) {
+        if let Some(watch) = self.watches.get_mut(&leader) {
+            watch.unanswered_pings += 1;
+            watch.last_ping = Some(now);
+        }
+    }
+
+    /// Takes in a branch that `leader` executed. Call this before [`Self::sync`].
+    pub(super) fn observe_branch(
+        &mut self,
+        leader: LeaderId,
+        branch: &HandlerBranch,
+        now: Duration,
+        settings: &TimingSettings,
+    ) {
+        let is_aimd = settings.back_off == BackOff::Aimd;
+        let timeout = self.timeout_of(leader, settings);
+        match *branch {
+            HandlerBranch::PongReceived { ballot, rival }
+                if rival.is_none_or(|it| it == ballot) =>
+            {
+                if let Some(watch) = self.watches.get_mut(&leader) {
+                    watch.unanswered_pings = 0;
+                    watch.last_heard = now;
+                }
+            }
+            HandlerBranch::Preempted { .. } if is_aimd && !self.has_rival(leader) => {
+                let limit = settings.timeout * MAX_AIMD_FACTOR;
+                self.timeouts.insert(leader, limit.min(timeout * 2));
+            }
+            HandlerBranch::P2bQuorum { pvalue } if Some(pvalue.slot) > self.last_chosen => {
+                self.last_chosen = Some(pvalue.slot);
+                if timeout > settings.timeout {
+                    let shorter = timeout.saturating_sub(AIMD_DECREASE);
+                    self.timeouts.insert(leader, shorter.max(settings.timeout));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn has_rival(&self, leader: LeaderId) -> bool {
+        self.watches
+            .get(&leader)
+            .is_some_and(|watch| watch.rival.is_some())
+    }
+}

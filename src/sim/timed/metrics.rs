@@ -1,0 +1,217 @@
+//! Throughput, latency and cost of a timed run.
+
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use crate::protocol::{Ballot, CommandId, HandlerBranch, Message};
+use crate::sim::{Action, Envelope, Event, Machine, World};
+
+/// The shortest interval over which throughput is averaged.
+const SMOOTHING: Duration = Duration::from_millis(500);
+
+/// An event to mark on the time axis.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimeMark {
+    /// A leader spawned a scout for this ballot.
+    Election(Ballot),
+    /// A node crashed.
+    Crash(Machine),
+    /// A node restarted.
+    Restart(Machine),
+    /// The network was partitioned.
+    Partition,
+    /// The network was healed.
+    Heal,
+}
+
+/// Measurements since the clock started, or since the back-off policy last changed.
+///
+/// A command is complete when its client receives the first response. Methods that take `now`
+/// accept any time from that of the last step on, so a screen can animate between steps.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Metrics {
+    started: Duration,
+    /// The submission time of each command that is not yet complete.
+    submitted: OrdMap<CommandId, Duration>,
+    /// For each time at which a command completed, the number of commands completed by then.
+    completed: OrdMap<Duration, u32>,
+    /// The number of commands with each latency.
+    latencies: OrdMap<Duration, u32>,
+    longest_gap: Duration,
+    messages: u64,
+    elections: u32,
+    /// Keyed by time, then by the order of occurrence.
+    marks: OrdMap<(Duration, usize), TimeMark>,
+}
+
+impl Metrics {
+    /// Returns the time at which measuring began.
+    pub fn started(&self) -> Duration {
+        self.started
+    }
+
+    /// Returns the number of completed commands.
+    pub fn commands(&self) -> u32 {
+        self.completed.get_max().map_or(0, |(_, total)| *total)
+    }
+
+    /// Returns the number of scouts spawned.
+    pub fn elections(&self) -> u32 {
+        self.elections
+    }
+
+    /// Returns the median time from submission to completion, or `None` without a measurement.
+    pub fn median_latency(&self) -> Option<Duration> {
+        let half = self.latencies.values().sum::<u32>() / 2;
+        let mut seen = 0;
+        self.latencies.iter().find_map(|(latency, count)| {
+            seen += count;
+            (seen > half).then_some(*latency)
+        })
+    }
+
+    /// Returns the messages sent per completed command, or `None` if none has completed.
+    ///
+    /// Pings, pongs and messages within a machine are not counted.
+    pub fn messages_per_command(&self) -> Option<f64> {
+        let commands = self.commands();
+        (commands > 0).then(|| self.messages as f64 / f64::from(commands))
+    }
+
+    /// Returns the time since the last command completed, or else since measuring began.
+    pub fn time_since_last_response(&self, now: Duration) -> Duration {
+        let last = self.completed.get_max().map(|(time, _)| *time);
+        now.saturating_sub(last.unwrap_or(self.started))
+    }
+
+    /// Returns the longest time between two completions, or since the last one if that is longer.
+    pub fn longest_gap(&self, now: Duration) -> Duration {
+        self.longest_gap.max(self.time_since_last_response(now))
+    }
+
+    /// Returns `true` if no command has completed for more than twice the median latency.
+    pub fn is_stalled(&self, now: Duration) -> bool {
+        let silence = self.time_since_last_response(now);
+        self.median_latency()
+            .is_some_and(|latency| silence > latency * 2)
+    }
+
+    /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
+    /// before the clock started.
+    pub fn waiting_time(&self, command: CommandId, now: Duration) -> Option<Duration> {
+        Some(now.saturating_sub(*self.submitted.get(&command)?))
+    }
+
+    /// Returns the commands per second at `samples` evenly spaced times in the `span` that ends at
+    /// `now`, oldest first.
+    ///
+    /// The rate is averaged over at least 0.5 s and holds from one completion to the next. It drops
+    /// to zero when the next one is overdue by half the median latency.
+    pub fn throughput(&self, now: Duration, span: Duration, samples: usize) -> Vec<f64> {
+        let hold = SMOOTHING.max(self.median_latency().unwrap_or_default() * 3 / 2);
+        let ages = (0..samples as u32)
+            .rev()
+            .map(|age| span * age / samples as u32);
+        let rates = ages.map(|age| self.rate_at(now.checked_sub(age)?, hold));
+        rates.map(Option::unwrap_or_default).collect()
+    }
+
+    fn rate_at(&self, time: Duration, hold: Duration) -> Option<f64> {
+        let (&end, &total) = self.completed.get_prev(&time)?;
+        if time > end + hold {
+            return None;
+        }
+        let earlier = self.completed.get_prev(&end.saturating_sub(SMOOTHING));
+        let (start, before) = earlier.map_or((self.started, 0), |(&time, &total)| (time, total));
+        let interval = SMOOTHING.max(end.saturating_sub(start));
+        Some(f64::from(total - before) / interval.as_secs_f64())
+    }
+
+    /// Returns the faults and elections in the `span` that ends at `now`, oldest first.
+    pub fn marks(
+        &self,
+        now: Duration,
+        span: Duration,
+    ) -> impl DoubleEndedIterator<Item = (Duration, TimeMark)> {
+        let marks = self
+            .marks
+            .range((now.saturating_sub(span), 0)..=(now, usize::MAX));
+        marks.map(|(&(time, _), &mark)| (time, mark))
+    }
+}
+
+// Recording.
+impl Metrics {
+    /// Discards the measurements so far. Commands in progress keep their submission times.
+    pub(super) fn restart(&mut self, now: Duration) {
+        *self = Self {
+            started: now,
+            submitted: self.submitted.clone(),
+            ..Self::default()
+        };
+    }
+
+    pub(super) fn observe(
+        &mut self,
+        now: Duration,
+        action: &Action,
+        events: &[Event],
+        world: &World,
+    ) {
+        match *action {
+            Action::Crash(machine) => self.mark(now, TimeMark::Crash(machine)),
+            Action::Restart(machine) => self.mark(now, TimeMark::Restart(machine)),
+            Action::Partition(_) => self.mark(now, TimeMark::Partition),
+            Action::Heal => self.mark(now, TimeMark::Heal),
+            _ => {}
+        }
+        for event in events {
+            match event {
+                Event::Sent(envelope) if is_counted(envelope, world) => self.messages += 1,
+                Event::Executed { branch, .. } => self.observe_branch(now, action, branch),
+                _ => {}
+            }
+        }
+    }
+
+    fn observe_branch(&mut self, now: Duration, action: &Action, branch: &HandlerBranch) {
+        match *branch {
+            HandlerBranch::ClientRequest { command } if matches!(action, Action::Request(..)) => {
+                self.submitted.insert(command, now);
+            }
+            HandlerBranch::ClientResponse {
+                command,
+                first: true,
+            } => self.complete(now, command),
+            HandlerBranch::SpawnScout { ballot } => {
+                self.elections += 1;
+                self.mark(now, TimeMark::Election(ballot));
+            }
+            _ => {}
+        }
+    }
+
+    fn complete(&mut self, now: Duration, command: CommandId) {
+        if let Some(latency) = self.waiting_time(command, now) {
+            self.submitted.remove(&command);
+            *self.latencies.entry(latency).or_default() += 1;
+        }
+        if self.commands() > 0 {
+            self.longest_gap = self.longest_gap(now);
+        }
+        self.completed.insert(now, self.commands() + 1);
+    }
+
+    fn mark(&mut self, now: Duration, mark: TimeMark) {
+        self.marks.insert((now, self.marks.len()), mark);
+    }
+}
+
+fn is_counted(envelope: &Envelope, world: &World) -> bool {
+    let is_heartbeat = matches!(
+        envelope.message,
+        Message::Ping { .. } | Message::Pong { .. }
+    );
+    !is_heartbeat && !envelope.is_local(world.cluster())
+}

@@ -1,0 +1,132 @@
+//! The timers that recover from lost messages. The paper assumes reliable channels instead.
+
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use crate::protocol::{
+    Ballot, ClientId, CommandId, LeaderId, Message, PValue, ProcessId, ReplicaId, Slot,
+};
+use crate::sim::recovery::{
+    awaits_decision, can_complete_both_phases, current_leader, is_decision_lost, leader_retry,
+};
+use crate::sim::workload::{command_to_retry, next_op};
+use crate::sim::{Action, World};
+
+/// The oldest reply that a process is waiting for. Its timer restarts when this changes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Awaited {
+    Response(CommandId),
+    Decision(Slot),
+    Promises(Ballot),
+    Votes(PValue),
+}
+
+/// A timer for each process that is waiting for a reply.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Retransmissions {
+    waiting_since: OrdMap<ProcessId, (Duration, Awaited)>,
+}
+
+impl Retransmissions {
+    pub(super) fn is_waiting(&self, process: ProcessId) -> bool {
+        self.waiting_since.contains_key(&process)
+    }
+
+    /// Cancels the timer of `process`. The next [`Self::sync`] restarts it if it is still needed.
+    pub(super) fn reset(&mut self, process: ProcessId) {
+        self.waiting_since.remove(&process);
+    }
+
+    /// Starts, restarts or cancels the timer of `process` to match its state.
+    pub(super) fn sync(&mut self, process: ProcessId, now: Duration, world: &World) {
+        let awaited = awaited_by(world, process);
+        if awaited
+            == self
+                .waiting_since
+                .get(&process)
+                .map(|(_, awaited)| *awaited)
+        {
+            return;
+        }
+        match awaited {
+            Some(awaited) => _ = self.waiting_since.insert(process, (now, awaited)),
+            None => self.reset(process),
+        }
+    }
+
+    /// Returns the process that has waited longest, and the time at which its timer fires.
+    pub(super) fn next(&self, interval: Duration) -> Option<(Duration, ProcessId)> {
+        let timers = self.waiting_since.iter();
+        timers
+            .map(|(&process, &(since, _))| (since + interval, process))
+            .min()
+    }
+}
+
+fn awaited_by(world: &World, process: ProcessId) -> Option<Awaited> {
+    match process {
+        ProcessId::Client(client) => awaited_command(world, client).map(Awaited::Response),
+        ProcessId::Replica(replica) => {
+            let replica = world.replica_state(replica);
+            let is_waiting = world.is_up(process) && awaits_decision(replica);
+            is_waiting.then_some(Awaited::Decision(replica.slot_out))
+        }
+        ProcessId::Leader(leader) => {
+            let leader = world.leader_state(leader);
+            if leader.is_scouting() {
+                return Some(Awaited::Promises(leader.ballot_num));
+            }
+            if !leader.active {
+                return None;
+            }
+            let mut pvalues = leader.commanders.keys().copied();
+            let oldest = pvalues.find(|pvalue| pvalue.ballot == leader.ballot_num);
+            oldest.map(Awaited::Votes)
+        }
+        ProcessId::Acceptor(_) => None,
+    }
+}
+
+/// Returns the command that `client` waits for, not counting those that it has given up on.
+fn awaited_command(world: &World, client: ClientId) -> Option<CommandId> {
+    let state = &world.client(client)?.state;
+    let last_answered = state.responses.keys().next_back();
+    let latest = state
+        .pending
+        .last()
+        .filter(|&latest| Some(latest) > last_answered);
+    command_to_retry(world, client).or(latest.copied())
+}
+
+/// Returns what happens when the timer of `process` fires.
+///
+/// Some losses cannot be repaired by retransmitting, but only by a new election. A real system
+/// would find that out by trying; here the timer looks at the whole cluster.
+pub(super) fn retry_action(world: &World, process: ProcessId) -> Action {
+    let retry = match process {
+        ProcessId::Client(client) => Some(match command_to_retry(world, client) {
+            Some(command) => Action::RetryRequest(client, command),
+            None => Action::Request(client, next_op(world)),
+        }),
+        ProcessId::Replica(replica) => {
+            leader_of_lost_decision(world, replica).map(Action::StartElection)
+        }
+        ProcessId::Leader(leader) if can_complete_both_phases(world, leader) => {
+            leader_retry(world, world.leader_state(leader))
+        }
+        _ => None,
+    };
+    retry.unwrap_or(Action::Resend(process))
+}
+
+fn leader_of_lost_decision(world: &World, replica: ReplicaId) -> Option<LeaderId> {
+    let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
+    leaders.retain(|&id| world.can_reach(replica, id) && can_complete_both_phases(world, id));
+    let leader = current_leader(world, &leaders)?;
+    let replica = world.replica_state(replica);
+    let is_on_its_way = world.network().sent_by(leader.id.into()).any(|(envelope, _)| {
+        matches!(envelope.message, Message::Decision { slot, .. } if slot == replica.slot_out)
+    });
+    (is_decision_lost(world, leader, replica) && !is_on_its_way).then_some(leader.id)
+}

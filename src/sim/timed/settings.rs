@@ -1,0 +1,141 @@
+//! The parameters of timed mode.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use std::time::Duration;
+
+use crate::sim::Machine;
+
+/// The longest delay, ping interval or base timeout, in milliseconds.
+const MAX_MILLIS: u128 = 60_000;
+
+/// When a preempted leader runs for office again (section 3 of the paper).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, strum::EnumString)]
+#[strum(serialize_all = "kebab-case", ascii_case_insensitive)]
+pub enum BackOff {
+    /// Immediately, as in Figure 7.
+    AtOnce,
+    /// When its rival has been silent for the base timeout.
+    #[default]
+    Fixed,
+    /// Like `Fixed`, but each preemption doubles the timeout, and each command that the leader
+    /// gets chosen takes 0.1 s off it, down to the base timeout.
+    Aimd,
+}
+
+impl BackOff {
+    /// Returns the next policy, wrapping around after the last one.
+    #[must_use]
+    pub const fn next(self) -> Self {
+        match self {
+            Self::AtOnce => Self::Fixed,
+            Self::Fixed => Self::Aimd,
+            Self::Aimd => Self::AtOnce,
+        }
+    }
+}
+
+/// The network model and the timeouts of a timed run. Durations are whole milliseconds.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct TimingSettings {
+    /// The seed for jitter and loss.
+    pub seed: u64,
+    /// The mean one-way delay of a message.
+    pub delay: Duration,
+    /// The most by which a delay differs from the mean. Delays are uniformly distributed.
+    pub jitter: Duration,
+    /// The probability that a message is lost, in percent.
+    pub loss_percent: u8,
+    /// The time between two pings of a passive leader.
+    pub ping_interval: Duration,
+    /// The base timeout: how long a monitored leader may be silent before it is suspected.
+    pub timeout: Duration,
+    /// The policy of preempted leaders.
+    pub back_off: BackOff,
+    /// The nodes whose messages, in both directions, take [`Self::SLOWDOWN`] times as long.
+    pub slow: BTreeSet<Machine>,
+}
+
+impl Default for TimingSettings {
+    fn default() -> Self {
+        Self {
+            seed: 1,
+            delay: Duration::from_millis(100),
+            jitter: Duration::from_millis(20),
+            loss_percent: 0,
+            ping_interval: Duration::from_millis(500),
+            timeout: Duration::from_secs(1),
+            back_off: BackOff::default(),
+            slow: BTreeSet::new(),
+        }
+    }
+}
+
+/// A timing setting that is out of range.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum InvalidTiming {
+    /// The delay is zero, too long, or not a whole number of milliseconds.
+    #[error("the delay must be from 1 to {MAX_MILLIS} ms, not {0:?}")]
+    Delay(Duration),
+    /// The jitter would allow negative delays.
+    #[error("the jitter must be from 0 ms up to the delay ({delay:?}), not {jitter:?}")]
+    Jitter {
+        /// The rejected value.
+        jitter: Duration,
+        /// The mean delay.
+        delay: Duration,
+    },
+    /// The loss is above 100%.
+    #[error("the loss must be from 0 to 100%, not {0}%")]
+    Loss(u8),
+    /// The ping interval is zero, too long, or not a whole number of milliseconds.
+    #[error("the ping interval must be from 1 to {MAX_MILLIS} ms, not {0:?}")]
+    PingInterval(Duration),
+    /// The timeout is zero, too long, or not a whole number of milliseconds.
+    #[error("the timeout must be from 1 to {MAX_MILLIS} ms, not {0:?}")]
+    Timeout(Duration),
+}
+
+impl TimingSettings {
+    /// The factor by which a slow node multiplies the delay.
+    pub const SLOWDOWN: u32 = 10;
+
+    /// Checks that every setting is in range.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first setting that is not.
+    pub fn validate(&self) -> Result<(), InvalidTiming> {
+        let Self { delay, jitter, .. } = *self;
+        if !is_millis_in(delay, 1..=MAX_MILLIS) {
+            return Err(InvalidTiming::Delay(delay));
+        }
+        if !is_millis_in(jitter, 0..=delay.as_millis()) {
+            return Err(InvalidTiming::Jitter { jitter, delay });
+        }
+        if self.loss_percent > 100 {
+            return Err(InvalidTiming::Loss(self.loss_percent));
+        }
+        if !is_millis_in(self.ping_interval, 1..=MAX_MILLIS) {
+            return Err(InvalidTiming::PingInterval(self.ping_interval));
+        }
+        if !is_millis_in(self.timeout, 1..=MAX_MILLIS) {
+            return Err(InvalidTiming::Timeout(self.timeout));
+        }
+        Ok(())
+    }
+
+    /// Returns how long a process waits for a reply before it retransmits: 20 message delays.
+    pub fn retransmission_interval(&self) -> Duration {
+        self.delay * 20
+    }
+}
+
+fn is_millis_in(duration: Duration, range: RangeInclusive<u128>) -> bool {
+    duration == whole_millis(duration) && range.contains(&duration.as_millis())
+}
+
+/// Rounds down to the resolution of the clock.
+pub(super) fn whole_millis(duration: Duration) -> Duration {
+    Duration::new(duration.as_secs(), duration.subsec_millis() * 1_000_000)
+}
