@@ -25,6 +25,7 @@ mod ron_reader;
 mod scenario;
 mod script;
 mod setup_fields;
+mod timestamp;
 
 pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
@@ -41,3 +42,4 @@ pub use ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};
 pub use scenario::{Branch, RunStep, Scenario, StepError};
 pub use script::parse_actions;
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
+pub use timestamp::{Timestamp, TimestampError};

@@ -1,7 +1,7 @@
 //! The default schedule: the step that the sandbox takes when the user does not pick one.
 
 use crate::protocol::{LeaderId, Message};
-use crate::sim::{Action, Envelope, Relevance, Workload, recovery_action};
+use crate::sim::{Action, Envelope, Workload, recovery_action};
 
 use super::RunTree;
 
@@ -16,20 +16,10 @@ impl RunTree {
     /// The schedule never restarts a node or heals the network, so it returns `None` while no
     /// leader can reach a quorum.
     pub fn suggested_action(&self, workload: Workload) -> Option<Action> {
-        match self.next_delivery() {
+        match self.newest_live_message() {
             Some(envelope) => Some(Action::Deliver(envelope.clone())),
             None => recovery_action(self.world(), workload, self.recent_pinger()),
         }
-    }
-
-    fn next_delivery(&self) -> Option<&Envelope> {
-        let world = self.world();
-        let messages = self.in_flight().iter().rev();
-        let newest = messages
-            .filter(|message| message.relevance == Relevance::Live)
-            .filter(|message| world.can_deliver(&message.envelope).is_ok())
-            .max_by_key(|message| (world.is_up(message.envelope.from), message.sent_at_step))?;
-        Some(&newest.envelope)
     }
 
     /// Returns the leader that sent the latest ping, if only pings have been handled since.

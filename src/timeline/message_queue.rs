@@ -117,10 +117,14 @@ impl MessageQueue {
         self.oldest_live_since(0, world)
     }
 
-    /// Returns the first live message of the latest step that sent one.
+    /// Returns the first live message of the latest step that sent one, preferring senders that
+    /// are up.
     pub(super) fn newest_live(&self, world: &World) -> Option<&Envelope> {
-        let mut pending = self.queue.range(..Position::first(Lane::Stale, 0));
-        let (newest, _) = pending.rfind(|(_, envelope)| is_live(envelope, world))?;
+        let newest_from = |is_up: bool| {
+            let mut pending = self.queue.range(..Position::first(Lane::Stale, 0));
+            pending.rfind(|(_, it)| world.is_up(it.from) == is_up && is_live(it, world))
+        };
+        let (newest, _) = newest_from(true).or_else(|| newest_from(false))?;
         self.oldest_live_since(newest.sent_at_step, world)
     }
 

@@ -43,7 +43,7 @@ impl RunTree {
     }
 
     /// Returns the newest deliverable message that would have an effect now. Of the messages sent
-    /// in one step, it is the first.
+    /// in one step, it is the first. Messages from crashed senders come last.
     pub fn newest_live_message(&self) -> Option<&Envelope> {
         self.message_queue(self.current()).newest_live(self.world())
     }

@@ -13,6 +13,7 @@ mod message_queue;
 mod messages;
 mod node;
 mod serialize;
+mod timing;
 mod tree;
 mod undo_group;
 

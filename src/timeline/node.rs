@@ -1,9 +1,10 @@
 //! A node of the run tree.
 
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
-use crate::sim::{Action, Costs, Step};
-use crate::syntax::{SourceLine, format_action};
+use crate::sim::{Action, Clock, Costs, Step};
+use crate::syntax::{SourceLine, Timestamp, format_action};
 
 use super::message_queue::MessageQueue;
 
@@ -41,6 +42,10 @@ pub(super) struct Node {
     /// Total size of the states since the root.
     pub(super) size: usize,
     pub(super) costs: Arc<Costs>,
+    /// The clock after `step`, or `None` if the step is untimed.
+    pub(super) clock: Option<Arc<Clock>>,
+    /// The clock for new steps from here. It is `clock`, unless the timing was changed here.
+    pub(super) next_clock: Option<Arc<Clock>>,
     pub(super) message_queue: OnceLock<MessageQueue>,
 }
 
@@ -56,13 +61,20 @@ impl Node {
             undo_position: UndoGroupPosition::Ungrouped,
             size: 0,
             costs: Arc::default(),
+            clock: None,
+            next_clock: None,
             message_queue: OnceLock::new(),
         }
     }
 
-    /// Returns the node that `step` leads to from this one, whose id is `id`.
-    pub(super) fn child(&self, id: NodeId, step: Arc<Step>) -> Self {
-        let line = format_action(&step.action, &step.before.world);
+    /// Returns the node that `step` leads to at `time` from this one, whose id is `id`.
+    pub(super) fn child(&self, id: NodeId, time: Duration, step: Arc<Step>) -> Self {
+        let mut line = format_action(&step.action, &step.before.world);
+        let mut clock = self.next_clock.clone();
+        if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
+            clock.observe(time, &step.action, &step.events, &step.after.world);
+            line = format!("{} {line}", self.timestamp_of_child(clock));
+        }
         let mut costs = Costs::clone(&self.costs);
         costs.observe(&step);
         Self {
@@ -74,8 +86,18 @@ impl Node {
             undo_position: UndoGroupPosition::Ungrouped,
             size: self.size + step.after.size(),
             costs: Arc::new(costs),
+            next_clock: clock.clone(),
+            clock,
             message_queue: OnceLock::new(),
             step: Some(step),
+        }
+    }
+
+    fn timestamp_of_child(&self, clock: &Clock) -> Timestamp {
+        let is_changed = self.clock.as_deref().map(Clock::settings) != Some(clock.settings());
+        Timestamp {
+            time: clock.now(),
+            settings: is_changed.then(|| clock.settings().clone()),
         }
     }
 

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use crate::narration::ViewOptions;
-use crate::sim::NotEnabled;
+use crate::sim::{Action, InvalidTiming, NotEnabled};
 use crate::syntax::{
-    ActionError, Branch, FileError, Position, RunStep, Scenario, SourceLine, StepError,
-    parse_action,
+    ActionError, Branch, FileError, Position, RunStep, Scenario, SourceLine, StepError, Timestamp,
+    TimestampError, parse_action,
 };
 
 use super::branches::BranchInfo;
@@ -20,6 +20,12 @@ pub enum ApplyLineError {
     /// The line is not a valid action.
     #[error(transparent)]
     Parse(#[from] ActionError),
+    /// The line has a malformed timestamp.
+    #[error(transparent)]
+    Timestamp(#[from] TimestampError),
+    /// The timestamp has a setting that is out of range.
+    #[error(transparent)]
+    Timing(#[from] InvalidTiming),
     /// The action is not enabled in the current state.
     #[error(transparent)]
     NotEnabled(#[from] NotEnabled),
@@ -84,7 +90,8 @@ impl RunTree {
 
     /// Parses `line` as an action and applies it.
     ///
-    /// A line that begins with `and ` joins the undo group of the previous step.
+    /// A line that begins with `and ` joins the undo group of the previous step. A line with a
+    /// [`Timestamp`] is a timed step; one without happens now, in the current mode.
     ///
     /// # Errors
     ///
@@ -92,12 +99,47 @@ impl RunTree {
     /// tree is then unchanged.
     pub fn apply_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
-        let action = parse_action(continuation.unwrap_or(line), self.world())?;
-        self.apply(action)?;
+        let (timestamp, action) = Timestamp::split_off(continuation.unwrap_or(line))?;
+        let action = parse_action(action, self.world())?;
+        match timestamp {
+            Some(timestamp) => self.apply_with_timestamp(timestamp, action)?,
+            None => self.apply(action)?,
+        }
         if continuation.is_some() {
             self.group_with_previous_step();
         }
         Ok(())
+    }
+
+    fn apply_with_timestamp(
+        &mut self,
+        timestamp: Timestamp,
+        action: Action,
+    ) -> Result<(), ApplyLineError> {
+        let node = self.node(self.current());
+        let old_clock = node.next_clock.clone();
+        let inherited = || Some(node.clock.as_ref()?.settings().clone());
+        self.set_timing(Some(
+            timestamp.settings.or_else(inherited).unwrap_or_default(),
+        ))?;
+        if let Err(error) = self.apply_at(timestamp.time, action) {
+            self.node_mut(self.current()).next_clock = old_clock;
+            return Err(error.into());
+        }
+        Ok(())
+    }
+
+    /// Applies a line of a file, in which a step is timed only if it has a timestamp.
+    fn replay_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
+        let parent = self.current();
+        let is_fork = self.children().next().is_some();
+        let old_clock = self.node_mut(parent).next_clock.take();
+        let result = self.apply_line(line);
+        // A fork keeps the mode of the branch that was loaded first, which is the current one.
+        if is_fork || result.is_err() {
+            self.node_mut(parent).next_clock = old_clock;
+        }
+        result
     }
 
     /// Returns the whole tree and the current position as a scenario, with the command labels of
@@ -145,7 +187,7 @@ impl RunTree {
 
     fn apply_lines(&mut self, file: &str, lines: &[Arc<SourceLine>]) -> Result<(), FileError> {
         for (index, line) in lines.iter().enumerate() {
-            if let Err(error) = self.apply_line(&line.text) {
+            if let Err(error) = self.replay_line(&line.text) {
                 let error = StepError {
                     number: index + 1,
                     line: SourceLine::clone(line),

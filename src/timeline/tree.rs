@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::iter;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use crate::protocol::PValue;
 use crate::sim::{Action, Costs, History, NotEnabled, Setup, SetupError, State, Step, World};
@@ -90,7 +91,7 @@ impl RunTree {
             tree.start = first.before.clone();
         }
         for step in steps {
-            tree.push_step(Arc::new(step));
+            tree.push_step(Duration::ZERO, Arc::new(step));
         }
         Ok(tree)
     }
@@ -105,14 +106,23 @@ impl RunTree {
     /// Returns [`NotEnabled`] if `action` is not enabled or the run is full. The tree is then
     /// unchanged.
     pub fn apply(&mut self, action: Action) -> Result<(), NotEnabled> {
-        if self.redo_if_known(&action) {
+        self.apply_at(Duration::ZERO, action)
+    }
+
+    /// Like [`Self::apply`], but in timed mode first advances the clock to `time`, if that is later.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
+    pub fn apply_at(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
+        if self.redo_if_known(time, &action) {
             return Ok(());
         }
         if self.node(self.current).size > MAX_RUN_SIZE {
             return Err(NotEnabled::RunIsFull(self.step_number()));
         }
         let step = self.state().step(action)?;
-        self.push_step(Arc::new(step));
+        self.push_step(time, Arc::new(step));
         Ok(())
     }
 
@@ -137,26 +147,34 @@ impl RunTree {
         let from = other.ancestor_at_step(to, self.step_number());
         for node in other.path(from, to) {
             if let Some(step) = &other.node(node).step
-                && !self.redo_if_known(&step.action)
+                && !self.redo_if_known(Duration::ZERO, &step.action)
             {
-                self.push_step(Arc::clone(step));
+                self.push_step(Duration::ZERO, Arc::clone(step));
             }
         }
     }
 
-    /// Moves to the child that `action` leads to, and returns `false` if there is none.
-    fn redo_if_known(&mut self, action: &Action) -> bool {
-        let has_action = |child: &NodeId| self.node(*child).action() == Some(action);
-        let Some(child) = self.children().find(has_action) else {
+    /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
+    fn redo_if_known(&mut self, time: Duration, action: &Action) -> bool {
+        let timing = self
+            .clock()
+            .map(|clock| (clock.step_time(time), clock.settings()));
+        let is_same = |child: &NodeId| {
+            let child = self.node(*child);
+            let clock = child.clock.as_deref();
+            child.action() == Some(action)
+                && clock.map(|clock| (clock.now(), clock.settings())) == timing
+        };
+        let Some(child) = self.children().find(is_same) else {
             return false;
         };
         self.jump(child);
         true
     }
 
-    fn push_step(&mut self, step: Arc<Step>) {
+    fn push_step(&mut self, time: Duration, step: Arc<Step>) {
         let id = self.next_id();
-        let node = self.node(self.current).child(self.current, step);
+        let node = self.node(self.current).child(self.current, time, step);
         self.nodes.push(node);
         self.node_mut(self.current).children.push(id);
         self.jump(id);
@@ -280,6 +298,13 @@ impl RunTree {
     pub fn step_at(&self, number: u32) -> Option<&Step> {
         let node = self.current_branch.get(number as usize)?;
         self.node(*node).step.as_deref()
+    }
+
+    /// Returns the virtual time of step `number` of the current branch, or `None` if it is untimed.
+    /// Time starts at zero whenever timed mode is turned on.
+    pub fn time_at_step(&self, number: u32) -> Option<Duration> {
+        let node = self.current_branch.get(number as usize)?;
+        Some(self.node(*node).clock.as_ref()?.now())
     }
 
     /// Returns the action that [`Self::forward`] would redo.

@@ -6,3 +6,4 @@ pub(crate) mod invariants;
 mod preemption;
 pub(crate) mod properties;
 pub(crate) mod random_simulation;
+mod timed;

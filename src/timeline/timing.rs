@@ -1,0 +1,57 @@
+//! Timed mode in a run tree. Each node keeps its own clock, so going back restores it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use crate::sim::{Action, Clock, InvalidTiming, NotEnabled, TimingSettings};
+
+use super::tree::RunTree;
+
+impl RunTree {
+    /// Turns timed mode on, changes its settings, or with `None` turns it off, for the steps taken
+    /// from the current state on. Steps that are already recorded keep their timing.
+    ///
+    /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range. The tree is then unchanged.
+    pub fn set_timing(&mut self, settings: Option<TimingSettings>) -> Result<(), InvalidTiming> {
+        let clock = match (settings, &self.node(self.current()).clock) {
+            (None, _) => None,
+            (Some(settings), None) => Some(Arc::new(Clock::new(settings, self.world())?)),
+            (Some(settings), Some(clock)) if settings == *clock.settings() => {
+                Some(Arc::clone(clock))
+            }
+            (Some(settings), Some(clock)) => {
+                Some(Arc::new(clock.with_settings(settings, self.world())?))
+            }
+        };
+        self.node_mut(self.current()).next_clock = clock;
+        Ok(())
+    }
+
+    /// Returns the clock of the current state, or `None` in untimed mode.
+    pub fn clock(&self) -> Option<&Clock> {
+        self.node(self.current()).next_clock.as_deref()
+    }
+
+    /// Returns the action that the clock schedules next, and its time. Returns `None` in untimed
+    /// mode, or if nothing will ever happen.
+    pub fn next_timed(&self) -> Option<(Duration, Action)> {
+        self.clock()?.next_action(self.world())
+    }
+
+    /// Takes the step of [`Self::next_timed`]. Returns `false` if there is none.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if the run is full.
+    pub fn step_timed(&mut self) -> Result<bool, NotEnabled> {
+        let Some((time, action)) = self.next_timed() else {
+            return Ok(false);
+        };
+        self.apply_at(time, action)?;
+        Ok(true)
+    }
+}

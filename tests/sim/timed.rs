@@ -1,0 +1,367 @@
+//! Timed mode: reference figures, failure detection, and safety and liveness under random faults.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use paxoscope::narration::ViewOptions;
+use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{
+    Action, BackOff, Machine, Metrics, Partition, Setup, Simulation, State, TimeMark,
+    TimingSettings, World,
+};
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::RunTree;
+
+use super::preemption::random_setup;
+
+const L0: LeaderId = LeaderId(0);
+const L1: LeaderId = LeaderId(1);
+
+const fn ms(millis: u64) -> Duration {
+    Duration::from_millis(millis)
+}
+
+fn setup(acceptors: u8, leaders: u8) -> Setup {
+    let mut setup = Setup::default();
+    setup.cluster.acceptors = acceptors;
+    setup.cluster.leaders = leaders;
+    setup.config.duplicate_request = OnDuplicateRequest::Answer;
+    setup
+}
+
+fn no_jitter() -> TimingSettings {
+    TimingSettings {
+        jitter: Duration::ZERO,
+        ..TimingSettings::default()
+    }
+}
+
+fn policy(back_off: BackOff, timeout: Duration) -> TimingSettings {
+    TimingSettings {
+        back_off,
+        timeout,
+        ..TimingSettings::default()
+    }
+}
+
+fn simulate(setup: &Setup, settings: TimingSettings, end: Duration) -> Simulation {
+    let mut simulation = Simulation::new(State::new(setup).unwrap(), settings).unwrap();
+    simulation.run_until(end).unwrap();
+    simulation
+}
+
+fn measure(setup: &Setup, settings: TimingSettings, end: Duration) -> Metrics {
+    simulate(setup, settings, end).clock().metrics().clone()
+}
+
+fn timed_run(settings: TimingSettings) -> RunTree {
+    let mut run = RunTree::new(setup(3, 2)).unwrap();
+    run.set_timing(Some(settings)).unwrap();
+    run
+}
+
+fn advance(run: &mut RunTree, end: Duration) {
+    while run.next_timed().is_some_and(|(time, _)| time <= end) {
+        run.step_timed().unwrap();
+    }
+}
+
+#[test]
+fn latency_is_six_delays_paced_by_the_slowest_member_of_the_fastest_quorum() {
+    for (acceptors, slow, latency, commands) in [
+        (3, 0..0, 600, 50),
+        (5, 0..0, 600, 50),
+        (3, 2..3, 600, 50),
+        (3, 1..3, 2_400, 11),
+    ] {
+        let settings = TimingSettings {
+            slow: slow.map(|id| AcceptorId(id).into()).collect(),
+            ..no_jitter()
+        };
+        let metrics = measure(&setup(acceptors, 2), settings, ms(30_000));
+        assert_eq!(metrics.median_latency(), Some(ms(latency)));
+        assert_eq!(metrics.longest_gap(ms(30_000)), ms(latency));
+        assert_eq!((metrics.commands(), metrics.elections()), (commands, 2));
+    }
+}
+
+#[test]
+fn same_seed_gives_the_same_run() {
+    let actions = |seed| {
+        let mut run = timed_run(TimingSettings {
+            seed,
+            loss_percent: 10,
+            ..TimingSettings::default()
+        });
+        advance(&mut run, ms(3_000));
+        run.actions()
+    };
+    assert_eq!(actions(7), actions(7));
+    assert_ne!(actions(7), actions(8));
+}
+
+#[test]
+fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
+    let mut run = timed_run(no_jitter());
+    advance(&mut run, ms(3_000));
+    run.apply(Action::Crash(L1.into())).unwrap();
+    advance(&mut run, ms(3_500));
+    let detector = run.clock().unwrap().failure_detector(L0).unwrap();
+    assert_eq!((detector.rival, detector.timeout), (Some(L1), ms(1_000)));
+    assert!(detector.unanswered_pings > 0);
+
+    advance(&mut run, detector.deadline.saturating_sub(ms(1)));
+    assert_eq!(
+        run.next_timed(),
+        Some((detector.deadline, Action::Timeout(L0)))
+    );
+    advance(&mut run, ms(7_000));
+    let metrics = run.clock().unwrap().metrics();
+    let marks: Vec<_> = metrics
+        .marks(ms(7_000), ms(5_000))
+        .map(|(_, mark)| mark)
+        .collect();
+    assert!(matches!(
+        marks[..],
+        [TimeMark::Crash(_), TimeMark::Election(_)]
+    ));
+
+    let mut is_flowing: Vec<bool> = metrics
+        .throughput(ms(7_000), ms(5_000), 50)
+        .into_iter()
+        .map(|rate| rate > 0.0)
+        .collect();
+    is_flowing.dedup();
+    assert_eq!(is_flowing, [true, false, true]);
+}
+
+#[test]
+fn steady_throughput_is_the_inverse_of_the_latency() {
+    let metrics = measure(&setup(3, 2), no_jitter(), ms(5_000));
+    for rate in metrics.throughput(ms(5_000), ms(4_000), 20) {
+        assert!((rate - 1.0 / 0.6).abs() < 1e-9, "{rate}");
+    }
+}
+
+#[test]
+fn quickly_restarted_leader_is_replaced_although_it_is_up() {
+    let mut simulation = simulate(&setup(3, 2), no_jitter(), ms(3_000));
+    simulation
+        .apply_at(ms(3_000), &Action::Restart(L1.into()))
+        .unwrap();
+    simulation.run_until(ms(8_000)).unwrap();
+    let metrics = simulation.clock().metrics();
+    assert!(!metrics.is_stalled(ms(8_000)));
+    assert_eq!(metrics.elections(), 3);
+}
+
+#[test]
+fn restarted_leader_does_not_disturb_an_active_one() {
+    let mut simulation = simulate(&setup(3, 2), no_jitter(), ms(1_000));
+    simulation
+        .apply_at(ms(1_000), &Action::Restart(L0.into()))
+        .unwrap();
+    simulation.run_until(ms(5_000)).unwrap();
+    assert_eq!(simulation.clock().failure_detector(L0).unwrap().rival, None);
+    assert_eq!(simulation.clock().metrics().elections(), 2);
+}
+
+#[test]
+fn back_off_ends_the_duel_of_three_leaders() {
+    let measure = |back_off, timeout| measure(&setup(3, 3), policy(back_off, timeout), ms(10_000));
+    let at_once = measure(BackOff::AtOnce, ms(1_000));
+    let fixed = measure(BackOff::Fixed, ms(1_000));
+    assert_eq!(fixed.elections(), 3);
+    assert!(at_once.commands() < fixed.commands() * 2 / 3);
+    assert!(at_once.messages_per_command() > fixed.messages_per_command().map(|cost| cost * 10.0));
+
+    let impatient = measure(BackOff::Fixed, ms(100));
+    let adaptive = measure(BackOff::Aimd, ms(100));
+    assert!(adaptive.elections() < impatient.elections() / 2);
+}
+
+#[test]
+fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
+    let settings = TimingSettings {
+        back_off: BackOff::Aimd,
+        ..no_jitter()
+    };
+    let mut simulation = simulate(&setup(3, 2), settings, ms(1_200));
+    assert_eq!(simulation.clock().timeout_of(L0), ms(2_000));
+    simulation
+        .apply_at(ms(1_200), &Action::Crash(L1.into()))
+        .unwrap();
+    while simulation.clock().metrics().commands() < 5 {
+        let (time, action) = simulation.next_until(ms(10_000)).unwrap();
+        simulation.apply_at(time, &action).unwrap();
+    }
+    // L0 got three commands chosen, one of them twice because its client retried.
+    assert_eq!(simulation.state().world.leaders()[0].state.proposals.len(), 6);
+    assert_eq!(simulation.clock().timeout_of(L0), ms(1_600));
+    simulation.run_until(ms(15_000)).unwrap();
+    assert_eq!(simulation.clock().timeout_of(L0), ms(1_000));
+}
+
+#[test]
+fn going_back_restores_the_clock_and_replays_the_same_steps() {
+    let mut run = timed_run(TimingSettings::default());
+    advance(&mut run, ms(1_000));
+    let (middle, clock) = (run.current(), format!("{:?}", run.clock()));
+    advance(&mut run, ms(2_000));
+    let end = run.current();
+    run.jump(middle);
+    assert_eq!(format!("{:?}", run.clock()), clock);
+    advance(&mut run, ms(2_000));
+    assert_eq!(run.current(), end);
+}
+
+#[test]
+fn delivering_early_does_not_advance_the_clock() {
+    let mut run = timed_run(no_jitter());
+    advance(&mut run, ms(0));
+    let envelope = run.next_message().unwrap().clone();
+    assert_eq!(run.clock().unwrap().arrival_time(&envelope), Some(ms(100)));
+    run.apply(Action::Deliver(envelope.clone())).unwrap();
+    let clock = run.clock().unwrap();
+    assert_eq!((clock.now(), clock.arrival_time(&envelope)), (ms(0), None));
+}
+
+#[test]
+fn changing_the_policy_restarts_the_metrics() {
+    let mut run = timed_run(TimingSettings::default());
+    advance(&mut run, ms(2_000));
+    let commands = |run: &RunTree| run.clock().unwrap().metrics().commands();
+    run.set_timing(Some(no_jitter())).unwrap();
+    assert_eq!(commands(&run), 3);
+    run.set_timing(Some(policy(BackOff::Aimd, ms(1_000))))
+        .unwrap();
+    assert_eq!(commands(&run), 0);
+}
+
+#[test]
+fn saved_run_reopens_with_the_clocks_of_all_branches() {
+    let mut run = RunTree::new(setup(3, 2)).unwrap();
+    run.apply_line("elect L0").unwrap();
+    run.set_timing(Some(TimingSettings::default())).unwrap();
+    advance(&mut run, ms(900));
+    let fork = run.current();
+    let slow = TimingSettings {
+        slow: BTreeSet::from([AcceptorId(2).into()]),
+        ..policy(BackOff::AtOnce, ms(300))
+    };
+    for settings in [Some(slow), None, Some(TimingSettings::default())] {
+        run.jump(fork);
+        run.set_timing(settings).unwrap();
+        run.apply_at(ms(901), Action::Crash(L0.into())).unwrap();
+        advance(&mut run, ms(2_500));
+    }
+    let text = run.to_scenario("", &ViewOptions::default()).to_ron();
+    let scenario = Scenario::parse("saved.ron", &text).unwrap();
+    let mut reopened = RunTree::from_scenario("saved.ron", &scenario).unwrap();
+    let clocks = |run: &mut RunTree| -> BTreeSet<String> {
+        let ends = run.branches().into_iter().map(|branch| branch.end);
+        let clock_at = |end| {
+            run.jump(end);
+            format!("{:?}", run.clock())
+        };
+        ends.map(clock_at).collect()
+    };
+    assert_eq!(clocks(&mut run).len(), 3);
+    assert_eq!(clocks(&mut reopened), clocks(&mut run));
+}
+
+#[test]
+fn malformed_timestamp_is_rejected_and_changes_nothing() {
+    let mut run = RunTree::new(Setup::default()).unwrap();
+    for (line, message) in [
+        ("at noon: elect L0", "as in `at 1250ms: crash L0`"),
+        ("at 5ms with speed=2: elect L0", "is not a timing setting"),
+        ("at 5ms with delay=0: elect L0", "the delay must be from 1"),
+        ("at 5ms: heal", "not partitioned"),
+    ] {
+        let error = run.apply_line(line).unwrap_err().to_string();
+        assert!(error.contains(message), "{error}");
+        assert!(run.clock().is_none());
+    }
+}
+
+fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
+    let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
+    let machine = *rng.pick(&machines)?;
+    Some(match rng.below(5) {
+        0 => {
+            let (left, right) = machines.iter().partition(|_| rng.below(2) == 0);
+            Action::Partition(Partition::new([left, right])?)
+        }
+        1 => world.partition().map(|_| Action::Heal)?,
+        2 | 3 if world.is_machine_up(machine) => Action::Crash(machine),
+        _ => Action::Restart(machine),
+    })
+}
+
+fn repairs(world: &World, cluster: Cluster) -> Vec<Action> {
+    let crashed = Machine::all(cluster).filter(|&machine| !world.is_machine_up(machine));
+    let heal = world.partition().map(|_| Action::Heal);
+    crashed.map(Action::Restart).chain(heal).collect()
+}
+
+/// Injects faults for 8 s and repairs everything. Then every client must be answered again.
+fn check_faulty_run(seed: u64) {
+    let mut rng = Rng::new(seed);
+    let mut setup = random_setup(seed);
+    if seed % 4 != 0 {
+        setup.config.duplicate_request = OnDuplicateRequest::Answer;
+    }
+    let calm = TimingSettings {
+        seed,
+        back_off: *rng.pick(&[BackOff::Fixed, BackOff::Aimd]).unwrap(),
+        ..TimingSettings::default()
+    };
+    let stormy = TimingSettings {
+        loss_percent: rng.below(25) as u8,
+        jitter: ms(rng.below(100) as u64),
+        ..calm.clone()
+    };
+    // With `Rescout` the protocol itself retries at once, which promises no progress.
+    let must_recover = setup.config.on_preempted == OnPreempted::Wait;
+    let mut simulation = simulate(&setup, stormy, ms(0));
+    let mut now = ms(0);
+    while now < ms(8_000) {
+        now += ms(rng.below(1_500) as u64);
+        simulation.run_until(now).unwrap();
+        if let Some(fault) = random_fault(&mut rng, &simulation.state().world) {
+            simulation.apply_at(now, &fault).unwrap();
+        }
+    }
+    simulation.set_timing(calm).unwrap();
+    for repair in repairs(&simulation.state().world, setup.cluster) {
+        simulation.apply_at(now, &repair).unwrap();
+    }
+    let first_new = simulation.state().world.context().commands.len();
+    while must_recover && !has_answered_all_clients_since(&simulation.state().world, first_new) {
+        let next = simulation.next_until(now + ms(30_000));
+        let (time, action) = next.unwrap_or_else(|| panic!("seed {seed}: no progress"));
+        simulation.apply_at(time, &action).unwrap();
+    }
+    let violated = simulation.state().monitor.ever_violated();
+    assert!(violated.is_empty(), "seed {seed}: {violated:?}");
+}
+
+fn has_answered_all_clients_since(world: &World, first_command: usize) -> bool {
+    world.clients().iter().all(|client| {
+        let newest = client.state.responses.keys().next_back();
+        newest.is_some_and(|command| usize::from(command.0) >= first_command)
+    })
+}
+
+#[test]
+fn faulty_runs_stay_safe_and_recover() {
+    (0..crate::rounds(30)).for_each(check_faulty_run);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_thousand_faulty_runs_stay_safe_and_recover() {
+    (0..1_000).for_each(check_faulty_run);
+}
