@@ -7,3 +7,4 @@ mod help;
 #[cfg(unix)]
 mod malicious_input;
 mod plain;
+mod simulate;
