@@ -197,7 +197,10 @@ fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
         simulation.apply_at(time, &action).unwrap();
     }
     // L0 got three commands chosen, one of them twice because its client retried.
-    assert_eq!(simulation.state().world.leaders()[0].state.proposals.len(), 6);
+    assert_eq!(
+        simulation.state().world.leaders()[0].state.proposals.len(),
+        6
+    );
     assert_eq!(simulation.clock().timeout_of(L0), ms(1_600));
     simulation.run_until(ms(15_000)).unwrap();
     assert_eq!(simulation.clock().timeout_of(L0), ms(1_000));
