@@ -69,6 +69,7 @@ impl Bug {
             }
             Self::AdoptLower => "An acceptor adopts lower ballots.",
             Self::AcceptLower => "An acceptor accepts pvalues from lower ballots.",
+            Self::AcceptNoRaise => "An acceptor accepts a higher ballot without adopting it.",
             Self::KeepFirstAccepted => "An acceptor never accepts a second command for a slot.",
             Self::RejectionIsVote => "A commander counts rejections as votes.",
             Self::CountDuplicates => "A commander counts duplicate votes.",
@@ -101,6 +102,7 @@ impl Bug {
             Self::NewestLog => "each slot is decided by itself",
             Self::AdoptLower => "acceptors promise no lower ballot",
             Self::AcceptLower => "acceptors accept in the ballot promised last",
+            Self::AcceptNoRaise => "an acceptor accepts only in a ballot it has adopted",
             Self::KeepFirstAccepted => "an acceptor may accept another command in a higher ballot",
             Self::RejectionIsVote => "a refusal isn't an accept",
             Self::CountDuplicates => "acceptors are counted, not answers",

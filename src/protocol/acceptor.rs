@@ -17,7 +17,7 @@ use super::stable_field::StableField;
 pub struct Acceptor {
     /// The highest ballot adopted so far. `None` is the paper's ⊥, which is below every ballot.
     pub ballot_num: Option<Ballot>,
-    /// The pvalues accepted so far.
+    /// The pvalues accepted so far. Only state reduction ever removes one (invariant A3).
     pub accepted: SharedSet<PValue>,
 }
 
@@ -73,8 +73,11 @@ impl Acceptor {
     ) {
         let before = self.ballot_num;
         let ballot_num = if self.may_accept(ctx, pvalue.ballot) {
-            self.accept(pvalue);
+            self.accept(ctx, pvalue);
             effects.record_branch(HandlerBranch::P2aAccept { pvalue, before });
+            if ctx.config.state_reduction {
+                self.discard_earlier_pvalues(pvalue, effects);
+            }
             Some(pvalue.ballot)
         } else {
             let ballot_num = self.ballot_num;
@@ -83,6 +86,17 @@ impl Acceptor {
         };
         let to = pvalue;
         effects.send(commander, Message::P2b { ballot_num, to });
+    }
+
+    /// State reduction (section 4.1): keeps only `latest` in its slot. Leaders need nothing else,
+    /// because `pmax` would ignore the pvalues of lower ballots anyway.
+    fn discard_earlier_pvalues(&mut self, latest: PValue, effects: &mut Effects) {
+        let same_slot = self.accepted.range(PValue::range_of(latest.slot)).copied();
+        let earlier: Vec<PValue> = same_slot.filter(|&pvalue| pvalue != latest).collect();
+        for pvalue in earlier {
+            self.accepted.remove(&pvalue);
+            effects.record_branch(HandlerBranch::PValueDiscarded { pvalue });
+        }
     }
 }
 
@@ -115,7 +129,7 @@ impl Acceptor {
     /// A correct acceptor replies to every `p2a`.
     fn ignores_p2a(&self, ctx: &Context, pvalue: PValue) -> bool {
         if ctx.has_bug(Bug::KeepFirstAccepted) {
-            let mut same_slot = self.accepted.iter().filter(|old| old.slot == pvalue.slot);
+            let mut same_slot = self.accepted.range(PValue::range_of(pvalue.slot));
             return same_slot.any(|old| old.command != pvalue.command);
         }
         false
@@ -126,16 +140,22 @@ impl Acceptor {
         if ctx.has_bug(Bug::AcceptLower) && Some(ballot) < self.ballot_num {
             return true;
         }
+        if ctx.has_bug(Bug::AcceptNoRaise) {
+            return Some(ballot) >= self.ballot_num;
+        }
         match ctx.config.p2a {
             P2aRule::AtLeast => Some(ballot) >= self.ballot_num,
             P2aRule::Equal => Some(ballot) == self.ballot_num,
         }
     }
 
-    /// `accepted := accepted ∪ {⟨b, s, c⟩}`. Invariant A3: no pvalue is ever removed.
-    fn accept(&mut self, pvalue: PValue) {
+    /// `accepted := accepted ∪ {⟨b, s, c⟩}`
+    fn accept(&mut self, ctx: &Context, pvalue: PValue) {
+        self.accepted.insert(pvalue);
+        if ctx.has_bug(Bug::AcceptNoRaise) {
+            return;
+        }
         // Under `P2aRule::AtLeast`, accepting a higher ballot also adopts it.
         self.ballot_num = self.ballot_num.max(Some(pvalue.ballot));
-        self.accepted.insert(pvalue);
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
@@ -59,6 +60,21 @@ pub struct PValue {
     pub ballot: Ballot,
     /// The proposed command.
     pub command: CommandId,
+}
+
+impl PValue {
+    /// Returns the range that contains exactly the pvalues of `slot`.
+    pub fn range_of(slot: Slot) -> RangeInclusive<Self> {
+        let bound = |seqnum, leader, command| Self {
+            slot,
+            ballot: Ballot {
+                seqnum,
+                leader: LeaderId(leader),
+            },
+            command: CommandId(command),
+        };
+        bound(0, 0, 0)..=bound(u32::MAX, u8::MAX, u16::MAX)
+    }
 }
 
 impl fmt::Display for PValue {

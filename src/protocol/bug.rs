@@ -69,6 +69,10 @@ pub enum Bug {
     AdoptLower,
     /// An acceptor accepts pvalues from ballots below its `ballot_num` (A2).
     AcceptLower,
+    /// An acceptor accepts a pvalue from a higher ballot without raising its `ballot_num` (A2).
+    /// Agreement fails only together with state reduction, when a pvalue from the lower ballot
+    /// then replaces the one from the higher.
+    AcceptNoRaise,
     /// An acceptor ignores a `p2a` if it has accepted another command for the slot. This is safe,
     /// but the slot may never be decided.
     #[serde(rename = "keep_first")]

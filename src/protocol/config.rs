@@ -36,6 +36,8 @@ pub struct ProtocolConfig {
     pub phase2_quorum: Option<u32>,
     /// Whether a replica's `proposals` and `slot_in` survive a crash. Safety does not require it.
     pub keeps_proposals: bool,
+    /// Whether an acceptor keeps only the last pvalue that it accepted in each slot (section 4.1).
+    pub state_reduction: bool,
     /// The fields in stable storage.
     pub stable: BTreeSet<StableField>,
     /// The enabled bugs.
@@ -56,6 +58,7 @@ impl Default for ProtocolConfig {
             phase1_quorum: None,
             phase2_quorum: None,
             keeps_proposals: false,
+            state_reduction: false,
             stable: StableField::ALL.into(),
             bugs: BTreeSet::new(),
         }
@@ -88,6 +91,7 @@ impl ProtocolConfig {
             OptionChange::Phase1Quorum(size) => self.phase1_quorum = Some(size),
             OptionChange::Phase2Quorum(size) => self.phase2_quorum = Some(size),
             OptionChange::KeepsProposals(value) => self.keeps_proposals = value,
+            OptionChange::StateReduction(value) => self.state_reduction = value,
             OptionChange::Stable(change) => change.apply_to(&mut self.stable),
             OptionChange::Bugs(change) => change.apply_to(&mut self.bugs),
         }
@@ -201,6 +205,8 @@ pub enum OptionChange {
     Phase2Quorum(u32),
     /// Sets [`ProtocolConfig::keeps_proposals`].
     KeepsProposals(bool),
+    /// Sets [`ProtocolConfig::state_reduction`].
+    StateReduction(bool),
     /// Moves a field into or out of [`ProtocolConfig::stable`].
     Stable(SetChange<StableField>),
     /// Enables or disables a bug in [`ProtocolConfig::bugs`].

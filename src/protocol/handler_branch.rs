@@ -333,6 +333,12 @@ pub enum HandlerBranch {
         /// The previous `ballot_num`.
         before: Option<Ballot>,
     },
+    /// An acceptor discards a pvalue because it has accepted a later one for the same slot.
+    #[strum(serialize = "acceptor.discard")]
+    PValueDiscarded {
+        /// The discarded pvalue.
+        pvalue: PValue,
+    },
     /// An acceptor rejects a pvalue.
     #[strum(serialize = "acceptor.p2a.refuse")]
     P2aReject {

@@ -56,6 +56,8 @@ pub struct History {
     told: Arc<BTreeSet<PValue>>,
     /// The acceptors that ever answered a `p1a` of each ballot with a promise.
     promises: BTreeMap<Ballot, AcceptorSet>,
+    /// Whether state reduction has ever made an acceptor discard a pvalue.
+    has_discarded_pvalues: bool,
     /// How many messages of each kind were ever sent.
     sent: [u64; MessageKind::ALL.len()],
 }
@@ -119,6 +121,7 @@ impl History {
             (ProcessId::Acceptor(acceptor), HandlerBranch::P1aAdopt { ballot, .. }) => {
                 self.promises.entry(ballot).or_default().insert(acceptor);
             }
+            (_, HandlerBranch::PValueDiscarded { .. }) => self.has_discarded_pvalues = true,
             (_, HandlerBranch::SpawnCommander { pvalue }) => {
                 let commanders = Arc::make_mut(&mut self.commanders);
                 *commanders.entry(pvalue).or_default() += 1;
@@ -187,6 +190,11 @@ impl History {
     /// How many scouts and commanders were ever started, but for equal ones.
     pub(super) fn size(&self) -> usize {
         self.scouts.len() + self.commanders.len()
+    }
+
+    /// Returns `true` if state reduction has ever made an acceptor discard a pvalue.
+    pub(super) fn has_discarded_pvalues(&self) -> bool {
+        self.has_discarded_pvalues
     }
 
     /// How many scouts were ever started with this ballot.

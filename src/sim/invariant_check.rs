@@ -171,7 +171,11 @@ impl InvariantCheck<'_> {
     fn accepted_is_kept(&self, id: AcceptorId) -> Option<String> {
         let accepted = &self.world.acceptor(id)?.state.accepted;
         let mut votes = self.history.votes_of(id);
-        let lost = votes.find(|vote| !accepted.contains(vote))?;
+        // State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
+        let is_reduced = self.history.has_discarded_pvalues();
+        let is_kept =
+            |vote: &PValue| accepted.contains(vote) || (is_reduced && covers(accepted, vote));
+        let lost = votes.find(|vote| !is_kept(vote))?;
         Some(format!("{id} accepted {lost} and no longer has it"))
     }
 

@@ -116,6 +116,7 @@ impl OptionChange {
             Self::Phase1Quorum(_) => "phase1_quorum",
             Self::Phase2Quorum(_) => "phase2_quorum",
             Self::KeepsProposals(_) => "keeps_proposals",
+            Self::StateReduction(_) => "state_reduction",
             Self::Stable(_) => "stable",
             Self::Bugs(_) => "bugs",
         }
@@ -134,7 +135,7 @@ impl OptionChange {
             Self::Start(value) => value.to_string(),
             Self::Local(value) => value.to_string(),
             Self::DuplicateRequest(value) => value.to_string(),
-            Self::KeepsProposals(value) => value.to_string(),
+            Self::KeepsProposals(value) | Self::StateReduction(value) => value.to_string(),
             Self::Stable(change) => change.to_string(),
             Self::Bugs(change) => change.to_string(),
         }

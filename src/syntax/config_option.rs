@@ -84,6 +84,11 @@ impl ConfigOption {
             Values::Listed(|| [true, false].map(OptionChange::KeepsProposals).into()),
         ),
         Self::new(
+            "state_reduction",
+            "Whether an acceptor keeps only its last accepted pvalue in each slot (section 4.1).",
+            Values::Listed(|| [true, false].map(OptionChange::StateReduction).into()),
+        ),
+        Self::new(
             "stable",
             "The fields in stable storage, which survive a crash.",
             Values::Listed(|| set_changes(&StableField::ALL, OptionChange::Stable)),

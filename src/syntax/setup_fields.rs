@@ -132,6 +132,7 @@ config_fields! {
     phase1_quorum: Option<u32>,
     phase2_quorum: Option<u32>,
     keeps_proposals: bool,
+    state_reduction: bool,
     stable: BTreeSet<StableField>,
     bugs: BTreeSet<Bug>,
 }

@@ -51,6 +51,7 @@ const ROWS: &[Row] = &[
     row("pmax_first", Some(20), Some(24), "C2,D9 A5"),
     row("adopt_lower", Some(15), Some(19), "A1,D6,D9 A5,C2"),
     row("accept_lower", Some(14), Some(18), "A2,D9 C2 A5"),
+    row("accept_no_raise", Some(20), Some(24), "A2 A3 D4 C2,D9 A5"),
     row("lower_p2b_is_vote", None, Some(18), "D1"),
     row("count_dups", None, Some(16), "D1"),
     row("no_tiebreak", Some(14), Some(18), "D7 C1 A4"),

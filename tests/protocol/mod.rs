@@ -5,4 +5,5 @@ mod colocation;
 mod engine;
 mod run;
 mod stable_storage;
+mod state_reduction;
 mod worked_trace;

@@ -9,7 +9,7 @@ use super::{Listing, line};
 const BUGS_LESSON: &str = "twelve-bugs";
 
 /// All listings, in display order.
-pub static LISTINGS: [&Listing; 13] = [
+pub static LISTINGS: [&Listing; 14] = [
     &ACCEPTOR,
     &LEADER,
     &SCOUT,
@@ -23,6 +23,7 @@ pub static LISTINGS: [&Listing; 13] = [
     &STALL_RECOVERY,
     &ELECTION_TIMEOUT,
     &CLIENT,
+    &STATE_REDUCTION,
 ];
 
 static ACCEPTOR: Listing = Listing {
@@ -408,4 +409,13 @@ static CLIENT: Listing = Listing {
         )
         .annotated(annotate::first_response),
     ],
+};
+
+/// State reduction (paper, section 4.1). It appears only in execution traces.
+static STATE_REDUCTION: Listing = Listing {
+    title: "",
+    lines: &[line(
+        "state reduction: discard slot s's other pvalues",
+        &["acceptor.discard"],
+    )],
 };

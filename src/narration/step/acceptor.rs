@@ -20,7 +20,9 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: AcceptorId) -> Des
             }
             acceptor.rejects_p1a(ballot, ballot_num)
         }
-        Some(HandlerBranch::P2aAccept { pvalue, .. }) => acceptor.accepts(pvalue),
+        Some(HandlerBranch::P2aAccept { pvalue, .. }) => {
+            acceptor.with_discarded(acceptor.accepts(pvalue))
+        }
         Some(HandlerBranch::P2aReject { pvalue, ballot_num }) => {
             acceptor.rejects_p2a(pvalue, ballot_num)
         }
@@ -199,6 +201,23 @@ impl AcceptorStep<'_> {
             notation,
             plain,
             summary: format!("{id} accepts {triple}"),
+        }
+    }
+
+    /// Adds the pvalue that state reduction discards, if there is one and the line has room.
+    fn with_discarded(self, description: Description) -> Description {
+        let discarded = self.step.branches().find_map(|branch| match *branch {
+            HandlerBranch::PValueDiscarded { pvalue } => Some(self.phrases.pvalue(pvalue)),
+            _ => None,
+        });
+        let Some(discarded) = discarded else {
+            return description;
+        };
+        let append = |text: String, sentence: &str| fit_line(format!("{text} {sentence}"), text);
+        Description {
+            notation: append(description.notation, &format!("It discards {discarded}.")),
+            plain: append(description.plain, "It discards its earlier vote."),
+            summary: description.summary,
         }
     }
 
