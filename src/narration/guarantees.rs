@@ -54,6 +54,7 @@ impl State {
             Message::Propose {
                 slot: proposed_slot,
                 command: carried,
+                ..
             } => proposed_slot == slot && carried == command,
             _ => false,
         })

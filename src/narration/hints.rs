@@ -32,11 +32,11 @@ pub fn stuck_hint(view: &ViewOptions, world: &World) -> Option<String> {
 
 /// Returns a hint if too few acceptors are up to choose any command.
 pub(super) fn too_few_acceptors(view: &ViewOptions, world: &World) -> Option<String> {
-    let total = world.acceptors().len();
-    let up = world
-        .acceptors()
-        .iter()
-        .filter(|acceptor| acceptor.up)
+    let members = world.current_acceptors();
+    let total = members.len();
+    let up = members
+        .into_iter()
+        .filter(|&id| world.is_up(id.into()))
         .count();
     if up >= world.context().effective_quorum_size(Phase::Two) {
         return None;
@@ -71,8 +71,8 @@ fn is_all_down<P: Into<ProcessId>>(world: &World, processes: impl Iterator<Item 
 fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
     let context = world.context();
     let reachable = world
-        .cluster()
-        .acceptors()
+        .current_acceptors()
+        .into_iter()
         .map(ProcessId::from)
         .filter(|acceptor| world.is_up(*acceptor))
         .filter(|acceptor| world.are_connected(leader.id.into(), *acceptor))

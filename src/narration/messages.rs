@@ -46,7 +46,7 @@ fn plain_label(phrases: Phrases<'_>, message: &Message) -> String {
     match message {
         Message::Request { command } => format!("add {}", name(command)),
         Message::Response { command, .. } => format!("{} is added", name(command)),
-        Message::Propose { slot, command } => format!("{} for slot {slot}?", name(command)),
+        Message::Propose { slot, command, .. } => format!("{} for slot {slot}?", name(command)),
         Message::Decision { slot, command } => format!("slot {slot} is {}", name(command)),
         Message::Learn { slot } => format!("what is slot {slot}?"),
         Message::Ping { .. } => "are you still there?".to_owned(),

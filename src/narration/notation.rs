@@ -57,7 +57,7 @@ fn arguments(view: &ViewOptions, message: &Message, length: LabelLength) -> Vec<
         Message::Response { command, result } => {
             vec![view.command_name(*command), result.to_string()]
         }
-        Message::Propose { slot, command } | Message::Decision { slot, command } => {
+        Message::Propose { slot, command, .. } | Message::Decision { slot, command } => {
             vec![slot.to_string(), view.command_name(*command)]
         }
         Message::Learn { slot } => vec![slot.to_string()],

@@ -79,6 +79,7 @@ impl Bug {
             Self::StaleP1b => "A scout counts replies to earlier scouts.",
             Self::StaleP2b => "A commander counts replies to earlier commanders.",
             Self::NoDedup => "A replica performs a command each time it is decided.",
+            Self::ReconfigureAtOnce => "A replica switches to a new configuration at once.",
             Self::NoRepropose => "A replica drops a command that lost its slot.",
         }
     }
@@ -112,6 +113,7 @@ impl Bug {
             Self::StaleP1b => "a scout counts only answers to itself",
             Self::StaleP2b => "a commander counts only answers to itself",
             Self::NoDedup => "a command is performed once",
+            Self::ReconfigureAtOnce => "a new configuration takes effect WINDOW slots later",
             Self::NoRepropose => "a command that lost its slot is proposed again",
         }
     }

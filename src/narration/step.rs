@@ -8,6 +8,7 @@ mod acceptor;
 mod client;
 mod environment;
 mod leader;
+mod reconfiguration;
 mod replica;
 
 use unicode_width::UnicodeWidthStr;
@@ -83,6 +84,9 @@ pub fn forecast(view: &ViewOptions, state: &State, envelope: &Envelope) -> Strin
 
 fn describe(view: &ViewOptions, step: &Step) -> Description {
     let phrases = Phrases::new(view, &step.after.world);
+    if let Some(description) = reconfiguration::describe(phrases, step) {
+        return description;
+    }
     match &step.action {
         Action::Request(id, _) | Action::RetryRequest(id, _) => {
             client::describe(phrases, step, *id)

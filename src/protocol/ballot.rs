@@ -39,7 +39,13 @@ impl Slot {
     /// Returns the following slot, saturating at `u32::MAX`.
     #[must_use]
     pub fn next(self) -> Self {
-        Self(self.0.saturating_add(1))
+        self.plus(1)
+    }
+
+    /// Returns the slot `count` slots later, saturating at `u32::MAX`.
+    #[must_use]
+    pub fn plus(self, count: u32) -> Self {
+        Self(self.0.saturating_add(count))
     }
 }
 

@@ -104,6 +104,9 @@ pub enum Bug {
     /// A replica drops a proposal that lost its slot. This is safe, but the command may never be
     /// performed.
     NoRepropose,
+    /// A replica switches to a new configuration in the slot after the reconfiguration command,
+    /// instead of `WINDOW` slots later (D10).
+    ReconfigureAtOnce,
 }
 
 impl Bug {

@@ -8,8 +8,10 @@ use super::process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, Serve
 /// default has `f = 1` and one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Cluster {
-    /// The number of acceptors.
+    /// The number of acceptors in a configuration, which determines the size of a majority.
     pub acceptors: u8,
+    /// The number of further acceptors, which take part only after a reconfiguration names them.
+    pub standby: u8,
     /// The number of leaders.
     pub leaders: u8,
     /// The number of replicas.
@@ -25,6 +27,7 @@ impl Default for Cluster {
     fn default() -> Self {
         Self {
             acceptors: 3,
+            standby: 0,
             leaders: 2,
             replicas: 2,
             clients: 1,
@@ -41,6 +44,7 @@ impl Cluster {
     pub const fn colocated(servers: u8, clients: u8) -> Self {
         Self {
             acceptors: servers,
+            standby: 0,
             leaders: servers,
             replicas: servers,
             clients,
@@ -63,9 +67,14 @@ impl Cluster {
         (0..self.leaders).map(LeaderId)
     }
 
-    /// Returns the ids of all acceptors, in order.
+    /// Returns the ids of all acceptors, in order: the initial configuration, then the standbys.
     pub fn acceptors(&self) -> impl Iterator<Item = AcceptorId> + use<> {
-        (0..self.acceptors).map(AcceptorId)
+        (0..self.acceptors.saturating_add(self.standby)).map(AcceptorId)
+    }
+
+    /// Returns `true` if there are standby acceptors that a reconfiguration could bring in.
+    pub const fn is_reconfigurable(&self) -> bool {
+        self.standby > 0
     }
 
     /// Returns the ids of all servers, in order. There are none unless the cluster is colocated.

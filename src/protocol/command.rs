@@ -1,9 +1,10 @@
 //! Client commands and the replicated state machine that they drive, a key-value store.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use super::collections::SharedMap;
-use super::process::ClientId;
+use super::process::{AcceptorId, ClientId};
 
 /// The unique id of a command: the paper's `cid`, and an index into [`super::Context::commands`].
 ///
@@ -57,6 +58,9 @@ pub enum Op {
     },
     /// Does nothing, but occupies a slot.
     Noop,
+    /// Leaves the state alone, and makes these acceptors decide the slots from `WINDOW` slots after
+    /// its own. There must be as many of them as in the initial configuration.
+    Reconfigure(BTreeSet<AcceptorId>),
 }
 
 impl Op {
@@ -76,7 +80,7 @@ impl Op {
                 stored.push_str(value);
                 OpResult::Value(stored.clone())
             }
-            Self::Noop => OpResult::Done,
+            Self::Noop | Self::Reconfigure(_) => OpResult::Done,
         }
     }
 }
@@ -88,6 +92,10 @@ impl fmt::Display for Op {
             Self::Get { key } => write!(f, "get {key}"),
             Self::Append { key, value } => write!(f, "append {key} {value}"),
             Self::Noop => f.write_str("noop"),
+            Self::Reconfigure(acceptors) => {
+                f.write_str("reconfigure")?;
+                acceptors.iter().try_for_each(|id| write!(f, " {id}"))
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::ballot::{Ballot, PValue};
 use super::bug::Bug;
 use super::config::OnLowerP2b;
+use super::configuration::Configuration;
 use super::context::{Context, Phase};
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
@@ -21,10 +22,16 @@ pub struct Commander {
 }
 
 impl Commander {
-    /// Sends `p2a` to every acceptor and returns the commander that waits for the replies.
-    pub(super) fn spawn(ctx: &Context, pvalue: PValue, effects: &mut Effects) -> Self {
+    /// Sends `p2a` to the acceptors of `configuration`, and returns the commander that awaits
+    /// replies.
+    pub(super) fn spawn(
+        ctx: &Context,
+        pvalue: PValue,
+        configuration: Configuration,
+        effects: &mut Effects,
+    ) -> Self {
         let commander = Self {
-            waitfor: Arc::new(ctx.cluster.acceptors().collect()),
+            waitfor: Arc::new(ctx.acceptors_of(configuration)),
         };
         commander.send_p2a(pvalue, effects);
         commander

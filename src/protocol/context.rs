@@ -1,10 +1,14 @@
 //! The read-only input that all handlers share, and the quorum arithmetic.
 
+use std::collections::BTreeSet;
+
 use super::bug::Bug;
 use super::cluster::Cluster;
-use super::command::{Command, CommandId};
+use super::command::{Command, CommandId, Op};
 use super::config::ProtocolConfig;
+use super::configuration::Configuration;
 use super::handler_branch::Tally;
+use super::process::AcceptorId;
 use super::stable_field::StableField;
 
 /// A phase of the Synod protocol (section 2.2).
@@ -32,6 +36,25 @@ impl Context {
     /// Returns the command that `id` stands for, or `None` if there is none.
     pub fn command(&self, id: CommandId) -> Option<&Command> {
         self.commands.get(usize::from(id.0))
+    }
+
+    /// Returns the acceptors that command `id` names, or `None` if it is not a reconfiguration.
+    pub fn acceptors_named_by(&self, id: CommandId) -> Option<&BTreeSet<AcceptorId>> {
+        match &self.command(id)?.op {
+            Op::Reconfigure(acceptors) => Some(acceptors),
+            _ => None,
+        }
+    }
+
+    /// Returns the members of `configuration`.
+    pub fn acceptors_of(&self, configuration: Configuration) -> BTreeSet<AcceptorId> {
+        match configuration {
+            Configuration::Initial => (0..self.cluster.acceptors).map(AcceptorId).collect(),
+            Configuration::Installed { command, .. } => self
+                .acceptors_named_by(command)
+                .cloned()
+                .unwrap_or_default(),
+        }
     }
 
     /// Returns `true` if `bug` is enabled.

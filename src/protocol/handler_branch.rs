@@ -4,6 +4,7 @@ use strum::{IntoStaticStr, VariantNames};
 
 use super::ballot::{Ballot, PValue, Slot};
 use super::command::CommandId;
+use super::configuration::Configuration;
 use super::process::AcceptorId;
 
 /// The progress of a scout or commander towards a quorum, after it has counted a reply.
@@ -101,6 +102,12 @@ pub enum HandlerBranch {
         /// The command decided in that slot.
         command: CommandId,
     },
+    /// A replica performs a reconfiguration command.
+    #[strum(serialize = "replica.reconfigure")]
+    Reconfigure {
+        /// The configuration that the command installs.
+        configuration: Configuration,
+    },
     /// A replica skips a command that it has already performed.
     #[strum(serialize = "replica.skip")]
     SkipDuplicate {
@@ -135,6 +142,22 @@ pub enum HandlerBranch {
         /// The new ballot.
         ballot: Ballot,
     },
+    /// A leader starts phase 1 for its current ballot in another configuration.
+    #[strum(serialize = "leader.scout_configuration")]
+    ScoutConfiguration {
+        /// The leader's ballot.
+        ballot: Ballot,
+        /// The configuration that has yet to adopt it.
+        configuration: Configuration,
+    },
+    /// An active leader records a proposal whose configuration has yet to adopt its ballot.
+    #[strum(serialize = "leader.defer")]
+    ProposalDeferred {
+        /// The slot of the proposal.
+        slot: Slot,
+        /// The proposed command.
+        command: CommandId,
+    },
     /// A leader records a proposal.
     #[strum(serialize = "leader.propose.new")]
     ProposeNew {
@@ -142,7 +165,7 @@ pub enum HandlerBranch {
         slot: Slot,
         /// The proposed command.
         command: CommandId,
-        /// Whether the leader is active, and so spawns a commander.
+        /// Whether the leader is active.
         active: bool,
     },
     /// A leader ignores a proposal because it already has one for the slot.
@@ -169,7 +192,7 @@ pub enum HandlerBranch {
         /// The leader's previous proposal for the slot, which may be the same command.
         own: Option<CommandId>,
     },
-    /// A leader ignores the adoption of an earlier ballot.
+    /// A leader ignores an adoption that comes too late, usually that of an earlier ballot.
     #[strum(serialize = "leader.adopted.stale")]
     AdoptedStale {
         /// The adopted ballot.

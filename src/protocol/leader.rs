@@ -4,6 +4,7 @@
 //! of their leader's state, and the leader routes each reply by the request that it echoes.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use super::ballot::{Ballot, PValue, Slot, pmax, pmin};
 use super::bug::Bug;
@@ -11,9 +12,11 @@ use super::collections::{SharedMap, SharedSet};
 use super::command::CommandId;
 use super::commander::Commander;
 use super::config::OnPreempted;
+use super::configuration::Configuration;
 use super::context::Context;
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
+use super::known_configurations::KnownConfigurations;
 use super::message::Message;
 use super::process::{AcceptorId, LeaderId, ProcessId};
 use super::role::{Role, ThreadStatus};
@@ -42,6 +45,9 @@ pub struct Leader {
     pub scouts: SharedMap<Ballot, Scout>,
     /// The running commanders, by pvalue. Those of earlier ballots keep running until they exit.
     pub commanders: SharedMap<PValue, Commander>,
+    /// The acceptors of each slot, as far as proposals have revealed them. Not in the paper, where
+    /// a leader's acceptors never change.
+    pub configurations: KnownConfigurations,
 }
 
 impl Leader {
@@ -73,8 +79,9 @@ impl Leader {
         self.ballot_num = ballot;
         self.has_scouted = true;
         self.preempted_by = None;
+        self.configurations.clear_adopted();
         effects.record_branch(HandlerBranch::SpawnScout { ballot });
-        let scout = Scout::spawn(ctx, ballot, effects);
+        let scout = Scout::spawn(ctx, ballot, self.configurations.latest(), effects);
         self.scouts.insert(ballot, scout);
     }
 
@@ -129,11 +136,26 @@ impl Leader {
 impl Role for Leader {
     fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
         match (message, from) {
-            (&Message::Propose { slot, command }, _) => {
+            (
+                &Message::Propose {
+                    slot,
+                    command,
+                    configuration,
+                },
+                _,
+            ) => {
+                self.learn_configuration(ctx, configuration, slot, effects);
                 self.on_propose(ctx, slot, command, effects);
             }
-            (Message::Adopted { ballot, pvalues }, _) => {
-                self.on_adopted(ctx, *ballot, pvalues, effects);
+            (
+                Message::Adopted {
+                    ballot,
+                    pvalues,
+                    configuration,
+                },
+                _,
+            ) => {
+                self.on_adopted(ctx, *ballot, pvalues, *configuration, effects);
             }
             (&Message::Preempted { ballot }, _) => self.on_preempted(ctx, ballot, effects),
             (
@@ -191,8 +213,12 @@ impl Leader {
             command,
             active: self.active,
         });
-        if self.active {
-            self.spawn_commander(ctx, slot, command, effects);
+        if !self.active {
+            return;
+        }
+        match self.configurations.ready_for(ctx, slot) {
+            Some(configuration) => self.spawn_commander(ctx, slot, command, configuration, effects),
+            None => effects.record_branch(HandlerBranch::ProposalDeferred { slot, command }),
         }
     }
 
@@ -205,23 +231,25 @@ impl Leader {
         ctx: &Context,
         ballot: Ballot,
         pvalues: &SharedSet<PValue>,
+        configuration: Configuration,
         effects: &mut Effects,
     ) {
         let ballot_num = self.ballot_num;
-        if ballot != ballot_num {
+        if ballot != ballot_num || !self.awaits_adoption_by(configuration) {
             effects.record_branch(HandlerBranch::AdoptedStale { ballot, ballot_num });
             return;
         }
         effects.record_branch(HandlerBranch::Adopted { ballot });
+        self.configurations.mark_adopted(ctx, configuration);
+        let slots = self.configurations.possible_slots(configuration);
         // proposals := proposals ◁ pmax(pvals)
-        for (slot, accepted) in self.pvalues_to_repropose(ctx, pvalues) {
+        for (&slot, &accepted) in self.pvalues_to_repropose(ctx, pvalues).range(slots.clone()) {
             let own = self.proposals.insert(slot, accepted.command);
             effects.record_branch(HandlerBranch::Pmax { accepted, own });
         }
-        for (slot, command) in self.proposals.clone() {
-            self.spawn_commander(ctx, slot, command, effects);
-        }
+        self.spawn_commanders(ctx, slots, configuration, effects);
         self.active = true;
+        self.scout_next_configuration(ctx, effects);
     }
 
     /// Becomes passive if `by` is higher than `ballot_num`.
@@ -239,11 +267,27 @@ impl Leader {
         }
     }
 
+    /// Spawns a commander for each proposal in `slots` that `configuration` is ready to decide.
+    fn spawn_commanders(
+        &mut self,
+        ctx: &Context,
+        slots: Range<Slot>,
+        configuration: Configuration,
+        effects: &mut Effects,
+    ) {
+        for (&slot, &command) in self.proposals.clone().range(slots) {
+            if self.configurations.ready_for(ctx, slot) == Some(configuration) {
+                self.spawn_commander(ctx, slot, command, configuration, effects);
+            }
+        }
+    }
+
     fn spawn_commander(
         &mut self,
         ctx: &Context,
         slot: Slot,
         command: CommandId,
+        configuration: Configuration,
         effects: &mut Effects,
     ) {
         let pvalue = PValue {
@@ -252,8 +296,61 @@ impl Leader {
             command,
         };
         effects.record_branch(HandlerBranch::SpawnCommander { pvalue });
-        let commander = Commander::spawn(ctx, pvalue, effects);
+        let commander = Commander::spawn(ctx, pvalue, configuration, effects);
         self.commanders.insert(pvalue, commander);
+    }
+}
+
+// Reconfiguration: one ballot, and a phase 1 for each configuration. None of this has any effect in
+// a cluster without standby acceptors.
+impl Leader {
+    /// Learns from a proposal that `slot` belongs to `configuration`.
+    fn learn_configuration(
+        &mut self,
+        ctx: &Context,
+        configuration: Configuration,
+        slot: Slot,
+        effects: &mut Effects,
+    ) {
+        if !ctx.cluster.is_reconfigurable() {
+            return;
+        }
+        let unadopted = self.configurations.latest_unadopted(ctx);
+        let newly_known = self.configurations.learn(ctx, configuration, slot);
+        if self.active {
+            // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
+            self.spawn_commanders(ctx, newly_known, configuration, effects);
+        }
+        if self.is_leading() && self.configurations.latest_unadopted(ctx) != unadopted {
+            self.scout_next_configuration(ctx, effects);
+        }
+    }
+
+    /// Runs phase 1 in the latest configuration that has yet to adopt `ballot_num`, replacing any
+    /// scout for an earlier one. The latest goes first because the acceptors of an earlier one may
+    /// have been shut down for good.
+    fn scout_next_configuration(&mut self, ctx: &Context, effects: &mut Effects) {
+        let Some(configuration) = self.configurations.latest_unadopted(ctx) else {
+            return;
+        };
+        let ballot = self.ballot_num;
+        let running = self.scouts.get(&ballot);
+        if running.is_some_and(|scout| scout.configuration == configuration) {
+            return;
+        }
+        effects.record_branch(HandlerBranch::ScoutConfiguration {
+            ballot,
+            configuration,
+        });
+        let scout = Scout::spawn(ctx, ballot, configuration, effects);
+        self.scouts.insert(ballot, scout);
+    }
+
+    /// Returns `false` if `configuration` has already adopted `ballot_num`, so that commanders
+    /// would be spawned twice, or if the leader has been preempted since another one adopted it.
+    fn awaits_adoption_by(&self, configuration: Configuration) -> bool {
+        let adopted = self.configurations.adopted();
+        adopted.is_empty() || (self.active && !adopted.contains(&configuration))
     }
 }
 
@@ -269,7 +366,8 @@ impl Leader {
         effects: &mut Effects,
     ) {
         let ballot = self.addressed_scout(ctx, to, ballot_num);
-        let Some(scout) = self.scouts.get_mut(&ballot) else {
+        let scout = self.scouts.get_mut(&ballot);
+        let Some(scout) = scout.filter(|scout| scout.has_asked(ctx, from)) else {
             effects.record_branch(HandlerBranch::P1bWithoutScout { ballot, from });
             return;
         };

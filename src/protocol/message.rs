@@ -8,6 +8,7 @@ use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 use super::ballot::{Ballot, PValue, Slot};
 use super::collections::SharedSet;
 use super::command::{CommandId, OpResult};
+use super::configuration::Configuration;
 
 /// A protocol message. The sender and recipient are not part of it.
 ///
@@ -33,6 +34,8 @@ pub enum Message {
         slot: Slot,
         /// The proposed command.
         command: CommandId,
+        /// The configuration that decides the slot. In the paper, the recipient implies it.
+        configuration: Configuration,
     },
     /// From a commander, or a replica answering `learn`, to a replica: a slot has been decided.
     Decision {
@@ -89,6 +92,8 @@ pub enum Message {
         ballot: Ballot,
         /// The union of the pvalues that the quorum reported.
         pvalues: SharedSet<PValue>,
+        /// The configuration that the quorum belongs to.
+        configuration: Configuration,
     },
     /// From a scout or commander to its leader: an acceptor has adopted another ballot.
     Preempted {
@@ -198,6 +203,16 @@ impl Message {
         }
     }
 
+    /// Returns the configuration that the message names, if any.
+    pub const fn configuration(&self) -> Option<Configuration> {
+        match self {
+            Self::Propose { configuration, .. } | Self::Adopted { configuration, .. } => {
+                Some(*configuration)
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the ballot that the message carries, if any. For an acceptor's reply, this is the
     /// acceptor's `ballot_num`.
     pub const fn ballot(&self) -> Option<Ballot> {
@@ -246,14 +261,14 @@ impl Message {
 }
 
 impl fmt::Display for Message {
-    /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, ⊥ is written
-    /// `0`, and the `#` flag puts pvalues in angle brackets.
+    /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, the initial
+    /// configuration is left out, ⊥ is written `0`, and the `#` flag puts pvalues in angle brackets.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}(", self.kind())?;
         match self {
             Self::Request { command } => write!(f, "{command}")?,
             Self::Response { command, result } => write!(f, "{command}, {result}")?,
-            Self::Propose { slot, command } | Self::Decision { slot, command } => {
+            Self::Propose { slot, command, .. } | Self::Decision { slot, command } => {
                 write!(f, "{slot}, {command}")?;
             }
             Self::Learn { slot } => write!(f, "{slot}")?,
@@ -280,6 +295,9 @@ impl fmt::Display for Message {
             && Some(to) != self.ballot()
         {
             write!(f, ", to {to}")?;
+        }
+        if let Some(installed @ Configuration::Installed { .. }) = self.configuration() {
+            write!(f, ", {installed}")?;
         }
         f.write_str(")")
     }

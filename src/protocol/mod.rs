@@ -31,9 +31,11 @@ mod collections;
 mod command;
 mod commander;
 mod config;
+mod configuration;
 mod context;
 mod effects;
 mod handler_branch;
+mod known_configurations;
 mod leader;
 mod message;
 mod process;
@@ -54,9 +56,11 @@ pub use config::{
     LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, OptionChange, P2aRule,
     ProtocolConfig, SetChange,
 };
+pub use configuration::Configuration;
 pub use context::{Context, Phase};
 pub use effects::Effects;
 pub use handler_branch::{HandlerBranch, Tally};
+pub use known_configurations::KnownConfigurations;
 pub use leader::Leader;
 pub use message::{Message, MessageKind};
 pub use process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};

@@ -5,6 +5,7 @@ use super::bug::Bug;
 use super::collections::SharedMap;
 use super::command::{AppState, CommandId, OpResult};
 use super::config::OnDuplicateRequest;
+use super::configuration::Configuration;
 use super::context::Context;
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
@@ -152,13 +153,26 @@ impl Replica {
                 let command = self.requests.remove(0);
                 self.proposals.insert(slot, command);
                 effects.record_branch(HandlerBranch::ReplicaPropose { slot, command });
-                effects.broadcast(ctx.cluster.leaders(), &Message::Propose { slot, command });
+                self.send_proposal(ctx, slot, command, effects);
             }
             self.slot_in = slot.next();
         }
     }
 
+    fn send_proposal(&self, ctx: &Context, slot: Slot, command: CommandId, effects: &mut Effects) {
+        if let Some(configuration) = self.configuration_of(ctx, slot) {
+            let propose = Message::Propose {
+                slot,
+                command,
+                configuration,
+            };
+            effects.broadcast(ctx.cluster.leaders(), &propose);
+        }
+    }
+
     /// Applies `command`, the decision of `slot_out`, unless an earlier slot has already done so.
+    ///
+    /// Unlike Figure 1, this also responds to a reconfiguration, so that its client stops retrying.
     fn perform(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
         let slot = self.slot_out;
         self.slot_out = slot.next();
@@ -177,6 +191,9 @@ impl Replica {
         self.log.push(command);
         self.results.insert(command, result);
         effects.record_branch(HandlerBranch::Perform { slot, command });
+        if let Some(configuration) = installed_by(ctx, slot, command) {
+            effects.record_branch(HandlerBranch::Reconfigure { configuration });
+        }
         self.respond(ctx, command, effects);
     }
 
@@ -190,7 +207,7 @@ impl Replica {
 
     /// `slot < slot_out + WINDOW` (invariant R5)
     fn is_within_window(&self, ctx: &Context, slot: Slot) -> bool {
-        slot.0 < self.slot_out.0.saturating_add(ctx.config.window)
+        slot < self.slot_out.plus(ctx.config.window)
     }
 
     /// Returns the slot that `propose` will fill next, or the first one past the window.
@@ -203,7 +220,53 @@ impl Replica {
     }
 }
 
+// Reconfiguration. Figure 1 keeps the current configuration in the variable `leaders`; here it is
+// derived from `decisions`, which also serves retransmissions for earlier slots.
+impl Replica {
+    /// Returns the configurations that the performed commands have installed, in order.
+    pub fn installed_configurations(&self, ctx: &Context) -> Vec<Configuration> {
+        if !ctx.cluster.is_reconfigurable() {
+            return Vec::new();
+        }
+        let installed = |(&slot, &command): (&Slot, &CommandId)| {
+            let configuration = installed_by(ctx, slot, command)?;
+            // A duplicate is skipped, like any other command, so it cannot undo a later one.
+            let is_duplicate = self.earlier_slot_of(ctx, slot, command).is_some();
+            (!is_duplicate).then_some(configuration)
+        };
+        let performed = self.decisions.range(..self.slot_out);
+        performed.filter_map(installed).collect()
+    }
+
+    /// Returns the configuration that decides `slot`, or `None` if a command that the replica has
+    /// yet to perform could change it.
+    pub fn configuration_of(&self, ctx: &Context, slot: Slot) -> Option<Configuration> {
+        if ctx.cluster.is_reconfigurable() && !self.is_within_window(ctx, slot) {
+            return None;
+        }
+        let mut installed = self.installed_configurations(ctx).into_iter();
+        let latest = installed.rfind(|configuration| configuration.first_slot() <= slot);
+        Some(latest.unwrap_or_default())
+    }
+}
+
 // The lines of Figure 1 that a bug can change.
+
+/// `⟨slot_in − WINDOW, ⟨·, ·, op⟩⟩ ∈ decisions ∧ isreconfig(op)`: returns the configuration that
+/// `command` installs when it is decided in `slot`, if it is a reconfiguration.
+fn installed_by(ctx: &Context, slot: Slot, command: CommandId) -> Option<Configuration> {
+    ctx.acceptors_named_by(command)?;
+    let first_slot = if ctx.has_bug(Bug::ReconfigureAtOnce) {
+        slot.next()
+    } else {
+        slot.plus(ctx.config.window)
+    };
+    Some(Configuration::Installed {
+        first_slot,
+        command,
+    })
+}
+
 impl Replica {
     /// `c'' ≠ c'`: a proposal that lost its slot needs another one, or it is never performed.
     fn must_repropose(&self, ctx: &Context, proposed: CommandId, decided: CommandId) -> bool {
@@ -230,7 +293,7 @@ impl Replica {
     pub fn resend(&self, ctx: &Context, effects: &mut Effects) {
         for (&slot, &command) in &self.proposals {
             if !self.decisions.contains_key(&slot) {
-                effects.broadcast(ctx.cluster.leaders(), &Message::Propose { slot, command });
+                self.send_proposal(ctx, slot, command, effects);
             }
         }
         let last_decided = self.decisions.keys().next_back().copied();

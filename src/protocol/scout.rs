@@ -7,6 +7,7 @@ use super::ballot::{Ballot, PValue, Slot, pmin};
 use super::bug::Bug;
 use super::collections::SharedSet;
 use super::command::CommandId;
+use super::configuration::Configuration;
 use super::context::{Context, Phase};
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
@@ -17,6 +18,8 @@ use super::role::ThreadStatus;
 /// The state of a scout (Figure 6b), which tries to get one ballot adopted by a quorum.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Scout {
+    /// The configuration whose acceptors the scout asks.
+    pub configuration: Configuration,
     /// The acceptors that have not yet promised the ballot.
     pub waitfor: Arc<BTreeSet<AcceptorId>>,
     /// The union of the pvalues reported so far.
@@ -27,10 +30,16 @@ pub struct Scout {
 }
 
 impl Scout {
-    /// Sends `p1a` to every acceptor and returns the scout that waits for the replies.
-    pub(super) fn spawn(ctx: &Context, ballot: Ballot, effects: &mut Effects) -> Self {
+    /// Sends `p1a` to the acceptors of `configuration`, and returns the scout that awaits replies.
+    pub(super) fn spawn(
+        ctx: &Context,
+        ballot: Ballot,
+        configuration: Configuration,
+        effects: &mut Effects,
+    ) -> Self {
         let scout = Self {
-            waitfor: Arc::new(ctx.cluster.acceptors().collect()),
+            configuration,
+            waitfor: Arc::new(ctx.acceptors_of(configuration)),
             pvalues: SharedSet::new(),
             reports: BTreeMap::new(),
         };
@@ -41,6 +50,11 @@ impl Scout {
     /// Sends `p1a` to the acceptors in `waitfor`.
     pub(super) fn send_p1a(&self, ballot: Ballot, effects: &mut Effects) {
         effects.broadcast(self.waitfor.iter().copied(), &Message::P1a { ballot });
+    }
+
+    /// Returns `true` if the scout has sent its `p1a` to `acceptor`.
+    pub(super) fn has_asked(&self, ctx: &Context, acceptor: AcceptorId) -> bool {
+        self.waitfor.contains(&acceptor) || ctx.acceptors_of(self.configuration).contains(&acceptor)
     }
 
     /// Handles `⟨p1b, from, ballot_num, accepted⟩` as the scout that `leader` spawned for `ballot`.
@@ -65,8 +79,12 @@ impl Scout {
             });
             if count.is_quorum() {
                 effects.record_branch(HandlerBranch::P1bQuorum { ballot });
-                let pvalues = self.pvalues.clone();
-                effects.send(leader, Message::Adopted { ballot, pvalues });
+                let adopted = Message::Adopted {
+                    ballot,
+                    pvalues: self.pvalues.clone(),
+                    configuration: self.configuration,
+                };
+                effects.send(leader, adopted);
                 return ThreadStatus::Exited;
             }
         } else if ballot_num > Some(ballot) {

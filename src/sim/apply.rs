@@ -9,7 +9,8 @@ use crate::protocol::{
 use super::process::{collect_events, handle_input};
 use super::world::check_config;
 use super::{
-    Action, Envelope, EnvironmentEvent, Event, Machine, Partition, ProcessInput, SetupError, World,
+    Action, Envelope, EnvironmentEvent, Event, InvalidReconfiguration, Machine, Partition,
+    ProcessInput, SetupError, World,
 };
 
 /// The reason why an action can't be applied in a state.
@@ -75,6 +76,15 @@ pub enum NotEnabled {
     /// There is no partition to heal.
     #[error("the network is not partitioned")]
     NotPartitioned,
+    /// A reconfiguration command names an impossible configuration.
+    #[error(transparent)]
+    InvalidReconfiguration(#[from] InvalidReconfiguration),
+    /// Replicas that used different windows could disagree on the configuration of a slot.
+    #[error(
+        "the window can't change after the first command in a cluster with standby acceptors: it \
+         determines where a new configuration takes effect"
+    )]
+    WindowIsFixed,
     /// Acceptors have nothing to retransmit.
     #[error("acceptors only reply: {0} has nothing to resend")]
     NothingToResend(ProcessId),
@@ -115,6 +125,7 @@ impl World {
 
     fn request(&mut self, client: ClientId, op: &Op) -> ApplyResult {
         self.require_up(client.into())?;
+        self.check_op(op)?;
         if self.context.commands.len() >= MAX_COMMANDS {
             return Err(NotEnabled::TooManyCommands(MAX_COMMANDS));
         }
@@ -281,6 +292,11 @@ impl World {
         let mut config = self.context.config.clone();
         config.apply(change);
         check_config(self.cluster(), &config)?;
+        let has_fixed_window =
+            self.cluster().is_reconfigurable() && !self.context.commands.is_empty();
+        if has_fixed_window && config.window != self.context.config.window {
+            return Err(NotEnabled::WindowIsFixed);
+        }
         Arc::make_mut(&mut self.context).config = config;
         Ok(vec![Event::Environment(EnvironmentEvent::OptionChanged)])
     }

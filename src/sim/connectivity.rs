@@ -1,6 +1,8 @@
 //! Which processes can exchange messages, given the current crashes and partition.
 
-use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Phase, ProcessId, Replica, ReplicaId};
+use crate::protocol::{
+    AcceptorId, Ballot, Configuration, Leader, LeaderId, Phase, ProcessId, Replica, ReplicaId,
+};
 
 use super::World;
 
@@ -17,9 +19,23 @@ impl World {
         acceptors.filter(move |&acceptor| self.can_reach(leader, acceptor))
     }
 
-    /// Returns `true` if `leader` can reach enough acceptors to complete `phase`.
+    /// Returns `true` if `leader` can reach enough acceptors to complete `phase`, in the current
+    /// configuration and in those that are about to take over.
     pub fn can_reach_quorum(&self, leader: LeaderId, phase: Phase) -> bool {
-        self.reachable_acceptors(leader).count() >= self.context().effective_quorum_size(phase)
+        let mut configurations = self.configurations_in_use().into_iter();
+        configurations.all(|configuration| self.can_reach_quorum_of(leader, configuration, phase))
+    }
+
+    /// Returns `true` if `leader` can reach enough members of `configuration` to complete `phase`.
+    pub fn can_reach_quorum_of(
+        &self,
+        leader: LeaderId,
+        configuration: Configuration,
+        phase: Phase,
+    ) -> bool {
+        let members = self.context().acceptors_of(configuration).into_iter();
+        let reachable = members.filter(|&acceptor| self.can_reach(leader, acceptor));
+        reachable.count() >= self.context().effective_quorum_size(phase)
     }
 }
 

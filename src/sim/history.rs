@@ -7,8 +7,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, Context, HandlerBranch, LeaderId, Message, MessageKind, PValue,
-    Phase, ProcessId, Slot,
+    AcceptorId, Ballot, CommandId, Configuration, Context, HandlerBranch, LeaderId, Message,
+    MessageKind, PValue, Phase, ProcessId, Slot,
 };
 
 use super::{EnvironmentEvent, Event, World};
@@ -56,6 +56,8 @@ pub struct History {
     told: Arc<BTreeSet<PValue>>,
     /// The acceptors that ever answered a `p1a` of each ballot with a promise.
     promises: BTreeMap<Ballot, AcceptorSet>,
+    /// The highest slot ever proposed for each configuration.
+    configurations: Arc<BTreeMap<Configuration, Slot>>,
     /// Whether state reduction has ever made an acceptor discard a pvalue.
     has_discarded_pvalues: bool,
     /// How many messages of each kind were ever sent.
@@ -107,6 +109,15 @@ impl History {
 
     fn record_sent(&mut self, message: &Message) {
         self.sent[message.kind() as usize] += 1;
+        if let Message::Propose {
+            slot,
+            configuration,
+            ..
+        } = *message
+            && self.configurations.get(&configuration) < Some(&slot)
+        {
+            Arc::make_mut(&mut self.configurations).insert(configuration, slot);
+        }
         if let Message::Decision { slot, command } = message {
             Arc::make_mut(&mut self.decided).insert((*slot, *command));
         }
@@ -190,6 +201,17 @@ impl History {
     /// How many scouts and commanders were ever started, but for equal ones.
     pub(super) fn size(&self) -> usize {
         self.scouts.len() + self.commanders.len()
+    }
+
+    /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in a
+    /// later slot. Invariant D10 says that there is at most one.
+    pub fn configurations_of(&self, slot: Slot) -> impl Iterator<Item = Configuration> {
+        self.configurations
+            .iter()
+            .filter(move |(configuration, last)| {
+                (configuration.first_slot()..=**last).contains(&slot)
+            })
+            .map(|(configuration, _)| *configuration)
     }
 
     /// Returns `true` if state reduction has ever made an acceptor discard a pvalue.

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::protocol::{
-    AcceptorId, AppState, Ballot, CommandId, Context, HandlerBranch, LeaderId, Message, PValue,
-    Phase, ProcessId, Replica, ReplicaId, SharedSet, Slot, StableField,
+    AcceptorId, AppState, Ballot, CommandId, Configuration, Context, HandlerBranch, LeaderId,
+    Message, PValue, Phase, ProcessId, Replica, ReplicaId, SharedSet, Slot, StableField,
 };
 
 use super::format::ballot_num;
@@ -74,7 +74,7 @@ impl InvariantCheck<'_> {
         ]
     }
 
-    fn check_slot(&self, slot: Slot) -> [(Invariant, Option<String>); 9] {
+    fn check_slot(&self, slot: Slot) -> [(Invariant, Option<String>); 10] {
         let chosen = &self.chosen(slot);
         [
             (Invariant::SameDecisions, self.same_decisions(slot)),
@@ -98,6 +98,7 @@ impl InvariantCheck<'_> {
             ),
             (Invariant::DecidedWasRequested, self.was_requested(slot)),
             (Invariant::AsksAreSafe, self.asks_are_safe(slot)),
+            (Invariant::OneConfiguration, self.one_configuration(slot)),
         ]
     }
 
@@ -320,9 +321,19 @@ impl InvariantCheck<'_> {
         let leader = &self.world.leader(id)?.state;
         let ballot = leader.ballot_num;
         let majority = self.world.context().quorum_size(Phase::One);
-        let acceptors = self.world.acceptors().iter();
-        let promised = acceptors.filter(|node| node.state.ballot_num >= Some(ballot));
-        let count = promised.count();
+        let promises_in = |&configuration: &Configuration| {
+            let members = self.world.context().acceptors_of(configuration).into_iter();
+            members
+                .filter(|&id| self.world.promised_ballot(id) >= Some(ballot))
+                .count()
+        };
+        let fewest = leader
+            .configurations
+            .adopted()
+            .iter()
+            .map(promises_in)
+            .min();
+        let count = fewest.unwrap_or_else(|| promises_in(&Configuration::Initial));
         if !leader.active || count >= majority {
             return None;
         }
@@ -379,11 +390,21 @@ impl InvariantCheck<'_> {
     fn could_be_chosen(&self, pvalue: &PValue) -> bool {
         let voters = self.history.voters(pvalue);
         let context = self.world.context();
-        let acceptors = context.cluster.acceptors().zip(self.world.acceptors());
-        let could = acceptors.filter(|(id, node)| {
-            voters.contains(*id) || node.state.ballot_num <= Some(pvalue.ballot)
+        let configuration = self.history.configurations_of(pvalue.slot).next();
+        let acceptors = context.acceptors_of(configuration.unwrap_or_default());
+        let could = acceptors.into_iter().filter(|&id| {
+            voters.contains(id) || self.world.promised_ballot(id) <= Some(pvalue.ballot)
         });
         could.count() >= context.quorum_size(Phase::Two)
+    }
+
+    fn one_configuration(&self, slot: Slot) -> Option<String> {
+        let mut configurations = self.history.configurations_of(slot);
+        let [one, other] = [configurations.next()?, configurations.next()?]
+            .map(|each| comma_separated(self.world.context().acceptors_of(each)));
+        Some(format!(
+            "slot {slot} is assigned to both {{{one}}} and {{{other}}}"
+        ))
     }
 }
 

@@ -75,6 +75,8 @@ invariants! {
         "a leader's scouts and commanders have no higher ballot than it has",
     AsksAreSafe "D9" "asks_are_safe"
         "no leader asks for a command while a lower ballot can choose another",
+    OneConfiguration "D10" "one_configuration"
+        "all replicas assign a slot to the same configuration",
 }
 
 /// Its name for people: `one command chosen`.

@@ -101,7 +101,7 @@ impl Takeover {
             .reachable_acceptors(self.rival)
             .filter(|acceptor| scout.waitfor.contains(acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
-        let promises = world.cluster().acceptors().count() - scout.waitfor.len();
+        let promises = usize::from(world.cluster().acceptors) - scout.waitfor.len();
         let quorum = world.context().effective_quorum_size(Phase::One);
         let acceptor = if ballot > self.ballot && promises + willing.len() >= quorum {
             // Acceptors that the target waits for come first, so that one of them can reject it.

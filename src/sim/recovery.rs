@@ -123,10 +123,13 @@ fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
 
 /// Returns the retry for the scout or commanders of `leader`'s current ballot, if any are waiting.
 pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
-    if leader.is_scouting() {
+    let ballot = leader.ballot_num;
+    // The scout of a retired configuration may never finish.
+    if let Some(scout) = leader.scouts.get(&ballot)
+        && world.can_reach_quorum_of(leader.id, scout.configuration, Phase::One)
+    {
         return Some(Action::Resend(leader.id.into()));
     }
-    let ballot = leader.ballot_num;
     let mut commanders = leader.commanders.iter();
     let (_, commander) = commanders.find(|(pvalue, _)| pvalue.ballot == ballot)?;
     // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.

@@ -8,7 +8,9 @@ use crate::protocol::{
     LeaderId, LeaderStart, Op, ProcessId, ProtocolConfig, Replica, ReplicaId, Slot,
 };
 
-use super::{Machine, Network, Partition, Process, ProcessInput, ProcessRef};
+use super::{
+    InvalidReconfiguration, Machine, Network, Partition, Process, ProcessInput, ProcessRef,
+};
 
 /// A request that a random or searched run may make.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -53,6 +55,12 @@ pub struct Setup {
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct SetupError(String);
+
+impl From<InvalidReconfiguration> for SetupError {
+    fn from(error: InvalidReconfiguration) -> Self {
+        Self(error.to_string())
+    }
+}
 
 /// The whole cluster at one moment. Equal worlds are equal bytes; what was ever voted or decided is kept beside it, in
 /// [`super::History`].
@@ -109,6 +117,7 @@ impl World {
         };
         for request in &setup.workload {
             world.check_exists(request.client)?;
+            world.check_op(&request.op)?;
         }
         for proposal in &setup.proposals {
             world.add_initial_proposal(proposal)?;
@@ -136,6 +145,7 @@ impl World {
         }
         let command = match command {
             InitialCommand::New(op) => {
+                self.check_op(op)?;
                 let client = self.context.cluster.clients().next();
                 self.add_command(Command {
                     client,
@@ -330,11 +340,17 @@ fn running_process<T>(state: T) -> Process<T> {
 fn check_cluster(cluster: Cluster) -> Result<(), SetupError> {
     let Cluster {
         acceptors,
+        standby,
         leaders,
         replicas,
         clients,
         is_colocated: is_on_servers,
     } = cluster;
+    if cluster.is_colocated && cluster.is_reconfigurable() {
+        return Err(SetupError(
+            "a cluster of servers can't have standby acceptors".to_owned(),
+        ));
+    }
     let roles = if is_on_servers {
         vec![("server", acceptors)]
     } else {
@@ -350,7 +366,10 @@ fn check_cluster(cluster: Cluster) -> Result<(), SetupError> {
         }
     }
     let most = Cluster::MAX_PER_ROLE;
-    for (role, count) in roles.into_iter().chain([("client", clients)]) {
+    for (role, count) in roles.into_iter().chain([
+        ("client", clients),
+        ("acceptor", acceptors.saturating_add(standby)),
+    ]) {
         if count > most {
             return Err(SetupError(format!(
                 "{count} {role}s are too many: at most {most} fit"

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::protocol::{ClientId, Op, ProcessId, Slot};
+use crate::protocol::{AcceptorId, ClientId, Op, ProcessId, Slot};
 use crate::sim::{
     Action, ActionKind, ClientRequest, InitialCommand, InitialProposal, Machine, Partition, World,
 };
@@ -16,7 +16,7 @@ use super::option_change::parse_option_change;
 
 const EXPECTED_CLIENT: &str = "a client, such as `C0`";
 pub(super) const EXPECTED_LEADER: &str = "a leader, such as `L0`";
-const OPERATION_NAMES: [&str; 4] = ["put", "get", "append", "noop"];
+const OPERATION_NAMES: [&str; 5] = ["put", "get", "append", "noop", "reconfigure"];
 
 /// Verbs that expand to several actions. They are only listed here, for spelling suggestions.
 const MULTI_STEP_VERBS: [&str; 2] = ["phase1", "phase2"];
@@ -183,8 +183,19 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
             value: argument("a value, as in `Append k1 v1`")?,
         },
         "noop" => Op::Noop,
+        "reconfigure" => Op::Reconfigure(parse_acceptors(lexer)?),
         _ => return Err(name.unknown_name("operation", OPERATION_NAMES)),
     })
+}
+
+/// Parses the rest of the line as one or more acceptors.
+fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, ActionError> {
+    const EXPECTED: &str = "the acceptors of the new configuration, as in `reconfigure A0 A1 A3`";
+    let mut acceptors = BTreeSet::from([lexer.expect_node(EXPECTED)?]);
+    while !lexer.peek().text.is_empty() {
+        acceptors.insert(lexer.expect_node(EXPECTED)?);
+    }
+    Ok(acceptors)
 }
 
 /// Parses the name of a server or a process. `world` only selects the example in the error.

@@ -18,8 +18,10 @@ use crate::protocol::{
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(rename = "Cluster", deny_unknown_fields, default)]
 pub struct ClusterSpec {
-    /// The number of acceptors.
+    /// The number of acceptors in a configuration.
     pub acceptors: Option<u8>,
+    /// The number of standby acceptors.
+    pub standby: Option<u8>,
     /// The number of leaders.
     pub leaders: Option<u8>,
     /// The number of replicas.
@@ -46,12 +48,16 @@ impl TryFrom<ClusterSpec> for Cluster {
         let clients = spec.clients.unwrap_or(default.clients);
         match (
             spec.servers,
-            spec.acceptors.or(spec.leaders).or(spec.replicas),
+            spec.acceptors
+                .or(spec.standby)
+                .or(spec.leaders)
+                .or(spec.replicas),
         ) {
             (Some(servers), None) => Ok(Self::colocated(servers, clients)),
             (Some(_), Some(_)) => Err(ClusterSpecError),
             (None, _) => Ok(Self {
                 acceptors: spec.acceptors.unwrap_or(default.acceptors),
+                standby: spec.standby.unwrap_or(default.standby),
                 leaders: spec.leaders.unwrap_or(default.leaders),
                 replicas: spec.replicas.unwrap_or(default.replicas),
                 clients,
@@ -76,6 +82,7 @@ impl Serialize for Cluster {
         } else {
             vec![
                 ("acceptors", self.acceptors, default.acceptors),
+                ("standby", self.standby, default.standby),
                 ("leaders", self.leaders, default.leaders),
                 ("replicas", self.replicas, default.replicas),
             ]

@@ -3,6 +3,7 @@
 mod bugs;
 mod colocation;
 mod engine;
+mod reconfiguration;
 mod run;
 mod stable_storage;
 mod state_reduction;

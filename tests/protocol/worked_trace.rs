@@ -170,7 +170,7 @@ fn message(message: &Message) -> String {
     let name = message.kind().name();
     match message {
         Message::Request { command } => format!("{name}({command})"),
-        Message::Propose { slot, command } | Message::Decision { slot, command } => {
+        Message::Propose { slot, command, .. } | Message::Decision { slot, command } => {
             format!("{name}({slot} {command})")
         }
         Message::P1a { ballot } => format!("{name}({ballot})"),

@@ -56,6 +56,7 @@ fn random_schedules_find_most_bugs_that_break_safety() {
         Bug::KeepFirstAccepted,
         Bug::PmaxFirst,
         Bug::PmaxMostReported,
+        Bug::ReconfigureAtOnce,
     ];
     let can_be_found = |setup: &Setup| !not_found.iter().any(|bug| setup.config.has_bug(*bug));
     for setup in broken_variants().into_iter().filter(can_be_found) {

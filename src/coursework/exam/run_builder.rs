@@ -41,7 +41,7 @@ impl RunBuilder {
             leaders: 3,
             replicas: 1,
             clients: 0,
-            is_colocated: false,
+            ..Cluster::default()
         };
         let mut proposals = Vec::new();
         for slot in 1..=slots {

@@ -2,32 +2,45 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{Ballot, HandlerBranch, Message, PValue, Phase, ProcessId};
+use crate::protocol::{Ballot, HandlerBranch, Message, Op, PValue, Phase, ProcessId};
 use crate::sim::{Action, Envelope, Event, Step, World};
 use crate::timeline::RunTree;
 
 use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
 
+/// The error returned for a run that the log format can't express.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error(
+    "can't export this run as a log: it has a reconfiguration, and the log format has a fixed set of acceptors"
+)]
+pub struct HasReconfiguration;
+
 /// Returns the log of `run` from its start to its current step.
 ///
 /// Commands are written as their letters, which are unique per request.
-pub fn export_log(run: &RunTree) -> String {
+///
+/// # Errors
+///
+/// Fails if a reconfiguration has been requested.
+pub fn export_log(run: &RunTree) -> Result<String, HasReconfiguration> {
+    let mut commands = run.world().context().commands.iter();
+    if commands.any(|command| matches!(command.op, Op::Reconfigure(_))) {
+        return Err(HasReconfiguration);
+    }
     let mut steps: Vec<&Step> = run.past_steps().map(|(_, step)| step).collect();
     steps.reverse();
     let cluster = LogEvent::Cluster(cluster(run.world()));
     let events = steps.into_iter().flat_map(step_events);
-    std::iter::once(cluster)
-        .chain(events)
-        .map(|event| format!("{event}\n"))
-        .collect()
+    let lines = std::iter::once(cluster).chain(events);
+    Ok(lines.map(|event| format!("{event}\n")).collect())
 }
 
 /// Describes the cluster, leaving out the fields that have their default values.
 fn cluster(world: &World) -> LogCluster {
     let context = world.context();
     let acceptors: Vec<String> = world
-        .cluster()
-        .acceptors()
+        .current_acceptors()
+        .iter()
         .map(|id| id.to_string())
         .collect();
     let majority = acceptors.len() / 2 + 1;

@@ -39,7 +39,7 @@ use std::io::BufRead;
 pub use diagnostic::LogDiagnostic;
 pub use error::{LogError, LogRule};
 pub use event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
-pub use export::export_log;
+pub use export::{HasReconfiguration, export_log};
 pub use summary::LogSummary;
 
 use checker::Checker;

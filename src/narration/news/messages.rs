@@ -39,7 +39,7 @@ pub(super) fn said(view: &ViewOptions, world: &World, message: &Message) -> Stri
     match message {
         Message::Request { command } => format!("add {}", words.command(*command)),
         Message::Response { command, .. } => format!("{} is added", words.command(*command)),
-        Message::Propose { slot, command } => {
+        Message::Propose { slot, command, .. } => {
             format!("{} in slot {slot}?", words.command(*command))
         }
         Message::Decision { slot, command } => {

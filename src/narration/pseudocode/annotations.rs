@@ -3,8 +3,8 @@
 use crate::protocol::{
     Ballot, HandlerBranch, OnDuplicateRequest, P2aRule, PValue, Phase, ProtocolConfig,
 };
-use crate::sim::Step;
 use crate::sim::format::ballot_num;
+use crate::sim::{Step, comma_separated};
 
 use super::Annotation;
 use Relation::{AtLeast, Equal, Greater};
@@ -47,6 +47,23 @@ pub(super) fn new_ballot(_: &Step, branch: HandlerBranch) -> Option<Annotation> 
         HandlerBranch::SpawnScout { ballot } => Some(value(format!("ballot_num := {ballot}"))),
         _ => None,
     }
+}
+
+pub(super) fn new_configuration(step: &Step, branch: HandlerBranch) -> Option<Annotation> {
+    let HandlerBranch::Reconfigure { configuration } = branch else {
+        return None;
+    };
+    let acceptors = comma_separated(step.after.world.context().acceptors_of(configuration));
+    let slot = configuration.first_slot();
+    Some(value(format!("slot {slot}: {acceptors}")))
+}
+
+pub(super) fn scouted_configuration(step: &Step, branch: HandlerBranch) -> Option<Annotation> {
+    let HandlerBranch::ScoutConfiguration { configuration, .. } = branch else {
+        return None;
+    };
+    let acceptors = step.after.world.context().acceptors_of(configuration);
+    Some(value(comma_separated(acceptors)))
 }
 
 pub(super) fn slot_is_free(step: &Step, branch: HandlerBranch) -> Option<Annotation> {

@@ -9,7 +9,7 @@ use super::{Listing, line};
 const BUGS_LESSON: &str = "twelve-bugs";
 
 /// All listings, in display order.
-pub static LISTINGS: [&Listing; 14] = [
+pub static LISTINGS: [&Listing; 15] = [
     &ACCEPTOR,
     &LEADER,
     &SCOUT,
@@ -24,6 +24,7 @@ pub static LISTINGS: [&Listing; 14] = [
     &ELECTION_TIMEOUT,
     &CLIENT,
     &STATE_REDUCTION,
+    &RECONFIGURATION,
 ];
 
 static ACCEPTOR: Listing = Listing {
@@ -418,4 +419,33 @@ static STATE_REDUCTION: Listing = Listing {
         "state reduction: discard slot s's other pvalues",
         &["acceptor.discard"],
     )],
+};
+
+/// Reconfiguration (paper, Figure 1). It appears only in execution traces.
+static RECONFIGURATION: Listing = Listing {
+    title: "",
+    lines: &[
+        line(
+            "if c is a reconfiguration, decided in slot s:",
+            &["replica.reconfigure"],
+        ),
+        line(
+            "  from slot s + WINDOW: acceptors := c's acceptors",
+            &["replica.reconfigure"],
+        )
+        .annotated(annotate::new_configuration),
+        line(
+            "for a configuration yet to adopt ballot_num:",
+            &["leader.scout_configuration", "leader.defer"],
+        ),
+        line(
+            "  start scout: send p1a(ballot_num) to its members",
+            &["leader.scout_configuration"],
+        )
+        .annotated(annotate::scouted_configuration),
+        line(
+            "  start no commander for its slots until it adopts",
+            &["leader.defer"],
+        ),
+    ],
 };

@@ -1,11 +1,13 @@
 //! Narration of a leader's steps, including those of its scouts and commanders.
 
+use std::collections::BTreeSet;
+
 use crate::narration::phrases::{
     Phrases, ReportedVotes, monitored_leaders, spell_count, spell_number,
 };
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
-    Phase, Slot, Tally,
+    Phase, ProcessId, Slot, Tally,
 };
 use crate::sim::format::pluralize;
 use crate::sim::{AcceptorSet, Action, Step, World};
@@ -130,9 +132,20 @@ impl<'a> LeaderStep<'a> {
             || self.before.ballot_num != self.after.ballot_num
     }
 
+    /// Names the acceptors to which the leader sends a message in this step.
     fn acceptors(self) -> String {
-        let acceptors = self.step.after.world.cluster().acceptors();
+        let recipients = self.step.sent().map(|envelope| envelope.to);
+        let acceptors = recipients.filter(|to| matches!(to, ProcessId::Acceptor(_)));
+        let acceptors: BTreeSet<ProcessId> = acceptors.collect();
         self.phrases.processes(acceptors, "the acceptors")
+    }
+
+    /// Returns `all acceptors`, or names them if the cluster also has others.
+    fn all_acceptors(self) -> String {
+        if self.step.after.world.cluster().is_reconfigurable() {
+            return self.acceptors();
+        }
+        "all acceptors".to_owned()
     }
 
     fn ignores_reply(self, reason: &str) -> Description {
@@ -167,7 +180,10 @@ impl<'a> LeaderStep<'a> {
             "for a promise".to_owned()
         };
         Description {
-            notation: format!("{id} starts an election: it sends p1a({ballot}) to all acceptors."),
+            notation: format!(
+                "{id} starts an election: it sends p1a({ballot}) to {}.",
+                self.all_acceptors()
+            ),
             plain: format!(
                 "{id} starts an election: it asks {} {request}.",
                 self.acceptors()
@@ -196,7 +212,10 @@ impl<'a> LeaderStep<'a> {
             command,
         });
         Description {
-            notation: format!("{id} starts phase 2: it sends p2a({pvalue}) to all acceptors."),
+            notation: format!(
+                "{id} starts phase 2: it sends p2a({pvalue}) to {}.",
+                self.all_acceptors()
+            ),
             plain: format!("{id} asks {} to accept {proposal}.", self.acceptors()),
             summary: format!("{id} starts phase 2 for slot {slot}"),
         }
@@ -220,7 +239,7 @@ impl<'a> LeaderStep<'a> {
     /// Returns the number of replies counted so far, and the verb for it: a bug can make a leader
     /// count more than the acceptors in `actual` have given.
     fn counted(self, tally: Tally, actual: AcceptorSet) -> (usize, &'static str) {
-        let acceptors = self.step.after.world.acceptors().len();
+        let acceptors = usize::from(self.step.after.world.cluster().acceptors);
         let counted = acceptors.saturating_sub(tally.waitfor_len.into());
         let verb = if counted > actual.count() {
             "counts"

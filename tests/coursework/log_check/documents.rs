@@ -31,7 +31,7 @@ fn the_lesson_quotes_real_log_lines_and_diagnostics() {
         .unwrap();
     let (mut events, mut errors) = (0, 0);
     for frame in lesson_frames(lesson).unwrap() {
-        let log = export_log(&frame.run);
+        let log = export_log(&frame.run).unwrap();
         let mut texts = vec![&frame.text];
         if let FrameKind::Answer(choices) = &frame.kind {
             texts.extend(choices.iter().map(|choice| &choice.text));

@@ -117,7 +117,7 @@ fn counterexample_log(bug: Bug) -> String {
     let scenario = Scenario::parse(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
     let mut run = RunTree::from_scenario(&path, &scenario).unwrap();
     run.jump_to_end();
-    export_log(&run)
+    export_log(&run).unwrap()
 }
 
 #[test]
@@ -157,7 +157,7 @@ proptest! {
     #[test]
     fn random_runs_of_correct_variants_pass(setup in correct_setup(), seed: u64) {
         let run = random_run(setup, seed);
-        let log = export_log(&run);
+        let log = export_log(&run).unwrap();
         match check_log(log.as_bytes()) {
             Ok(summary) => {
                 let history = run.history();
@@ -180,7 +180,7 @@ proptest! {
         setup.cluster.acceptors = if bug == Bug::HalfQuorum { 4 } else { acceptors };
         setup.config.bugs.insert(bug);
         let run = random_run(setup, seed);
-        match violation(&export_log(&run)) {
+        match violation(&export_log(&run).unwrap()) {
             Some((_, diagnostic)) => prop_assert_eq!(diagnostic.to_string().chars().next(), faulty_role(bug), "{}", diagnostic),
             None => prop_assert!(!run.state().violates_agreement()),
         }

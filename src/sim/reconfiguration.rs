@@ -1,0 +1,150 @@
+//! Queries about reconfiguration, and the validation of reconfiguration commands.
+//!
+//! The queries follow the replica that has performed the most slots.
+
+use std::collections::BTreeSet;
+
+use strum::Display;
+
+use crate::protocol::{AcceptorId, Configuration, Op, Replica, Slot};
+
+use super::World;
+
+/// An acceptor's part in the current configuration. It displays in lowercase.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum AcceptorStatus {
+    /// It belongs to the current configuration.
+    Member,
+    /// It has never been a member, or belongs to a configuration that has yet to take over.
+    Standby,
+    /// All slots of its configurations are decided, so it can be shut down.
+    Retired,
+}
+
+/// The reason why a reconfiguration command can't be submitted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum InvalidReconfiguration {
+    /// The cluster has no acceptors beyond its initial configuration.
+    #[error(
+        "can't reconfigure: this cluster has no standby acceptor; start a run with one, as in \
+         `cluster: (standby: 1)`"
+    )]
+    NoStandby,
+    /// The command names an acceptor that doesn't exist.
+    #[error("can't reconfigure: there is no {acceptor}; this cluster has A0 to {last}")]
+    UnknownAcceptor {
+        /// The acceptor that was named.
+        acceptor: AcceptorId,
+        /// The last acceptor of the cluster.
+        last: AcceptorId,
+    },
+    /// The command would change the size of a quorum.
+    #[error(
+        "can't reconfigure: name all {expected} acceptors of the new configuration, not {actual}"
+    )]
+    WrongSize {
+        /// The size of every configuration in this cluster.
+        expected: usize,
+        /// The number of different acceptors that were named.
+        actual: usize,
+    },
+}
+
+impl World {
+    /// Returns the configurations that reconfiguration commands have installed, oldest first,
+    /// including those that have yet to take effect.
+    pub fn installed_configurations(&self) -> Vec<Configuration> {
+        let replica = self.most_advanced_replica();
+        replica.installed_configurations(self.context())
+    }
+
+    /// Returns the slots at which a new configuration takes effect, in order.
+    pub fn reconfiguration_slots(&self) -> Vec<Slot> {
+        let installed = self.installed_configurations().into_iter();
+        installed.map(Configuration::first_slot).collect()
+    }
+
+    /// Returns the configuration of the first slot that no replica has performed.
+    pub fn current_configuration(&self) -> Configuration {
+        self.configurations_in_use()[0]
+    }
+
+    /// Returns the members of [`Self::current_configuration`].
+    pub fn current_acceptors(&self) -> BTreeSet<AcceptorId> {
+        self.context().acceptors_of(self.current_configuration())
+    }
+
+    /// Returns whether `acceptor` is a member, a standby or retired.
+    pub fn acceptor_status(&self, acceptor: AcceptorId) -> AcceptorStatus {
+        let includes = |&configuration: &Configuration| {
+            let members = self.context().acceptors_of(configuration);
+            members.contains(&acceptor)
+        };
+        let in_use = self.configurations_in_use();
+        if includes(&in_use[0]) {
+            return AcceptorStatus::Member;
+        }
+        let is_named = includes(&Configuration::Initial)
+            || self.installed_configurations().iter().any(includes);
+        if is_named && !in_use.iter().any(includes) {
+            AcceptorStatus::Retired
+        } else {
+            AcceptorStatus::Standby
+        }
+    }
+
+    /// Returns a command that replaces one acceptor of the latest configuration, preferably a
+    /// crashed one, with the next running acceptor outside it. Returns `None` if there is none.
+    pub fn suggested_reconfiguration(&self) -> Option<Op> {
+        let latest = self.installed_configurations().pop().unwrap_or_default();
+        let mut members = self.context().acceptors_of(latest);
+        let outsiders = self.cluster().acceptors();
+        let incoming = outsiders
+            .filter(|&id| !members.contains(&id) && self.is_up(id.into()))
+            .min_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired)?;
+        let outgoing = *members.iter().min_by_key(|&&id| self.is_up(id.into()))?;
+        members.remove(&outgoing);
+        members.insert(incoming);
+        Some(Op::Reconfigure(members))
+    }
+
+    /// Returns the current configuration, followed by those that have yet to take effect.
+    pub(super) fn configurations_in_use(&self) -> Vec<Configuration> {
+        let slot_out = self.most_advanced_replica().slot_out;
+        let mut in_use = vec![Configuration::Initial];
+        for configuration in self.installed_configurations() {
+            if configuration.first_slot() <= slot_out {
+                in_use.clear();
+            }
+            in_use.push(configuration);
+        }
+        in_use
+    }
+
+    /// Checks that `op`, if it is a reconfiguration, names a possible configuration.
+    pub(super) fn check_op(&self, op: &Op) -> Result<(), InvalidReconfiguration> {
+        let Op::Reconfigure(acceptors) = op else {
+            return Ok(());
+        };
+        let cluster = self.cluster();
+        if !cluster.is_reconfigurable() {
+            return Err(InvalidReconfiguration::NoStandby);
+        }
+        let last = cluster.acceptors().last().unwrap_or_default();
+        if let Some(&acceptor) = acceptors.iter().find(|&&id| id > last) {
+            return Err(InvalidReconfiguration::UnknownAcceptor { acceptor, last });
+        }
+        let (expected, actual) = (cluster.acceptors.into(), acceptors.len());
+        if actual != expected {
+            return Err(InvalidReconfiguration::WrongSize { expected, actual });
+        }
+        Ok(())
+    }
+
+    fn most_advanced_replica(&self) -> &Replica {
+        let replicas = self.replicas().iter().map(|process| &process.state);
+        let replica = replicas.max_by_key(|replica| replica.slot_out);
+        replica.expect("a cluster has at least one replica")
+    }
+}

@@ -1,0 +1,317 @@
+//! Reconfiguration (Figure 1): a command decided in slot `s` changes the acceptors from slot
+//! `s + WINDOW`.
+
+use std::collections::BTreeSet;
+
+use paxoscope::coursework::log_check::{HasReconfiguration, export_log};
+use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate};
+use paxoscope::protocol::{
+    AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,
+    P2aRule, ProtocolConfig, Slot,
+};
+use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{AcceptorStatus, Action, Invariant, Machine, Setup, State, Workload};
+use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
+use paxoscope::timeline::RunTree;
+use strum::VariantArray;
+
+use super::run::{Run, load_scenario};
+use crate::common::random_run::{Schedule, unanswered};
+use crate::rounds;
+
+/// Returns a run with a window of 2 in which `command` has been performed in slot 1.
+fn after_reconfiguration(standby: u8, command: &str) -> Run {
+    let mut run = Run::new(&format!(
+        "cluster: (standby: {standby}), rules: (window: 2)"
+    ));
+    complete(&mut run, &format!("elect L0; {command}"));
+    run
+}
+
+/// Applies each action and delivers all the messages that it causes.
+fn complete(run: &mut Run, actions: &str) {
+    for action in actions.split(';') {
+        run.apply(action);
+        run.deliver_all();
+    }
+}
+
+fn statuses(run: &Run) -> Vec<AcceptorStatus> {
+    let world = &run.state.world;
+    let acceptors = world.cluster().acceptors();
+    acceptors.map(|id| world.acceptor_status(id)).collect()
+}
+
+/// Returns the indexes of the acceptors that have ever voted in `slot`.
+fn voters(run: &Run, slot: u32) -> Vec<u8> {
+    let votes = run.state.history().votes_in_slot(Slot(slot));
+    let voters: BTreeSet<AcceptorId> = votes.flat_map(|(_, voters)| voters.iter()).collect();
+    voters.into_iter().map(|id| id.0).collect()
+}
+
+/// Follows the default schedule until it has nothing left to do.
+fn settle(tree: &mut RunTree) {
+    for _ in 0..20_000 {
+        let Some(action) = tree.suggested_action(Workload::Manual) else {
+            return;
+        };
+        tree.apply(action).unwrap();
+    }
+    panic!("the default schedule does not end");
+}
+
+fn tree_of(fields: &str) -> RunTree {
+    let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
+    RunTree::from_scenario("test", &scenario).unwrap()
+}
+
+fn apply_and_settle(tree: &mut RunTree, text: &str) {
+    for action in parse_actions(text, tree.world()).unwrap() {
+        tree.apply(action).unwrap();
+    }
+    settle(tree);
+    assert_eq!(unanswered(tree.world()), None, "after {text}");
+}
+
+#[test]
+fn new_configuration_takes_effect_window_slots_later() {
+    let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
+    assert_eq!(run.state.world.reconfiguration_slots(), [Slot(3)]);
+    assert_eq!(statuses(&run), [Member, Member, Member, Standby]);
+
+    complete(&mut run, "put k B");
+    assert_eq!(statuses(&run), [Member, Member, Retired, Member]);
+    complete(&mut run, "put k C");
+    assert_eq!(voters(&run, 2), [0, 1, 2]);
+    assert_eq!(voters(&run, 3), [0, 1, 3]);
+    assert_eq!(run.value_at(1), Some("C"));
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn commands_complete_after_the_retired_acceptor_crashes() {
+    let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
+    // With A0 down as well, only the new configuration has a quorum.
+    complete(&mut run, "noop; crash A2; crash A0; put k C");
+    assert!(run.is_answered("C"));
+    complete(&mut run, "crash L0; elect L1; put k D");
+    assert!(run.is_answered("D"));
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn restarted_leader_works_with_a_disjoint_configuration_alone() {
+    let mut run = after_reconfiguration(3, "reconfigure A3 A4 A5");
+    complete(&mut run, "noop; crash A0; crash A1; crash A2");
+    complete(&mut run, "restart L0; restart R0; elect L0; put k C");
+    assert!(run.is_answered("C"));
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn new_leader_finishes_the_slots_of_both_configurations() {
+    let mut run = after_reconfiguration(3, "reconfigure A3 A4 A5");
+    complete(&mut run, "crash L0; append k B; append k C; elect L1");
+    assert_eq!(run.value_at(0), Some("BC"));
+    assert_eq!(voters(&run, 2), [0, 1, 2]);
+    assert_eq!(voters(&run, 3), [3, 4, 5]);
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
+    let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
+    complete(&mut run, "reconfigure A1 A2 A3; request C0 A; noop; noop");
+    assert_eq!(run.state.world.reconfiguration_slots(), [Slot(3), Slot(4)]);
+    assert_eq!(statuses(&run), [Retired, Member, Member, Member]);
+}
+
+#[test]
+fn suggestion_replaces_a_crashed_member() {
+    let mut run = Run::new("cluster: (standby: 1)");
+    run.apply("crash A1");
+    let suggestion = run.state.world.suggested_reconfiguration().unwrap();
+    assert_eq!(suggestion.to_string(), "reconfigure A0 A2 A3");
+    assert_eq!(Run::new("").state.world.suggested_reconfiguration(), None);
+}
+
+#[test]
+fn default_schedule_keeps_going_without_the_old_configuration() {
+    let mut tree = tree_of("cluster: (standby: 3), rules: (window: 2)");
+    for text in [
+        "reconfigure A3 A4 A5",
+        "noop",
+        "crash A0; crash A1; crash A2; put k C",
+        "crash L0; put k D",
+        "restart L0; crash L1; put k E",
+    ] {
+        apply_and_settle(&mut tree, text);
+    }
+}
+
+#[test]
+fn switching_at_once_violates_agreement() {
+    let run = Run::from_scenario(&load_scenario("bugs/reconfigure_at_once"));
+    assert_eq!(run.state.history().chosen(Slot(2)).count(), 2);
+    assert!(run.violated().contains(&Invariant::OneConfiguration));
+}
+
+#[test]
+fn invalid_reconfigurations_are_rejected_with_a_reason() {
+    let error = Run::new("").try_apply("reconfigure A0 A1 A2").unwrap_err();
+    assert!(error.contains("no standby acceptor"), "{error}");
+
+    let mut run = Run::new("cluster: (standby: 1)");
+    run.apply("rule window 3; put k A");
+    for (action, reason) in [
+        ("reconfigure", "as in `reconfigure A0 A1 A3`"),
+        ("reconfigure A0 L1 A3", "as in `reconfigure A0 A1 A3`"),
+        ("reconfigure A0 A1 A4", "there is no A4"),
+        ("reconfigure A0 A3 A3", "name all 3 acceptors"),
+        ("rule window 4", "the window can't change"),
+    ] {
+        let error = run.try_apply(action).unwrap_err();
+        assert!(error.contains(reason), "{action}: {error}");
+    }
+    for (fields, reason) in [
+        (
+            "cluster: (servers: 3, standby: 1)",
+            "only clients can be added",
+        ),
+        ("cluster: (standby: 255)", "too many"),
+        (r#"workload: ["C0 reconfigure A0"]"#, "no standby acceptor"),
+    ] {
+        let error = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap_err();
+        assert!(error.to_string().contains(reason), "{fields}: {error}");
+    }
+}
+
+#[test]
+fn log_export_refuses_a_run_with_a_reconfiguration() {
+    let mut tree = tree_of("cluster: (standby: 1)");
+    apply_and_settle(&mut tree, "put k A");
+    assert!(!export_log(&tree).unwrap().contains("A3"));
+    apply_and_settle(&mut tree, "reconfigure A0 A1 A3");
+    assert_eq!(export_log(&tree), Err(HasReconfiguration));
+}
+
+#[test]
+fn narration_follows_the_handover() {
+    let mut tree = tree_of("cluster: (standby: 1), rules: (window: 1)");
+    apply_and_settle(&mut tree, "reconfigure A0 A1 A3");
+    apply_and_settle(&mut tree, "put k B");
+    let view = ViewOptions::default();
+    let steps = tree.past_steps();
+    let lines: Vec<String> = steps.map(|(_, step)| narrate(&view, step)).collect();
+    for expected in [
+        "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 2.",
+        "L0 learns of a new configuration and sends p1a(0.0) to A0, A1 and A3.",
+    ] {
+        assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
+        assert!(expected.chars().count() <= NARRATION_WIDTH);
+    }
+}
+
+fn random_setup(rng: &mut Rng) -> Setup {
+    let cluster = Cluster {
+        acceptors: *rng.pick(&[1, 2, 3, 3]).unwrap(),
+        standby: *rng.pick(&[1, 2, 3]).unwrap(),
+        leaders: *rng.pick(&[2, 3]).unwrap(),
+        ..Cluster::default()
+    };
+    let config = ProtocolConfig {
+        window: *rng.pick(&[1, 2, 3]).unwrap(),
+        p2a: *rng.pick(P2aRule::VARIANTS).unwrap(),
+        local: *rng.pick(LocalDelivery::VARIANTS).unwrap(),
+        on_preempted: *rng.pick(OnPreempted::VARIANTS).unwrap(),
+        state_reduction: rng.below(2) == 0,
+        duplicate_request: OnDuplicateRequest::Answer,
+        ..ProtocolConfig::default()
+    };
+    Setup {
+        cluster,
+        config,
+        ..Setup::default()
+    }
+}
+
+fn random_reconfiguration(rng: &mut Rng, cluster: Cluster) -> Op {
+    let mut acceptors: Vec<AcceptorId> = cluster.acceptors().collect();
+    for _ in 0..cluster.standby {
+        acceptors.remove(rng.below(acceptors.len()));
+    }
+    Op::Reconfigure(acceptors.into_iter().collect())
+}
+
+/// Runs with all faults, turning every other request into a reconfiguration. Stops at the first
+/// invariant violation.
+fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
+    let mut rng = Rng::new(seed);
+    let mut state = State::new(setup).unwrap();
+    let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+    let mut actions = Vec::new();
+    while actions.len() < 1_000 && state.monitor.violations().is_empty() {
+        let action = match schedule.next(&state.world).unwrap() {
+            Action::Request(..) if rng.below(2) == 0 => {
+                Action::Request(ClientId(0), random_reconfiguration(&mut rng, setup.cluster))
+            }
+            action => action,
+        };
+        let text = format_action(&action, &state.world);
+        assert_eq!(parse_action(&text, &state.world).as_ref(), Ok(&action));
+        state.apply(&action).unwrap();
+        actions.push(action);
+    }
+    (state, actions)
+}
+
+/// Replays `actions`, ends all faults, and follows the default schedule.
+fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
+    let scenario = Scenario {
+        setup: setup.clone(),
+        ..Scenario::default()
+    };
+    let mut tree = RunTree::from_scenario("test", &scenario).unwrap();
+    for action in actions {
+        tree.apply(action).unwrap();
+    }
+    if tree.world().partition().is_some() {
+        tree.apply(Action::Heal).unwrap();
+    }
+    for machine in Machine::all(setup.cluster) {
+        if !tree.world().is_machine_up(machine) {
+            tree.apply(Action::Restart(machine)).unwrap();
+        }
+    }
+    // Leaders that retry at once may duel forever.
+    apply_and_settle(&mut tree, "rule on_preempted wait; put k last");
+    tree
+}
+
+#[test]
+fn random_runs_with_faults_keep_all_invariants_and_recover() {
+    let mut handovers = 0;
+    for seed in 0..rounds(10) {
+        let setup = random_setup(&mut Rng::new(seed));
+        let (state, actions) = random_run(&setup, seed);
+        assert_eq!(state.monitor.violations(), [], "seed {seed}: {setup:?}");
+        handovers += u64::from(state.world.current_configuration().first_slot() > Slot(0));
+
+        let tree = recover(&setup, actions);
+        let violated = tree.state().monitor.ever_violated();
+        assert!(violated.is_empty(), "seed {seed}: {violated:?}");
+    }
+    assert!(handovers >= rounds(4), "only {handovers} runs reconfigured");
+}
+
+#[test]
+fn random_runs_catch_switching_at_once() {
+    let is_caught = (0..50).any(|seed| {
+        let mut setup = random_setup(&mut Rng::new(seed));
+        setup.config.bugs.insert(Bug::ReconfigureAtOnce);
+        let (state, _) = random_run(&setup, seed);
+        !state.monitor.violations().is_empty()
+    });
+    assert!(is_caught);
+}
