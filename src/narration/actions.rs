@@ -31,8 +31,8 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
         Action::Drop(envelope) => network_fault(phrases, "drops", envelope),
         Action::Duplicate(envelope) => network_fault(phrases, "duplicates", envelope),
         Action::Request(client, op) => request(phrases, world, *client, op),
-        Action::RetryRequest(client, command) if plain => {
-            format!("{client} sends {} again", phrases.command(*command))
+        Action::RetryRequest(_, command) if plain && phrases.is_person(*command) => {
+            format!("{} asks again", phrases.command(*command))
         }
         Action::RetryRequest(client, command) => {
             format!("{client} resubmits {}", phrases.command(*command))
@@ -80,7 +80,7 @@ fn network_fault(phrases: Phrases<'_>, verb: &str, envelope: &Envelope) -> Strin
 fn request(phrases: Phrases<'_>, world: &World, client: ClientId, op: &Op) -> String {
     let next = CommandId(world.context().commands.len() as u16);
     if phrases.view.is_plain_english() && phrases.is_person(next) {
-        return format!("{} sends a request", phrases.command(next));
+        return format!("{} asks to be added", phrases.command(next));
     }
     format!("{client} submits {op}")
 }
@@ -93,5 +93,5 @@ fn option_change(change: OptionChange) -> String {
         OptionChange::Stable(SetChange::Add(field)) => ("on", field.durability_rule()),
         _ => return format!("Option set: {change}"),
     };
-    format!("Rule {verb}: {rule}")
+    format!("Rule turned {verb}: \"{rule}\"")
 }

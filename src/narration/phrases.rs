@@ -135,6 +135,14 @@ impl<'a> Phrases<'a> {
         format!(" in ballot {ballot}")
     }
 
+    /// Returns ` with ballot 0.1`, or nothing if ballots are hidden.
+    pub(super) fn with_ballot(self, ballot: Ballot) -> String {
+        if !self.shows_ballots() {
+            return String::new();
+        }
+        format!(" with ballot {ballot}")
+    }
+
     /// Returns the visible `processes` by name, or `group` if there are none or too many.
     pub(super) fn processes<P: Into<ProcessId>>(
         self,

@@ -40,7 +40,19 @@ pub fn narrate(view: &ViewOptions, step: &Step) -> String {
     if correct == actual {
         return actual;
     }
-    format!("{actual} In correct Paxos: {correct}")
+    let difference = without_common_sentences(&correct, &actual);
+    format!("{actual} In correct Paxos: {difference}")
+}
+
+/// Returns `text` without the leading sentences that it shares with `other`.
+fn without_common_sentences<'a>(text: &'a str, other: &str) -> &'a str {
+    let common_len: usize = text
+        .split_inclusive(". ")
+        .zip(other.split_inclusive(". "))
+        .take_while(|(left, right)| left == right)
+        .map(|(sentence, _)| sentence.len())
+        .sum();
+    &text[common_len..]
 }
 
 /// Returns `step` in at most [`SUMMARY_WIDTH`] columns and in standard terms: `A2 adopts 0.0`.
@@ -101,13 +113,15 @@ fn describe(view: &ViewOptions, step: &Step) -> Description {
             ProcessId::Acceptor(id) => acceptor::describe(phrases, step, id),
         },
         Action::Drop(envelope) => environment::message_fault(phrases, step, envelope, "Drop"),
-        Action::Duplicate(envelope) => environment::message_fault(phrases, step, envelope, "Copy"),
+        Action::Duplicate(envelope) => {
+            environment::message_fault(phrases, step, envelope, "Duplicate")
+        }
         Action::Crash(machine) => environment::crash(phrases, step, *machine),
         Action::Restart(machine) => environment::restart(phrases, step, *machine),
         Action::Resend(process) => environment::resend(phrases, step, *process),
         Action::Partition(partition) => environment::partition(phrases, step, partition),
         Action::Heal => environment::labeled(phrases, step, "The partition heals".to_owned()),
-        Action::SetOption(change) => environment::labeled(phrases, step, format!("Set {change}")),
+        Action::SetOption(change) => environment::option_change(phrases, step, *change),
     }
 }
 

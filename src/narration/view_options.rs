@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
-use crate::protocol::{CommandId, Message, MessageKind, ProcessId};
-use crate::sim::format::ballot_num as ballot_num_text;
-use crate::sim::{Envelope, Machine, World};
+use crate::protocol::{CommandId, MessageKind, ProcessId};
+use crate::sim::{Envelope, Machine};
 
 use super::visibility::{Concept, ProcessField, ProcessGroup, ViewItem, Visibility};
 
@@ -83,24 +82,6 @@ impl ViewOptions {
             Some(label) => label.clone(),
             None => command.to_string(),
         }
-    }
-
-    /// A message as on the slides: `p2a(⟨0.1, 1, A⟩)`, `p2b(0.1)`, `p1b(0.1, [⟨0.0, 1, A⟩])`. Whom
-    /// it answers is said by its arrow, and for which slot only after the first one.
-    pub fn notation(&self, world: &World, message: &Message) -> String {
-        let mut text = format!("{message:#}");
-        match message {
-            Message::P2a { .. } => text = text.replace('(', "(⟨").replace(')', "⟩)"),
-            Message::P2b { ballot_num, to } if to.slot == world.context().config.first_slot => {
-                return format!("p2b({})", ballot_num_text(*ballot_num));
-            }
-            _ => {}
-        }
-        if let Some(end) = text.find(", to ") {
-            text.truncate(end);
-            text.push(')');
-        }
-        self.substitute_labels(&text)
     }
 
     /// Returns `text`, which the engine wrote, with command letters replaced by their labels.

@@ -218,7 +218,7 @@ fn next_message_title(picture: &RunViewModel<'_>, envelope: &Envelope) -> String
         let sentence = message_sentence(view, world, envelope);
         return format!("Next: {sentence}");
     }
-    let message = view.notation(world, &envelope.message);
+    let message = crate::narration::message_text(view, world, envelope);
     format!("Next: {} → {}: {message}", envelope.from, envelope.to)
 }
 

@@ -137,7 +137,7 @@ fn scenario_opens_up_to_its_first_invalid_action() {
         result.err.contains("run.ron:1:") && result.err.contains("action 3, `deliver L1>A0`"),
         "{result:?}"
     );
-    assert!(result.out.contains("A0 promised"), "{result:?}");
+    assert!(result.out.contains("A0 adopts"), "{result:?}");
     let result = paxoscope(dir.path(), &["export", "run.ron", "--format=text"]);
     assert!(
         result.code == Some(2) && result.err.contains("action 3, `deliver L1>A0`"),

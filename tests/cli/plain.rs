@@ -38,9 +38,9 @@ fn every_step_of_a_page_is_narrated() {
         &[
             "First",
             "Three",
-            "L0 started an election",
-            "A0 promised 0.0",
-            "A1 promised 0.0",
+            "L0 starts an election",
+            "A0 adopts 0.0",
+            "A1 adopts 0.0",
         ],
     );
 }
@@ -49,7 +49,7 @@ fn every_step_of_a_page_is_narrated() {
 fn search_finishes_before_the_next_prompt() {
     assert_in_order(
         &run_plain(&["sandbox"], "space\nf\ndown\nenter\nspace\n"),
-        &["Yes, after ", "L0 started an election"],
+        &["Yes, after ", "L0 starts an election"],
     );
 }
 
@@ -57,7 +57,7 @@ fn search_finishes_before_the_next_prompt() {
 fn action_may_start_with_a_colon() {
     assert_in_order(
         &run_plain(&["sandbox"], ":elect L0\n"),
-        &["L0 started an election"],
+        &["L0 starts an election"],
     );
 }
 
@@ -74,7 +74,7 @@ fn invariant_violation_is_reported() {
 fn autoplay_finishes_before_the_next_prompt() {
     assert_in_order(
         &run_plain(&["build-paxos"], "g\n"),
-        &["started an election", "L1 had heard only from A2"],
+        &["starts an election", "L1 had heard only from A2"],
     );
 }
 

@@ -1,166 +1,259 @@
-//! What sentences claim, compared with the step: whom and what they name, how many they count, and
-//! what they say of the future. Whoever says "nobody", "only" or "ignored" has a rule of their own
-//! in [`CLAIMS`].
+//! Checks what the narration of a step claims against the step itself: the names it uses, the
+//! numbers it gives, and every sentence with a strong word such as "only" or "ignores".
 
 use std::collections::BTreeSet;
 
+use paxoscope::narration::{
+    Concept, SUMMARY_WIDTH, ViewOptions, describe_action, narrate, process_status, summarize,
+};
 use paxoscope::protocol::{Ballot, CommandId, HandlerBranch, Leader, Phase, ProcessId};
-use paxoscope::sim::{Action, Machine, Step, World, process_fields};
+use paxoscope::sim::{Action, Machine, Step, World, comma_separated, process_fields};
 use paxoscope::syntax::format_action;
+use unicode_width::UnicodeWidthStr;
 
-/// Words and numbers: `L0's` is the word `L0`.
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|char: char| !char.is_alphanumeric() && char != '.')
-        .map(|word| word.trim_matches('.'))
+use super::{notation, story};
+
+/// Checks every text for `step`, in notation, in the story, and in the story without ballots.
+pub(super) fn check(step: &Step) {
+    let facts = facts(step);
+    let mut without_ballots = story();
+    without_ballots.hide(Concept::Ballots);
+    for view in [notation(), story(), without_ballots] {
+        let narration = narrate(&view, step);
+        let actual = narration.split(" In correct Paxos: ").next().unwrap();
+        let checker = Checker {
+            step,
+            view: &view,
+            text: actual,
+        };
+        checker.check_names(&facts);
+        checker.check_tally();
+        checker.check_chosen();
+        checker.check_claims();
+        checker.check_leadership();
+    }
+    if let Some(correct_step) = step.replay_without_bugs() {
+        check(&correct_step);
+    }
+    check_short_texts(step, &facts);
 }
 
-/// The processes, ballots, slots and commands in a sentence, as files write them.
-fn names(sentence: &str, labels: &[String]) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    let mut is_slot = false;
-    for word in words(sentence).filter(|word| !word.is_empty()) {
-        let is_number = word.parse::<u32>().is_ok();
-        // `slots 1 to 4`, `slots 1, 2 and 3`
-        let goes_on = is_number || word == "to" || word == "and";
-        is_slot = word.starts_with("slot") || is_slot && goes_on;
-        let is_name = word.parse::<Machine>().is_ok()
-            || word.parse::<Ballot>().is_ok()
-            || word.parse::<CommandId>().is_ok();
-        if let Some(command) = labels.iter().position(|label| label == word) {
-            names.insert(CommandId(command as u16).to_string());
-        } else if is_name || is_slot && is_number {
-            names.insert(word.to_owned());
+fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
+    let view = &notation();
+    let summary = summarize(view, step);
+    assert!(summary.width() <= SUMMARY_WIDTH, "{summary}");
+    let is_option = matches!(step.action, Action::SetOption(_));
+    assert!(is_option || !summary.ends_with('…'), "{summary}");
+    let next = describe_action(view, &step.before.world, &step.action);
+    for text in [&summary, &next] {
+        Checker { step, view, text }.check_names(facts);
+    }
+    let world = &step.after.world;
+    for leader in world.leaders().iter().filter(|leader| leader.state.active) {
+        let status = comma_separated(process_status(view, world, leader.state.id.into()));
+        assert!(!status.contains("preempted"), "{status}");
+    }
+}
+
+/// Words that make a strong claim. A sentence that uses one needs an entry in [`CLAIMS`].
+const STRONG_WORDS: [&str; 7] = ["nobody", "never", "ever", "only", "ignores", "must", "will"];
+
+/// Returns `true` if the step bears out the sentence.
+type Claim = fn(&Step, &str) -> bool;
+
+/// Phrases, each with the check for a sentence that contains it.
+const CLAIMS: [(&str, Claim); 11] = [
+    (" ignores", |step, _| has_no_effect(step)),
+    ("will reject lower ballots", has_adopted_named_ballot),
+    ("will refuse lower ballots", has_adopted_named_ballot),
+    ("acceptors is up", too_few_acceptors_are_up),
+    ("acceptors are up", too_few_acceptors_are_up),
+    ("is adopted by a quorum", is_adopted_by_quorum),
+    ("must ask for", |step, _| proposes_what_was_reported(step)),
+    ("must propose", |step, _| proposes_what_was_reported(step)),
+    ("must re-propose", |step, _| {
+        proposes_what_was_reported(step)
+    }),
+    ("must perform slot", is_blocked_on_named_slot),
+    ("must wait for slot", is_blocked_on_named_slot),
+];
+
+struct Checker<'a> {
+    step: &'a Step,
+    view: &'a ViewOptions,
+    text: &'a str,
+}
+
+impl Checker<'_> {
+    #[track_caller]
+    fn require(&self, holds: bool, problem: &str) {
+        let action = || format_action(&self.step.action, &self.step.before.world);
+        assert!(holds, "{problem}: {:?} after `{}`", self.text, action());
+    }
+
+    /// Every process, ballot, slot and command that is named must take part in the step.
+    fn check_names(&self, facts: &BTreeSet<String>) {
+        // The screen colors names word by word.
+        self.require(!self.text.contains("'s "), "possessive");
+        let is_delivery = matches!(self.step.action, Action::Deliver(_));
+        for name in names(self.text, &self.view.command_labels) {
+            let is_bystander = !is_delivery && name.parse::<Machine>().is_ok();
+            self.require(
+                facts.contains(&name) || is_bystander,
+                &format!("unrelated {name}"),
+            );
         }
+        let mentions_ballot = tokens(self.text).any(|token| token.parse::<Ballot>().is_ok());
+        self.require(
+            self.view.shows(Concept::Ballots) || !mentions_ballot,
+            "hidden ballot",
+        );
+    }
+
+    fn check_tally(&self) {
+        let tally = self.step.branches().find_map(|branch| match branch {
+            HandlerBranch::P1bCounted { count, .. } | HandlerBranch::P2bCounted { count, .. } => {
+                Some(*count)
+            }
+            _ => None,
+        });
+        let Some(tally) = tally.filter(|tally| tally.is_new) else {
+            return;
+        };
+        let received = self.step.after.world.cluster().acceptors - tally.waitfor_len;
+        let tokens: Vec<&str> = tokens(self.text).collect();
+        for pair in tokens.windows(2) {
+            if let ["has" | "counts", count] = pair
+                && let Some(count) = parse_count(count)
+            {
+                self.require(count == usize::from(received), "wrong tally");
+            }
+        }
+    }
+
+    fn check_chosen(&self) {
+        let is_chosen = self.step.after.monitor.newly_chosen().is_some();
+        self.require(
+            self.text.contains("is chosen") == is_chosen,
+            "wrong about chosen",
+        );
+    }
+
+    fn check_claims(&self) {
+        for sentence in self.text.split_inclusive(". ") {
+            let mut is_covered = false;
+            for (phrase, holds) in CLAIMS {
+                if sentence.contains(phrase) {
+                    is_covered = true;
+                    self.require(holds(self.step, sentence), &format!("{phrase:?} is false"));
+                }
+            }
+            let is_strong =
+                tokens(&sentence.to_lowercase()).any(|word| STRONG_WORDS.contains(&word));
+            // A rule's text is a quotation, not a claim about the step.
+            let is_quotation = sentence.starts_with("Rule ");
+            self.require(is_covered || !is_strong || is_quotation, "unchecked claim");
+        }
+    }
+
+    /// A leader that becomes active or inactive must be mentioned as such.
+    fn check_leadership(&self) {
+        let [before, after] =
+            [&self.step.before, &self.step.after].map(|state| state.world.leaders());
+        for (before, after) in before.iter().zip(after).filter(|(_, after)| after.up) {
+            let expected: &[&str] = match (before.state.active, after.state.active) {
+                (false, true) => &["leads", "is adopted", "wins"],
+                (true, false) => &["stops leading", "preempted", "election", "restarts", "back"],
+                _ => continue,
+            };
+            let is_mentioned = expected.iter().any(|phrase| self.text.contains(phrase));
+            self.require(is_mentioned, "leadership change not mentioned");
+        }
+    }
+}
+
+/// Splits `text` into words, numbers and ballots.
+fn tokens(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|char: char| !char.is_alphanumeric() && char != '.')
+        .map(|token| token.trim_matches('.'))
+        .filter(|token| !token.is_empty())
+}
+
+fn parse_count(token: &str) -> Option<usize> {
+    let mut spelled = ["zero", "one", "two", "three", "four", "five"].iter();
+    spelled
+        .position(|word| *word == token)
+        .or(token.parse().ok())
+}
+
+/// Returns the processes, ballots, slots and commands in `text`, with labels turned into letters.
+fn names(text: &str, labels: &[String]) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    let mut previous = "";
+    for token in tokens(text) {
+        let is_slot = previous.eq_ignore_ascii_case("slot") && token.parse::<u32>().is_ok();
+        let is_name = token.parse::<Machine>().is_ok()
+            || token.parse::<Ballot>().is_ok()
+            || token.parse::<CommandId>().is_ok();
+        if let Some(index) = labels.iter().position(|label| label == token) {
+            names.insert(CommandId(index as u16).to_string());
+        } else if is_name || is_slot {
+            names.insert(token.to_owned());
+        }
+        previous = token;
     }
     names
 }
 
-/// The machine that does something in a step.
 fn actor(action: &Action) -> Option<Machine> {
     match action {
-        Action::Deliver(message) | Action::Drop(message) | Action::Duplicate(message) => {
-            Some(message.to.into())
-        }
+        Action::Deliver(envelope) => Some(envelope.to.into()),
+        Action::Request(id, _) | Action::RetryRequest(id, _) => Some((*id).into()),
         Action::Crash(machine) | Action::Restart(machine) => Some(*machine),
         Action::Resend(id) => Some((*id).into()),
-        Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {
-            Some(ProcessId::from(*id).into())
-        }
+        Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => Some((*id).into()),
         _ => None,
     }
 }
 
-/// All that a step is about: what was done, what the process that did it held and holds, and what
-/// it sent.
+/// Returns every name that occurs in the action, in the actor's state, or in what it sends.
 fn facts(step: &Step) -> BTreeSet<String> {
     let mut texts = vec![format_action(&step.action, &step.before.world)];
-    if let Some(machine) = actor(&step.action) {
-        for process in machine.processes() {
-            texts.push(process.to_string());
-            for world in [&step.before.world, &step.after.world] {
-                let fields = process_fields(world, process);
-                texts.extend(fields.iter().map(|(_, value)| value.to_string()));
-            }
+    for process in actor(&step.action).into_iter().flat_map(Machine::processes) {
+        texts.push(process.to_string());
+        for world in [&step.before.world, &step.after.world] {
+            let fields = process_fields(world, process);
+            texts.extend(fields.iter().map(|(_, value)| value.to_string()));
         }
     }
-    for sent in step.sent() {
-        texts.push(format!("{} {}", sent.to, sent.message));
+    for envelope in step.sent().chain(step.action.message()) {
+        texts.push(format!("{} {}", envelope.to, envelope.message));
+        // The text of a p2b leaves out its command.
+        texts.extend(
+            envelope
+                .message
+                .command()
+                .map(|command| command.to_string()),
+        );
     }
     if let Some([leader, _]) = step.leader_before_and_after() {
         for scout in leader.scouts.values() {
             texts.extend(scout.pvalues.iter().map(ToString::to_string));
         }
     }
-    // The text of a p2b leaves it out.
-    if let Some(envelope) = step.action.message()
-        && let Some(command) = envelope.message.command()
-    {
-        texts.push(command.to_string());
-    }
 
     let mut facts = BTreeSet::new();
-    for word in texts.iter().flat_map(|text| words(text)) {
-        facts.insert(word.to_owned());
-        // A ballot is its leader's.
-        if let Ok(ballot) = word.parse::<Ballot>() {
+    for token in texts.iter().flat_map(|text| tokens(text)) {
+        facts.insert(token.to_owned());
+        if let Ok(ballot) = token.parse::<Ballot>() {
             facts.insert(ballot.leader.to_string());
         }
-        // What ends before a slot, `slot_out` or `low`, is told by its last slot.
-        if let Ok(slot) = word.parse::<u32>() {
-            facts.insert(slot.saturating_sub(1).to_string());
-        }
     }
-    facts.insert(step.after.world.context().config.first_slot.to_string());
     facts
 }
 
-/// How many promises or accepts the leader has heard, this answer included.
-fn heard(step: &Step) -> Option<(&'static str, usize)> {
-    let (answer, count) = step.branches().find_map(|reason| match reason {
-        HandlerBranch::P1bCounted { count, .. } => Some(("promise", count)),
-        HandlerBranch::P2bCounted { count, .. } => Some(("accept", count)),
-        _ => None,
-    })?;
-    if !count.is_new {
-        return None;
-    }
-    let acceptors = step.after.world.cluster().acceptors;
-    Some((answer, usize::from(acceptors - count.waitfor_len)))
-}
-
-/// The number before a word: 2 in `two promises`.
-fn number_before(text: &str, noun: &str) -> Option<usize> {
-    let all: Vec<&str> = words(text).collect();
-    let noun = all
-        .iter()
-        .position(|word| word.trim_end_matches('s') == noun)?;
-    let number = all[noun.checked_sub(1)?];
-    let mut small = ["no", "one", "two", "three"].iter();
-    match small.position(|small| *small == number) {
-        Some(number) => Some(number),
-        None => number.parse().ok(),
-    }
-}
-
-/// Words that claim much. A sentence with one of them needs a rule in [`CLAIMS`].
-const STRONG: [&str; 7] = [
-    "nobody", "never", "late", "only", "ignores", "ignored", "ever",
-];
-
-/// Whether a step bears out a sentence.
-type Claim = fn(&Step, &str) -> bool;
-
-/// What a sentence says, and whether it's so.
-const CLAIMS: [(&str, Claim); 3] = [
-    (" ignore", |step, _| is_ignored(step)),
-    ("it accepts only in", accepts_only_in),
-    ("Only A", only_those_are_left),
-];
-
-/// Compares each strong word with the step.
-fn check_strong_words(step: &Step, told: &str) {
-    let done = format_action(&step.action, &step.before.world);
-    for sentence in told.split_inclusive(". ") {
-        let mut has_rule = false;
-        for (says, holds) in CLAIMS {
-            if sentence.contains(says) {
-                has_rule = true;
-                assert!(
-                    holds(step, sentence),
-                    "{says:?} is false in {told:?}, after {done}"
-                );
-            }
-        }
-        let is_strong = words(&sentence.to_lowercase()).any(|word| STRONG.contains(&word));
-        assert!(
-            !is_strong || has_rule,
-            "no rule checks {sentence:?}, after {done}"
-        );
-    }
-}
-
-/// Whether the receiver of a message is as it was, and sent nothing.
-fn is_ignored(step: &Step) -> bool {
+/// Returns `true` if no process changed and nothing was sent to another process.
+fn has_no_effect(step: &Step) -> bool {
     let [before, after] = [&step.before.world, &step.after.world];
     step.sent().all(|sent| sent.message.is_local())
         && leaders_without_old_scouts(before) == leaders_without_old_scouts(after)
@@ -169,81 +262,73 @@ fn is_ignored(step: &Step) -> bool {
         && before.clients() == after.clients()
 }
 
-/// A scout of a lower ballot counts for nothing.
+/// The scout of an earlier ballot cannot make its leader active, so its state is irrelevant.
 fn leaders_without_old_scouts(world: &World) -> Vec<Leader> {
     let mut leaders = Vec::new();
-    for node in world.leaders() {
-        let mut leader = Leader::clone(&node.state);
-        let newest = leader.ballot_num;
-        leader.scouts.retain(|ballot, _| *ballot == newest);
+    for process in world.leaders() {
+        let mut leader = Leader::clone(&process.state);
+        let current = leader.ballot_num;
+        leader.scouts.retain(|ballot, _| *ballot == current);
         leaders.push(leader);
     }
     leaders
 }
 
-/// Whether the acceptor has promised just the ballot that the sentence names.
-fn accepts_only_in(step: &Step, sentence: &str) -> bool {
-    let named = words(sentence).filter_map(|word| word.parse::<Ballot>().ok());
-    let ProcessId::Acceptor(acceptor) = step.action.message().unwrap().to else {
+fn named_ballot(sentence: &str) -> Option<Ballot> {
+    tokens(sentence).find_map(|token| token.parse().ok())
+}
+
+fn numbers(sentence: &str) -> Vec<usize> {
+    tokens(sentence)
+        .filter_map(|token| token.parse().ok())
+        .collect()
+}
+
+fn has_adopted_named_ballot(step: &Step, sentence: &str) -> bool {
+    let ProcessId::Acceptor(id) = step.action.message().unwrap().to else {
         return false;
     };
-    let acceptor = step.after.world.acceptor(acceptor).unwrap();
-    acceptor.state.ballot_num == named.last()
+    step.after.world.acceptor(id).unwrap().state.ballot_num == named_ballot(sentence)
 }
 
-/// Whether all acceptors that are up are named, and are too few.
-fn only_those_are_left(step: &Step, sentence: &str) -> bool {
+fn too_few_acceptors_are_up(step: &Step, sentence: &str) -> bool {
     let world = &step.after.world;
-    let acceptors = world.cluster().acceptors();
-    let up = acceptors.filter(|id| world.is_up((*id).into()));
-    let up: BTreeSet<String> = up.map(|id| id.to_string()).collect();
-    up == names(sentence, &[]) && up.len() < world.context().quorum_size(Phase::Two)
+    let up = world
+        .acceptors()
+        .iter()
+        .filter(|process| process.up)
+        .count();
+    numbers(sentence) == [up, world.acceptors().len()]
+        && up < world.context().quorum_size(Phase::Two)
 }
 
-/// Compares the news of a step with it.
-pub(crate) fn check(step: &Step, news: &str, labels: &[String]) {
-    let done = format_action(&step.action, &step.before.world);
-    assert!(!news.contains('~'), "a verb without a tense: {news}");
-    let (told, with_all_rules) = match news.split_once(" With all rules in: ") {
-        Some((told, otherwise)) => (told, Some(otherwise)),
-        None => (news, None),
+fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
+    let promises = step
+        .after
+        .history()
+        .promises(named_ballot(sentence).unwrap());
+    promises.count() >= step.after.world.context().quorum_size(Phase::One)
+}
+
+/// Returns `true` if phase 1 reported something, and the leader now proposes all of it.
+fn proposes_what_was_reported(step: &Step) -> bool {
+    let [_, leader] = step.leader_before_and_after().unwrap();
+    let mut reported = step
+        .branches()
+        .filter_map(|branch| match branch {
+            HandlerBranch::Pmax { accepted, .. } => Some(accepted),
+            _ => None,
+        })
+        .peekable();
+    reported.peek().is_some()
+        && reported.all(|pvalue| leader.proposals.get(&pvalue.slot) == Some(&pvalue.command))
+}
+
+fn is_blocked_on_named_slot(step: &Step, sentence: &str) -> bool {
+    let ProcessId::Replica(id) = step.action.message().unwrap().to else {
+        return false;
     };
-    if let Some(otherwise) = with_all_rules {
-        check(&step.replay_without_bugs().unwrap(), otherwise, labels);
-    }
-    let facts = facts(step);
-    for name in names(told, labels) {
-        // What has to do with more than one process: who is left, who can go.
-        let is_delivery = matches!(step.action, Action::Deliver(_));
-        let is_somebody = !is_delivery && name.parse::<Machine>().is_ok();
-        assert!(
-            facts.contains(&name) || is_somebody,
-            "{name} in {news:?}, after {done}"
-        );
-    }
-    if let Some((answer, count)) = heard(step)
-        && let Some(number) = number_before(told, answer)
-    {
-        assert_eq!(number, count, "{news}\n{done}");
-    }
-    let is_chosen = step.after.monitor.newly_chosen().is_some();
-    assert_eq!(told.contains("is chosen"), is_chosen, "{news}\n{done}");
-    check_strong_words(step, told);
-    check_who_leads(step, told);
-}
-
-/// Whoever begins or ceases to lead, the sentence says so.
-fn check_who_leads(step: &Step, told: &str) {
-    let before = step.before.world.leaders();
-    let after = step.after.world.leaders();
-    for (before, after) in before.iter().zip(after) {
-        let expected: &[&str] = match (before.state.active, after.state.active) {
-            _ if !after.up => continue,
-            (false, true) => &["leads", " promise"],
-            (true, false) => &["stopped leading", "stops leading", "election", "back"],
-            _ => continue,
-        };
-        let is_told = expected.iter().any(|words| told.contains(words));
-        assert!(is_told, "{told:?} says nothing of {}", after.state.id);
-    }
+    let replica = &step.after.world.replica(id).unwrap().state;
+    numbers(sentence).last() == Some(&(replica.slot_out.0 as usize))
+        && !replica.decisions.contains_key(&replica.slot_out)
 }

@@ -196,7 +196,7 @@ fn narration_never_says_ignored_when_a_message_was_sent() {
         let step = last_step(&case);
         let text = narrate(&ViewOptions::default(), &step);
         assert!(
-            !text.contains("ignored the message") || step.sent().next().is_none(),
+            !text.contains("ignores the message") || step.sent().next().is_none(),
             "{}: {text}",
             case.name
         );

@@ -77,11 +77,11 @@ fn kill_loses_nothing_that_was_on_screen() {
         assert_eq!(solved_tasks(data.path()), ["First"]);
 
         let mut terminal = Terminal::start(data.path(), &["sandbox"]);
-        terminal.wait_for("C0 asks for A");
+        terminal.wait_for("C0 submits");
         for (action, narration) in [
-            ("crash A2", "A2 failed"),
-            ("restart A2", "A2 came back"),
-            ("crash A1", "A1 failed"),
+            ("crash A2", "A2 crashes"),
+            ("restart A2", "A2 restarts"),
+            ("crash A1", "A1 crashes"),
         ] {
             terminal.type_keys(&format!(":{action}\r"));
             terminal.wait_for(narration);
@@ -144,9 +144,9 @@ fn idle_window_does_not_overwrite_progress() {
 fn branches_from_two_windows_are_merged() {
     let data = tempdir().unwrap();
     let mut first = Terminal::start(data.path(), &["sandbox"]);
-    first.wait_for("C0 asks for A");
+    first.wait_for("C0 submits");
     first.type_keys(":crash A2\r");
-    first.wait_for("A2 failed");
+    first.wait_for("A2 crashes");
     first.kill();
     let mut windows = [0, 1].map(|_| {
         let mut window = Terminal::start(data.path(), &[]);

@@ -42,7 +42,7 @@ pub(super) fn p2a_ballot(step: &Step, branch: HandlerBranch) -> Option<Annotatio
 pub(super) fn new_ballot(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
     match branch {
         HandlerBranch::SpawnScout { ballot } if ballot.seqnum == 0 => {
-            Some(value(format!("ballot_num: {ballot}, the first")))
+            Some(value(format!("ballot_num = {ballot} (initial)")))
         }
         HandlerBranch::SpawnScout { ballot } => Some(value(format!("ballot_num := {ballot}"))),
         _ => None,
@@ -107,9 +107,9 @@ pub(super) fn pmax(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
                 command,
             } = accepted;
             Some(value(match own {
-                None => format!("slot {slot} := {command}, of {ballot}"),
-                Some(own) if own == command => format!("slot {slot}: {command}, of {ballot}"),
-                Some(own) => format!("slot {slot}: {own} → {command}, of {ballot}"),
+                None => format!("slot {slot} := {command} from {ballot}"),
+                Some(own) if own == command => format!("slot {slot}: {command} from {ballot}"),
+                Some(own) => format!("slot {slot}: {own} → {command} from {ballot}"),
             }))
         }
         _ => None,
@@ -139,7 +139,7 @@ pub(super) fn rival(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
 pub(super) fn missing_scout(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
     match branch {
         HandlerBranch::P1bWithoutScout { ballot, .. } => {
-            Some(value(format!("no scout {ballot} here")))
+            Some(value(format!("no scout for {ballot}")))
         }
         _ => None,
     }
@@ -185,7 +185,7 @@ pub(super) fn new_commander(_: &Step, branch: HandlerBranch) -> Option<Annotatio
 pub(super) fn missing_commander(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
     match branch {
         HandlerBranch::P2bWithoutCommander { pvalue, .. } => {
-            Some(value(format!("no commander {pvalue:#}")))
+            Some(value(format!("no commander for {pvalue:#}")))
         }
         _ => None,
     }
@@ -234,16 +234,16 @@ pub(super) fn p2b_is_higher(_: &Step, branch: HandlerBranch) -> Option<Annotatio
 pub(super) fn request_is_new(step: &Step, branch: HandlerBranch) -> Option<Annotation> {
     match branch {
         HandlerBranch::RequestAlreadyPerformed { command } => {
-            Some(yes(format!("{command}: has a result")))
+            Some(yes(format!("{command} was performed")))
         }
         HandlerBranch::RequestQueued { command, .. }
         | HandlerBranch::RequestAlreadyQueued { command }
             if caches_results(config(step)) =>
         {
-            Some(no(format!("{command}: no result")))
+            Some(no(format!("{command} not performed")))
         }
-        HandlerBranch::RequestQueued { command, .. } => Some(yes(format!("{command}: not there"))),
-        HandlerBranch::RequestAlreadyQueued { command } => Some(no(format!("{command}: is there"))),
+        HandlerBranch::RequestQueued { command, .. } => Some(yes(format!("{command} is new"))),
+        HandlerBranch::RequestAlreadyQueued { command } => Some(no(format!("{command} is queued"))),
         _ => None,
     }
 }
@@ -251,7 +251,7 @@ pub(super) fn request_is_new(step: &Step, branch: HandlerBranch) -> Option<Annot
 pub(super) fn decision_is_new(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
     match branch {
         HandlerBranch::DecisionNew { slot, command } => {
-            Some(yes(format!("slot {slot}: none, := {command}")))
+            Some(yes(format!("slot {slot} := {command}")))
         }
         HandlerBranch::DecisionKnown { slot, known, .. } => {
             Some(no(format!("slot {slot}: {known}")))
@@ -329,9 +329,11 @@ pub(super) fn known_decision(_: &Step, branch: HandlerBranch) -> Option<Annotati
 pub(super) fn first_response(_: &Step, branch: HandlerBranch) -> Option<Annotation> {
     match branch {
         HandlerBranch::ClientResponse { command, first } if first => {
-            Some(yes(format!("{command}: none")))
+            Some(yes(format!("first response to {command}")))
         }
-        HandlerBranch::ClientResponse { command, .. } => Some(no(format!("{command}: has one"))),
+        HandlerBranch::ClientResponse { command, .. } => {
+            Some(no(format!("duplicate response to {command}")))
+        }
         _ => None,
     }
 }

@@ -28,7 +28,7 @@ pub static LISTINGS: [&Listing; 15] = [
 ];
 
 static ACCEPTOR: Listing = Listing {
-    title: "Acceptor (ours: `to b`, and the slot in p2b)",
+    title: "Acceptor (we add `to b` and the slot in p2b)",
     lines: &[
         line("on p1a(b):", &["acceptor.p1a."])
             .explained_in("roles", "Get A2 to promise L0's ballot"),
@@ -45,7 +45,7 @@ static ACCEPTOR: Listing = Listing {
         )
         .with_variants(&[(
             p2a_adopts_higher_ballots,
-            "  if b >= ballot_num: raise it; accepted += (b,s,c)",
+            "  if b >= ballot_num: adopt b; accepted += (b, s, c)",
         )])
         .annotated(annotate::p2a_ballot),
         line("  send p2b(ballot_num, s, to b)", &["acceptor.p2a."])
@@ -54,11 +54,12 @@ static ACCEPTOR: Listing = Listing {
 };
 
 static LEADER: Listing = Listing {
-    title: "Leader (ping, pong and waiting: the paper says it in words)",
+    title: "Leader (the paper describes ping and pong in prose)",
     lines: &[
-        line("to run for office:", &["leader.elect"]).explained_in("roles", "Make L0 the leader"),
+        line("to start an election:", &["leader.elect"])
+            .explained_in("roles", "Make L0 the leader"),
         line(
-            "  active := false; if it ran: ballot_num := higher",
+            "  active := false; ballot_num := next higher ballot",
             &["leader.elect"],
         )
         .explained_in(BUGS_LESSON, "Make A0 accept A and B in one ballot")
@@ -115,18 +116,18 @@ static LEADER: Listing = Listing {
         .annotated(annotate::preempting_ballot),
         line("    active := false", &["leader.preempted"]),
         line(
-            "    remember b as rival; run again later",
+            "    rival := b; ping it until it times out",
             &["leader.preempted", "leader.ping", "leader.pong"],
         )
         .with_variants(&[(
             |config| config.on_preempted == OnPreempted::Rescout,
-            "    run for office again at once",
+            "    start an election at once",
         )])
         .explained_in("duel", "What would you change?")
         .annotated(annotate::rival),
         line("on ping(b):", &["leader.ping.answer", "leader.ping.ignore"])
             .explained_in("duel", "Are you there?"),
-        line("  unless idle: send pong(b) back", &["leader.ping.answer"]),
+        line("  unless idle: reply with pong(b)", &["leader.ping.answer"]),
     ],
 };
 
@@ -148,7 +149,7 @@ static SCOUT: Listing = Listing {
         .explained_in("one-seat", "Sell seat 1 twice with A1's help")
         .annotated(annotate::scout_quorum),
         line(
-            "      tell leader adopted(b, pvalues); exit",
+            "      send adopted(b, pvalues) to leader; exit",
             &["scout.p1b.majority"],
         )
         .explained_in("roles", "Make L0 the leader"),
@@ -156,7 +157,7 @@ static SCOUT: Listing = Listing {
             .explained_in("roles", "Stop L0 with three messages")
             .annotated(annotate::p1b_is_higher),
         line(
-            "    tell leader preempted(b'); exit",
+            "    send preempted(b') to leader; exit",
             &["scout.p1b.preempted"],
         ),
     ],
@@ -164,7 +165,7 @@ static SCOUT: Listing = Listing {
 
 /// Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
 static COMMANDER: Listing = Listing {
-    title: "Commander (its last line is ours)",
+    title: "Commander (we add the last line)",
     lines: &[
         line(
             "commander(b, s, c): send p2a(b, s, c) to all",
@@ -196,23 +197,23 @@ static COMMANDER: Listing = Listing {
         .explained_in("roles", "L0 was preempted. Get A into slot 1")
         .annotated(annotate::p2b_is_higher),
         line(
-            "    tell leader preempted(b'); exit",
+            "    send preempted(b') to leader; exit",
             &["commander.p2b.preempted"],
         ),
         line(
-            "  else: ignore it (ours: the paper exits)",
+            "  else: ignore it (the paper exits here)",
             &["commander.p2b.lower"],
         )
         .with_variants(&[(
             |config| config.lower_p2b == OnLowerP2b::Exit,
-            "  else: tell leader preempted(b'); exit",
+            "  else: send preempted(b') to leader; exit",
         )])
         .explained_in(BUGS_LESSON, "Get A chosen, but never decided"),
     ],
 };
 
 static REPLICA: Listing = Listing {
-    title: "Replica (learn, and answering at once, are ours)",
+    title: "Replica (we add learn and cached responses)",
     lines: &[
         line("on request(c):", &["replica.request."])
             .explained_in("roles", "Which message comes next?"),
@@ -222,7 +223,7 @@ static REPLICA: Listing = Listing {
         )
         .with_variants(&[(
             caches_results,
-            "  if c was performed: send its response; stop",
+            "  if c was performed: resend its response; return",
         )])
         .annotated(annotate::request_is_new),
         line(
@@ -280,7 +281,7 @@ static REPLICA: Listing = Listing {
         line("    if slot_in not in decisions:", &["replica.propose"])
             .annotated(annotate::slot_is_undecided),
         line(
-            "      proposals[slot_in] := take next of requests",
+            "      proposals[slot_in] := pop(requests)",
             &["replica.propose"],
         )
         .annotated(annotate::new_proposal),
@@ -290,7 +291,7 @@ static REPLICA: Listing = Listing {
         ),
         line("    slot_in += 1", &["replica.propose"]),
         line(
-            "on learn(s): if s in decisions: send decision back",
+            "on learn(s): if s in decisions: reply with decision",
             &["replica.learn"],
         )
         .explained_in("hole", "Close R0's hole")
@@ -300,47 +301,47 @@ static REPLICA: Listing = Listing {
 
 /// Initial values, and the notation that the other listings use.
 static DEFINITIONS: Listing = Listing {
-    title: "How each role begins, and what the signs mean",
+    title: "Initial state and notation",
     lines: &[
         line("acceptor: ballot_num = none, accepted = {}", &[])
             .explained_in("roles", "Get A0 to accept B all the same"),
-        line("leader: ballot_num = (0, its number)", &[])
+        line("leader: ballot_num = (0, leader id)", &[])
             .explained_in("roles", "Make L0 the leader"),
         line("scout(b), commander(b, s, c): waitfor = acceptors", &[])
             .explained_in("whole-program", "Why waitfor?"),
         line("replica: slot_in = slot_out = 1", &[]).explained_in("hole", "Why does R0 wait?"),
-        line("pmax(r): each slot's command of the highest ballot", &[])
+        line("pmax(r): per slot, the highest ballot's command", &[])
             .explained_in("two-pasts", "Let L0 hear of both, Ann and Bob"),
         line("x <| y: all of y, and x for slots that y lacks", &[]),
-        line("to b: only b's scout or commander gets this answer", &[])
+        line("to b: only b's scout or commander gets this reply", &[])
             .explained_in(BUGS_LESSON, "Get slot 1 decided with an old refusal"),
     ],
 };
 
 /// State that must reach the disk before a message reveals it (paper, section 4).
 static STABLE_STORAGE: Listing = Listing {
-    title: "On disk (the paper leaves the details open)",
+    title: "Stable storage (the paper leaves the details open)",
     lines: &[
-        line("acceptor, before it answers:", &[])
+        line("acceptor, before it replies:", &[])
             .explained_in("acceptor-disks", "Answer first, write later?"),
         line("  write ballot_num and accepted to disk", &[]),
         line("leader, before it sends p1a:", &[])
             .explained_in("acceptor-disks", "Sell seat 1 twice, in one ballot"),
         line("  write ballot_num to disk", &[]),
         line("leader, after a restart:", &[]),
-        line("  take a higher ballot than the one on disk", &[]),
+        line("  use a ballot higher than the one on disk", &[]),
     ],
 };
 
 /// The client's retransmission timer. The paper leaves retransmission to the reader.
 pub(in crate::narration) static CLIENT_TIMER: Listing = Listing {
-    title: "The client's timer (ours, not the paper's)",
+    title: "Client timer (not in the paper)",
     lines: &[
         line("client, when its timer fires:", &[])
             .explained_in("lost-message", "Sell Ann two seats"),
-        line("  for c without an answer: send request(c) again", &[]),
+        line("  for c without a response: resend request(c)", &[]),
         line("replica, on request(c) that it has performed:", &[]),
-        line("  send result[c] to client again", &[]).with_variants(&[(
+        line("  resend result[c] to the client", &[]).with_variants(&[(
             |config| !caches_results(config),
             "  propose it again, as the paper does",
         )]),
@@ -349,7 +350,7 @@ pub(in crate::narration) static CLIENT_TIMER: Listing = Listing {
 
 /// The replica's retransmission timer.
 pub(in crate::narration) static REPLICA_TIMER: Listing = Listing {
-    title: "The replica's timer (ours, not the paper's)",
+    title: "Replica timer (not in the paper)",
     lines: &[
         line("replica, when its timer fires:", &[])
             .explained_in("lost-message", "Let R1 hear it, too"),
@@ -362,38 +363,37 @@ pub(in crate::narration) static REPLICA_TIMER: Listing = Listing {
 
 /// The leader's retransmission timer.
 pub(in crate::narration) static LEADER_TIMER: Listing = Listing {
-    title: "The leader's timer (ours, not the paper's)",
+    title: "Leader timer (not in the paper)",
     lines: &[
         line("leader, when its timer fires:", &[])
             .explained_in("lost-message", "Let R0 hear that Ann has seat 1"),
-        line("  each scout: send p1a again to all in waitfor", &[]),
-        line("  each commander: send p2a again to all in waitfor", &[]),
-        line("    (a refusal by a lower ballot doesn't end it)", &[]).with_variants(&[(
+        line("  each scout: resend p1a to all in waitfor", &[]),
+        line("  each commander: resend p2a to all in waitfor", &[]),
+        line("    (a p2b with a lower ballot doesn't end it)", &[]).with_variants(&[(
             |config| config.lower_p2b == OnLowerP2b::Exit,
-            "    (in the paper, any refusal ends it)",
+            "    (in the paper, any rejection ends it)",
         )]),
     ],
 };
 
 /// Recovers from a decision that reached no replica, or from a missing promise.
 static STALL_RECOVERY: Listing = Listing {
-    title: "What no timer makes up for (ours, not the paper's)",
+    title: "Recovery from a stalled slot (not in the paper)",
     lines: &[
         line("active leader, if replicas keep proposing a slot:", &[])
             .explained_in("lost-message", "A2 refuses"),
-        line("  run for office, and wait longer the next time", &[]),
+        line("  start an election, and increase the timeout", &[]),
     ],
 };
 
 /// The failure detector, which section 3 of the paper describes in prose.
 pub(in crate::narration) static ELECTION_TIMEOUT: Listing = Listing {
-    title: "When to run for office (the paper says it in words)",
+    title: "Failure detection (the paper describes it in prose)",
     lines: &[
-        line("leader that doesn't lead or run, at its timeout:", &[])
-            .explained_in("duel", "No pong"),
-        line("  no rival, or no pong from it: run for office", &[]),
-        line("  else: send ping(rival), and wait again", &[]),
-        line("  after each defeat: wait longer", &[]),
+        line("leader, while neither active nor scouting:", &[]).explained_in("duel", "No pong"),
+        line("  ping the rival, or all other leaders if none", &[]),
+        line("  if no pong before the timeout: start an election", &[]),
+        line("  with back-off, each preemption extends the timeout", &[]),
     ],
 };
 
@@ -401,11 +401,11 @@ pub(in crate::narration) static ELECTION_TIMEOUT: Listing = Listing {
 static CLIENT: Listing = Listing {
     title: "",
     lines: &[
-        line("to have c performed:", &["client.request"]),
+        line("to submit c:", &["client.request"]),
         line("  send request(c) to all replicas", &["client.request"]),
         line("on response(c, result):", &["client.response"]),
         line(
-            "  if c has no answer yet: answer := result",
+            "  if c not in responses: responses[c] := result",
             &["client.response"],
         )
         .annotated(annotate::first_response),

@@ -28,7 +28,7 @@ fn submits(phrases: Phrases<'_>, step: &Step, id: ClientId, command: CommandId) 
     let name = phrases.command(command);
     let replicas = phrases.processes(step.after.world.cluster().replicas(), "the replicas");
     let sends = if phrases.is_person(command) {
-        format!("{name} sends a request to {replicas}")
+        format!("{name} asks {replicas} to be added")
     } else {
         format!("{id} sends command {name} to {replicas}")
     };
@@ -40,7 +40,7 @@ fn submits(phrases: Phrases<'_>, step: &Step, id: ClientId, command: CommandId) 
         },
         _ => Description {
             notation: format!("{id} resubmits {name}."),
-            plain: format!("{sends} again."),
+            plain: format!("{sends}, once more."),
             summary: format!("{id} resubmits {name}"),
         },
     }

@@ -8,7 +8,7 @@ use crate::narration::messages::quoted_label;
 use crate::narration::notation::{LabelLength, message_label};
 use crate::narration::phrases::Phrases;
 use crate::narration::visibility::Concept;
-use crate::protocol::{ProcessId, StableField};
+use crate::protocol::{OptionChange, ProcessId, SetChange, StableField};
 use crate::sim::format::pluralize;
 use crate::sim::{Envelope, Machine, Partition, Step};
 
@@ -48,19 +48,53 @@ pub(super) fn message_fault(
 }
 
 pub(super) fn partition(phrases: Phrases<'_>, step: &Step, partition: &Partition) -> Description {
-    let summary = fit_summary(
-        format!("Partition: {partition}"),
-        "The network is partitioned".to_owned(),
-    );
-    labeled(phrases, step, summary)
+    // If the sides are too long to list, the acceptors matter most.
+    let mut sides = Vec::new();
+    for side in partition.groups_by_size() {
+        let acceptors = side.into_iter().filter(|machine| hosts_acceptor(*machine));
+        let names: Vec<String> = acceptors.map(|machine| machine.to_string()).collect();
+        sides.push(names.join(" "));
+    }
+    let mut summary = "The network is partitioned".to_owned();
+    if !sides.is_empty() && !sides.iter().any(String::is_empty) {
+        summary = fit_summary(format!("Partition: {}", sides.join(" | ")), summary);
+    }
+    labeled(
+        phrases,
+        step,
+        fit_summary(format!("Partition: {partition}"), summary),
+    )
+}
+
+fn hosts_acceptor(machine: Machine) -> bool {
+    let mut processes = machine.processes();
+    processes.any(|process| matches!(process, ProcessId::Acceptor(_)))
+}
+
+pub(super) fn option_change(
+    phrases: Phrases<'_>,
+    step: &Step,
+    change: OptionChange,
+) -> Description {
+    match change {
+        OptionChange::Bugs(SetChange::Add(bug)) => {
+            let description = labeled(phrases, step, format!("Inject bug {bug}"));
+            if bug.volatile_fields().is_empty() {
+                return description;
+            }
+            description.and("It matters at a restart.", "Now let one fail.")
+        }
+        OptionChange::Bugs(SetChange::Remove(bug)) => {
+            labeled(phrases, step, format!("Remove bug {bug}"))
+        }
+        _ => labeled(phrases, step, format!("Set {change}")),
+    }
 }
 
 pub(super) fn crash(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
     let description = labeled(phrases, step, format!("{machine} crashes"));
-    let mut processes = machine.processes();
-    let hosts_acceptor = processes.any(|process| matches!(process, ProcessId::Acceptor(_)));
     match too_few_acceptors(phrases.view, &step.after.world) {
-        Some(hint) if hosts_acceptor && phrases.view.shows(Concept::Chosen) => {
+        Some(hint) if hosts_acceptor(machine) && phrases.view.shows(Concept::Chosen) => {
             description.and(&hint, &hint)
         }
         _ => description,
@@ -72,10 +106,10 @@ pub(super) fn restart(phrases: Phrases<'_>, step: &Step, machine: Machine) -> De
     let summary = format!("{machine} restarts");
     if let Some(ballot) = step.started_election() {
         let election = format!("{} starts an election", ballot.leader);
-        let in_ballot = phrases.in_ballot(ballot);
+        let with_ballot = phrases.with_ballot(ballot);
         return Description {
             notation: format!("{label}. {election} with ballot {ballot}."),
-            plain: format!("{label}. {election}{in_ballot}."),
+            plain: format!("{label}. {election}{with_ballot}."),
             summary,
         };
     }

@@ -109,8 +109,8 @@ impl<'a> LeaderStep<'a> {
                 self.ignores_reply(&format!("its scout for {ballot} has exited"))
             }
             HandlerBranch::P2bWithoutCommander { pvalue, .. } => {
-                let slot = pvalue.slot;
-                self.ignores_reply(&format!("that commander for slot {slot} has exited"))
+                let triple = self.phrases.pvalue(pvalue);
+                self.ignores_reply(&format!("its commander for {triple} has exited"))
             }
             HandlerBranch::AdoptedStale { ballot_num, .. }
             | HandlerBranch::PreemptedStale { ballot_num, .. } => {
@@ -162,7 +162,7 @@ impl<'a> LeaderStep<'a> {
         let Self { phrases, id, .. } = self;
         if let Action::Timeout(_) = self.step.action {
             let rival = monitored_leaders(&self.step.before.world, id);
-            let in_ballot = phrases.in_ballot(ballot);
+            let with_ballot = phrases.with_ballot(ballot);
             return Description {
                 notation: fit_line(
                     format!(
@@ -170,7 +170,7 @@ impl<'a> LeaderStep<'a> {
                     ),
                     format!("{id} times out and starts an election with ballot {ballot}."),
                 ),
-                plain: format!("{id} gives up on {rival} and starts an election{in_ballot}."),
+                plain: format!("{id} gives up on {rival} and starts an election{with_ballot}."),
                 summary: format!("{id} times out, election: {ballot}"),
             };
         }
@@ -201,7 +201,7 @@ impl<'a> LeaderStep<'a> {
                 notation: format!(
                     "{id} is inactive; it records the proposal of {name} for slot {slot}."
                 ),
-                plain: format!("{id} isn't leading, so it keeps {proposal} until it is."),
+                plain: format!("{id} makes a note of {proposal}, but isn't leading yet."),
                 summary: format!("{id} records {name} for slot {slot}"),
             };
         }
@@ -379,7 +379,7 @@ impl<'a> LeaderStep<'a> {
                 "{leads} and asks {} to accept {proposals}.",
                 self.acceptors()
             ),
-            format!("{leads} and proposes {proposals}."),
+            format!("{leads} and asks for {proposals}."),
         )
     }
 
@@ -401,7 +401,7 @@ impl<'a> LeaderStep<'a> {
             _ => phrases.commands(obligations.iter().map(|each| each.accepted.command)),
         };
         let notation = format!("{headline} {id} must re-propose {commands}.");
-        let plain = format!("{id} leads and must propose {commands} again.");
+        let plain = format!("{id} leads and must ask for {commands} again.");
         if total == obligations.len() {
             return Some((notation, plain));
         }
@@ -434,7 +434,7 @@ impl<'a> LeaderStep<'a> {
         };
 
         let for_slot = phrases.for_slot(slot);
-        let must = format!("{id} leads, but must propose {name}{for_slot}{instead}");
+        let must = format!("{id} leads, but must ask for {name}{for_slot}{instead}");
         let reason = match rival_vote {
             _ if !phrases.shows_ballots() => format!("{name} was accepted before"),
             Some(lower) => format!("ballot {ballot} is higher than {}", lower.ballot),

@@ -1,6 +1,7 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
 use crate::narration::phrases::Phrases;
+use crate::narration::visibility::ProcessField;
 use crate::protocol::{CommandId, HandlerBranch, ReplicaId, Slot};
 use crate::sim::Step;
 
@@ -19,7 +20,7 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
             let name = phrases.command(command);
             Description {
                 notation: format!("{id} ignores the request: {name} is already queued."),
-                plain: format!("{id} ignores the request: {name} is already waiting."),
+                plain: format!("{id} ignores the message: {name} is already waiting."),
                 summary: format!("{id} has already queued {name}"),
             }
         }
@@ -27,7 +28,7 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
             let name = phrases.command(command);
             Description {
                 notation: format!("{id} has already performed {name} and resends the response."),
-                plain: format!("{id} has already added {name} to its log and answers again."),
+                plain: format!("{id} has already added {name} and answers again."),
                 summary: format!("{id} resends its response to {name}"),
             }
         }
@@ -117,7 +118,7 @@ impl<'a> ReplicaStep<'a> {
             notation: format!(
                 "{id} queues {name}: its window is full until slot {slot_out} is decided."
             ),
-            plain: format!("{id} holds on to {name}: it must finish slot {slot_out} first."),
+            plain: format!("{id} holds on to {name}: it is still waiting for slot {slot_out}."),
             summary: format!("{id} queues {name}"),
         }
     }
@@ -141,21 +142,22 @@ impl<'a> ReplicaStep<'a> {
             });
         }
         let performed = self.performed_commands();
-        if !self.proposed.is_empty() || self.performed.len() != 1 {
-            // Leaves room for the rest.
+        let summary = format!("{id} performs {performed}");
+        let shows_log = self.phrases.view.shows_field(id.into(), ProcessField::Log);
+        let to_log = if shows_log { " to its log" } else { "" };
+        let adds = format!("{id} adds {performed}{to_log}.");
+        if !self.proposed.is_empty() {
+            // Leaves room for a sentence about the new proposals.
             return Description {
-                notation: format!("{id} learns slot {slot} and performs {performed}."),
-                plain: fit_line(
-                    format!("{learns} and logs {performed}."),
-                    format!("{learns}."),
-                ),
-                summary: format!("{id} performs {performed}"),
+                notation: format!("{summary}."),
+                plain: adds,
+                summary,
             };
         }
         Description {
             notation: format!("{learns} and performs {performed}."),
-            plain: format!("{learns} and adds {performed} to its log."),
-            summary: format!("{id} performs {performed}"),
+            plain: fit_line(format!("{learns} and adds {performed}{to_log}."), adds),
+            summary,
         }
     }
 
@@ -211,7 +213,7 @@ impl<'a> ReplicaStep<'a> {
         let performed = self.performed_commands();
         description.and(
             &format!("It performs {performed}."),
-            &format!("It logs {performed}."),
+            &format!("It adds {performed}."),
         )
     }
 

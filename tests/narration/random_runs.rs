@@ -1,0 +1,91 @@
+//! Random runs under every protocol variant and every bug.
+
+use paxoscope::narration::{NARRATION_WIDTH, narrate};
+use paxoscope::protocol::{Bug, StableField};
+use paxoscope::sim::{ActionKind, Step};
+use unicode_width::UnicodeWidthStr;
+
+use crate::common::random_run::Schedule;
+
+use super::{Run, notation, story, words};
+
+const STEPS_PER_RUN: usize = 120;
+
+#[test]
+fn narration_is_true_and_nearly_always_fits() {
+    let mut lines = Vec::new();
+    for step in random_steps(0) {
+        // Comparing a buggy step with correct Paxos takes a second line.
+        let texts = [notation(), words(), story()].map(|view| narrate(&view, &step));
+        lines.extend(
+            texts
+                .into_iter()
+                .filter(|text| !text.contains("In correct Paxos")),
+        );
+    }
+    let total = lines.len();
+    lines.retain(|line| line.width() > NARRATION_WIDTH);
+    assert!(lines.len() * 200 <= total, "of {total} lines: {lines:#?}");
+}
+
+#[test]
+#[ignore = "takes minutes, even with --release"]
+fn narration_is_true_in_thousands_of_runs() {
+    for round in 1..40 {
+        random_steps(round * 101);
+    }
+}
+
+/// Returns the `rules` field for the default protocol, each variant, each lost field and each bug.
+fn configurations() -> Vec<String> {
+    let variants = [
+        "",
+        "on_preempted: rescout",
+        "p2a: at_least",
+        "lower_p2b: exit",
+        "local: stepped",
+        "window: 1",
+        "duplicate_request: answer",
+        "stable: []",
+    ];
+    let lost_fields = StableField::ALL.iter().map(|lost| {
+        let kept = StableField::ALL.iter().filter(|field| *field != lost);
+        let names: Vec<String> = kept.map(|field| format!("\"{field}\"")).collect();
+        format!("stable: [{}]", names.join(", "))
+    });
+    let bugs = Bug::ALL.iter().map(|bug| format!("bugs: [{bug}]"));
+    let variants = variants.into_iter().map(str::to_owned);
+    variants.chain(lost_fields).chain(bugs).collect()
+}
+
+/// Plays one run per configuration, which checks the claims of every step, and returns the steps.
+fn random_steps(first_seed: u64) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for (seed, rules) in (first_seed..).zip(configurations()) {
+        // This bug has an effect only with an even number of acceptors.
+        let (acceptors, leaders) = if rules.contains("half_quorum") {
+            (4, 3)
+        } else {
+            (2 + seed % 4, 2 + seed % 2)
+        };
+        let cluster = match seed % 5 {
+            4 => format!("servers: {acceptors}"),
+            remainder => {
+                let replicas = 1 + remainder % 3;
+                format!("acceptors: {acceptors}, leaders: {leaders}, replicas: {replicas}")
+            }
+        };
+        let mut run = Run::new(
+            &format!("cluster: ({cluster}, clients: 2), rules: ({rules})"),
+            "",
+        );
+        let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
+        for _ in 0..STEPS_PER_RUN {
+            let Some(action) = schedule.next(&run.state.world) else {
+                break;
+            };
+            steps.push(run.apply(action));
+        }
+    }
+    steps
+}

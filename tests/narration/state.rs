@@ -1,0 +1,230 @@
+//! Text and tables that describe a state: status lines, hints, violations and grids.
+
+use paxoscope::narration::{
+    LogCell, LogGrid, ProcessField, SafetyStatus, ViewOptions, VoteTable, describe_violation,
+    process_status, safety_status, stale_leader_remark, stuck_hint, visible_fields,
+};
+use paxoscope::protocol::{CommandId, Slot};
+use paxoscope::sim::{Invariant, comma_separated};
+
+use super::{
+    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,
+};
+
+const A: CommandId = CommandId(0);
+const B: CommandId = CommandId(1);
+
+fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
+    comma_separated(process_status(
+        view,
+        &run.state.world,
+        process.parse().unwrap(),
+    ))
+}
+
+fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
+    let violations = run.state.monitor.violations();
+    let violation = violations.iter().find(|each| each.invariant == invariant);
+    describe_violation(view, &run.state, violation.unwrap())
+}
+
+#[test]
+fn status_counts_only_replies_that_have_arrived() {
+    let mut run = Run::new(
+        RIVALS,
+        "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0",
+    );
+    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: 1 of 2 needed");
+    assert_eq!(status(&run, &story(), "L0"), "promises: 1 of 2 needed");
+    run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
+    assert_eq!(
+        status(&run, &notation(), "L0"),
+        "commander slot 1: 0 of 2 needed"
+    );
+    assert_eq!(status(&run, &story(), "L0"), "votes: 0 of 2 needed");
+    assert_eq!(status(&run, &story_showing(&["L0.proposals"]), "L0"), "");
+    run.play("deliver A0>L0; deliver A1>L0; crash A2");
+    assert_eq!(status(&run, &notation(), "L0"), "");
+    assert_eq!(status(&run, &notation(), "A2"), "is down");
+}
+
+#[test]
+fn status_shows_preemption_and_pending_slots() {
+    let run = Run::new(
+        RIVALS,
+        &format!(
+            "{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A0 p2a; deliver A0>L0;
+            request C0 put k c; deliver C0>R0"
+        ),
+    );
+    assert_eq!(status(&run, &notation(), "L0"), "preempted by 0.1");
+    assert_eq!(status(&run, &notation(), "R0"), "slot 1 pending");
+}
+
+#[test]
+fn stuck_hint_names_the_obstacle() {
+    let hint = |script| stuck_hint(&notation(), &Run::new("", script).state.world);
+    assert_eq!(hint("crash A0; crash L0; crash R0"), None);
+    assert_eq!(hint("partition L0 A0 | L1 A1 A2"), None);
+    for (script, expected) in [
+        (
+            "crash A0; crash A1",
+            "No quorum: only 1 of 3 acceptors is up.",
+        ),
+        ("crash L0; crash L1", "No leader is up."),
+        ("crash R0; crash R1", "No replica is up."),
+        (
+            "partition L0 A0 | L1 A1 A2; crash L1",
+            "No quorum: no running leader can reach enough acceptors.",
+        ),
+    ] {
+        assert_eq!(hint(script).as_deref(), Some(expected));
+    }
+}
+
+#[test]
+fn leader_is_called_stale_once_a_quorum_has_moved_on() {
+    let remark = |run: &Run| stale_leader_remark(&notation(), &run.state.world);
+    let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; elect L1; deliver L1>A0"));
+    assert_eq!(remark(&run), None);
+    run.play("deliver L1>A1");
+    assert_eq!(
+        remark(&run).unwrap(),
+        "L0 still believes it is active, but a quorum has adopted 0.1."
+    );
+    run.play("deliver L0>A0; deliver A0>L0");
+    assert_eq!(remark(&run), None);
+}
+
+#[test]
+fn safety_status_escalates_to_a_safety_violation() {
+    let header = |run: &Run| safety_status(&notation(), &run.state);
+    let mut run = Run::new(
+        &format!("{RIVALS}, rules: (bugs: [ignore_pvals])"),
+        &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
+    );
+    assert_eq!(header(&run).to_string(), "invariants hold");
+    run.play("deliver A1>L1");
+    assert_eq!(
+        header(&run),
+        SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen)
+    );
+    run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
+    assert_eq!(
+        header(&run).to_string(),
+        "SAFETY VIOLATION: A and B chosen for slot 1 (D2)"
+    );
+    assert_eq!(
+        violation(&run, &words(), Invariant::OneCommandChosen),
+        "Safety violation in slot 1: both A and B are chosen."
+    );
+    run.play(
+        "deliver A0>L0 p2b; deliver A1>L0 p2b; deliver A0>L1 p2b; deliver A1>L1 p2b;
+        deliver L0>R0; deliver L1>R1",
+    );
+    assert_eq!(
+        violation(&run, &story(), Invariant::SameDecisions),
+        "Seat 1 is sold twice: R0 has Ann, but R1 has Bob."
+    );
+}
+
+#[test]
+fn safety_status_remembers_a_violation_that_has_passed() {
+    let script = "elect L0; deliver L0>A0; drop A0>L0; restart A0; deliver L0>A1";
+    let run = Run::new("rules: (bugs: [amnesia])", script);
+    assert_eq!(
+        safety_status(&notation(), &run.state),
+        SafetyStatus::ViolatedEarlier(Invariant::BallotNeverFalls)
+    );
+}
+
+/// Returns a run in which R0 has proposed A and B, and L0 has sent a p2a for each.
+fn two_slots_in_phase_2() -> Run {
+    Run::new(
+        "cluster: (clients: 2)",
+        &format!(
+            "request C0 put k a; request C1 put k b; deliver C0>R0; deliver C1>R0;
+            deliver R0>L0 propose(1, A); deliver R0>L0; {L0_IS_ELECTED}"
+        ),
+    )
+}
+
+/// Gets the `p2a` with these `arguments` accepted and decided.
+fn decide(run: &mut Run, arguments: &str) {
+    run.play(&format!(
+        "deliver L0>A0 p2a({arguments}); deliver L0>A1 p2a({arguments}); deliver A0>L0; deliver A1>L0"
+    ));
+}
+
+#[test]
+fn log_grid_distinguishes_proposed_decided_and_performed() {
+    use LogCell::{Decided, Empty, Performed, Proposed};
+    let mut run = two_slots_in_phase_2();
+    decide(&mut run, "0.0, 2, B");
+    run.play("deliver L0>R0");
+    let grid = LogGrid::new(&run.state, Slot(1), 3);
+    assert_eq!(grid.chosen, [vec![], vec![B], vec![]]);
+    assert_eq!(grid.rows[0].cells, [Proposed(A), Decided(B), Empty]);
+    assert_eq!(grid.rows[1].cells, [Empty; 3]);
+
+    decide(&mut run, "0.0, 1, A");
+    run.play("deliver L0>R0");
+    let grid = LogGrid::new(&run.state, Slot(1), 3);
+    assert_eq!(grid.rows[0].cells, [Performed(A), Performed(B), Empty]);
+}
+
+#[test]
+fn current_log_grid_scrolls_only_past_slots_that_running_replicas_have_performed() {
+    let mut run = two_slots_in_phase_2();
+    for arguments in ["0.0, 1, A", "0.0, 2, B"] {
+        decide(&mut run, arguments);
+        run.play("deliver L0>R0");
+    }
+    assert_eq!(LogGrid::current(&run.state, 2).slots, [Slot(1), Slot(2)]);
+    run.play("crash R1");
+    assert_eq!(LogGrid::current(&run.state, 2).slots, [Slot(2), Slot(3)]);
+}
+
+#[test]
+fn vote_table_lists_the_highest_ballot_first() {
+    let mut run = Run::new(
+        RIVALS,
+        &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a"),
+    );
+    run.play(&format!(
+        "{L1_IS_NEARLY_ELECTED}; deliver A1>L1; deliver L1>A1 p2a"
+    ));
+    let table = VoteTable::new(&run.state, Slot(1));
+    let rows: Vec<_> = table
+        .rows
+        .into_iter()
+        .map(|row| {
+            (
+                row.pvalue.ballot.to_string(),
+                row.accepted_by,
+                row.is_chosen,
+            )
+        })
+        .collect();
+    assert_eq!(
+        rows,
+        [
+            ("0.1".to_owned(), vec![false, true, false], false),
+            ("0.0".to_owned(), vec![true, true, false], true),
+        ]
+    );
+}
+
+#[test]
+fn visible_fields_keep_the_newest_entries_and_mark_changes() {
+    let mut run = two_slots_in_phase_2();
+    let step = run
+        .play("deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a")
+        .unwrap();
+    let (before, after) = (&step.before.world, &step.after.world);
+    let fields = visible_fields(&notation(), Some(before), after, "A0".parse().unwrap(), 1);
+    assert_eq!(fields[0].values, [("0.0".to_owned(), false)]);
+    assert_eq!(fields[1].field, ProcessField::Accepted);
+    assert_eq!(fields[1].values, [("⟨0.0, 2, B⟩".to_owned(), true)]);
+    assert_eq!(fields[1].omitted, 1);
+}

@@ -1,0 +1,307 @@
+//! The text for each kind of step.
+
+use std::fmt::Write;
+
+use insta::assert_snapshot;
+use paxoscope::narration::{
+    Concept, LabelLength, describe_action, forecast, forecast_action, message_label, message_text,
+    narrate, summarize,
+};
+
+use super::{
+    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,
+};
+
+/// Plays `script` line by line, and lists every text for the last action of each line.
+fn transcript(mut run: Run, script: &str) -> String {
+    let mut text = String::new();
+    for line in script.lines() {
+        let step = run.play(line).unwrap();
+        let world = &step.before.world;
+        let mut rows = vec![
+            ("next", describe_action(&notation(), world, &step.action)),
+            ("last", narrate(&notation(), &step)),
+            ("event", summarize(&notation(), &step)),
+            ("story next", describe_action(&story(), world, &step.action)),
+            ("story last", narrate(&story(), &step)),
+        ];
+        if let Some(envelope) = step.action.message() {
+            let labels = LabelLength::ALL
+                .map(|length| message_label(&notation(), &envelope.message, length));
+            rows.push(("labels", labels.join("  ")));
+        }
+        for (name, row) in rows {
+            writeln!(text, "{name:>10}  {row}").unwrap();
+        }
+        text.push('\n');
+    }
+    text
+}
+
+#[test]
+fn request_is_narrated_from_submission_to_response() {
+    let transcript = transcript(
+        Run::new("cluster: (clients: 2)", ""),
+        "request C0 put k1 v1
+        deliver C0>R0
+        deliver R0>L0
+        elect L0
+        deliver L0>A0
+        deliver A0>L0
+        deliver L0>A1; deliver A1>L0
+        deliver L0>A2 p2a
+        deliver A2>L0
+        deliver L0>A2; deliver A2>L0
+        deliver L0>A0
+        deliver L0>A1
+        deliver A0>L0
+        deliver A1>L0
+        deliver L0>R0
+        deliver R0>C0
+        request C1 get k1; deliver C1>R0; deliver R0>L0
+        request C1 B",
+    );
+    assert_snapshot!(transcript);
+}
+
+#[test]
+fn leader_change_is_narrated() {
+    let transcript = transcript(
+        Run::new(
+            RIVALS,
+            &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; elect L1"),
+        ),
+        "deliver L1>A0
+        deliver A0>L1
+        deliver L1>A1; deliver A1>L1
+        deliver L0>A1 p2a
+        deliver A1>L0
+        deliver A0>L0
+        deliver L1>A2 p1a; deliver L0>A2 p1a
+        ping L0
+        deliver L0>L1
+        deliver L1>L0
+        timeout L0",
+    );
+    assert_snapshot!(transcript);
+}
+
+#[test]
+fn faults_and_timers_are_narrated() {
+    let transcript = transcript(
+        Run::new(RIVALS, L0_IS_ELECTED),
+        "drop L0>A2 p2a
+        duplicate L0>A2 p1a
+        resend L0
+        resend L1
+        crash A1
+        crash A0
+        restart A1
+        restart L0
+        partition A0 L0 | A1 A2 L1 R0 R1
+        heal
+        rule bugs +amnesia
+        restart A0
+        rule window 3",
+    );
+    assert_snapshot!(transcript);
+}
+
+#[test]
+fn gaps_and_displaced_commands_are_narrated() {
+    let setup = format!(
+        "request C0 put k a; request C1 put k b; deliver C0>R0; deliver C1>R1; deliver C1>R0;
+        deliver R1>L0; deliver R0>L0 propose(2, B); {L0_IS_ELECTED};
+        deliver L0>A0 p2a(0.0, 1, B); deliver L0>A1 p2a(0.0, 1, B); deliver A0>L0; deliver A1>L0;
+        deliver L0>A0; deliver L0>A1; deliver A0>L0; deliver A1>L0"
+    );
+    let transcript = transcript(
+        Run::new("cluster: (clients: 2)", &setup),
+        "deliver R0>L0
+        deliver L0>R1 decision(2, B)
+        deliver L0>R0 decision(1, B)
+        deliver L0>R0",
+    );
+    assert_snapshot!(transcript);
+}
+
+#[test]
+fn new_leader_is_told_what_it_must_propose() {
+    let fields = r#"proposals: ["L0 1 put k a", "L0 2 put k b", "L1 1 B"]"#;
+    let accepts = "deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a(0.0, 2, B)";
+    let mut run = Run::new(
+        fields,
+        &format!("{L0_IS_ELECTED}; {accepts}; {L1_IS_NEARLY_ELECTED}"),
+    );
+    assert_eq!(
+        run.narrate(&notation(), "deliver A1>L1"),
+        "Ballot 0.1 is adopted by a quorum. L1 must re-propose A and B."
+    );
+}
+
+#[test]
+fn conflicting_pvalues_are_compared_by_ballot() {
+    let script = format!(
+        "{L0_IS_ELECTED}; deliver L0>A0 p2a;
+        elect L1; deliver L1>A1; deliver L1>A2; deliver A1>L1; deliver A2>L1; deliver L1>A2 p2a;
+        elect L0; deliver L0>A0 p1a(1.0); deliver L0>A2 p1a(1.0); deliver A0>L0 p1b"
+    );
+    let step = Run::new(RIVALS, &script).play("deliver A2>L0 p1b").unwrap();
+    assert_eq!(
+        narrate(&notation(), &step),
+        "Ballot 1.0 is adopted. L0 must propose B for slot 1: 0.1 > 0.0."
+    );
+    assert_eq!(
+        narrate(&story(), &step),
+        "L0 leads, but must ask for Bob, not Ann: ballot 0.1 is higher than 0.0."
+    );
+}
+
+#[test]
+fn long_lists_are_counted() {
+    let proposals: Vec<String> = (1..=12).map(|slot| format!("\"L0 {slot} noop\"")).collect();
+    let mut run = Run::new(
+        &format!("proposals: [{}]", proposals.join(", ")),
+        L0_IS_ELECTED,
+    );
+    for (slot, command) in (1..).zip('A'..='L') {
+        run.play(&format!("deliver L0>A0 p2a(0.0, {slot}, {command})"));
+    }
+    assert_eq!(
+        run.narrate(&notation(), "elect L0; deliver L0>A0"),
+        "A0 adopts 1.0 and reports 12 pvalues."
+    );
+    let p1b = run.message("A0>L0 p1b").message;
+    assert_eq!(
+        message_label(&notation(), &p1b, LabelLength::Full),
+        "p1b(1.0, 12 pvalues)"
+    );
+    assert_eq!(
+        run.narrate(
+            &notation(),
+            "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"
+        ),
+        "Ballot 1.0 is adopted by a quorum. L0 re-proposes 12 commands."
+    );
+}
+
+#[test]
+fn replies_to_an_earlier_election_are_ignored() {
+    let mut run = Run::new(RIVALS, "elect L0; deliver L0>A0; elect L0");
+    assert_eq!(
+        run.narrate(&notation(), "deliver A0>L0"),
+        "L0 ignores the p1b: it has moved on from ballot 0.0."
+    );
+}
+
+#[test]
+fn preempted_scout_loses_its_election() {
+    let mut run = Run::new(RIVALS, "elect L0; elect L1; deliver L1>A0; deliver L0>A0");
+    assert_eq!(
+        run.narrate(&story(), "deliver A0>L0"),
+        "L0 loses its election: A0 has promised ballot 0.1."
+    );
+}
+
+#[test]
+fn servers_crash_and_restart_as_a_whole() {
+    let mut run = Run::new("cluster: (servers: 3)", "crash S1");
+    assert_eq!(
+        run.narrate(&notation(), "crash S0"),
+        "S0 crashes. No quorum: only 1 of 3 acceptors is up."
+    );
+    assert_eq!(
+        run.narrate(&notation(), "restart S0"),
+        "S0 restarts and recovers its state from disk."
+    );
+    let mut run = Run::new("cluster: (servers: 3), rules: (start: run)", "crash S0");
+    assert_eq!(
+        run.narrate(&notation(), "restart S0"),
+        "S0 restarts. L0 starts an election with ballot 1.0."
+    );
+}
+
+#[test]
+fn rejection_label_says_that_it_stops_the_leader_unless_it_is_dropped() {
+    let script = format!("{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A1 p2a");
+    let mut run = Run::new(RIVALS, &script);
+    assert_eq!(
+        message_text(&story(), &run.state.world, &run.message("A1>L0")),
+        "refused, so L0 stops"
+    );
+    assert_eq!(
+        run.narrate(&story(), "drop A1>L0"),
+        "The network loses \"refused\" from A1 to L0."
+    );
+}
+
+#[test]
+fn forecast_gives_the_outcome_or_the_obstacle() {
+    let mut run = Run::new(RIVALS, L0_IS_ELECTED);
+    let p2a = run.message("L0>A0 p2a");
+    assert_eq!(
+        forecast(&notation(), &run.state, &p2a),
+        "A0 accepts ⟨0.0, 1, A⟩."
+    );
+    assert_eq!(
+        forecast_action(&story(), &run.state, &run.action("elect L1")),
+        "L1 starts an election: it asks A0, A1 and A2 to promise ballot 0.1."
+    );
+    run.play("crash A0");
+    assert_eq!(
+        forecast(&notation(), &run.state, &p2a),
+        "The message can't be delivered while A0 is down."
+    );
+}
+
+#[test]
+fn hidden_concepts_and_processes_are_not_mentioned() {
+    let mut run = Run::new("cluster: (clients: 2)", "request C0 put k a");
+    assert_eq!(
+        run.narrate(&story_showing(&["replicas.proposals"]), "deliver C0>R0"),
+        "R0 suggests Ann for slot 1 to the leaders."
+    );
+    let view = story_showing(&["acceptors.accepted", "leaders.proposals"]);
+    let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a"));
+    assert_eq!(run.narrate(&view, "deliver L0>A1 p2a"), "A1 accepts Ann.");
+    assert_eq!(
+        run.narrate(&view, "elect L1"),
+        "L1 starts an election: it asks A0, A1 and A2 for a promise."
+    );
+}
+
+#[test]
+fn seats_are_sold_only_in_a_view_that_shows_them() {
+    let mut run = Run::new(
+        "cluster: (clients: 2)",
+        "request C0 put k a; request C1 put k b",
+    );
+    let seats = story_showing(&["replicas.seat 1"]);
+    let step = run.play("deliver C0>R0").unwrap();
+    assert_eq!(narrate(&seats, &step), "R0 sells seat 1 to Ann.");
+    assert_eq!(
+        narrate(&words(), &step),
+        "R0 suggests A for slot 1 to L0 and L1."
+    );
+    assert_eq!(
+        run.narrate(&seats, "deliver C1>R0"),
+        "R0 has already sold seat 1, so Bob is too late."
+    );
+}
+
+#[test]
+fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
+    let fields = format!("{RIVALS}, rules: (bugs: [ignore_pvals])");
+    let script =
+        format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
+    let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();
+    let actual = "Ballot 0.1 is adopted by a quorum. L1 proposes B for slot 1.";
+    let correct = "L1 must propose A, not B, for slot 1.";
+    let mut view = notation();
+    assert_eq!(
+        narrate(&view, &step),
+        format!("{actual} In correct Paxos: {correct}")
+    );
+    view.hide(Concept::Rules);
+    assert_eq!(narrate(&view, &step), actual);
+}
