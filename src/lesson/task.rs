@@ -431,6 +431,7 @@ fn parse_allowed_actions(
     if task.allow.is_empty() {
         allowed.extend(ActionKind::ALL.iter().map(|verb| (*verb, None)));
         allowed.remove(&ActionKind::Rule);
+        allowed.remove(&ActionKind::Propose);
     }
     for line in &task.allow {
         let Some((name, times)) = line.text.split_once('=') else {

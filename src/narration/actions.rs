@@ -38,6 +38,19 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
             format!("{client} resubmits {}", phrases.command(*command))
         }
         Action::StartElection(leader) => format!("{leader} starts an election"),
+        Action::StartElectionWith(ballot) => {
+            format!(
+                "{} starts an election{}",
+                ballot.leader,
+                phrases.in_ballot(*ballot)
+            )
+        }
+        Action::Propose(proposal) => {
+            format!(
+                "{} gets a proposal for slot {}",
+                proposal.leader, proposal.slot
+            )
+        }
         Action::Timeout(leader) if plain => {
             format!(
                 "{leader} gives up waiting for {}",

@@ -106,6 +106,8 @@ fn describe(view: &ViewOptions, step: &Step) -> Description {
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {
             leader::describe(phrases, step, *id)
         }
+        Action::StartElectionWith(ballot) => leader::describe(phrases, step, ballot.leader),
+        Action::Propose(proposal) => leader::describe(phrases, step, proposal.leader),
         Action::Deliver(envelope) => match envelope.to {
             ProcessId::Client(id) => client::describe(phrases, step, id),
             ProcessId::Replica(id) => replica::describe(phrases, step, id),

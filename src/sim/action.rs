@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 use strum::{Display, IntoStaticStr, VariantArray};
 
-use crate::protocol::{ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId};
+use crate::protocol::{Ballot, ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId};
 
-use super::{Envelope, Machine, Partition};
+use super::{Envelope, InitialProposal, Machine, Partition};
 
 /// The input of one step. It corresponds to one line of the action language.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -16,6 +16,10 @@ pub enum Action {
     RetryRequest(ClientId, CommandId),
     /// A leader starts phase 1 with a new ballot.
     StartElection(LeaderId),
+    /// The leader that owns this ballot starts phase 1 with it.
+    StartElectionWith(Ballot),
+    /// A leader handles a proposal that did not come through a client and a replica.
+    Propose(InitialProposal),
     /// A message is delivered, and its receiver handles it.
     Deliver(Envelope),
     /// One copy of a message is lost.
@@ -45,7 +49,8 @@ impl Action {
     pub const fn kind(&self) -> ActionKind {
         match self {
             Self::Request(..) | Self::RetryRequest(..) => ActionKind::Request,
-            Self::StartElection(_) => ActionKind::Elect,
+            Self::StartElection(_) | Self::StartElectionWith(_) => ActionKind::Elect,
+            Self::Propose(_) => ActionKind::Propose,
             Self::Deliver(_) => ActionKind::Deliver,
             Self::Drop(_) => ActionKind::Drop,
             Self::Duplicate(_) => ActionKind::Duplicate,
@@ -77,6 +82,8 @@ impl Action {
             Self::StartElection(leader) | Self::Ping(leader) | Self::Timeout(leader) => {
                 vec![(*leader).into()]
             }
+            Self::StartElectionWith(ballot) => vec![ballot.leader.into()],
+            Self::Propose(proposal) => vec![proposal.leader.into()],
             Self::Deliver(envelope) => vec![envelope.to, envelope.from],
             Self::Drop(envelope) | Self::Duplicate(envelope) => vec![envelope.from],
             Self::Resend(process) => vec![*process],
@@ -109,8 +116,10 @@ pub enum ActionKind {
     /// A client submits a command: `request C0 put k1 v1`, or `get k1`, `append k1 v1` or `noop`.
     /// `request C0 A` retries command A.
     Request,
-    /// A leader starts phase 1: `elect L0`.
+    /// A leader starts phase 1: `elect L0`, or `elect L1 5.1` to pick the ballot.
     Elect,
+    /// A leader is handed a proposal for a slot: `propose L0 1 put k1 v1`.
+    Propose,
     /// A message is delivered: `deliver L0>A1 p1a(0.0)`, or `deliver L0>A1` if that is unambiguous.
     Deliver,
     /// A message is lost: `drop L0>A1 p1a(0.0)`.

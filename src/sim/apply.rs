@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use crate::protocol::{
-    ClientId, Command, CommandId, Effects, LeaderId, Op, OptionChange, ProcessId, ServerId,
+    Ballot, ClientId, Command, CommandId, Effects, LeaderId, Op, OptionChange, ProcessId, ServerId,
+    Slot,
 };
 
 use super::process::{collect_events, handle_input};
@@ -91,12 +92,36 @@ pub enum NotEnabled {
     /// The leader has no other leader to ping or suspect.
     #[error("{0} is not monitoring another leader")]
     NoRival(LeaderId),
+    /// A leader may not go back to a lower ballot or use one twice.
+    #[error("can't use ballot {ballot}: {} needs one higher than {current}", .ballot.leader)]
+    BallotTooLow {
+        /// The ballot that was asked for.
+        ballot: Ballot,
+        /// The leader's `ballot_num`.
+        current: Ballot,
+    },
+    /// The ballot's round exceeds this limit.
+    #[error("the round of a ballot can be at most {0}")]
+    RoundTooHigh(u32),
+    /// A direct proposal is before the first slot, or far beyond the end of the log.
+    #[error("can't propose for slot {slot}: expected a slot from {first} to {last}")]
+    SlotOutOfRange {
+        /// The slot that was asked for.
+        slot: Slot,
+        /// The lowest valid slot.
+        first: Slot,
+        /// The highest valid slot.
+        last: Slot,
+    },
+    /// Only a replica knows which configuration decides a slot.
+    #[error("with standby acceptors, proposals must come from a replica; use `request` instead")]
+    ProposalNeedsReplica,
 }
 
 /// The limit on commands per run, set by the range of [`CommandId`].
 const MAX_COMMANDS: usize = u16::MAX as usize;
 
-type ApplyResult = Result<Vec<Event>, NotEnabled>;
+pub(super) type ApplyResult = Result<Vec<Event>, NotEnabled>;
 
 impl World {
     /// Applies `action` and returns its events in order.
@@ -109,6 +134,8 @@ impl World {
             Action::Request(client, op) => self.request(*client, op),
             Action::RetryRequest(client, command) => self.send_request(*client, *command),
             Action::StartElection(leader) => self.start_election(*leader),
+            Action::StartElectionWith(ballot) => self.start_election_with(*ballot),
+            Action::Propose(proposal) => self.propose(proposal),
             Action::Deliver(envelope) => self.deliver(envelope),
             Action::Drop(envelope) => self.drop_message(envelope),
             Action::Duplicate(envelope) => self.duplicate(envelope),
@@ -125,10 +152,7 @@ impl World {
 
     fn request(&mut self, client: ClientId, op: &Op) -> ApplyResult {
         self.require_up(client.into())?;
-        self.check_op(op)?;
-        if self.context.commands.len() >= MAX_COMMANDS {
-            return Err(NotEnabled::TooManyCommands(MAX_COMMANDS));
-        }
+        self.require_valid_new_command(op)?;
         if let Some(next) = self.next_workload_request()
             && next.client == client
             && next.op == *op
@@ -140,6 +164,14 @@ impl World {
             op: op.clone(),
         });
         self.send_request(client, command)
+    }
+
+    pub(super) fn require_valid_new_command(&self, op: &Op) -> Result<(), NotEnabled> {
+        self.check_op(op)?;
+        if self.context.commands.len() >= MAX_COMMANDS {
+            return Err(NotEnabled::TooManyCommands(MAX_COMMANDS));
+        }
+        Ok(())
     }
 
     fn send_request(&mut self, client: ClientId, command: CommandId) -> ApplyResult {
@@ -344,7 +376,7 @@ impl World {
         Ok(())
     }
 
-    fn require_up(&self, process: ProcessId) -> Result<(), NotEnabled> {
+    pub(super) fn require_up(&self, process: ProcessId) -> Result<(), NotEnabled> {
         self.check_exists(process)?;
         if self.is_up(process) {
             Ok(())

@@ -12,6 +12,7 @@ mod action;
 mod apply;
 mod connectivity;
 mod costs;
+mod directed;
 mod enabled;
 mod event;
 mod field_value;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, Client, CommandId, Context, Effects, Leader, LeaderStart, LocalDelivery, Message,
-    ProcessId, Replica, Role,
+    Acceptor, Ballot, Client, CommandId, Context, Effects, Leader, LeaderStart, LocalDelivery,
+    Message, ProcessId, Replica, Role,
 };
 
 use super::{Envelope, EnvironmentEvent, Event};
@@ -39,6 +39,8 @@ pub enum ProcessInput<'a> {
     Request(CommandId),
     /// A leader starts phase 1.
     StartElection,
+    /// A leader starts phase 1 with this ballot.
+    StartElectionWith(Ballot),
     /// A leader pings the leaders that it monitors.
     Ping,
     /// The process crashes.
@@ -79,6 +81,7 @@ impl Driven for Leader {
     fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
         match *input {
             ProcessInput::StartElection => self.run_for_office(ctx, effects),
+            ProcessInput::StartElectionWith(ballot) => self.start_phase1(ctx, ballot, effects),
             ProcessInput::Restart if ctx.config.start == LeaderStart::Run => {
                 self.run_for_office(ctx, effects);
             }

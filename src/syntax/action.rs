@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::protocol::{AcceptorId, ClientId, Op, ProcessId, Slot};
+use crate::protocol::{AcceptorId, Ballot, ClientId, LeaderId, Op, ProcessId, Slot};
 use crate::sim::{
     Action, ActionKind, ClientRequest, InitialCommand, InitialProposal, Machine, Partition, World,
 };
@@ -30,6 +30,8 @@ pub fn format_action(action: &Action, world: &World) -> String {
         Action::StartElection(leader) | Action::Ping(leader) | Action::Timeout(leader) => {
             format!("{verb} {leader}")
         }
+        Action::StartElectionWith(ballot) => format!("{verb} {} {ballot}", ballot.leader),
+        Action::Propose(proposal) => format!("{verb} {}", format_proposal(proposal)),
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
         }
@@ -77,7 +79,8 @@ fn parse_arguments(
 ) -> Result<Action, ActionError> {
     Ok(match kind {
         ActionKind::Request => parse_request_arguments(lexer, world)?,
-        ActionKind::Elect => Action::StartElection(lexer.expect_node(EXPECTED_LEADER)?),
+        ActionKind::Elect => parse_election(lexer)?,
+        ActionKind::Propose => Action::Propose(parse_proposal_arguments(lexer)?),
         ActionKind::Ping => Action::Ping(lexer.expect_node(EXPECTED_LEADER)?),
         ActionKind::Timeout => Action::Timeout(lexer.expect_node(EXPECTED_LEADER)?),
         ActionKind::Deliver => Action::Deliver(parse_envelope(lexer, world)?),
@@ -90,6 +93,25 @@ fn parse_arguments(
         ActionKind::Heal => Action::Heal,
         ActionKind::Rule => Action::SetOption(parse_option_change(lexer)?),
     })
+}
+
+/// Parses `L1` or `L1 5.1`.
+fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
+    let leader: LeaderId = lexer.expect_node(EXPECTED_LEADER)?;
+    if lexer.is_at_end() {
+        return Ok(Action::StartElection(leader));
+    }
+    let token = lexer.next_token();
+    let Ok(ballot) = token.text.parse::<Ballot>() else {
+        let example = Ballot { seqnum: 5, leader };
+        return Err(token.unexpected(&format!("a ballot, such as `{example}`")));
+    };
+    if ballot.leader != leader {
+        let own = Ballot { leader, ..ballot };
+        let message = format!("ballot {ballot} belongs to {}; try `{own}`", ballot.leader);
+        return Err(ActionError::new(token.column, message));
+    }
+    Ok(Action::StartElectionWith(ballot))
 }
 
 /// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.
@@ -132,7 +154,7 @@ fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<InitialProposal, Ac
     let leader = lexer.expect_node(EXPECTED_LEADER)?;
     let token = lexer.next_token();
     let Ok(slot) = token.text.parse::<Slot>() else {
-        return Err(token.unexpected("a slot number, as in `L0 1 Put k1 v1`"));
+        return Err(token.unexpected("a slot number, such as `1`"));
     };
     let command = parse_op_or_command_id(lexer)?;
     Ok(InitialProposal {

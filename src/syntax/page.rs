@@ -77,7 +77,7 @@ pub struct Page {
     /// confirms by search that it is.
     pub ends: Option<SourcePredicate>,
     /// The verbs that the learner may use, with optional limits such as `elect=2`. If empty, every
-    /// verb except `rule` is allowed.
+    /// verb except `rule` and `propose` is allowed.
     pub allow: Vec<SourceLine>,
     /// The verbs that the learner may not use.
     pub without: Vec<SourceLine>,

@@ -6,7 +6,7 @@ use crate::narration::ViewOptions;
 use crate::sim::{Action, InvalidTiming, NotEnabled};
 use crate::syntax::{
     ActionError, Branch, FileError, Position, RunStep, Scenario, SourceLine, StepError, Timestamp,
-    TimestampError, parse_action,
+    TimestampError, parse_action, parse_actions,
 };
 
 use super::branches::BranchInfo;
@@ -88,7 +88,7 @@ impl RunTree {
         Ok((tree, None))
     }
 
-    /// Parses `line` as an action and applies it.
+    /// Parses `line` as one or more actions and applies them.
     ///
     /// A line that begins with `and ` joins the undo group of the previous step. A line with a
     /// [`Timestamp`] is a timed step; one without happens now, in the current mode.
@@ -99,11 +99,16 @@ impl RunTree {
     /// tree is then unchanged.
     pub fn apply_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
-        let (timestamp, action) = Timestamp::split_off(continuation.unwrap_or(line))?;
-        let action = parse_action(action, self.world())?;
-        match timestamp {
-            Some(timestamp) => self.apply_with_timestamp(timestamp, action)?,
-            None => self.apply(action)?,
+        let (timestamp, text) = Timestamp::split_off(continuation.unwrap_or(line))?;
+        // A saved run has one action per line, which is faster to load without a dry run.
+        match (timestamp, parse_action(text, self.world())) {
+            (Some(timestamp), action) => self.apply_with_timestamp(timestamp, action?)?,
+            (None, Ok(action)) => self.apply(action)?,
+            (None, Err(_)) => {
+                for action in parse_actions(text, self.world())? {
+                    self.apply(action)?;
+                }
+            }
         }
         if continuation.is_some() {
             self.group_with_previous_step();

@@ -4,10 +4,12 @@ use paxoscope::sim::World;
 use paxoscope::syntax::{Scenario, parse_actions};
 
 mod actions;
+mod format_reference;
 mod predicates;
 mod ron_files;
 mod scenarios;
 mod scripts;
+mod textbook_examples;
 
 /// Returns the world after all actions of the scenario `text`.
 fn world_after(text: &str) -> World {

@@ -1,0 +1,52 @@
+//! The text of `paxoscope help formats`. Its lists are generated, so they can't go stale.
+
+use textwrap::{Options, WordSplitter};
+
+use crate::protocol::{Bug, MessageKind, StableField};
+use crate::sim::{Invariant, Predicate};
+
+const TEMPLATE: &str = include_str!("../../assets/file-formats.txt");
+
+/// The width to which the template is wrapped, in columns.
+const WIDTH: usize = 100;
+
+/// Returns the reference for scenario files, the action language, options and predicates.
+pub(super) fn format_reference() -> String {
+    let messages = MessageKind::ALL
+        .iter()
+        .map(|kind| (kind.name().to_owned(), kind.help()));
+    let bugs = Bug::ALL
+        .iter()
+        .map(|bug| (bug.name().to_owned(), bug.help()));
+    let predicates = Predicate::FORMS.iter().map(|predicate| {
+        let signature = format!("{}({})", predicate.name, predicate.parameters.join(", "));
+        (signature, predicate.description.trim())
+    });
+    let invariants = Invariant::ALL.iter().map(|invariant| {
+        let heading = format!("{} {}", invariant.code(), invariant.name());
+        (heading, invariant.meaning())
+    });
+    let stable_fields = StableField::ALL.map(|field| format!("    {}", field.name()));
+    TEMPLATE
+        .replace("{messages}", &two_columns(messages))
+        .replace("{stable_fields}", &stable_fields.join("\n"))
+        .replace("{bugs}", &two_columns(bugs))
+        .replace("{predicates}", &two_columns(predicates))
+        .replace("{invariants}", &two_columns(invariants))
+}
+
+/// Lays out terms on the left and their wrapped descriptions on the right.
+fn two_columns<'a>(rows: impl Iterator<Item = (String, &'a str)>) -> String {
+    let rows: Vec<(String, &str)> = rows.collect();
+    let term_width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or(0) + 2;
+    let indent = " ".repeat(term_width);
+    let format_row = |(term, description): &(String, &str)| {
+        let term = format!("{term:term_width$}");
+        let options = Options::new(WIDTH)
+            .word_splitter(WordSplitter::NoHyphenation)
+            .initial_indent(&term)
+            .subsequent_indent(&indent);
+        textwrap::fill(description, options)
+    };
+    rows.iter().map(format_row).collect::<Vec<_>>().join("\n")
+}

@@ -1,0 +1,74 @@
+//! Actions that let the author of an example pick a leader's ballot or proposal directly.
+//!
+//! They stand in for steps that the protocol could take on its own, such as failed elections or a
+//! replica's `propose`, so they preserve the invariants. Searches and random runs never use them.
+
+use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, ReplicaId, Slot};
+
+use super::apply::{ApplyResult, NotEnabled};
+use super::{InitialCommand, InitialProposal, ProcessInput, World};
+
+/// The highest round that can be picked. It leaves room for all later elections of a run.
+const MAX_ROUND: u32 = 1_000_000;
+
+/// How many more slots than commands a run may use. Replicas ask about every gap in the log.
+const MAX_SLOT_GAP: u32 = 100;
+
+impl World {
+    pub(super) fn start_election_with(&mut self, ballot: Ballot) -> ApplyResult {
+        self.require_up(ballot.leader.into())?;
+        let leader = self.leader_state(ballot.leader);
+        // D7: a leader's ballots increase.
+        if leader.has_scouted && ballot <= leader.ballot_num {
+            let current = leader.ballot_num;
+            return Err(NotEnabled::BallotTooLow { ballot, current });
+        }
+        if ballot.seqnum > MAX_ROUND {
+            return Err(NotEnabled::RoundTooHigh(MAX_ROUND));
+        }
+        let input = ProcessInput::StartElectionWith(ballot);
+        Ok(self.run_handler(ballot.leader.into(), &input))
+    }
+
+    pub(super) fn propose(&mut self, proposal: &InitialProposal) -> ApplyResult {
+        self.require_up(proposal.leader.into())?;
+        if self.cluster().is_reconfigurable() {
+            return Err(NotEnabled::ProposalNeedsReplica);
+        }
+        self.require_slot_in_range(proposal.slot)?;
+        let message = Message::Propose {
+            slot: proposal.slot,
+            command: self.resolve_command(&proposal.command)?,
+            configuration: Configuration::Initial,
+        };
+        let input = ProcessInput::Receive {
+            // A leader ignores which replica a proposal comes from.
+            from: ReplicaId(0).into(),
+            message: &message,
+        };
+        Ok(self.run_handler(proposal.leader.into(), &input))
+    }
+
+    fn require_slot_in_range(&self, slot: Slot) -> Result<(), NotEnabled> {
+        let first = self.context.config.first_slot;
+        let last = Slot(first.0 + self.context.commands.len() as u32 + MAX_SLOT_GAP);
+        if !(first..=last).contains(&slot) {
+            return Err(NotEnabled::SlotOutOfRange { slot, first, last });
+        }
+        Ok(())
+    }
+
+    /// Returns the id of `command`, registering it as the first client's if it is new.
+    fn resolve_command(&mut self, command: &InitialCommand) -> Result<CommandId, NotEnabled> {
+        match command {
+            InitialCommand::Existing(id) if self.context.command(*id).is_some() => Ok(*id),
+            InitialCommand::Existing(id) => Err(NotEnabled::NeverRequested(*id)),
+            InitialCommand::New(op) => {
+                self.require_valid_new_command(op)?;
+                let client = self.cluster().clients().next();
+                let op = op.clone();
+                Ok(self.add_command(Command { client, op }))
+            }
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! The actions that keep a lecturer's own examples short: `propose` and `elect` with a ballot.
+
+use paxoscope::protocol::{CommandId, Slot};
+use paxoscope::sim::{State, World};
+use paxoscope::syntax::{Scenario, parse_actions};
+use paxoscope::timeline::RunTree;
+
+use super::{apply, world_after};
+
+const FIVE_ACCEPTORS: &str = include_str!("../scenarios/five_acceptors.ron");
+
+fn final_state(scenario: &Scenario) -> State {
+    let mut run = RunTree::from_scenario("test.ron", scenario).unwrap();
+    run.jump_to_end();
+    run.state().clone()
+}
+
+fn chosen_in_slot_1(state: &State) -> Vec<CommandId> {
+    let chosen = state.history().chosen(Slot(1));
+    chosen.map(|(command, _)| command).collect()
+}
+
+fn error(world: &World, script: &str) -> String {
+    parse_actions(script, world).unwrap_err().message
+}
+
+#[test]
+fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
+    assert!(FIVE_ACCEPTORS.lines().count() <= 15);
+    let (v1, v2) = (CommandId(0), CommandId(1));
+    let mut scenario = Scenario::parse("five_acceptors.ron", FIVE_ACCEPTORS).unwrap();
+
+    let end = final_state(&scenario);
+    assert_eq!(chosen_in_slot_1(&end), [v2]);
+    assert!(end.monitor.ever_violated().is_empty());
+
+    scenario.actions.pop();
+    let before_last_ballot = final_state(&scenario);
+    let acceptors = before_last_ballot.world.acceptors().iter();
+    let holders = acceptors.filter(|a| a.state.accepted.iter().any(|pvalue| pvalue.command == v1));
+    assert_eq!(holders.count(), 3);
+    assert_eq!(chosen_in_slot_1(&before_last_ballot), []);
+}
+
+#[test]
+fn multi_step_lines_are_saved_as_single_steps_and_reload() {
+    let scenario = Scenario::parse("five_acceptors.ron", FIVE_ACCEPTORS).unwrap();
+    let mut run = RunTree::from_scenario("five_acceptors.ron", &scenario).unwrap();
+    run.jump_to_end();
+    let saved = run.to_scenario("saved", &scenario.view_options());
+    assert_eq!(saved.actions.len(), run.step_number() as usize);
+    let reloaded = Scenario::parse("saved.ron", &saved.to_ron()).unwrap();
+    assert_eq!(final_state(&reloaded).world, *run.world());
+}
+
+#[test]
+fn elections_continue_from_a_given_ballot() {
+    let mut world = world_after(r#"(format: 1, actions: ["elect L1 5.1"])"#);
+    assert_eq!(world.leaders()[1].state.ballot_num.to_string(), "5.1");
+    apply(&mut world, "elect L1");
+    assert_eq!(world.leaders()[1].state.ballot_num.to_string(), "6.1");
+}
+
+#[test]
+fn a_given_ballot_must_be_the_leaders_own_and_unused() {
+    let world =
+        world_after(r#"(format: 1, actions: ["elect L0 0.0", "elect L1 5.1", "restart L1"])"#);
+    assert!(error(&world, "elect L0 5.1").contains("belongs to L1"));
+    assert!(error(&world, "elect L0 0.0").contains("higher than 0.0"));
+    assert!(error(&world, "elect L1 4.1").contains("higher than 5.1"));
+    assert!(error(&world, "elect L1 4294967295.1").contains("at most"));
+    assert!(error(&world, "elect L7 1.7").contains("L7"));
+}
+
+#[test]
+fn an_active_leader_starts_phase_2_for_a_direct_proposal() {
+    let mut world = world_after(r#"(format: 1, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
+    apply(&mut world, "propose L0 1 Put k1 v1; deliver all");
+    for replica in world.replicas() {
+        assert_eq!(replica.state.decisions.get(&Slot(1)), Some(&CommandId(0)));
+    }
+}
+
+#[test]
+fn invalid_proposals_are_rejected() {
+    let world = world_after(r#"(format: 1, actions: ["crash L1"])"#);
+    assert!(error(&world, "propose L1 1 Noop").contains("L1"));
+    assert!(error(&world, "propose L0 0 Noop").contains("slot 0"));
+    assert!(error(&world, "propose L0 4294967295 Noop").contains("slot 4294967295"));
+    assert!(error(&world, "propose L0 1 A").contains('A'));
+
+    let reconfigurable = world_after("(format: 1, cluster: (standby: 1))");
+    assert!(error(&reconfigurable, "propose L0 1 Noop").contains("standby"));
+}
