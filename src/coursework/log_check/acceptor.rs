@@ -105,7 +105,9 @@ impl AcceptorRecord {
             command: Arc::clone(command),
             line: line.clone(),
         };
-        self.votes.entry(slot).or_default().push(vote);
+        // Most slots get one vote, and the default capacity is four.
+        let votes = self.votes.entry(slot);
+        votes.or_insert_with(|| Vec::with_capacity(1)).push(vote);
         Ok(true)
     }
 
@@ -144,7 +146,8 @@ impl AcceptorRecord {
             }
             let (name, command) = (&self.name, quoted(command));
             let message = format!(
-                "{name} reports a vote that it never cast: {command} for slot {slot} in ballot {ballot}"
+                "{name} reports a vote that it never cast: {command} for slot {slot} in \
+                 ballot {ballot}"
             );
             let span = line.field("accepted").children().into_iter().nth(index);
             let mut error = LogError::violation(LogRule::ReportsOnlyOwnVotes, message)

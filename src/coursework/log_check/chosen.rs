@@ -15,8 +15,8 @@ pub(super) struct ChosenCommands {
     by_slot: BTreeMap<LogSlot, (Arc<str>, LogLine)>,
     /// The lowest slot in which each command other than the no-op is chosen.
     lowest_slot: BTreeMap<Arc<str>, LogSlot>,
-    /// Maximal ranges of slots that hold no-ops or duplicates, as start and exclusive end. A replica
-    /// that skips a long range after every restart then costs one lookup each time.
+    /// Maximal ranges of slots that hold no-ops or duplicates, as start and exclusive end. A
+    /// replica that skips a long range after every restart then costs one lookup each time.
     skippable: BTreeMap<LogSlot, LogSlot>,
 }
 

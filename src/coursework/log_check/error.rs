@@ -51,10 +51,12 @@ impl LogRule {
                 "a leader proposes one command per ballot and slot (PMMC invariant C1)"
             }
             Self::QuorumOfPromises => {
-                "a leader proposes only after a quorum promises its ballot (needed for PMMC invariant C2)"
+                "a leader proposes only after a quorum promises its ballot (needed for \
+                 PMMC invariant C2)"
             }
             Self::HighestReportedCommand => {
-                "a leader proposes the command with the highest reported ballot (needed for PMMC invariant C2)"
+                "a leader proposes the command with the highest reported ballot (needed \
+                 for PMMC invariant C2)"
             }
             Self::QuorumOfVotes => {
                 "a decision needs a quorum of votes in one ballot (needed for PMMC invariant R1)"
@@ -63,7 +65,8 @@ impl LogRule {
                 "a replica applies only the command chosen for the slot (PMMC invariant R1)"
             }
             Self::ApplyInOrder => {
-                "a replica applies slots in order, and skips only no-ops and duplicates (PMMC invariants R2 to R4)"
+                "a replica applies slots in order, and skips only no-ops and duplicates \
+                 (PMMC invariants R2 to R4)"
             }
             Self::ApplyOnce => {
                 "a command chosen in several slots is applied only in the first (PMMC figure 1)"

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::acceptor::{AcceptorRecord, Promise, Vote};
 use super::diagnostic::{name, quoted};
 use super::error::{CheckResult, LogError, LogRule};
-use super::event::{LogPValue, LogSlot};
+use super::event::{LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.
@@ -16,9 +16,32 @@ pub(super) struct QuorumCheck<'a> {
 
 /// An acceptor's promise, and the highest vote that it reported for one slot.
 struct Report<'a> {
-    acceptor: &'a AcceptorRecord,
+    name: &'a str,
     promise: &'a Promise,
     vote: Option<&'a Vote>,
+}
+
+impl<'a> Report<'a> {
+    /// Returns `None` if `acceptor` has not promised `ballot`.
+    fn new(acceptor: &'a AcceptorRecord, ballot: LogBallot, slot: LogSlot) -> Option<Self> {
+        Some(Self {
+            name: &acceptor.name,
+            promise: acceptor.promise_for(ballot)?,
+            vote: acceptor.reported_vote(ballot, slot),
+        })
+    }
+
+    /// Adds to `error` what the promise says about `slot`.
+    fn cite(&self, slot: LogSlot, error: LogError) -> LogError {
+        let (name, line) = (self.name, &self.promise.line);
+        let Some(vote) = self.vote else {
+            let label = format!("{name} reported no vote in slot {slot}");
+            return error.evidence(line.field("accepted"), label);
+        };
+        let (command, ballot) = (quoted(&vote.command), vote.ballot);
+        let label = format!("{name} reported {command} in ballot {ballot}");
+        error.evidence(line.pvalue(ballot, slot), label)
+    }
 }
 
 impl QuorumCheck<'_> {
@@ -33,21 +56,10 @@ impl QuorumCheck<'_> {
         line: &LogLine,
     ) -> CheckResult {
         let &LogPValue(ballot, slot, _) = pvalue;
-        let reports: Vec<Report<'_>> = self
+        let (covering, truncated): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
-            .filter_map(|acceptor| {
-                let promise = acceptor.promise_for(ballot)?;
-                let vote = acceptor.reported_vote(ballot, slot);
-                Some(Report {
-                    acceptor,
-                    promise,
-                    vote,
-                })
-            })
-            .collect();
-        let (covering, truncated): (Vec<_>, Vec<_>) = reports
-            .into_iter()
+            .filter_map(|acceptor| Report::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
         if covering.len() < self.quorum {
             return Err(self.too_few_promises(leader, pvalue, &covering, &truncated, line));
@@ -80,27 +92,13 @@ impl QuorumCheck<'_> {
         };
         let (leader, command) = (name(leader), quoted(command));
         let message = format!(
-            "{leader} proposes {command} for slot {slot}, but the highest reported vote is for {highest}"
+            "{leader} proposes {command} for slot {slot}, but the highest reported vote \
+             is for {highest}"
         );
         let mut error =
             LogError::violation(LogRule::HighestReportedCommand, message).at(line.field("command"));
-        for Report {
-            acceptor,
-            promise,
-            vote,
-        } in reports
-        {
-            let (span, what) = match vote {
-                Some(vote) => (
-                    promise.line.pvalue(vote.ballot, slot),
-                    format!("{} in ballot {}", quoted(&vote.command), vote.ballot),
-                ),
-                None => (
-                    promise.line.field("accepted"),
-                    format!("no vote in slot {slot}"),
-                ),
-            };
-            error = error.evidence(span, format!("{} reported {what}", acceptor.name));
+        for report in reports {
+            error = report.cite(slot, error);
         }
         Err(error)
     }
@@ -120,20 +118,12 @@ impl QuorumCheck<'_> {
         );
         let mut error =
             LogError::violation(LogRule::QuorumOfPromises, message).at(line.field("ballot"));
-        for Report {
-            acceptor, promise, ..
-        } in covering
-        {
-            error = error.evidence(
-                promise.line.field("node"),
-                format!("{} promised", acceptor.name),
-            );
+        for Report { name, promise, .. } in covering {
+            error = error.evidence(promise.line.field("node"), format!("{name} promised"));
         }
         for Report { promise, .. } in truncated {
-            error = error.evidence(
-                promise.line.field("from_slot"),
-                format!("does not count for slot {slot}"),
-            );
+            let label = format!("does not count for slot {slot}");
+            error = error.evidence(promise.line.field("from_slot"), label);
         }
         let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(is_missing) {
@@ -152,11 +142,8 @@ impl QuorumCheck<'_> {
     ) -> LogError {
         let mut by_ballot: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (node, acceptor) in self.acceptors {
-            for vote in acceptor
-                .votes_in(slot)
-                .iter()
-                .filter(|vote| *vote.command == *command)
-            {
+            let votes = acceptor.votes_in(slot).iter();
+            for vote in votes.filter(|vote| *vote.command == *command) {
                 by_ballot.entry(vote.ballot).or_default().push((node, vote));
             }
         }
@@ -164,23 +151,21 @@ impl QuorumCheck<'_> {
             .values()
             .max_by_key(|votes| votes.len())
             .map_or(&[][..], Vec::as_slice);
-        let (name, command, count, quorum) =
-            (name(leader), quoted(command), best.len(), self.quorum);
+        let (count, quorum) = (best.len(), self.quorum);
+        let (decider, command) = (name(leader), quoted(command));
         let message = format!(
-            "{name} decides {command} for slot {slot} with {count} of the {quorum} votes it needs in one ballot"
+            "{decider} decides {command} for slot {slot} with {count} of the {quorum} \
+             votes it needs in one ballot"
         );
         let mut error =
             LogError::violation(LogRule::QuorumOfVotes, message).at(line.field("command"));
         for (node, vote) in by_ballot.values().rev().flatten() {
-            let label = format!(
-                "{} voted in ballot {}",
-                self.acceptors[*node].name, vote.ballot
-            );
+            let label = format!("{} voted in ballot {}", name(node), vote.ballot);
             error = error.evidence(vote.line.field("ballot"), label);
         }
         let has_voted = best.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
-            return unlogged_local_message(error, &name, "vote");
+            return unlogged_local_message(error, &decider, "vote");
         }
         error
     }

@@ -41,7 +41,8 @@ impl fmt::Display for LogSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "no violation found in {} promise, {} propose, {} vote, {} decide and {} apply events; slots chosen: {}",
+            "no violation found in {} promise, {} propose, {} vote, {} decide and {} \
+             apply events; slots chosen: {}",
             self.promises,
             self.proposals,
             self.votes,

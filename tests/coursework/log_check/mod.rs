@@ -74,7 +74,7 @@ impl Log {
         }
     }
 
-    /// Asserts that the last line is the first to break a rule, and returns the rendered diagnostic.
+    /// Asserts that the last line is the first to break a rule, and returns the diagnostic.
     #[track_caller]
     fn assert_breaks(&self, expected: LogRule) -> String {
         let (rule, diagnostic) = violation(&self.0).expect("the log should have a violation");

@@ -181,7 +181,10 @@ proptest! {
         setup.config.bugs.insert(bug);
         let run = random_run(setup, seed);
         match violation(&export_log(&run).unwrap()) {
-            Some((_, diagnostic)) => prop_assert_eq!(diagnostic.to_string().chars().next(), faulty_role(bug), "{}", diagnostic),
+            Some((_, diagnostic)) => {
+                let headline = diagnostic.to_string();
+                prop_assert_eq!(headline.chars().next(), faulty_role(bug), "{}", headline);
+            }
             None => prop_assert!(!run.state().violates_agreement()),
         }
     }

@@ -3,7 +3,9 @@
 use std::path::Path;
 
 use paxoscope::coursework::log_check::{LogError, check_log};
+use proptest::collection::vec;
 use proptest::prelude::*;
+use proptest::sample::Index;
 
 use super::{CLUSTER, Log};
 use crate::common::binary::with_stdin;
@@ -178,19 +180,30 @@ fn an_event_behind_a_prefix_is_skipped_with_a_warning() {
     assert_unusable(log.line("{").0, &warning);
 }
 
+/// Returns a log with a violation in which each edit has replaced one byte.
+fn corrupted_log(edits: Vec<(Index, String)>) -> Vec<u8> {
+    let log = Log::new()
+        .elect()
+        .choose(1, "A")
+        .promise("A0", [1, 0], &[([0, 0], 1, "A")])
+        .apply(1, "B");
+    let mut bytes = log.0.into_bytes();
+    for (position, replacement) in edits {
+        let position = position.index(bytes.len());
+        bytes.splice(position..=position, replacement.bytes());
+    }
+    bytes
+}
+
 proptest! {
     #[test]
     fn a_corrupted_log_never_panics_or_prints_control_characters(
-        edits in prop::collection::vec((any::<prop::sample::Index>(), "[\\x00-\\x7f\u{9b}é界\u{301}]{0,2}"), 1..4),
+        edits in vec((any::<Index>(), "[\\x00-\\x7f\u{9b}é界\u{301}]{0,2}"), 1..4),
     ) {
-        let mut log = Log::new().elect().choose(1, "A").promise("A0", [1, 0], &[([0, 0], 1, "A")]).apply(1, "B").0.into_bytes();
-        for (position, replacement) in edits {
-            let position = position.index(log.len());
-            log.splice(position..=position, replacement.bytes());
-        }
-        if let Err(LogError::Violation(_, diagnostic) | LogError::Unusable(diagnostic)) = check_log(&log[..]) {
+        let outcome = check_log(&corrupted_log(edits)[..]);
+        if let Err(LogError::Violation(_, diagnostic) | LogError::Unusable(diagnostic)) = outcome {
             let text = diagnostic.render("run\u{1b}.log");
-            prop_assert!(text.chars().all(|it| it == '\n' || !it.is_control()), "{text:?}");
+            prop_assert!(!text.replace('\n', "").contains(char::is_control), "{text:?}");
         }
     }
 }
