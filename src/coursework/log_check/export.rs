@@ -57,15 +57,8 @@ fn step_events(step: &Step) -> Vec<LogEvent> {
     let mut events = resume_events(step);
     events.extend(step.events.iter().filter_map(|event| match event {
         Event::Sent(envelope) => message_event(envelope),
-        Event::Executed {
-            process,
-            branch: HandlerBranch::Perform { slot, command },
-        } => Some(LogEvent::Apply {
-            node: process.to_string(),
-            slot: slot.0.into(),
-            command: command.to_string().into(),
-        }),
-        _ => None,
+        Event::Executed { process, branch } => branch_event(*process, branch),
+        Event::Environment(_) => None,
     }));
     // A broadcast is logged once.
     events.dedup();
@@ -90,6 +83,29 @@ fn resume_events(step: &Step) -> Vec<LogEvent> {
         .collect()
 }
 
+/// Returns the event that `process` logs when it takes `branch`, if any.
+fn branch_event(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> {
+    let node = process.to_string();
+    Some(match branch {
+        // The p2b alone won't do: a faulty acceptor may accept but reply with another ballot.
+        HandlerBranch::P2aAccept { pvalue, .. } => {
+            let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
+            LogEvent::Vote {
+                node,
+                ballot,
+                slot,
+                command,
+            }
+        }
+        HandlerBranch::Perform { slot, command } => LogEvent::Apply {
+            node,
+            slot: slot.0.into(),
+            command: command.to_string().into(),
+        },
+        _ => return None,
+    })
+}
+
 /// Returns the event that the sender of `envelope` logs, if any.
 fn message_event(envelope: &Envelope) -> Option<LogEvent> {
     let node = envelope.from.to_string();
@@ -107,15 +123,6 @@ fn message_event(envelope: &Envelope) -> Option<LogEvent> {
         Message::P2a { pvalue } => {
             let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
             LogEvent::Propose {
-                node,
-                ballot,
-                slot,
-                command,
-            }
-        }
-        Message::P2b { ballot_num, to } if *ballot_num == Some(to.ballot) => {
-            let LogPValue(ballot, slot, command) = log_pvalue(to);
-            LogEvent::Vote {
                 node,
                 ballot,
                 slot,

@@ -88,3 +88,20 @@ fn the_handout_prints_the_format_page() {
         fs::read_to_string("assets/handout/log-format.md").unwrap()
     );
 }
+
+#[test]
+fn a_run_with_a_reconfiguration_is_not_exported() {
+    let scenario = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/tests/scenarios/bugs/reconfigure_at_once.ron"
+    );
+    let output = paxoscope(
+        tempdir().unwrap().path(),
+        &["export", scenario, "--format", "log"],
+    );
+    assert_eq!((output.code, output.out.as_str()), (Some(2), ""));
+    assert!(
+        output.err.contains("a fixed set of acceptors"),
+        "{output:?}"
+    );
+}

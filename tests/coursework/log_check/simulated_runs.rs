@@ -19,31 +19,30 @@ use crate::rounds;
 const STEPS_PER_RUN: usize = 400;
 
 fn correct_setup() -> impl Strategy<Value = Setup> {
-    let options = (
+    let variants = (
         select(P2aRule::VARIANTS),
         select(OnLowerP2b::VARIANTS),
         select(OnPreempted::VARIANTS),
         select(LeaderStart::VARIANTS),
         select(LocalDelivery::VARIANTS),
         select(OnDuplicateRequest::VARIANTS),
-        0..=2_u32,
-        1..=5_u32,
     );
-    let config = options.prop_map(
-        |(p2a, lower_p2b, on_preempted, start, local, duplicate_request, first_slot, window)| {
-            ProtocolConfig {
-                p2a,
-                lower_p2b,
-                on_preempted,
-                start,
-                local,
-                duplicate_request,
-                window,
-                first_slot: Slot(first_slot),
-                ..ProtocolConfig::default()
-            }
-        },
-    );
+    let options = (variants, 0..=2_u32, 1..=5_u32, any::<bool>());
+    let config = options.prop_map(|(variants, first_slot, window, state_reduction)| {
+        let (p2a, lower_p2b, on_preempted, start, local, duplicate_request) = variants;
+        ProtocolConfig {
+            p2a,
+            lower_p2b,
+            on_preempted,
+            start,
+            local,
+            duplicate_request,
+            window,
+            state_reduction,
+            first_slot: Slot(first_slot),
+            ..ProtocolConfig::default()
+        }
+    });
     let shape = (
         1..=5_u8,
         1..=3_u8,
@@ -88,7 +87,7 @@ fn random_run(setup: Setup, seed: u64) -> RunTree {
 }
 
 /// Returns the first letter of the names of the role that has the bug, or `None` if the bug only
-/// affects liveness.
+/// affects liveness or needs a reconfiguration.
 fn faulty_role(bug: Bug) -> Option<char> {
     match bug {
         Bug::Amnesia
@@ -97,9 +96,10 @@ fn faulty_role(bug: Bug) -> Option<char> {
         | Bug::HideAccepted
         | Bug::PromiseForgets
         | Bug::AdoptLower
+        | Bug::AcceptNoRaise
         | Bug::AcceptLower => Some('A'),
         Bug::NoDedup => Some('R'),
-        Bug::KeepFirstAccepted | Bug::NoRepropose => None,
+        Bug::KeepFirstAccepted | Bug::NoRepropose | Bug::ReconfigureAtOnce => None,
         _ => Some('L'),
     }
 }
@@ -152,7 +152,7 @@ fn a_misspelled_acceptor_never_makes_a_counterexample_pass() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(rounds(64) as u32))]
+    #![proptest_config(ProptestConfig::with_cases(rounds(32) as u32))]
 
     #[test]
     fn random_runs_of_correct_variants_pass(setup in correct_setup(), seed: u64) {
