@@ -126,7 +126,7 @@ impl AcceptorRecord {
                     format!("{name} {verb} ballot {ballot}, below its current ballot {current}");
                 Err(LogError::violation(rule, message)
                     .at(line.field("ballot"))
-                    .evidence(earlier.field("ballot"), format!("{name} adopted {current}")))
+                    .evidence(earlier.field("ballot"), format!("{name} reached {current}")))
             }
             Some((current, _)) if ballot == *current => Ok(()),
             _ => {
