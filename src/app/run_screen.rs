@@ -293,7 +293,10 @@ impl RunScreen {
 
     fn check(&self, step: &Action) -> Result<(), String> {
         match self.solving() {
-            Some(solving) => solving.task.check_allowed(&self.run, step),
+            Some(solving) => solving
+                .task
+                .check_allowed(&self.run, step)
+                .map_err(|error| error.to_string()),
             None => Ok(()),
         }
     }

@@ -1,27 +1,51 @@
-//! What a lesson claims about a state: `A0.ballot_num: 0.1`, `slot 0.chosen: A`,
-//! `in flight: A0>L0 p1b`.
+//! The assertions in a page's `expect` list.
+//!
+//! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`.
 
 use std::collections::BTreeSet;
 
 use crate::protocol::{CommandId, ProcessId, Slot};
-use crate::sim::{World, comma_separated, process_fields};
-use crate::syntax::{parse_action, suggestion};
+use crate::sim::{SetupError, World, comma_separated, process_fields};
+use crate::syntax::{ActionError, parse_action, suggestion};
 use crate::timeline::RunTree;
 
-/// Judges one claim; what is wrong with it, in words.
-pub(super) fn check_assertion(claim: &str, run: &RunTree) -> Result<(), String> {
-    let Some((subject, wanted)) = claim.split_once(':') else {
-        return Err(format!(
-            "`{claim}` claims nothing: expected a line like `A0.ballot_num: 0.1`"
-        ));
+/// The reason an assertion is malformed or false.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum AssertionError {
+    #[error("`{0}` is not an assertion: expected one such as `A0.ballot_num: 0.1`")]
+    Malformed(String),
+    #[error("`{0}` is not a field: expected one such as `A0.ballot_num`")]
+    InvalidField(String),
+    #[error("`{0}` is not a process: expected one such as `A0`")]
+    InvalidProcess(String),
+    #[error("invalid slot `{0}`: expected a number")]
+    InvalidSlot(String),
+    #[error(transparent)]
+    NoSuchProcess(SetupError),
+    #[error("{process} has no field `{field}`{suggestion}")]
+    NoSuchField {
+        process: ProcessId,
+        field: String,
+        suggestion: String,
+    },
+    #[error("expected {message} in flight: {cause}")]
+    NotInFlight { message: String, cause: ActionError },
+    #[error("expected {subject} to be {expected}, but it is {actual}")]
+    Mismatch {
+        subject: String,
+        expected: String,
+        actual: String,
+    },
+}
+
+/// Checks `assertion` against the current state of `run`.
+pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), AssertionError> {
+    let Some((subject, expected)) = assertion.split_once(':') else {
+        return Err(AssertionError::Malformed(assertion.to_owned()));
     };
-    let subject = subject.trim();
-    let wanted = wanted.trim();
+    let (subject, expected) = (subject.trim(), expected.trim());
     if subject == "in flight" {
-        return match parse_action(&format!("deliver {wanted}"), run.world()) {
-            Ok(_) => Ok(()),
-            Err(error) => Err(format!("expected {wanted} in flight: {error}")),
-        };
+        return check_in_flight(expected, run.world());
     }
     let actual = if let Some(slot) = subject.strip_prefix("slot ")
         && let Some(slot) = slot.strip_suffix(".chosen")
@@ -30,18 +54,31 @@ pub(super) fn check_assertion(claim: &str, run: &RunTree) -> Result<(), String> 
     } else {
         field_value(subject, run.world())?
     };
-    if normalize(&actual) == normalize(wanted) {
+    if normalize(&actual) == normalize(expected) {
         return Ok(());
     }
-    Err(format!(
-        "expected {subject} to be {wanted}, but it is {actual}"
-    ))
+    Err(AssertionError::Mismatch {
+        subject: subject.to_owned(),
+        expected: expected.to_owned(),
+        actual,
+    })
 }
 
-/// What is chosen for this slot at the end of that run, as files write it.
-fn chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, String> {
+fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
+    // Parsing a delivery succeeds exactly if it identifies a message in flight.
+    match parse_action(&format!("deliver {message}"), world) {
+        Ok(_) => Ok(()),
+        Err(cause) => Err(AssertionError::NotInFlight {
+            message: message.to_owned(),
+            cause,
+        }),
+    }
+}
+
+/// Returns the commands chosen for `slot`, or `nothing`.
+fn chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, AssertionError> {
     let Ok(number) = slot.trim().parse() else {
-        return Err(format!("`{slot}` is no slot: expected a number"));
+        return Err(AssertionError::InvalidSlot(slot.to_owned()));
     };
     let chosen = run.history().chosen(Slot(number));
     let commands: BTreeSet<CommandId> = chosen.map(|(command, _)| command).collect();
@@ -51,28 +88,29 @@ fn chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, String> {
     Ok(comma_separated(commands))
 }
 
-/// The value of a field, `A0.ballot_num`.
-fn field_value(subject: &str, world: &World) -> Result<String, String> {
-    let Some((name, field)) = subject.split_once('.') else {
-        return Err(format!(
-            "`{subject}` names no field: expected one like `A0.ballot_num`"
-        ));
+/// Returns the value of a field such as `A0.ballot_num`.
+fn field_value(subject: &str, world: &World) -> Result<String, AssertionError> {
+    let Some((process, field)) = subject.split_once('.') else {
+        return Err(AssertionError::InvalidField(subject.to_owned()));
     };
-    let Ok(process) = name.parse::<ProcessId>() else {
-        return Err(format!("`{name}` is no process: expected one like `A0`"));
+    let Ok(process) = process.parse::<ProcessId>() else {
+        return Err(AssertionError::InvalidProcess(process.to_owned()));
     };
     world
         .check_exists(process)
-        .map_err(|error| error.to_string())?;
-    let all = process_fields(world, process);
-    if let Some((_, value)) = all.iter().find(|(name, _)| *name == field) {
+        .map_err(AssertionError::NoSuchProcess)?;
+    let fields = process_fields(world, process);
+    if let Some((_, value)) = fields.iter().find(|(name, _)| *name == field) {
         return Ok(value.to_string());
     }
-    let suggestion = suggestion(field, all.iter().map(|(name, _)| *name));
-    Err(format!("{process} has no field `{field}`{suggestion}"))
+    Err(AssertionError::NoSuchField {
+        process,
+        field: field.to_owned(),
+        suggestion: suggestion(field, fields.iter().map(|(name, _)| *name)),
+    })
 }
 
-/// The slides' brackets and spaces are free: `⟨0.1,0,A⟩` is `(0.1, 0, A)`.
+/// Removes differences in brackets and spacing, so that `⟨0.1,1,A⟩` equals `(0.1, 1, A)`.
 fn normalize(text: &str) -> String {
     text.replace('⟨', "(")
         .replace('⟩', ")")

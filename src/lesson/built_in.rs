@@ -1,17 +1,17 @@
-//! The lessons that are part of the program.
+//! The lessons that are compiled into the program.
 
 use std::sync::{Arc, LazyLock};
 
 use crate::syntax::Lesson;
 
-/// A lesson file that is part of the program.
+/// The source of a built-in lesson.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BuiltInLesson {
-    /// What it is called on the command line.
+    /// The name by which the command line refers to the lesson.
     pub id: &'static str,
-    /// The file's name in errors.
+    /// The path of its file in the repository, for error messages.
     pub file: &'static str,
-    /// The whole file.
+    /// The contents of its file.
     pub text: &'static str,
 }
 
@@ -25,21 +25,23 @@ macro_rules! lessons {
     };
 }
 
-/// All lessons that are part of the program, in the order of the course.
+/// Returns the built-in lessons in teaching order, parsing them on first use.
+///
+/// # Panics
+///
+/// Panics if one of them has a syntax error, which is a bug in Paxoscope.
 pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
-    static COURSE: LazyLock<Vec<Arc<Lesson>>> = LazyLock::new(|| {
-        let mut course = Vec::new();
-        for lesson in built_in_sources() {
-            if let Ok(lesson) = Lesson::parse(lesson.file, lesson.text) {
-                course.push(Arc::new(lesson));
-            }
-        }
-        course
+    static LESSONS: LazyLock<Vec<Arc<Lesson>>> = LazyLock::new(|| {
+        let parse = |source: &BuiltInLesson| {
+            let lesson = Lesson::parse(source.file, source.text);
+            Arc::new(lesson.expect("the tests check that every built-in lesson parses"))
+        };
+        built_in_sources().iter().map(parse).collect()
     });
-    &COURSE
+    &LESSONS
 }
 
-/// The built-in lessons, in the order in which they are taught.
+/// Returns the sources of the built-in lessons, in teaching order.
 pub fn built_in_sources() -> &'static [BuiltInLesson] {
     lessons![
         "lecture",
@@ -65,7 +67,7 @@ pub fn built_in_sources() -> &'static [BuiltInLesson] {
     ]
 }
 
-/// `past/5` is the fifth page of `past`, and `mine.ron/5` that of a file.
+/// Splits a name such as `slides/5` or `mine.ron/5` into a lesson and an optional page number.
 pub fn split_page_suffix(name: &str) -> (&str, Option<usize>) {
     if let Some((id, page)) = name.rsplit_once('/')
         && let Ok(page) = page.parse()
@@ -73,4 +75,16 @@ pub fn split_page_suffix(name: &str) -> (&str, Option<usize>) {
         return (id, Some(page));
     }
     (name, None)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_built_in_lesson_parses_and_is_named_after_its_file() {
+        for (source, lesson) in built_in_sources().iter().zip(built_in_lessons()) {
+            assert_eq!(lesson.id.text, source.id);
+        }
+    }
 }

@@ -1,209 +1,181 @@
-//! A lesson played through once: every text turned into what it means, and every state that the
-//! lesson goes through.
+//! Runs a lesson's actions on the simulator, resolving each page into the states that it shows.
 
 use crate::sim::{Action, Setup};
 use crate::syntax::{FileError, Lesson, Page, SourceLine, parse_actions, suggestion};
-use crate::timeline::RunTree;
+use crate::timeline::{ApplyLineError, RunTree};
 
 use super::error_context::ErrorContext;
 use super::quiz::QuizChoice;
-use super::task::TaskRules;
+use super::task_rules::TaskRules;
 
-/// A page, played.
+/// Maximum length of one list of actions.
+const MAX_ACTIONS_PER_PAGE: usize = 500;
+
+/// Maximum total length of the runs of all pages. This bounds memory, since each page keeps its own.
+const MAX_STEPS_PER_LESSON: usize = 20_000;
+
+/// A page whose actions have been run.
 #[derive(Clone, Debug)]
 pub(super) struct CompiledPage {
-    /// Which of the lesson's runs it belongs to: 0 is the one that its header begins, and each
-    /// `start` begins the next.
-    pub(super) run_index: usize,
-    /// The run up to its beginning.
+    /// The run after the page's `setup`.
     pub(super) start: RunTree,
-    /// How many steps of the run come before its own, which begin with those of `setup`.
+    /// Number of steps taken before the page's `setup`.
     pub(super) inherited_steps: u32,
-    /// Where it can end: one state, or one for each future.
+    /// The run after the page's actions, or after each of its alternatives. Never empty.
     pub(super) ends: Vec<RunTree>,
-    /// From which of them the lesson goes on.
+    /// Index of the end that the lesson continues from.
     pub(super) continue_from: usize,
-    /// What its question can be answered; nothing if it asks none.
+    /// The choices of the page's question, in display order; empty if it has none.
     pub(super) choices: Vec<QuizChoice>,
-    /// The rules of its task.
     pub(super) task_rules: Option<TaskRules>,
 }
 
 impl CompiledPage {
-    /// The steps that lead from its beginning to one of its ends.
+    /// Returns the actions that lead from the page's start to the end at index `end`.
     pub(super) fn actions_to_end(&self, end: usize) -> Vec<Action> {
-        match self.ends.get(end) {
-            Some(end) => end.actions().split_off(self.start.step_number() as usize),
-            None => Vec::new(),
-        }
+        let first = self.start.step_number() as usize;
+        self.ends[end].actions().split_off(first)
     }
 
-    /// Where the next page begins, unless it says otherwise.
+    /// Returns the run that the next page inherits by default.
     fn next_page_start(&self) -> &RunTree {
         match &self.task_rules {
             Some(rules) if rules.continues_from_start => &self.start,
-            _ => self.ends.get(self.continue_from).unwrap_or(&self.start),
+            _ => &self.ends[self.continue_from],
         }
     }
 }
 
-/// Plays the lesson to its end, or to the first thing in it that can't be done.
+/// Compiles every page of `lesson`, stopping at the first error.
 pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FileError> {
-    let header = ErrorContext {
-        lesson,
-        description: "the way".to_owned(),
-    };
-    let mut now = start_run(&header, &lesson.title, lesson.run_setup(), &lesson.setup)?;
-    let mut run = 0;
-    let mut runs = 1;
-    let mut steps = 0;
+    let context = ErrorContext::for_setup(lesson);
+    let mut run = start_run(&context, &lesson.title, lesson.run_setup(), &lesson.setup)?;
+    let mut total_steps = 0;
     let mut pages: Vec<CompiledPage> = Vec::new();
     for (index, page) in lesson.pages.iter().enumerate() {
-        let part = ErrorContext::for_page(lesson, index);
-        if let Some(earlier) = resolve_from_page(&part, page, &lesson.pages[..index])? {
-            run = pages[earlier].run_index;
-            now = pages[earlier].start.clone();
+        let context = ErrorContext::for_page(lesson, index);
+        if let Some(title) = &page.from {
+            let earlier = resolve_from_page(&context, title, &lesson.pages[..index])?;
+            run = pages[earlier].start.clone();
         }
         if let Some(start) = &page.start {
-            let part = part.nested("`start`");
-            now = start_run(&part, &page.title, start.run_setup(), &start.setup)?;
-            run = runs;
-            runs += 1;
+            let context = context.field("start");
+            run = start_run(&context, &page.title, start.run_setup(), &start.setup)?;
         }
-        let start = apply_lines(&part.nested("`setup`"), &now, &page.setup)?;
-        let planned = CompiledPage {
-            run_index: run,
-            inherited_steps: now.step_number(),
-            ..compile_page(&part, page, start)?
-        };
-        // Each page keeps its runs, so the limit is for all of them together.
-        for end in &planned.ends {
-            steps += end.step_number() as usize;
+        let compiled = compile_page(&context, page, &run)?;
+        for end in &compiled.ends {
+            total_steps += end.step_number() as usize;
         }
-        if steps > MAX_STEPS_PER_LESSON {
-            return Err(part.error(&page.title, &too_many_steps_message()));
+        if total_steps > MAX_STEPS_PER_LESSON {
+            return Err(too_many_steps(&context, &page.title));
         }
-        now = planned.next_page_start().clone();
-        pages.push(planned);
+        run = compiled.next_page_start().clone();
+        pages.push(compiled);
     }
     Ok(pages)
 }
 
-/// A new run, after its first steps.
+/// Creates a run and applies `actions`. An invalid `setup` is reported at `title`.
 fn start_run(
-    part: &ErrorContext<'_>,
+    context: &ErrorContext<'_>,
     title: &SourceLine,
     setup: Setup,
-    way: &[SourceLine],
+    actions: &[SourceLine],
 ) -> Result<RunTree, FileError> {
-    match RunTree::new(setup) {
-        Ok(run) => apply_lines(part, &run, way),
-        Err(why) => Err(part.error(title, &why.to_string())),
-    }
+    let run = RunTree::new(setup).map_err(|error| context.error(title, error))?;
+    apply_lines(context, &run, actions)
 }
 
-/// The index of the earlier page that a page names in `from`.
+/// Returns the index of the page that a `from` field names.
 fn resolve_from_page(
-    part: &ErrorContext<'_>,
-    page: &Page,
-    before: &[Page],
-) -> Result<Option<usize>, FileError> {
-    let Some(from) = &page.from else {
-        return Ok(None);
-    };
-    let earlier = before.iter().position(|earlier| earlier.title == *from);
-    if earlier.is_none() {
-        let what = "`from` names no page before this one: expected the title of one";
-        return Err(part.error(from, what));
-    }
-    Ok(earlier)
+    context: &ErrorContext<'_>,
+    title: &SourceLine,
+    earlier_pages: &[Page],
+) -> Result<usize, FileError> {
+    let index = earlier_pages.iter().position(|page| page.title == *title);
+    index.ok_or_else(|| context.error(title, "`from` must be the title of an earlier page"))
 }
 
 fn compile_page(
-    part: &ErrorContext<'_>,
+    context: &ErrorContext<'_>,
     page: &Page,
-    start: RunTree,
+    inherited: &RunTree,
 ) -> Result<CompiledPage, FileError> {
-    let rules = TaskRules::new(part, page, start.world())?;
+    let start = apply_lines(&context.field("setup"), inherited, &page.setup)?;
+    let task_rules = TaskRules::from_page(context, page, start.world())?;
     let mut ends = Vec::new();
-    if let Some(rules) = &rules {
-        ends.push(rules.replay_solution(part, page, &start)?);
+    if let Some(rules) = &task_rules {
+        ends.push(rules.replay_solution(context, &page.actions, &start)?);
     } else if page.alternatives.is_empty() {
-        ends.push(apply_lines(part, &start, &page.actions)?);
+        ends.push(apply_lines(context, &start, &page.actions)?);
     } else {
-        for future in &page.alternatives {
-            let part = part.nested(&format!("future \"{}\"", future.name));
-            ends.push(apply_lines(&part, &start, &future.actions)?);
+        for alternative in &page.alternatives {
+            let context = context.alternative(alternative);
+            ends.push(apply_lines(&context, &start, &alternative.actions)?);
         }
     }
-    let then = match &page.then {
-        Some(then) if rules.is_none() => {
-            let Some(future) = page.alternative_index(then) else {
-                let names = page
-                    .alternatives
-                    .iter()
-                    .map(|future| future.name.text.as_str());
-                let what = format!(
-                    "no future is called \"{then}\"{}",
-                    suggestion(&then.text, names)
-                );
-                return Err(part.error(then, &what));
-            };
-            future
-        }
+    let continue_from = match &page.then {
+        Some(name) if task_rules.is_none() => resolve_alternative(context, page, name)?,
         _ => 0,
     };
     Ok(CompiledPage {
-        run_index: 0,
-        inherited_steps: 0,
-        choices: QuizChoice::from_page(part, page)?,
         start,
+        inherited_steps: inherited.step_number(),
         ends,
-        continue_from: then,
-        task_rules: rules,
+        continue_from,
+        choices: QuizChoice::from_page(context, page)?,
+        task_rules,
     })
 }
 
-/// The most actions of one page or future: more can't be followed.
-const MAX_ACTIONS_PER_PAGE: usize = 500;
-
-/// The most steps of all runs of a lesson together.
-const MAX_STEPS_PER_LESSON: usize = 20_000;
-
-fn too_many_steps_message() -> String {
-    format!(
-        "up to here the runs of this lesson have more than {MAX_STEPS_PER_LESSON} steps in all; show less"
-    )
+/// Returns the index of the alternative that a `then` field names.
+fn resolve_alternative(
+    context: &ErrorContext<'_>,
+    page: &Page,
+    name: &SourceLine,
+) -> Result<usize, FileError> {
+    page.alternative_index(name).ok_or_else(|| {
+        let names = page.alternatives.iter().map(|other| &*other.name.text);
+        let suggestion = suggestion(&name.text, names);
+        let message = format!("there is no alternative \"{name}\"{suggestion}");
+        context.error(name, message)
+    })
 }
 
-/// Plays these lines from a state.
+/// Returns a copy of `start` with the actions in `lines` applied.
 fn apply_lines(
-    part: &ErrorContext<'_>,
-    from: &RunTree,
+    context: &ErrorContext<'_>,
+    start: &RunTree,
     lines: &[SourceLine],
 ) -> Result<RunTree, FileError> {
     if let Some(line) = lines.get(MAX_ACTIONS_PER_PAGE) {
         let count = lines.len();
-        let what = format!("{count} actions: expected {MAX_ACTIONS_PER_PAGE} at most; show less");
-        return Err(part.error(line, &what));
+        let message = format!("{count} actions: expected at most {MAX_ACTIONS_PER_PAGE}");
+        return Err(context.error(line, message));
     }
-    let mut now = from.clone();
-    for (index, line) in lines.iter().enumerate() {
-        if let Err(why) = apply_line(&mut now, &line.text) {
-            let what = format!("action {}, `{line}`: {why}", index + 1);
-            return Err(part.error(line, &what));
+    let mut run = start.clone();
+    for (line, number) in lines.iter().zip(1..) {
+        if let Err(error) = apply_line(&mut run, &line.text) {
+            return Err(context.error(line, format!("action {number}, `{line}`: {error}")));
         }
-        if now.step_number() as usize > MAX_STEPS_PER_LESSON {
-            return Err(part.error(line, &too_many_steps_message()));
+        if run.step_number() as usize > MAX_STEPS_PER_LESSON {
+            return Err(too_many_steps(context, line));
         }
     }
-    Ok(now)
+    Ok(run)
 }
 
-fn apply_line(now: &mut RunTree, line: &str) -> Result<(), String> {
-    let actions = parse_actions(line, now.world()).map_err(|error| error.to_string())?;
-    for action in actions {
-        now.apply(action).map_err(|refusal| refusal.to_string())?;
+fn apply_line(run: &mut RunTree, line: &str) -> Result<(), ApplyLineError> {
+    for action in parse_actions(line, run.world())? {
+        run.apply(action)?;
     }
     Ok(())
+}
+
+fn too_many_steps(context: &ErrorContext<'_>, line: &SourceLine) -> FileError {
+    let message = format!(
+        "the runs of the pages so far exceed {MAX_STEPS_PER_LESSON} steps in total; \
+         use shorter runs or split the lesson"
+    );
+    context.error(line, message)
 }

@@ -1,38 +1,56 @@
-//! The part of a lesson that an error is about.
+//! Prefixes an error with the part of the lesson that it concerns.
 
-use crate::syntax::{FileError, Lesson, SourceLine};
+use std::fmt::Display;
 
-/// A part of a lesson, with the name by which errors call it.
-#[derive(Clone)]
+use crate::syntax::{Alternative, FileError, Lesson, SourceLine};
+
+const MAX_TITLE_CHARS: usize = 60;
+
+/// A part of a lesson as errors name it, such as `page 4 (A late p1a), alternative "lost"`.
 pub(super) struct ErrorContext<'a> {
-    pub(super) lesson: &'a Lesson,
-    pub(super) description: String,
+    file: &'a str,
+    description: String,
 }
 
 impl<'a> ErrorContext<'a> {
-    /// `page 4 (A late p1a)`
-    pub(super) fn for_page(lesson: &'a Lesson, index: usize) -> Self {
-        let title: String = lesson.pages[index].title.text.chars().take(60).collect();
+    /// Returns the context of the actions that run before the first page.
+    pub(super) fn for_setup(lesson: &'a Lesson) -> Self {
         Self {
-            lesson,
+            file: &lesson.file,
+            description: "`setup`".to_owned(),
+        }
+    }
+
+    /// Returns the context of the page at `index`.
+    pub(super) fn for_page(lesson: &'a Lesson, index: usize) -> Self {
+        let title = lesson.pages[index].title.text.chars();
+        let title: String = title.take(MAX_TITLE_CHARS).collect();
+        Self {
+            file: &lesson.file,
             description: format!("page {} ({title})", index + 1),
         }
     }
 
-    /// A part of this part: `page 4 (A late p1a), future "lost"`.
-    pub(super) fn nested(&self, name: &str) -> Self {
+    /// Narrows this context to the field called `name`.
+    pub(super) fn field(&self, name: &str) -> Self {
+        self.nested(&format!("`{name}`"))
+    }
+
+    /// Narrows this context to one of a page's alternatives.
+    pub(super) fn alternative(&self, alternative: &Alternative) -> Self {
+        self.nested(&format!("alternative \"{}\"", alternative.name))
+    }
+
+    fn nested(&self, name: &str) -> Self {
         Self {
-            lesson: self.lesson,
+            file: self.file,
             description: format!("{}, {name}", self.description),
         }
     }
 
-    /// What is wrong, at a line of the lesson's file.
-    pub(super) fn error(&self, line: &SourceLine, what: &str) -> FileError {
-        FileError::new(
-            &self.lesson.file,
-            line.position,
-            format!("{}: {what}", self.description),
-        )
+    /// Returns an error that points at `line`.
+    pub(super) fn error(&self, line: &SourceLine, message: impl Display) -> FileError {
+        let message = format!("{}: {message}", self.description);
+        FileError::new(self.file, line.position, message)
     }
 }

@@ -1,5 +1,4 @@
-//! A lesson as the list of its moments: each is what one press shows. To read is to go through
-//! this list; no run changes by it.
+//! A lesson as a list of frames, one per key press.
 
 use std::sync::Arc;
 
@@ -12,63 +11,64 @@ use super::compile::{CompiledPage, compile_lesson};
 use super::quiz::QuizChoice;
 use super::task::Task;
 
-/// What one press shows.
+/// Everything that a lesson shows between two key presses.
 #[derive(Clone, Debug)]
 pub struct LessonFrame {
-    /// The lesson that it belongs to.
+    /// The lesson that this frame belongs to.
     pub lesson: Arc<Lesson>,
-    /// The number of its page, from 1.
+    /// The page number, from 1.
     pub page: usize,
-    /// What is said here.
+    /// The text to show, in Markdown.
     pub text: String,
-    /// The run up to here.
+    /// The run up to the state that is shown.
     pub run: RunTree,
-    /// What may be seen of it.
+    /// The labels and the visible parts of the cluster.
     pub view: ViewOptions,
-    /// Whether the table shows who accepted what.
+    /// Whether to show the acceptors' votes.
     pub shows_vote_table: bool,
-    /// Whether the last step belongs to this page, so that it's worth telling.
+    /// Whether to describe the run's last step, because it belongs to this page.
     pub narrates_last_step: bool,
-    /// What going on is called, if the author says so: "let Ann's message arrive".
+    /// The author's label for the key that advances, such as "deliver the p1a".
     pub next_label: Option<String>,
-    /// How much is said of what is coming.
+    /// How much the screen may reveal about what happens next.
     pub spoiler_level: SpoilerLevel,
-    /// What there is to do.
+    /// The interaction that this frame offers.
     pub kind: FrameKind,
 }
 
-/// What there is to do in a moment.
+/// The interaction that a [`LessonFrame`] offers.
 #[derive(Clone, Debug)]
 pub enum FrameKind {
-    /// To read.
+    /// Text to read.
     Read,
-    /// To compare: one of the page's futures. First none of them, so that a class can guess.
+    /// One of the page's alternatives, by index; `None` is the state before they diverge.
     Alternative(Option<usize>),
-    /// To answer. The next moment has the right answer.
+    /// A multiple-choice question. The next frame is its [`Answer`](Self::Answer).
     Question(Vec<QuizChoice>),
-    /// To read what is said of each answer.
+    /// The correct answer, with feedback on each choice.
     Answer(Vec<QuizChoice>),
-    /// To solve. The next moment shows what came of it.
+    /// A task. The next frame is [`TaskSolved`](Self::TaskSolved).
     Task(Task),
-    /// To see what came of a task.
+    /// The state in which the preceding task was solved.
     TaskSolved,
-    /// To look at this page of the program.
+    /// Another screen of the app, opened on top of the lesson.
     OpenScreen(LinkedScreen),
 }
 
 impl LessonFrame {
-    /// Its page, as the author wrote it.
+    /// Returns the page that this frame belongs to.
     pub fn page(&self) -> &Page {
         &self.lesson.pages[self.page - 1]
     }
 
-    /// For the lecturer only.
+    /// Returns the page's notes for the lecturer.
     pub fn speaker_notes(&self) -> Option<&str> {
         let notes = self.page().notes.as_ref()?;
         Some(&notes.text)
     }
 
-    /// After how many steps it begins. In a task more may have been taken.
+    /// Returns the step number at which this frame starts. A task's run may have advanced beyond
+    /// it.
     pub fn first_step(&self) -> u32 {
         match &self.kind {
             FrameKind::Task(task) => task.first_step(&self.run),
@@ -76,46 +76,53 @@ impl LessonFrame {
         }
     }
 
-    /// Whether its run isn't that of the moment before it.
-    pub fn starts_new_run(&self, before: &Self) -> bool {
-        let [now, before] = [&self.run, &before.run].map(|run| {
+    /// Returns `true` if this frame's run is not a continuation of the run in `previous`.
+    pub fn starts_new_run(&self, previous: &Self) -> bool {
+        let [current, earlier] = [&self.run, &previous.run].map(|run| {
             let steps = run.past_steps();
             steps.map(|(_, step)| &step.action).collect::<Vec<_>>()
         });
-        // The last step comes first.
-        !now.ends_with(&before)
+        // Both lists are newest first.
+        !current.ends_with(&earlier)
     }
 
-    /// The step that leads from here to the next moment. Where another page begins further on,
-    /// none of its steps counts.
+    /// Returns the first action on the way from this frame to `next`.
+    ///
+    /// Returns `None` if `next` doesn't extend this run, or if it is on another page and more than
+    /// one step ahead.
     pub fn first_action_toward<'a>(&self, next: &'a Self) -> Option<&'a Action> {
         let count = next.run.step_number().checked_sub(self.run.step_number())? as usize;
         if count == 0 || count > 1 && self.page != next.page {
             return None;
         }
-        let steps_back = next.run.past_steps().map(|(_, step)| &step.action);
-        let mut steps_back = steps_back.skip(count - 1);
-        let first = steps_back.next()?;
-        let own_steps_back = self.run.past_steps().map(|(_, step)| &step.action);
-        steps_back.eq(own_steps_back).then_some(first)
+        let actions = next.run.past_steps().map(|(_, step)| &step.action);
+        let mut actions = actions.skip(count - 1);
+        let first = actions.next()?;
+        let own_actions = self.run.past_steps().map(|(_, step)| &step.action);
+        actions.eq(own_actions).then_some(first)
     }
 }
 
-/// All moments of a lesson. Refused if anything in it can't be done.
+/// Runs `lesson` and returns its frames in order.
+///
+/// # Errors
+///
+/// Returns the first problem that prevents the lesson from running, such as an action that is not
+/// enabled or a solution that misses its goal. Assertions are not checked.
 pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError> {
-    let mut all = Vec::new();
-    for (index, planned) in compile_lesson(lesson)?.iter().enumerate() {
+    let mut frames = Vec::new();
+    for (index, compiled) in compile_lesson(lesson)?.iter().enumerate() {
         let page = PageFrames {
             lesson,
             index,
-            compiled: planned,
+            compiled,
         };
-        all.extend(page.frames());
+        frames.extend(page.frames());
     }
-    Ok(all)
+    Ok(frames)
 }
 
-/// A page that was played.
+/// Builds the frames of one page.
 struct PageFrames<'a> {
     lesson: &'a Arc<Lesson>,
     index: usize,
@@ -129,49 +136,46 @@ impl PageFrames<'_> {
 
     fn frames(&self) -> Vec<LessonFrame> {
         let page = self.page();
-        let mut all = Vec::new();
+        let mut frames = Vec::new();
         if page.is_faq_entry() {
-            // First the question alone, so that a class can guess.
+            // Show the title alone first, so that a class can guess.
             let mut question = self.frame(FrameKind::Read, self.run_at_start(), "");
             question.next_label = Some("the answer".to_owned());
             question.spoiler_level = SpoilerLevel::Page;
-            all.push(question);
+            frames.push(question);
         }
-        if let Some(task) = Task::new(
-            page,
-            self.compiled,
-            self.lesson.view_options(self.index).hidden_messages,
-        ) {
-            all.extend(self.task_frames(task));
-        } else if let Some(press) = &page.press {
-            all.extend(self.step_frames(&press.text));
+        let hidden_messages = self.lesson.view_options(self.index).hidden_messages;
+        if let Some(task) = Task::new(page, self.compiled, hidden_messages) {
+            frames.extend(self.task_frames(task));
+        } else if let Some(label) = &page.press {
+            frames.extend(self.step_frames(&label.text));
         } else if !page.alternatives.is_empty() {
-            all.extend(self.alternative_frames());
+            frames.extend(self.alternative_frames());
         } else if self.compiled.choices.is_empty() {
-            all.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
+            frames.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
         } else {
-            all.push(self.frame(FrameKind::Read, self.run_at_start(), self.closing_text()));
+            frames.push(self.frame(FrameKind::Read, self.run_at_start(), self.closing_text()));
         }
         if !self.compiled.choices.is_empty() {
-            self.add_question(&mut all);
+            self.add_question(&mut frames);
         }
-        if let Some(opens) = page.opens {
-            let kind = FrameKind::OpenScreen(opens);
-            all.push(self.frame(
+        if let Some(screen) = page.opens {
+            let kind = FrameKind::OpenScreen(screen);
+            frames.push(self.frame(
                 kind,
                 self.run_at_end(self.compiled.continue_from),
                 &page.say.text,
             ));
         }
         if page.puts_rule_back
-            && let Some(harm) = all.last()
+            && let Some(faulty) = frames.last()
         {
-            all.extend(fixed_replay_frames(harm));
+            frames.extend(fixed_replay_frames(faulty));
         }
-        all
+        frames
     }
 
-    /// What is said at the page's end: `after`, or else what is said before it.
+    /// Returns the page's `after` text, or its `say` text if it has none.
     fn closing_text(&self) -> &str {
         let page = self.page();
         if page.after.text.is_empty() {
@@ -181,17 +185,15 @@ impl PageFrames<'_> {
         }
     }
 
-    /// The run before its first step.
     fn run_at_start(&self) -> RunTree {
         self.run_after_steps(0, 0)
     }
 
-    /// The run up to one of its ends.
     fn run_at_end(&self, end: usize) -> RunTree {
         self.run_after_steps(end, self.compiled.actions_to_end(end).len())
     }
 
-    /// The run after so many steps on the path to one of its ends.
+    /// Returns the run after the first `steps` steps toward the end at index `end`.
     fn run_after_steps(&self, end: usize, steps: usize) -> RunTree {
         let mut run = self.compiled.start.clone();
         let last_step = run.step_number() + steps as u32;
@@ -211,55 +213,55 @@ impl PageFrames<'_> {
         ]
     }
 
-    /// One moment a step, since the author gives the presses a name.
-    fn step_frames(&self, press: &str) -> Vec<LessonFrame> {
+    /// Returns one frame per action, the first with `label` on the key that advances.
+    fn step_frames(&self, label: &str) -> Vec<LessonFrame> {
         let page = self.page();
         let steps = self.compiled.actions_to_end(0).len();
-        let mut all = Vec::new();
+        let mut frames = Vec::new();
         for step in 0..steps {
-            all.push(self.frame(
+            frames.push(self.frame(
                 FrameKind::Read,
                 self.run_after_steps(0, step),
                 &page.say.text,
             ));
         }
         if steps == 0 && !page.after.text.is_empty() {
-            all.push(self.frame(FrameKind::Read, self.run_at_start(), &page.say.text));
+            frames.push(self.frame(FrameKind::Read, self.run_at_start(), &page.say.text));
         }
-        all.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
-        all[0].next_label = Some(press.to_owned());
-        all
+        frames.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
+        frames[0].next_label = Some(label.to_owned());
+        frames
     }
 
-    /// First the place where the run forks, then each future.
+    /// Returns the state where the alternatives diverge, followed by a frame for each.
     fn alternative_frames(&self) -> Vec<LessonFrame> {
         let page = self.page();
-        let mut all = Vec::new();
+        let mut frames = Vec::new();
         if page.has_intro_before_alternatives() {
-            all.push(self.frame(
+            frames.push(self.frame(
                 FrameKind::Alternative(None),
                 self.run_at_start(),
                 &page.say.text,
             ));
         }
-        for (index, future) in page.alternatives.iter().enumerate() {
-            let text = format!("{}\n\n{}", page.say.text, future.say.text);
+        for (index, alternative) in page.alternatives.iter().enumerate() {
+            let text = format!("{}\n\n{}", page.say.text, alternative.say.text);
             let kind = FrameKind::Alternative(Some(index));
-            all.push(self.frame(kind, self.run_at_end(index), text.trim()));
+            frames.push(self.frame(kind, self.run_at_end(index), text.trim()));
         }
-        all
+        frames
     }
 
-    /// The page asks its question in its last moment so far, and another one has the answer.
-    fn add_question(&self, all: &mut Vec<LessonFrame>) {
+    /// Turns the last of `frames` into the page's question, and appends the answer.
+    fn add_question(&self, frames: &mut Vec<LessonFrame>) {
         let choices = &self.compiled.choices;
-        if let Some(last) = all.last_mut() {
+        if let Some(last) = frames.last_mut() {
             let text = format!("{} {}", last.text, self.page().ask.text);
             text.trim().clone_into(&mut last.text);
             last.kind = FrameKind::Question(choices.clone());
             last.spoiler_level = SpoilerLevel::Nothing;
         }
-        all.push(self.frame(FrameKind::Answer(choices.clone()), self.run_at_end(0), ""));
+        frames.push(self.frame(FrameKind::Answer(choices.clone()), self.run_at_end(0), ""));
     }
 
     fn frame(&self, kind: FrameKind, run: RunTree, text: &str) -> LessonFrame {
@@ -284,7 +286,8 @@ impl PageFrames<'_> {
         }
     }
 
-    /// What may be seen. What is asked is hidden, on the page before the question, too.
+    /// Returns the page's view options. If a question is about what is chosen, that is hidden from
+    /// the preceding page until the answer.
     fn view_options(&self, kind: &FrameKind) -> ViewOptions {
         let mut view = self.lesson.view_options(self.index);
         if matches!(kind, FrameKind::TaskSolved) {
@@ -292,43 +295,41 @@ impl PageFrames<'_> {
         }
         let is_answer = matches!(kind, FrameKind::Answer(_));
         let next = self.lesson.pages.get(self.index + 1);
-        let is_asked_next = next.is_some_and(|next| next.hides_chosen);
-        if self.page().hides_chosen && !is_answer || is_asked_next {
+        let is_hidden_on_next_page = next.is_some_and(|next| next.hides_chosen);
+        if self.page().hides_chosen && !is_answer || is_hidden_on_next_page {
             view.hide(Concept::Chosen);
         }
         view
     }
 
-    /// Whether the last step belongs to this page. Of what was prepared only a message that
-    /// arrived does, if the page shows such messages, and a rule that changed only where the
-    /// lesson speaks of rules.
+    /// Returns `true` if the run's last step should be described.
+    ///
+    /// Steps of earlier pages are not. A step of the page's `setup` is described only if it
+    /// delivers a visible message, and an option change only if the page shows rules.
     fn narrates_last_step(&self, run: &RunTree, view: &ViewOptions) -> bool {
         if run.step_number() <= self.compiled.inherited_steps {
             return false;
         }
-        let is_prepared = run.step_number() <= self.compiled.start.step_number();
+        let is_from_setup = run.step_number() <= self.compiled.start.step_number();
         match run.last_action() {
             Some(Action::Deliver(envelope)) => {
-                !is_prepared || !view.hidden_messages.contains(&envelope.message.kind())
+                !is_from_setup || !view.hidden_messages.contains(&envelope.message.kind())
             }
             Some(Action::SetOption(_)) => view.shows(Concept::Rules),
-            _ => !is_prepared,
+            _ => !is_from_setup,
         }
     }
 }
 
-/// What a missing rule is for: the first step that broke it, taken again with the rule in.
-pub fn fixed_replay_frames(harm: &LessonFrame) -> Vec<LessonFrame> {
-    let Some(FixedReplay {
-        run,
-        actions: steps,
-        restored_rule: rule,
-    }) = FixedReplay::new(&harm.run)
-    else {
+/// Returns two frames that replay the first faulty step of `faulty` without the injected bug:
+/// before the step and after it. Returns none if no step was faulty.
+pub fn fixed_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
+    let Some(replay) = FixedReplay::new(&faulty.run) else {
         return Vec::new();
     };
-    let mut before = harm.clone();
-    before.run = run;
+    let rule = replay.restored_rule;
+    let mut before = faulty.clone();
+    before.run = replay.run;
     before.text = format!("What happens if {rule}?");
     before.kind = FrameKind::Read;
     before.spoiler_level = SpoilerLevel::Page;
@@ -337,9 +338,9 @@ pub fn fixed_replay_frames(harm: &LessonFrame) -> Vec<LessonFrame> {
     let mut after = before.clone();
     after.text = format!("So there is this rule: {rule}.");
     after.narrates_last_step = true;
-    for step in steps {
-        // It could be taken without the rule, too.
-        let _ = after.run.apply(step);
+    for action in replay.actions {
+        // These actions were enabled with the bug, and removing it disables none of them.
+        let _ = after.run.apply(action);
     }
     vec![before, after]
 }

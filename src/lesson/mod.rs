@@ -1,10 +1,10 @@
-//! Lessons: what they show press by press, tasks, and the checker that plays every lesson.
+//! Compiling, playing and validating lessons.
 //!
-//! [`moments()`] is where to start: it plays a [`crate::syntax::Lesson`] on the real engine, and
-//! lists all that it shows. [`check_lesson`] checks everything that a lesson claims.
+//! [`lesson_frames`] runs a parsed [`Lesson`](crate::syntax::Lesson) on the simulator and returns
+//! one [`LessonFrame`] per key press, so every state that a lesson shows is reachable.
+//! [`validate_lesson`] also checks the lesson's assertions and tasks.
 //!
-//! Architecture invariant: no file and no clock is known here, and every state that is shown was
-//! reached by the engine.
+//! This module performs no I/O.
 
 mod assertions;
 mod built_in;
@@ -16,6 +16,7 @@ mod pseudocode_page;
 mod quiz;
 mod solver;
 mod task;
+mod task_rules;
 mod validate;
 
 pub use built_in::{BuiltInLesson, built_in_lessons, built_in_sources, split_page_suffix};
@@ -24,4 +25,5 @@ pub use progress::Progress;
 pub use pseudocode_page::{LinkedCodeLine, linked_pseudocode};
 pub use quiz::QuizChoice;
 pub use task::Task;
+pub use task_rules::NotAllowed;
 pub use validate::{LessonSummary, parse_and_validate, validate_lesson};

@@ -1,5 +1,4 @@
-//! The whole program on one page: the pseudo-code of every role, each line with the page of the
-//! course that shows its reason.
+//! The pseudocode of all roles, with each line linked to the lesson page that motivates it.
 
 use std::sync::Arc;
 
@@ -7,21 +6,20 @@ use crate::narration::pseudocode::LISTINGS;
 use crate::protocol::ProtocolConfig;
 use crate::syntax::Lesson;
 
-use super::built_in_lessons;
+use super::built_in::built_in_lessons;
 
-/// A line of the program.
+/// A line of pseudocode, or the heading of a role.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LinkedCodeLine {
-    /// The line, indented by two spaces a level.
+    /// The text, indented by two spaces per level.
     pub text: &'static str,
-    /// The id of a lesson and the title of its page, where one sees what goes wrong without the
-    /// line; `None` for a role's name.
+    /// A lesson id and a page title; `None` for a heading.
     lesson_link: Option<(&'static str, &'static str)>,
 }
 
 impl LinkedCodeLine {
-    /// The lesson and the number of its page, from 1, where one sees what goes wrong without the
-    /// line; `None` for a role's name.
+    /// Returns the lesson and page number (from 1) that show what goes wrong without this line, or
+    /// `None` for a heading.
     pub fn linked_page(&self) -> Option<(&'static Arc<Lesson>, usize)> {
         let (id, title) = self.lesson_link?;
         let lesson = built_in_lessons()
@@ -35,25 +33,25 @@ impl LinkedCodeLine {
     }
 }
 
-/// All lines, role by role, as they read under these rules. A line that doesn't run under them is
-/// there, too.
-pub fn linked_pseudocode(rules: &ProtocolConfig) -> Vec<LinkedCodeLine> {
-    let mut program = Vec::new();
+/// Returns the pseudocode of every role as it reads under `config`, including lines that `config`
+/// never executes.
+pub fn linked_pseudocode(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
+    let mut lines = Vec::new();
     for listing in LISTINGS.iter().filter(|listing| !listing.title.is_empty()) {
-        program.push(LinkedCodeLine {
+        lines.push(LinkedCodeLine {
             text: listing.title,
             lesson_link: None,
         });
-        let mut reason = None;
+        let mut lesson_link = None;
         for line in listing.lines {
-            reason = line.lesson_page.or(reason);
-            program.push(LinkedCodeLine {
-                text: line.text(rules),
-                lesson_link: reason,
+            lesson_link = line.lesson_page.or(lesson_link);
+            lines.push(LinkedCodeLine {
+                text: line.text(config),
+                lesson_link,
             });
         }
     }
-    program
+    lines
 }
 
 #[cfg(test)]
@@ -61,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_reason_is_a_page_of_the_course() {
+    fn every_link_points_to_a_built_in_page() {
         for line in linked_pseudocode(&ProtocolConfig::default()) {
             assert!(
                 line.lesson_link.is_none() || line.linked_page().is_some(),

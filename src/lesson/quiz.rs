@@ -1,75 +1,86 @@
-//! What a question can be answered, and what is said to each answer.
+//! Multiple-choice questions in lessons.
 
 use crate::syntax::{FileError, Page};
 
 use super::error_context::ErrorContext;
 
-/// What a question can be answered.
+/// One possible answer to a question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct QuizChoice {
-    /// The answer.
+    /// The answer, in Markdown.
     pub text: String,
-    /// What is said to it.
+    /// The text shown when this answer is picked.
     pub feedback: String,
-    /// Whether it's right; of an opinion, whether the lesson goes on with it.
+    /// Whether this is the correct answer or, in a poll, the one that the lesson continues with.
     pub is_correct: bool,
 }
 
 impl QuizChoice {
-    /// What the question of a page can be answered, in the order in which it's shown; nothing if
-    /// it asks none.
-    pub(super) fn from_page(part: &ErrorContext<'_>, page: &Page) -> Result<Vec<Self>, FileError> {
-        let count = page.choices.len();
-        let right: Vec<_> = page.choices.iter().filter(|choice| choice.right).collect();
-        if count > 0 && (count < 2 || right.len() != 1) {
-            let what = format!(
-                "{} of {count} choices say `right: true`: expected exactly one, and at least one \
-                 wrong choice",
-                right.len()
-            );
-            let line = match right.last() {
-                Some(right) => &right.text,
-                None => &page.ask,
-            };
-            return Err(part.error(line, &what));
-        }
-        let mut all = Vec::new();
+    /// Returns the choices of `page` in display order, or an empty vector if it has none.
+    ///
+    /// The order is shuffled deterministically, so the whole class sees the same one. Choices that
+    /// name a line of a log are sorted by line number.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless exactly one of at least two choices is marked `right`, and every wrong choice
+    /// (in a poll, every choice) has a `why`.
+    pub(super) fn from_page(
+        context: &ErrorContext<'_>,
+        page: &Page,
+    ) -> Result<Vec<Self>, FileError> {
+        check_one_correct_choice(context, page)?;
+        let mut choices = Vec::new();
         for choice in &page.choices {
             let why = &choice.why.text;
             if why.is_empty() && (page.opinion || !choice.right) {
-                let what = "the `why` is missing: what is said to whoever chooses this";
-                return Err(part.error(&choice.text, what));
+                let message = "this choice needs a `why`: the feedback shown when it is picked";
+                return Err(context.error(&choice.text, message));
             }
-            all.push(Self {
+            let feedback = if page.opinion {
+                why.clone()
+            } else {
+                feedback_text(choice.right, why)
+            };
+            choices.push(Self {
                 text: choice.text.text.clone(),
-                feedback: if page.opinion {
-                    why.clone()
-                } else {
-                    feedback_text(choice.right, why)
-                },
+                feedback,
                 is_correct: choice.right,
             });
         }
-        // The order tells nothing about which one is right, and is the same for the whole class.
-        // Lines of a log stay in theirs.
         let seed = stable_hash(0, &page.ask.text);
-        all.sort_by_cached_key(|choice| {
+        choices.sort_by_cached_key(|choice| {
             let text = choice.text.clone();
             (log_line_number(&text), stable_hash(seed, &text), text)
         });
-        Ok(all)
+        Ok(choices)
     }
 }
 
-/// The number in `Line 4: A0 accepts Ann`.
+fn check_one_correct_choice(context: &ErrorContext<'_>, page: &Page) -> Result<(), FileError> {
+    let count = page.choices.len();
+    let correct: Vec<_> = page.choices.iter().filter(|choice| choice.right).collect();
+    if count == 0 || count >= 2 && correct.len() == 1 {
+        return Ok(());
+    }
+    let message = format!(
+        "{} of {count} choices have `right: true`: expected exactly one, and at least one wrong \
+         choice",
+        correct.len()
+    );
+    let line = correct.last().map_or(&page.ask, |choice| &choice.text);
+    Err(context.error(line, message))
+}
+
+/// Returns the number in a choice such as `Line 4: A0 accepts A`.
 fn log_line_number(text: &str) -> Option<usize> {
     let (number, _) = text.strip_prefix("Line ")?.split_once(':')?;
     number.parse().ok()
 }
 
-/// What is said to an answer. Authors write whole sentences, or clauses that go on after a colon.
-fn feedback_text(is_right: bool, why: &str) -> String {
-    match (is_right, why) {
+/// Turns an author's `why` into feedback. One that starts in lowercase is a clause to be completed.
+fn feedback_text(is_correct: bool, why: &str) -> String {
+    match (is_correct, why) {
         (true, "") => "This is right.".to_owned(),
         (true, why) => format!("This is right. {}", capitalized(why)),
         (false, why) if why.starts_with(char::is_uppercase) => why.to_owned(),
@@ -78,15 +89,14 @@ fn feedback_text(is_right: bool, why: &str) -> String {
 }
 
 fn capitalized(text: &str) -> String {
-    let mut letters = text.chars();
-    match letters.next() {
-        Some(first) => first.to_uppercase().chain(letters).collect(),
+    let mut chars = text.chars();
+    match chars.next() {
+        Some(first) => first.to_uppercase().chain(chars).collect(),
         None => String::new(),
     }
 }
 
-/// FNV-1a and a last stir, by hand: the order of choices must be the same for years, on every
-/// machine.
+/// FNV-1a with a final mixing step. The standard library's hashers may change between releases.
 fn stable_hash(seed: u64, text: &str) -> u64 {
     let mut hash = 0xcbf2_9ce4_8422_2325 ^ seed;
     for byte in text.bytes() {

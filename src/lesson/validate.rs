@@ -1,6 +1,6 @@
-//! The lesson checker: plays a lesson and every solution in it, and checks all that it claims.
+//! Validation of lessons, for `paxoscope check`.
 
-use crate::syntax::{FileError, Lesson, SourceLine};
+use crate::syntax::{FileError, Lesson, Page, SourceLine};
 use crate::timeline::RunTree;
 
 use super::assertions::check_assertion;
@@ -9,18 +9,24 @@ use super::compile::{CompiledPage, compile_lesson};
 use super::error_context::ErrorContext;
 use super::solver;
 
-/// What is in a lesson that passed.
+/// Counts of the contents of a valid lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[allow(missing_docs)]
 pub struct LessonSummary {
+    /// Number of pages.
     pub pages: usize,
+    /// Number of multiple-choice questions.
     pub questions: usize,
+    /// Number of tasks.
     pub tasks: usize,
-    /// Claims about states that hold.
+    /// Number of entries in `expect` lists.
     pub assertions: usize,
 }
 
-/// Reads and checks a lesson file.
+/// Parses `text` as a lesson and validates it. `file` names it in errors.
+///
+/// # Errors
+///
+/// Returns the syntax error, or else the errors of [`validate_lesson`].
 pub fn parse_and_validate(
     file: &str,
     text: &str,
@@ -30,106 +36,109 @@ pub fn parse_and_validate(
     Ok((lesson, summary))
 }
 
-/// Checks a lesson: plays every page, future and solution, and checks every claim.
+/// Runs every page, alternative and solution of `lesson`, and checks its assertions.
+///
+/// # Errors
+///
+/// Returns the first error that prevents the lesson from running. Otherwise, returns all false
+/// assertions, unknown FAQ titles and tasks without hints, or, if there are none, every supposedly
+/// unreachable goal that could not be proved so.
 pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>> {
-    let mut checker = Validator {
-        lesson,
-        errors: Vec::new(),
-        summary: LessonSummary::default(),
-    };
-    match compile_lesson(lesson) {
-        Err(error) => checker.errors.push(error),
-        Ok(plan) => checker.check_pages(&plan),
+    let pages = compile_lesson(lesson).map_err(|error| vec![error])?;
+    let mut validator = Validator::default();
+    for (index, compiled) in pages.iter().enumerate() {
+        let context = ErrorContext::for_page(lesson, index);
+        validator.check_page(&context, &lesson.pages[index], compiled);
     }
-    if checker.errors.is_empty() {
-        Ok(checker.summary)
-    } else {
-        Err(checker.errors)
+    let Validator {
+        mut errors,
+        summary,
+    } = validator;
+    // The proofs are slow, so they wait until everything else is valid.
+    if errors.is_empty() {
+        for (index, compiled) in pages.iter().enumerate() {
+            let context = ErrorContext::for_page(lesson, index);
+            errors.extend(check_unreachable_goal(&context, &lesson.pages[index], compiled).err());
+        }
     }
+    if !errors.is_empty() {
+        return Err(errors);
+    }
+    Ok(summary)
 }
 
-struct Validator<'a> {
-    lesson: &'a Lesson,
+#[derive(Default)]
+struct Validator {
     errors: Vec<FileError>,
     summary: LessonSummary,
 }
 
-impl Validator<'_> {
-    fn error(&mut self, part: &ErrorContext<'_>, line: &SourceLine, what: &str) {
-        self.errors.push(part.error(line, what));
-    }
-
-    /// Checks what happens in the lesson.
-    fn check_pages(&mut self, plan: &[CompiledPage]) {
-        for (index, planned) in plan.iter().enumerate() {
-            self.check_page(index, planned);
+impl Validator {
+    fn check_page(&mut self, context: &ErrorContext<'_>, page: &Page, compiled: &CompiledPage) {
+        let end = &compiled.ends[compiled.continue_from];
+        self.check_assertions(context, &page.expect, end);
+        for (alternative, end) in page.alternatives.iter().zip(&compiled.ends) {
+            self.check_assertions(&context.alternative(alternative), &alternative.expect, end);
         }
-        // The long searches come last, and only in a lesson that is well otherwise.
-        if self.errors.is_empty() {
-            for (index, planned) in plan.iter().enumerate() {
-                self.check_unreachable_goal(index, planned);
-            }
-        }
-    }
-
-    /// Checks that what a page claims is so.
-    fn check_page(&mut self, index: usize, planned: &CompiledPage) {
-        let part = &ErrorContext::for_page(self.lesson, index);
-        let page = &self.lesson.pages[index];
-        self.check_assertions(part, &page.expect, &planned.ends[planned.continue_from]);
-        for (future, end) in page.alternatives.iter().zip(&planned.ends) {
-            let part = part.nested(&format!("future \"{}\"", future.name));
-            self.check_assertions(&part, &future.expect, end);
-        }
-        for question in &page.asked {
-            let mut pages = built_in_lessons().iter().flat_map(|lesson| &lesson.pages);
-            if !pages.any(|page| page.is_faq_entry() && page.title == *question) {
-                self.error(
-                    part,
-                    question,
-                    "`asked`: expected a question that `f` lists",
-                );
+        for title in &page.asked {
+            if !is_faq_title(title) {
+                let message = "`asked`: expected the title of an FAQ entry";
+                self.errors.push(context.error(title, message));
             }
         }
         if page.goal.is_some() && page.hints.is_empty() {
-            self.error(part, &page.title, "there are no hints: give at least one");
+            let message = "a task needs at least one hint";
+            self.errors.push(context.error(&page.title, message));
         }
         self.summary.pages += 1;
-        self.summary.questions += usize::from(!planned.choices.is_empty());
-        self.summary.tasks += usize::from(planned.task_rules.is_some());
+        self.summary.questions += usize::from(!compiled.choices.is_empty());
+        self.summary.tasks += usize::from(compiled.task_rules.is_some());
     }
 
-    fn check_assertions(&mut self, part: &ErrorContext<'_>, expect: &[SourceLine], end: &RunTree) {
-        for line in expect {
-            self.summary.assertions += 1;
-            if let Err(why) = check_assertion(&line.text, end) {
-                self.error(&part.nested("`expect`"), line, &why);
+    fn check_assertions(
+        &mut self,
+        context: &ErrorContext<'_>,
+        assertions: &[SourceLine],
+        run: &RunTree,
+    ) {
+        self.summary.assertions += assertions.len();
+        for line in assertions {
+            if let Err(error) = check_assertion(&line.text, run) {
+                self.errors.push(context.field("expect").error(line, error));
             }
         }
     }
+}
 
-    /// Proves that what a lesson calls impossible is.
-    fn check_unreachable_goal(&mut self, index: usize, planned: &CompiledPage) {
-        let part = &ErrorContext::for_page(self.lesson, index);
-        let task = &self.lesson.pages[index];
-        let (Some(goal), Some(_)) = (&task.goal, &task.ends) else {
-            return;
-        };
-        let mut can_drop = false;
-        for verb in &task.allow {
-            match verb.text.as_str() {
-                "deliver" => {}
-                "drop" => can_drop = true,
-                _ => {
-                    let what = "a Dare allows `deliver` and `drop` only, so that it can be proved";
-                    return self.error(part, verb, what);
-                }
+fn is_faq_title(title: &SourceLine) -> bool {
+    let mut pages = built_in_lessons().iter().flat_map(|lesson| &lesson.pages);
+    pages.any(|page| page.is_faq_entry() && page.title == *title)
+}
+
+/// If `page` is a task that is meant to be impossible, proves that it is.
+fn check_unreachable_goal(
+    context: &ErrorContext<'_>,
+    page: &Page,
+    compiled: &CompiledPage,
+) -> Result<(), FileError> {
+    let (Some(goal), Some(_)) = (&page.goal, &page.ends) else {
+        return Ok(());
+    };
+    let mut can_drop = false;
+    for allowed in &page.allow {
+        match allowed.text.as_str() {
+            "deliver" => {}
+            "drop" => can_drop = true,
+            _ => {
+                let message = "a task with `ends` may allow only `deliver` and `drop`, \
+                               so that its goal can be proved unreachable";
+                return Err(context.error(allowed, message));
             }
         }
-        let start = planned.start.state();
-        if let Err(why) = solver::prove_unreachable(start, &goal.predicate, can_drop) {
-            let what = format!("nobody should reach {}, but {why}", goal.line);
-            self.error(part, &goal.line, &what);
-        }
     }
+    let proof = solver::prove_unreachable(compiled.start.state(), &goal.predicate, can_drop);
+    proof.map_err(|failure| {
+        let message = format!("the goal {} must be unreachable, but {failure}", goal.line);
+        context.error(&goal.line, message)
+    })
 }

@@ -92,7 +92,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
                 "Do(title: \"T\", say: \"S.\", actions: [{}])",
                 "\"elect L0\",".repeat(5_000)
             )),
-            "5000 actions: expected 500 at most",
+            "5000 actions: expected at most 500",
         ),
         (
             "many assertions",

@@ -1,5 +1,5 @@
-//! Faults of the course that show only when it's played on a screen: long pages and sentences, words that come too early, and
-//! tasks that need no thought.
+//! Lints for the built-in lessons: long pages and sentences, terms used before they are introduced,
+//! and tasks that need no thought.
 
 use std::collections::BTreeSet;
 
@@ -13,47 +13,48 @@ use crate::checker::stateright_model;
 use crate::common::screen::{Screen, lesson};
 use crate::rounds;
 
-/// What can be read at once.
-const MOST_WORDS: usize = 35;
-const MOST_WORDS_OF_A_SENTENCE: usize = 15;
-/// How often somebody presses the same keys before they think.
-const MOST_PRESSES: usize = 30;
+const MAX_WORDS_PER_PAGE: usize = 35;
+const MAX_WORDS_PER_SENTENCE: usize = 15;
+const MAX_MINDLESS_PRESSES: usize = 30;
 
 #[test]
-fn every_lesson_can_be_read_at_once_and_needs_thought() {
-    // A lecturer explains the slides.
+fn lessons_are_concise_and_their_tasks_are_not_trivial() {
+    // Lectures are exempt, because the lecturer explains them.
     let lessons = built_in_lessons()
         .iter()
         .filter(|lesson| lesson.track != Some(Track::Lecture));
-    let faults: BTreeSet<String> = lessons.flat_map(faults).collect();
+    let problems: BTreeSet<String> = lessons.flat_map(lint).collect();
     assert!(
-        faults.is_empty(),
+        problems.is_empty(),
         "{}",
-        faults.into_iter().collect::<Vec<_>>().join("\n")
+        problems.into_iter().collect::<Vec<_>>().join("\n")
     );
 }
 
-/// A sentence for each fault.
-fn faults(file: &std::sync::Arc<File>) -> Vec<String> {
-    let (mut lesson, unknown) = (LessonScreen::new(file).unwrap(), later_words(file));
-    let mut faults = Vec::new();
+/// Returns a description of each problem in `file`.
+fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
+    let (mut lesson, unknown) = (
+        LessonScreen::new(file).unwrap(),
+        terms_introduced_later(file),
+    );
+    let mut problems = Vec::new();
     for at in 0..lesson.frames().len() {
         lesson.seek_to_frame(at);
-        let moment = lesson.current_frame();
-        let mut fault =
-            |what: String| faults.push(format!("{} ({}): {what}", file.file, moment.page().title));
-        for text in texts(moment) {
+        let frame = lesson.current_frame();
+        let mut report = |problem: String| {
+            problems.push(format!("{} ({}): {problem}", file.file, frame.page().title))
+        };
+        for text in texts(frame) {
             let text = strip_markdown(&text);
             let count = text.split_whitespace().count();
-            if count > MOST_WORDS {
-                fault(format!(
-                    "{count} words on one page: expected {MOST_WORDS} at most; \"{text}\""
+            if count > MAX_WORDS_PER_PAGE {
+                report(format!(
+                    "{count} words on one page: expected {MAX_WORDS_PER_PAGE} at most; \"{text}\""
                 ));
             }
-            for sentence in sentences(&text).filter(|words| words.len() > MOST_WORDS_OF_A_SENTENCE)
-            {
-                fault(format!(
-                    "expected {MOST_WORDS_OF_A_SENTENCE} words at most; \"{}\"",
+            for sentence in sentences(&text).filter(|words| words.len() > MAX_WORDS_PER_SENTENCE) {
+                report(format!(
+                    "expected {MAX_WORDS_PER_SENTENCE} words at most; \"{}\"",
                     sentence.join(" ")
                 ));
             }
@@ -64,29 +65,29 @@ fn faults(file: &std::sync::Arc<File>) -> Vec<String> {
             (80, 24),
         ));
         for (word, explained) in unknown.iter().filter(|(word, _)| has_word(&screen, word)) {
-            fault(format!(
+            report(format!(
                 "\"{word}\" is on the screen, but \"{explained}\" explains it only later"
             ));
         }
-        let is_task = matches!(moment.kind, FrameKind::Task(_)) && moment.page().ends.is_none();
+        let is_task = matches!(frame.kind, FrameKind::Task(_)) && frame.page().ends.is_none();
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
-            .filter(|keys| is_task && solves(&lesson, keys))
+            .filter(|keys| is_task && is_solved_by_repeating(&lesson, keys))
         {
-            fault(format!(
+            report(format!(
                 "the task is solved by `{}` again and again",
                 keys.join(" ")
             ));
         }
     }
-    faults
+    problems
 }
 
-/// Whether somebody who presses the same keys again and again solves the task.
-fn solves(lesson: &LessonScreen, keys: &[&str]) -> bool {
+/// Returns `true` if pressing `keys` over and over solves the current task.
+fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
     let mut screen = Screen::of(Layer::Lesson(lesson.clone()));
     let is_solved = |screen: &Screen| matches!(screen.app.top_layer(), Layer::Lesson(_));
-    (0..MOST_PRESSES).any(|_| {
+    (0..MAX_MINDLESS_PRESSES).any(|_| {
         for key in keys {
             screen.app.handle_key(key);
         }
@@ -94,8 +95,8 @@ fn solves(lesson: &LessonScreen, keys: &[&str]) -> bool {
     })
 }
 
-/// The words that later lessons of the course explain, each with the title of its lesson.
-fn later_words(lesson: &File) -> Vec<(String, String)> {
+/// Returns the terms that only later lessons introduce, each with the title of its lesson.
+fn terms_introduced_later(lesson: &File) -> Vec<(String, String)> {
     let at = built_in_lessons()
         .iter()
         .position(|one| one.id == lesson.id)
@@ -123,19 +124,24 @@ fn later_words(lesson: &File) -> Vec<(String, String)> {
         .collect()
 }
 
-/// What is read together: the page, the remarks to a question's answers, the hints, and why a task is lost.
-fn texts(moment: &LessonFrame) -> Vec<String> {
-    let page = moment.page();
-    let mut texts = vec![moment.text.clone()];
-    if let FrameKind::Answer(choices) = &moment.kind {
+/// Returns the frame's text, its answer feedback, its hints and its dead-end messages.
+fn texts(frame: &LessonFrame) -> Vec<String> {
+    let page = frame.page();
+    let mut texts = vec![frame.text.clone()];
+    if let FrameKind::Answer(choices) = &frame.kind {
         texts.extend(choices.iter().map(|one| one.feedback.clone()));
     }
     texts.extend(page.hints.iter().map(|hint| hint.text.clone()));
-    texts.extend(page.dead_ends.iter().map(|lost| lost.say.text.clone()));
+    texts.extend(
+        page.dead_ends
+            .iter()
+            .map(|dead_end| dead_end.say.text.clone()),
+    );
     texts
 }
 
-/// The words of each sentence. A new line begins a new sentence; a dot inside a ballot ends none.
+/// Splits `text` into sentences of words. A line break ends a sentence; the dot in a ballot does
+/// not.
 fn sentences(text: &str) -> impl Iterator<Item = Vec<&str>> {
     text.lines().flat_map(|line| {
         let words: Vec<&str> = line.split_whitespace().collect();
@@ -145,7 +151,7 @@ fn sentences(text: &str) -> impl Iterator<Item = Vec<&str>> {
     })
 }
 
-/// Whether a text has this word, also in the plural.
+/// Returns `true` if `text` contains `word` or its plural.
 fn has_word(text: &str, word: &str) -> bool {
     let is_part = |char: char| char.is_alphanumeric() || char == '_';
     text.match_indices(word).any(|(at, _)| {
@@ -155,8 +161,8 @@ fn has_word(text: &str, word: &str) -> bool {
     })
 }
 
-/// What answers to "But what if…?" rule out after so many steps, and what may happen then besides deliveries.
-const NEVER: [(&str, usize, &str, &str); 12] = [
+/// Claims of impossibility in the FAQ, as (title, steps into the answer, goal, fault budget).
+const RULED_OUT: [(&str, usize, &str, &str); 12] = [
     (
         "Can a chosen value still change?",
         0,
@@ -206,34 +212,34 @@ const NEVER: [(&str, usize, &str, &str); 12] = [
     ),
 ];
 
-/// The default looks only at the first states of the longest searches; `ROUNDS=100` ends them all.
+/// By default the longest searches are cut short; `ROUNDS=100` completes them.
 #[test]
-fn no_run_reaches_what_an_answer_rules_out() {
+fn outcomes_that_the_faq_rules_out_are_not_reached() {
     let all = lesson_frames(&lesson("what-if")).unwrap();
-    for (title, steps, never, allowed) in NEVER {
+    for (title, steps, goal, allowed) in RULED_OUT {
         let mut page = all.iter().filter(|one| one.page().title.text == title);
         let first = page.next().unwrap().run.step_number();
-        let moment = page
+        let frame = page
             .find(|one| one.run.step_number() == first + steps as u32)
             .expect(title);
-        let never = Goal::Predicate(parse_ron("", never).unwrap());
+        let goal = Goal::Predicate(parse_ron("", goal).unwrap());
         let limits = SearchLimits {
             max_states: Some(rounds(10_000) as usize),
             ..SearchLimits::default()
         };
-        let start = moment.run.state();
-        let verdict = BreadthFirstSearch::new(
+        let start = frame.run.state();
+        let outcome = BreadthFirstSearch::new(
             start,
             Query {
                 budget: stateright_model::parse_budget(allowed),
                 limits,
-                ..Query::new(start, never)
+                ..Query::new(start, goal)
             },
         )
         .run_to_completion();
         assert!(
-            !matches!(verdict, SearchOutcome::Found { .. }),
-            "{title}: {verdict:?}"
+            !matches!(outcome, SearchOutcome::Found { .. }),
+            "{title}: {outcome:?}"
         );
     }
 }

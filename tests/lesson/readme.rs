@@ -1,9 +1,9 @@
-//! `lessons/README.md` lists the course as it is.
+//! The tables in `lessons/README.md` match the built-in lessons.
 
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::syntax::{Lesson, Track};
 
-/// A row of a table: lesson, minutes, idea, new words.
+/// Returns a lesson's table row: title, minutes, summary and new terms.
 fn row(lesson: &Lesson) -> String {
     let words: Vec<&str> = lesson
         .new_terms
@@ -28,7 +28,7 @@ fn group(track: Track) -> impl Iterator<Item = &'static Lesson> {
 }
 
 #[test]
-fn the_readme_lists_each_group_of_the_course() {
+fn readme_lists_every_track() {
     let readme = std::fs::read_to_string("lessons/README.md").unwrap();
     for track in [Track::Learn, Track::Write, Track::Further] {
         let table: String = group(track).map(row).collect();

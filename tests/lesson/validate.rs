@@ -1,12 +1,12 @@
-//! The checker: whatever is wrong in a copy of a lesson is said, with its place and with advice.
+//! Lesson validation: every error in a lesson is reported with its position and with advice.
 
 use paxoscope::lesson::parse_and_validate;
 use paxoscope::syntax::{FileError, Lesson, Page, Position, SourceLine};
 
 use super::{DARE, TEMPLATE, lesson};
 
-/// The lesson on the page about the format, with all the pages that the page shows.
-fn lesson_of_the_page() -> String {
+/// Assembles the RON examples in `lessons/README.md` into one lesson.
+fn lesson_from_guide() -> String {
     let page = include_str!("../../lessons/README.md");
     let mut shown = page
         .split("```ron\n")
@@ -31,7 +31,7 @@ fn errors(text: &str) -> Vec<FileError> {
 }
 
 #[track_caller]
-fn said(text: &str) -> String {
+fn error_text(text: &str) -> String {
     errors(text)
         .iter()
         .map(ToString::to_string)
@@ -39,29 +39,35 @@ fn said(text: &str) -> String {
         .join("\n")
 }
 
-/// Every claim and pointer, with the line that it stands on.
-fn claims(lesson: &Lesson) -> Vec<&SourceLine> {
+fn assertion_lines(lesson: &Lesson) -> Vec<&SourceLine> {
     let mut all: Vec<&SourceLine> = Vec::new();
     for page in &lesson.pages {
         all.extend(&page.expect);
-        all.extend(page.alternatives.iter().flat_map(|one| &one.expect));
+        all.extend(
+            page.alternatives
+                .iter()
+                .flat_map(|alternative| &alternative.expect),
+        );
     }
     all
 }
 
-/// Every action.
-fn played(lesson: &Lesson) -> Vec<&SourceLine> {
+fn action_lines(lesson: &Lesson) -> Vec<&SourceLine> {
     let mut all: Vec<&SourceLine> = lesson.setup.iter().collect();
     for page in &lesson.pages {
         all.extend(&page.setup);
-        all.extend(page.alternatives.iter().flat_map(|future| &future.actions));
+        all.extend(
+            page.alternatives
+                .iter()
+                .flat_map(|alternative| &alternative.actions),
+        );
         all.extend(&page.actions);
     }
     all
 }
 
-/// The file with one of its lines changed.
-fn with(text: &str, line: &SourceLine, new: &str) -> String {
+/// Returns `text` with the string at `line` replaced by `new`.
+fn with_line(text: &str, line: &SourceLine, new: &str) -> String {
     let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
     let changed = &mut lines[line.position.line - 1];
     let column = changed
@@ -76,41 +82,41 @@ fn with(text: &str, line: &SourceLine, new: &str) -> String {
     lines.join("\n")
 }
 
-/// `check` says no to this copy, and names this line.
+/// Asserts that `text` is invalid, with an error that points at `line`.
 #[track_caller]
-fn is_told(text: &str, line: &SourceLine) {
+fn assert_error_at(text: &str, line: &SourceLine) {
     let found = errors(text);
     assert!(
         found.iter().any(|error| error.position == line.position),
         "{line}: {found:#?}"
     );
-    let sentence = found[0].to_string();
+    let message = found[0].to_string();
     assert!(
-        sentence.starts_with(FILE) && sentence.len() > FILE.len() + 30,
-        "{sentence}"
+        message.starts_with(FILE) && message.len() > FILE.len() + 30,
+        "{message}"
     );
 }
 
 #[test]
-fn a_changed_claim_pointer_or_action_is_told_with_its_place() {
-    for text in [TEMPLATE, &lesson_of_the_page()] {
+fn corrupted_assertion_or_action_is_reported_at_its_position() {
+    for text in [TEMPLATE, &lesson_from_guide()] {
         let lesson = Lesson::parse(FILE, text).unwrap();
-        let (claims, played) = (claims(&lesson), played(&lesson));
-        assert!(claims.len() > 2 && played.len() > 3);
-        // Each is played through: some of them are enough.
-        for line in played.into_iter().step_by(5) {
-            is_told(&with(text, line, &format!("un{line}")), line);
+        let (assertions, actions) = (assertion_lines(&lesson), action_lines(&lesson));
+        assert!(assertions.len() > 2 && actions.len() > 3);
+        // Each case runs the whole lesson, so check only a sample.
+        for line in actions.into_iter().step_by(5) {
+            assert_error_at(&with_line(text, line, &format!("un{line}")), line);
         }
-        // All at once, from the last one back: each makes those behind it on its line stand one column further.
+        // Corrupt all assertions at once, last first. Each shifts later ones on its line by a column.
         let mut text = text.to_owned();
-        let mut places = claims;
-        places.sort_by_key(|line| line.position);
-        for line in places.iter().rev() {
-            text = with(&text, line, &format!("{line}7"));
+        let mut sorted = assertions;
+        sorted.sort_by_key(|line| line.position);
+        for line in sorted.iter().rev() {
+            text = with_line(&text, line, &format!("{line}7"));
         }
         let found = errors(&text);
-        for (index, line) in places.iter().enumerate() {
-            let before = places[..index]
+        for (index, line) in sorted.iter().enumerate() {
+            let before = sorted[..index]
                 .iter()
                 .filter(|other| other.position.line == line.position.line)
                 .count();
@@ -126,8 +132,7 @@ fn a_changed_claim_pointer_or_action_is_told_with_its_place() {
     }
 }
 
-/// The text from this place on.
-fn rest(text: &str, at: Position) -> usize {
+fn byte_offset(text: &str, at: Position) -> usize {
     let before: usize = text
         .split_inclusive('\n')
         .take(at.line - 1)
@@ -141,7 +146,7 @@ fn rest(text: &str, at: Position) -> usize {
             .map_or(line.len(), |(byte, _)| byte)
 }
 
-/// What follows the value, `Name(…)`, that this text begins with.
+/// Returns what follows the value `Name(…)` at the start of `text`.
 fn after_value(text: &str) -> &str {
     let mut depth = 0_i32;
     for (byte, char) in text.char_indices() {
@@ -153,9 +158,9 @@ fn after_value(text: &str) -> &str {
     ""
 }
 
-/// The text with another value in the place of one, `Name(…)` or a number.
+/// Returns `text` with the number or `Name(…)` value at `at` replaced by `new`.
 fn with_value(text: &str, at: Position, new: &str) -> String {
-    let byte = rest(text, at);
+    let byte = byte_offset(text, at);
     let after = &text[byte..];
     let digits = after.find(|char: char| !char.is_ascii_digit()).unwrap_or(0);
     let after = if digits > 0 {
@@ -166,51 +171,50 @@ fn with_value(text: &str, at: Position, new: &str) -> String {
     format!("{}{new}{after}", &text[..byte])
 }
 
-/// A solution that misses its last step, a goal that holds at the start or never, a limit that is one too low, and a
-/// right choice that is none.
 #[test]
-fn a_changed_solution_goal_limit_or_key_is_told_with_its_place() {
+fn corrupted_task_or_question_is_reported_at_its_position() {
     let mut limits = 0;
-    for text in [TEMPLATE, &lesson_of_the_page()] {
+    for text in [TEMPLATE, &lesson_from_guide()] {
         let lesson = Lesson::parse(FILE, text).unwrap();
         for page in &lesson.pages {
             if let Some(right) = page.choices.iter().find(|choice| choice.right) {
-                let flag = rest(text, right.text.position);
+                let flag = byte_offset(text, right.text.position);
                 let wrong = format!(
                     "{}{}",
                     &text[..flag],
                     text[flag..].replacen("right: true", "right: false", 1)
                 );
-                is_told(&wrong, &page.ask);
+                assert_error_at(&wrong, &page.ask);
                 let other = &page
                     .choices
                     .iter()
                     .rfind(|choice| !choice.right)
                     .unwrap()
                     .text;
-                let at = rest(text, other.position);
+                let at = byte_offset(text, other.position);
                 let both = format!(
                     "{}{}",
                     &text[..at],
                     text[at..].replacen("why:", "right: true, why:", 1)
                 );
-                assert!(said(&both).contains("2 of "));
+                assert!(error_text(&both).contains("2 of "));
             }
             if page.goal.is_some() {
-                limits += usize::from(a_changed_task_is_told(text, page));
+                limits += usize::from(check_corrupted_task(text, page));
             }
         }
     }
     assert!(limits > 0, "no lesson has a limit");
 }
 
-/// Whether the task has a limit.
-fn a_changed_task_is_told(text: &str, task: &Page) -> bool {
+/// Checks the errors for a truncated solution, a trivial or impossible goal, and a limit that is
+/// too low. Returns `true` if `task` has a limit.
+fn check_corrupted_task(text: &str, task: &Page) -> bool {
     let goal = &task.ends.as_ref().or(task.goal.as_ref()).unwrap().line;
     let last = task.actions.last().unwrap();
-    let at = rest(text, last.position);
+    let at = byte_offset(text, last.position);
     let after = text[at..].strip_prefix(&format!("\"{last}\"")).unwrap();
-    is_told(
+    assert_error_at(
         &format!(
             "{}{}",
             &text[..at],
@@ -219,7 +223,7 @@ fn a_changed_task_is_told(text: &str, task: &Page) -> bool {
         goal,
     );
     for new in ["All([])", "Any([])"] {
-        is_told(&with_value(text, goal.position, new), goal);
+        assert_error_at(&with_value(text, goal.position, new), goal);
     }
     let Some(limit) = task.max_deliveries else {
         return false;
@@ -234,27 +238,26 @@ fn a_changed_task_is_told(text: &str, task: &Page) -> bool {
         .iter()
         .rfind(|line| line.text.starts_with("deliver"))
         .unwrap();
-    is_told(
+    assert_error_at(
         &with_value(text, limit.position, &(deliveries - 1).to_string()),
         too_many,
     );
     true
 }
 
-/// A dare that can be won, and one with elections, whose end can't be proved.
 #[test]
-fn a_dare_must_be_impossible() {
+fn impossible_task_must_be_provably_unreachable() {
     parse_and_validate(FILE, &lesson(DARE)).unwrap();
-    for (old, new, says) in [
+    for (old, new, expected) in [
         (
             "goal: Active(\"L1\")",
             "goal: BallotNum(\"A2\", \"0.0\")",
-            "it can be reached, in 1 steps",
+            "a run of length 1 reaches it",
         ),
         (
             "\"deliver\", \"drop\"]",
             "\"deliver\", \"elect\"]",
-            "a Dare allows `deliver` and `drop` only",
+            "may allow only `deliver` and `drop`",
         ),
         (
             "ends: Not(InFlightTo(\"L1\"))",
@@ -262,22 +265,21 @@ fn a_dare_must_be_impossible() {
             "is not met when the solution ends",
         ),
     ] {
-        let found = said(&lesson(DARE).replacen(old, new, 1));
-        assert!(found.contains(says), "{new}: {found}");
+        let found = error_text(&lesson(DARE).replacen(old, new, 1));
+        assert!(found.contains(expected), "{new}: {found}");
     }
 }
 
-/// What is said of the template after this change.
 #[track_caller]
-fn said_after(old: &str, new: &str) -> String {
+fn error_text_after_edit(old: &str, new: &str) -> String {
     assert!(TEMPLATE.contains(old), "{old}");
-    said(&TEMPLATE.replacen(old, new, 1))
+    error_text(&TEMPLATE.replacen(old, new, 1))
 }
 
 #[test]
-fn what_is_wrong_is_said_with_advice() {
-    const SLIDE: &str = "notes: \"For the lecturer only: what to tell or to ask the class.\",";
-    for (old, new, says) in [
+fn errors_say_what_was_expected() {
+    const NOTES: &str = "notes: \"For the lecturer only: what to tell or to ask the class.\",";
+    for (old, new, expected) in [
         (
             "A0.ballot_num: 0\"",
             "A0.ballot_num: 3.1\"",
@@ -308,12 +310,12 @@ fn what_is_wrong_is_said_with_advice() {
             "expected `it arrives` or `it is lost`",
         ),
         (
-            SLIDE,
+            NOTES,
             "shows: [\"acceptor.accepted\"],",
             "did you mean `acceptors.accepted`?",
         ),
-        (SLIDE, "hides: [\"p3\"],", "`hides` has no entry \"p3\""),
-        (SLIDE, "opens: votes,", "unknown name `votes`"),
+        (NOTES, "hides: [\"p3\"],", "`hides` has no entry \"p3\""),
+        (NOTES, "opens: votes,", "unknown name `votes`"),
         ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
         ("format: 1", "format: 2", "expected format 1"),
@@ -333,15 +335,14 @@ fn what_is_wrong_is_said_with_advice() {
             "control character",
         ),
     ] {
-        let found = said_after(old, new);
-        assert!(found.contains(says), "{new}: {found}");
+        let found = error_text_after_edit(old, new);
+        assert!(found.contains(expected), "{new}: {found}");
         assert!(!found.contains('\u{1b}'));
     }
 }
 
-/// A page can begin where an earlier one began.
 #[test]
-fn a_page_that_begins_at_no_earlier_one_is_told() {
+fn from_must_name_an_earlier_page() {
     let pages = r#"pages: [
         Do(title: "Down", say: "It fails.", actions: ["crash L0"]),
         Say(title: "Up", from: "Down", say: "It runs.", expect: ["L0.up: true"]),
@@ -349,17 +350,17 @@ fn a_page_that_begins_at_no_earlier_one_is_told() {
     parse_and_validate(FILE, &lesson(pages)).unwrap();
     for name in ["Dawn", "Up"] {
         let wrong = pages.replacen("from: \"Down\"", &format!("from: \"{name}\""), 1);
-        let found = said(&lesson(&wrong));
+        let found = error_text(&lesson(&wrong));
         assert!(
-            found.contains("`from` names no page before this one"),
+            found.contains("`from` must be the title of an earlier page"),
             "{found}"
         );
     }
 }
 
 #[test]
-fn the_page_about_the_format_is_right() {
-    let (_, summary) = parse_and_validate("README.md", &lesson_of_the_page())
+fn examples_in_the_authoring_guide_are_valid() {
+    let (_, summary) = parse_and_validate("README.md", &lesson_from_guide())
         .unwrap_or_else(|errors| panic!("{errors:#?}"));
     assert!(summary.pages > 6, "{summary:?}");
 }

@@ -62,8 +62,9 @@ fn solved_tasks(data: &Path) -> Vec<String> {
     let text = saved_files(data)
         .remove("lesson-own.ron")
         .unwrap_or_default();
-    Progress::parse("own", &text)
-        .map_or(Vec::new(), |progress| progress.solved.into_keys().collect())
+    Progress::parse("own", &text).map_or(Vec::new(), |progress| {
+        progress.solutions.into_keys().collect()
+    })
 }
 
 #[test]
@@ -119,6 +120,36 @@ fn two_windows_on_the_slides_advance_independently() {
             }
         }
     }
+}
+
+#[test]
+fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
+    let data = tempdir().unwrap();
+    let [mut stale, mut active] =
+        [0, 1].map(|_| Terminal::start(data.path(), &["lesson", "slides"]));
+    let advance_to = |window: &mut Terminal, page: &str| {
+        while !window.contents().contains(page) {
+            page_down(window);
+        }
+    };
+    stale.wait_for("1 of 39");
+    advance_to(&mut active, "4 of 39");
+    let saved_page = || {
+        let text = saved_files(data.path()).remove("lesson-slides.ron");
+        Progress::parse("slides", &text.unwrap())
+            .unwrap()
+            .page_number
+    };
+    let furthest = saved_page();
+    assert!(furthest >= 4);
+    advance_to(&mut stale, "2 of 39");
+    assert_eq!(saved_page(), furthest);
+
+    // Going back in the active window is deliberate, and is saved.
+    while !active.contents().contains("3 of 39") {
+        press(&mut active, "\x1b[5~");
+    }
+    assert!(saved_page() < furthest);
 }
 
 #[test]

@@ -113,11 +113,13 @@ fn what_two_tabs_have_solved_adds_up() {
     solve(&mut other);
     let progress = Progress::parse("", &other.saved["progress past"]).unwrap();
     assert!(
-        progress.solved.contains_key("Sell seat 1 twice, once more"),
+        progress
+            .solutions
+            .contains_key("Sell seat 1 twice, once more"),
         "{progress:?}"
     );
     assert!(
-        progress.solved.contains_key("Get the seat for Bob"),
+        progress.solutions.contains_key("Get the seat for Bob"),
         "{progress:?}"
     );
 }
