@@ -125,31 +125,27 @@ fn two_windows_on_the_slides_advance_independently() {
 #[test]
 fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
     let data = tempdir().unwrap();
-    let [mut stale, mut active] =
-        [0, 1].map(|_| Terminal::start(data.path(), &["lesson", "slides"]));
-    let advance_to = |window: &mut Terminal, page: &str| {
-        while !window.contents().contains(page) {
-            page_down(window);
-        }
-    };
-    stale.wait_for("1 of 39");
-    advance_to(&mut active, "4 of 39");
+    let pages = (1..=5).map(|number| format!(r#"Say(title: "Page {number}", say: "Words."),"#));
+    let pages: String = pages.collect();
+    let lesson = format!(r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [{pages}])"#);
+    fs::write(data.path().join("own.ron"), lesson).unwrap();
     let saved_page = || {
-        let text = saved_files(data.path()).remove("lesson-slides.ron");
-        Progress::parse("slides", &text.unwrap())
-            .unwrap()
-            .page_number
+        let text = saved_files(data.path()).remove("lesson-own.ron");
+        Progress::parse("own", &text.unwrap()).unwrap().page
     };
-    let furthest = saved_page();
-    assert!(furthest >= 4);
-    advance_to(&mut stale, "2 of 39");
-    assert_eq!(saved_page(), furthest);
-
-    // Going back in the active window is deliberate, and is saved.
-    while !active.contents().contains("3 of 39") {
-        press(&mut active, "\x1b[5~");
+    let [mut stale, mut active] = [open_lesson(data.path()), open_lesson(data.path())];
+    for page in ["Page 2", "Page 3", "Page 4"] {
+        page_down(&mut active);
+        active.wait_for(page);
     }
-    assert!(saved_page() < furthest);
+    page_down(&mut stale);
+    stale.wait_for("Page 2");
+    assert_eq!(saved_page(), "Page 4");
+
+    // Going back in the active window is deliberate, so it is saved.
+    press(&mut active, "\x1b[5~");
+    active.wait_for("Page 3");
+    assert_eq!(saved_page(), "Page 3");
 }
 
 #[test]

@@ -1,169 +1,104 @@
-//! What each mistake leads to: a run in which two values are chosen, or none ever.
+//! For each misconception, a run that shows what goes wrong. The runs are the scenario files in
+//! `assets/exam`.
 
-use crate::protocol::{AcceptorId, MessageKind};
-use crate::sim::{Action, Machine};
+use crate::syntax::Scenario;
+use crate::timeline::RunTree;
 
 use super::misconception::Misconception;
-use super::question::ExamRun;
-use super::run_builder::{Delivery, RunBuilder};
+
+macro_rules! scenario_file {
+    ($name:literal) => {
+        include_str!(concat!("../../../assets/exam/", $name, ".ron"))
+    };
+}
 
 impl Misconception {
-    /// What it leads to, in a sentence that fits in a title.
-    pub const fn consequence(self) -> &'static str {
-        match self {
-            Self::OwnValue => "If leaders ignored reports, two values could be chosen.",
-            Self::Oldest => "If leaders took the oldest value, two could be chosen.",
-            Self::MostReported => "If leaders took what most report, two could be chosen.",
-            Self::NewestLog => "If leaders copied one log, slot 2 could get two values.",
-            Self::Bound => "If acceptors accepted only once, a slot could stay open.",
-            Self::AllMustAnswer => "If all had to answer, one that is down could block a slot.",
-            Self::LowerPromise => "If lower ballots were promised, two values could be chosen.",
-            Self::LowerAccept => "If lower ballots were accepted, two values could be chosen.",
-            Self::Forgets => "If a promise wiped what was accepted, two could be chosen.",
-            Self::OnePromise => "If one promise was enough, two values could be chosen.",
-            Self::OneAccept => "If one accept was enough, two values could be chosen.",
-            Self::AddsUp => "Two accept A in two ballots, and still B can be chosen.",
-            Self::LastAccepted => "A is accepted last, and still B is chosen.",
-        }
+    /// Returns a one-line summary of the [counterexample](Self::counterexample).
+    pub fn consequence(self) -> String {
+        self.scenario().title
     }
 
-    /// A run that shows it; `None` only if there can be no such cluster.
-    pub fn counterexample(self) -> Option<ExamRun> {
-        let (acceptors, slots) = self.min_acceptors_and_slots();
-        let mut run = RunBuilder::new(acceptors, slots)?.with_misconception(self);
-        run.setup.config = run.world.context().config.clone();
-        let (before, after) = self.script().split_once(" | ")?;
-        run.follow(before)?;
-        let shown = run.actions.len();
-        run.follow(after)?;
-        Some(ExamRun {
-            setup: run.setup,
-            actions: run.actions,
-            initial_step: shown,
-        })
+    /// Returns a run that refutes this misconception, positioned before the decisive steps.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the built-in scenario is invalid, which is a bug in Paxoscope.
+    pub fn counterexample(self) -> RunTree {
+        let run = RunTree::from_scenario(&self.to_string(), &self.scenario());
+        run.expect("the tests run every counterexample")
     }
 
-    /// Which message of which ballot reaches which acceptors. What stands before the line has happened when it's shown.
-    const fn script(self) -> &'static str {
-        match self {
-            // A is chosen; then A1 and A2 promise the next ballot, and accept what its leader proposes.
-            Self::OwnValue | Self::Forgets => {
-                "p1a 0.0 A0 A1; p2a 0.0 A0 A1 | p1a 0.1 A1 A2; p2a 0.1 A1 A2"
-            }
-            Self::Oldest => {
-                "p1a 0.0 A0 A1; p2a 0.0 A0; p1a 0.1 A1 A2; p2a 0.1 A1 A2 | p1a 0.2 A0 A1; p2a 0.2 A0 A1"
-            }
-            Self::MostReported => {
-                "p1a 0.0 A0 A1 A2; p2a 0.0 A0 A1; p1a 0.1 A2 A3 A4; p2a 0.1 A2 A3 A4 | p1a 0.2 A0 A1 A2; p2a 0.2 A0 A1 A2"
-            }
-            // An acceptor that is named twice gets the message of slot 1, and then that of slot 2.
-            Self::NewestLog => {
-                "p1a 0.0 A0 A1; p2a 0.0 A0 A0 A1 A1; p1a 0.1 A1 A2; p2a 0.1 A2 | p1a 0.2 A0 A2; p2a 0.2 A0 A0 A2 A2"
-            }
-            Self::Bound => {
-                "p1a 0.0 A0 A1; p2a 0.0 A0; p1a 0.1 A1 A2; p2a 0.1 A1 | crash now A2; p1a 0.2 A0 A1; p2a 0.2 A0 A1"
-            }
-            Self::AllMustAnswer => "p1a 0.0 A0 A1 | crash now A2; p1a 0.1 A0 A1",
-            Self::LowerPromise => {
-                "p1a 0.0 A0; p1a 0.1 A1 A2 | p1a 0.0 A1; p2a 0.0 A0 A1; p1a 0.1 A0; p2a 0.1 A0 A2"
-            }
-            Self::LowerAccept => "p1a 0.0 A0 A1; p1a 0.1 A1 A2 | p2a 0.1 A1 A2; p2a 0.0 A0 A1",
-            // The leaders hear from different acceptors, so L1 doesn't know of A.
-            Self::OnePromise => "p1a 0.0 A0 A1; p2a 0.0 A0 A1 | p1a 0.1 A2 A1; p2a 0.1 A1 A2",
-            Self::OneAccept => "p1a 0.0 A0 A1; p2a 0.0 A0 | p1a 0.1 A1 A2; p2a 0.1 A1",
-            Self::AddsUp => {
-                "p1a 0.0 A0 A1; p2a 0.0 A0; p1a 0.1 A1 A2; p2a 0.1 A2; p1a 1.0 A0 A1; p2a 1.0 A1 | p1a 1.1 A0 A2; p2a 1.1 A0 A2"
-            }
-            Self::LastAccepted => "p1a 0.0 A0 A2; p1a 0.1 A0 A1 | p2a 0.1 A0 A1; p2a 0.0 A2",
-        }
+    fn scenario(self) -> Scenario {
+        let text = match self {
+            Self::PreferOwnProposal => scenario_file!("prefer_own_proposal"),
+            Self::PreferLowestBallot => scenario_file!("prefer_lowest_ballot"),
+            Self::PreferMostReported => scenario_file!("prefer_most_reported"),
+            Self::CopyNewestLog => scenario_file!("copy_newest_log"),
+            Self::AcceptOnlyOnce => scenario_file!("accept_only_once"),
+            Self::PromiseLowerBallot => scenario_file!("promise_lower_ballot"),
+            Self::AcceptLowerBallot => scenario_file!("accept_lower_ballot"),
+            Self::PromiseForgetsVotes => scenario_file!("promise_forgets_votes"),
+            Self::OnePromiseSuffices => scenario_file!("one_promise_suffices"),
+            Self::QuorumNeedsAll => scenario_file!("quorum_needs_all"),
+            Self::SumVotesAcrossBallots => scenario_file!("sum_votes_across_ballots"),
+            Self::OneVoteSuffices => scenario_file!("one_vote_suffices"),
+            Self::LatestVoteWins => scenario_file!("latest_vote_wins"),
+        };
+        Scenario::parse(&self.to_string(), text).expect("the tests parse every counterexample")
     }
-}
-
-impl RunBuilder {
-    /// Plays lines like `p1a 0.0 A0 A1`. Promises arrive at once; the answers to accepts change nothing here.
-    fn follow(&mut self, script: &str) -> Option<()> {
-        for line in script.split("; ") {
-            let mut words = line.split(' ');
-            let kind = words.next()?;
-            let ballot = words.next()?;
-            for acceptor in words {
-                let acceptor: AcceptorId = acceptor.parse().ok()?;
-                if kind == "crash" {
-                    self.apply(Action::Crash(Machine::Process(acceptor.into())))?;
-                } else {
-                    self.deliver(Delivery {
-                        kind: kind.parse().ok()?,
-                        ballot: ballot.parse().ok()?,
-                        to: acceptor,
-                    });
-                }
-            }
-        }
-        self.actions.retain(|action| !is_answer_to_accept(action));
-        Some(())
-    }
-}
-
-fn is_answer_to_accept(action: &Action) -> bool {
-    let message = action.message().map(|envelope| envelope.message.kind());
-    message == Some(MessageKind::P2b)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
-    use crate::protocol::{CommandId, Slot};
+    use crate::protocol::Slot;
     use crate::sim::{ActionKind, Pattern, Predicate};
 
+    /// Returns the names of the commands chosen in `slot`, sorted and concatenated.
+    fn chosen(run: &RunTree, slot: u32) -> String {
+        let chosen = run.history().chosen(Slot(slot));
+        let mut commands: Vec<_> = chosen.map(|(command, _)| command.to_string()).collect();
+        commands.sort();
+        commands.dedup();
+        commands.concat()
+    }
+
+    fn can_choose_after_another_election(run: &RunTree) -> bool {
+        let goal = Goal::Predicate(Predicate::Chosen(Pattern::Any, Pattern::Any));
+        let query = Query {
+            budget: Budget::default().with(ActionKind::Elect, Some(1)),
+            ..Query::new(run.state(), goal)
+        };
+        let mut search = BreadthFirstSearch::new(run.state(), query);
+        search.run_to_completion() != SearchOutcome::Exhausted
+    }
+
     #[test]
-    fn each_mistake_does_harm() {
-        for mistake in Misconception::ALL {
-            let run = mistake.counterexample().unwrap();
-            let mut session = run.to_run_tree().unwrap();
-            assert_eq!(
-                (
-                    session.step_number(),
-                    session.step_number() + session.steps_ahead()
-                ),
-                (run.initial_step as u32, run.actions.len() as u32),
-                "{mistake}"
-            );
-            assert!(
-                (3..=12).contains(&session.steps_ahead()),
-                "{mistake}: {} presses",
-                session.steps_ahead()
-            );
-            assert!(
-                mistake.consequence().len() <= 60,
-                "{mistake}: no title has so much room"
-            );
-            session.jump_to_end();
-            let chosen: Vec<_> = [1, 2]
-                .into_iter()
-                .flat_map(|slot| session.history().chosen(Slot(slot)))
-                .collect();
-            let two = |command| chosen.iter().any(|(one, _)| *one == CommandId(command));
-            match mistake {
-                Misconception::AddsUp | Misconception::LastAccepted => {
-                    assert!(!two(0) && two(1), "{mistake}: {chosen:?}");
-                }
-                Misconception::NewestLog => assert!(two(3) && two(5), "{mistake}: {chosen:?}"),
-                Misconception::Bound | Misconception::AllMustAnswer => {
-                    assert_eq!(chosen, []);
-                    let goal = Goal::Predicate(Predicate::Chosen(Pattern::Any, Pattern::Any));
-                    let faults = Budget::default().with(ActionKind::Elect, Some(1));
-                    let question = Query {
-                        budget: faults,
-                        ..Query::new(session.state(), goal)
-                    };
-                    assert_eq!(
-                        BreadthFirstSearch::new(session.state(), question).run_to_completion(),
-                        SearchOutcome::Exhausted,
-                        "{mistake}"
-                    );
-                }
-                _ => assert!(two(0) && two(1), "{mistake}: {chosen:?}"),
+    fn counterexamples_are_short_and_use_the_rules_of_their_misconception() {
+        for misconception in Misconception::ALL {
+            let run = misconception.counterexample();
+            let setup = run.setup();
+            assert_eq!(setup.config, misconception.config(setup.cluster.acceptors));
+            assert!((3..=12).contains(&run.steps_ahead()), "{misconception}");
+            assert!(misconception.consequence().len() <= 60, "{misconception}");
+        }
+    }
+
+    #[test]
+    fn counterexamples_end_with_the_stated_consequence() {
+        for misconception in Misconception::ALL {
+            let mut run = misconception.counterexample();
+            run.jump_to_end();
+            let (slot, expected) = match misconception {
+                Misconception::SumVotesAcrossBallots | Misconception::LatestVoteWins => (1, "B"),
+                Misconception::CopyNewestLog => (2, "DF"),
+                Misconception::AcceptOnlyOnce | Misconception::QuorumNeedsAll => (1, ""),
+                _ => (1, "AB"),
+            };
+            assert_eq!(chosen(&run, slot), expected, "{misconception}");
+            if expected.is_empty() {
+                assert!(!can_choose_after_another_election(&run), "{misconception}");
             }
         }
     }

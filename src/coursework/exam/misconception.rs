@@ -1,11 +1,11 @@
-//! The thirteen mistakes that the questions find out, each with the rule of Paxos that it breaks.
+//! Common misconceptions about Paxos, which the wrong choices of a question are designed to reveal.
 
 use serde::{Deserialize, Serialize};
-use strum::{Display, IntoStaticStr, VariantArray};
+use strum::{Display, VariantArray};
 
 use crate::protocol::{Bug, ProtocolConfig};
 
-/// What somebody gets wrong. What is said of it is the true rule, so that nobody learns the mistake.
+/// A false belief about Paxos. Each variant is documented by stating that belief.
 #[derive(
     Clone,
     Copy,
@@ -13,144 +13,157 @@ use crate::protocol::{Bug, ProtocolConfig};
     Eq,
     PartialOrd,
     Ord,
-    Hash,
     Debug,
     Serialize,
     Deserialize,
     Display,
-    IntoStaticStr,
     VariantArray,
 )]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum Misconception {
-    /// A leader proposes what it hears of, not what its client wants.
-    OwnValue,
-    /// A leader takes the highest ballot, not the oldest.
-    Oldest,
-    /// A leader takes the highest ballot, not what most acceptors report.
-    MostReported,
-    /// A leader decides each slot by itself.
-    NewestLog,
-    /// An acceptor may accept another value, in a higher ballot.
-    Bound,
-    /// An acceptor refuses to promise a lower ballot than before.
-    LowerPromise,
-    /// An acceptor refuses to accept in a lower ballot, too.
-    LowerAccept,
-    /// An acceptor remembers what it accepted when it promises again.
-    Forgets,
-    /// A leader needs promises from a majority: one isn't enough.
-    OnePromise,
-    /// A majority is enough: nobody must wait for all acceptors.
-    AllMustAnswer,
-    /// A value needs a majority in one ballot: accepts in two don't add up.
-    AddsUp,
-    /// A value needs accepts from a majority: one isn't enough.
-    OneAccept,
-    /// A value isn't chosen because it was accepted last.
-    LastAccepted,
+    /// A leader sends its own proposal, whatever the promises report.
+    PreferOwnProposal,
+    /// A leader takes the reported pvalue with the lowest ballot.
+    PreferLowestBallot,
+    /// A leader takes the command that the most promises report.
+    PreferMostReported,
+    /// A leader takes every slot from the acceptor with the newest vote, as in Raft.
+    CopyNewestLog,
+    /// An acceptor accepts only one command per slot.
+    AcceptOnlyOnce,
+    /// An acceptor adopts any ballot, even a lower one.
+    PromiseLowerBallot,
+    /// An acceptor accepts a pvalue whose ballot is below its promise.
+    AcceptLowerBallot,
+    /// An acceptor clears its accepted set when it adopts a new ballot.
+    PromiseForgetsVotes,
+    /// A leader may start phase 2 without promises from a majority.
+    OnePromiseSuffices,
+    /// A quorum consists of all acceptors.
+    QuorumNeedsAll,
+    /// Votes for the same command in different ballots add up to a quorum.
+    SumVotesAcrossBallots,
+    /// A command is chosen without votes from a majority.
+    OneVoteSuffices,
+    /// The command that was accepted last is the chosen one.
+    LatestVoteWins,
 }
 
 impl Misconception {
-    /// All variants, in declaration order.
+    /// All misconceptions, in the order in which a wrong answer is attributed to them.
     pub const ALL: &[Self] = Self::VARIANTS;
 
-    /// Returns the name used in files.
-    pub fn name(self) -> &'static str {
-        self.into()
-    }
-
-    /// Returns the correct rule, as a sentence.
-    pub const fn about(self) -> &'static str {
+    /// Returns the rule of Paxos that this misconception contradicts, as a sentence.
+    pub const fn correct_rule(self) -> &'static str {
         match self {
-            Self::OwnValue => "A leader proposes what it hears of, not what its client wants.",
-            Self::Oldest => "A leader takes the highest ballot, not the oldest.",
-            Self::MostReported => {
-                "A leader takes the highest ballot, not what most acceptors report."
+            Self::PreferOwnProposal => {
+                "A leader must send a reported command instead of its own proposal."
             }
-            Self::NewestLog => "A leader decides each slot by itself.",
-            Self::Bound => "An acceptor may accept another value, in a higher ballot.",
-            Self::LowerPromise => "An acceptor refuses to promise a lower ballot than before.",
-            Self::LowerAccept => "An acceptor refuses to accept in a lower ballot, too.",
-            Self::Forgets => "An acceptor remembers what it accepted when it promises again.",
-            Self::OnePromise => "A leader needs promises from a majority: one isn't enough.",
-            Self::AllMustAnswer => "A majority is enough: nobody must wait for all acceptors.",
-            Self::AddsUp => "A value needs a majority in one ballot: accepts in two don't add up.",
-            Self::OneAccept => "A value needs accepts from a majority: one isn't enough.",
-            Self::LastAccepted => "A value isn't chosen because it was accepted last.",
+            Self::PreferLowestBallot => {
+                "A leader takes the pvalue with the highest ballot, not the oldest."
+            }
+            Self::PreferMostReported => {
+                "A leader takes the highest ballot, not the most reported command."
+            }
+            Self::CopyNewestLog => "A leader finds the highest pvalue separately for each slot.",
+            Self::AcceptOnlyOnce => {
+                "An acceptor may accept a different command in a higher ballot."
+            }
+            Self::PromiseLowerBallot => "An acceptor never promises a ballot below its ballot_num.",
+            Self::AcceptLowerBallot => "An acceptor never accepts a ballot below its ballot_num.",
+            Self::PromiseForgetsVotes => {
+                "An acceptor keeps its accepted set when it adopts a new ballot."
+            }
+            Self::OnePromiseSuffices => {
+                "A leader needs promises from a majority before it sends p2a."
+            }
+            Self::QuorumNeedsAll => {
+                "A majority is a quorum; there is no need to wait for every acceptor."
+            }
+            Self::SumVotesAcrossBallots => {
+                "A command is chosen only by a majority of votes in the same ballot."
+            }
+            Self::OneVoteSuffices => "A command is not chosen until a majority has accepted it.",
+            Self::LatestVoteWins => "Being accepted last doesn't make a command chosen.",
         }
     }
-}
 
-impl Misconception {
-    /// What a wrong answer rests on, as it's said to whoever gave it.
+    /// Returns a sentence that tells a student how this misconception led to their answer.
     pub const fn diagnosis(self) -> &'static str {
         match self {
-            Self::OwnValue => "This answer lets the leader propose what its own client wants.",
-            Self::Oldest => {
-                "This answer takes the oldest value, not the one with the highest ballot."
+            Self::PreferOwnProposal => "This answer lets the leader ignore the reported pvalues.",
+            Self::PreferLowestBallot => {
+                "This answer takes the oldest pvalue instead of the highest ballot."
             }
-            Self::MostReported => {
-                "This answer takes what most acceptors report, not the highest ballot."
+            Self::PreferMostReported => {
+                "This answer takes the most reported command instead of the highest ballot."
             }
-            Self::NewestLog => {
-                "This answer copies all slots from one acceptor, but each slot counts by itself."
+            Self::CopyNewestLog => {
+                "This answer copies every slot from one acceptor, but slots are independent."
             }
-            Self::Bound => "This answer lets an acceptor accept only one value, ever.",
-            Self::LowerPromise => {
-                "This answer lets an acceptor promise a lower ballot than before."
+            Self::AcceptOnlyOnce => "This answer never lets an acceptor accept a second command.",
+            Self::PromiseLowerBallot => {
+                "This answer lets an acceptor promise a ballot below its ballot_num."
             }
-            Self::LowerAccept => {
-                "This answer lets an acceptor accept in a lower ballot than it promised."
+            Self::AcceptLowerBallot => {
+                "This answer lets an acceptor accept a ballot below its ballot_num."
             }
-            Self::Forgets => "This answer lets a new promise wipe what was accepted.",
-            Self::OnePromise => "This answer takes too few promises for enough.",
-            Self::OneAccept => "This answer takes too few accepts for enough.",
-            Self::AllMustAnswer => "This answer counts on all acceptors, but a majority is enough.",
-            Self::AddsUp => "This answer adds up accepts of different ballots.",
-            Self::LastAccepted => "This answer takes what was accepted last.",
+            Self::PromiseForgetsVotes => "This answer lets a new promise erase the accepted set.",
+            Self::OnePromiseSuffices => {
+                "This answer starts phase 2 without a majority of promises."
+            }
+            Self::QuorumNeedsAll => {
+                "This answer waits for every acceptor, but a majority is enough."
+            }
+            Self::SumVotesAcrossBallots => "This answer adds up votes from different ballots.",
+            Self::OneVoteSuffices => {
+                "This answer treats a command as chosen without a majority of votes."
+            }
+            Self::LatestVoteWins => "This answer takes the most recently accepted command.",
         }
     }
 
-    /// How many acceptors and slots there must be, so that it can show.
+    /// Returns the smallest numbers of acceptors and slots with which this misconception matters.
     pub(super) const fn min_acceptors_and_slots(self) -> (u8, u32) {
         match self {
-            Self::MostReported => (5, 1),
-            Self::NewestLog => (3, 2),
+            Self::PreferMostReported => (5, 1),
+            Self::CopyNewestLog => (3, 2),
             _ => (3, 1),
         }
     }
 
-    /// The rules of a cluster that makes it. Two mistakes are only about reading a run: no process does anything wrong.
+    /// Returns the configuration of a cluster that behaves as this misconception expects.
+    ///
+    /// Misconceptions about how to read the votes leave the protocol unchanged.
     pub(super) fn config(self, acceptors: u8) -> ProtocolConfig {
-        let broken = |bug| ProtocolConfig {
+        let with_bug = |bug| ProtocolConfig {
             bugs: [bug].into(),
             ..ProtocolConfig::default()
         };
         match self {
-            Self::OwnValue => broken(Bug::PreferOwnProposal),
-            Self::Oldest => broken(Bug::PmaxLowest),
-            Self::MostReported => broken(Bug::PmaxMostReported),
-            Self::NewestLog => broken(Bug::NewestLog),
-            Self::Bound => broken(Bug::KeepFirstAccepted),
-            Self::LowerPromise => broken(Bug::AdoptLower),
-            Self::LowerAccept => broken(Bug::AcceptLower),
-            Self::Forgets => broken(Bug::PromiseForgets),
-            Self::OnePromise => ProtocolConfig {
+            Self::PreferOwnProposal => with_bug(Bug::PreferOwnProposal),
+            Self::PreferLowestBallot => with_bug(Bug::PmaxLowest),
+            Self::PreferMostReported => with_bug(Bug::PmaxMostReported),
+            Self::CopyNewestLog => with_bug(Bug::NewestLog),
+            Self::AcceptOnlyOnce => with_bug(Bug::KeepFirstAccepted),
+            Self::PromiseLowerBallot => with_bug(Bug::AdoptLower),
+            Self::AcceptLowerBallot => with_bug(Bug::AcceptLower),
+            Self::PromiseForgetsVotes => with_bug(Bug::PromiseForgets),
+            Self::OnePromiseSuffices => ProtocolConfig {
                 phase1_quorum: Some(1),
                 ..ProtocolConfig::default()
             },
-            Self::OneAccept => ProtocolConfig {
+            Self::OneVoteSuffices => ProtocolConfig {
                 phase2_quorum: Some(1),
                 ..ProtocolConfig::default()
             },
-            Self::AllMustAnswer => ProtocolConfig {
+            Self::QuorumNeedsAll => ProtocolConfig {
                 phase1_quorum: Some(acceptors.into()),
                 phase2_quorum: Some(acceptors.into()),
                 ..ProtocolConfig::default()
             },
-            Self::AddsUp | Self::LastAccepted => ProtocolConfig::default(),
+            Self::SumVotesAcrossBallots | Self::LatestVoteWins => ProtocolConfig::default(),
         }
     }
 }

@@ -1,41 +1,24 @@
-//! Exam questions without an end.
+//! Generator of multiple-choice exam questions, for practice and for print.
 //!
-//! A question is a state that real steps led to, and a look at it. The same look at clusters that each make one [`Mistake`] says
-//! who takes which wrong choice, and that mistake can be played until it does harm.
+//! Each question is taken from a random run of the simulator. Its wrong choices are annotated by
+//! answering it again under each [`Misconception`], and each misconception has a counterexample
+//! that shows what it would break.
 //!
-//! What a screen needs:
+//! # Examples
 //!
 //! ```
-//! use paxoscope::coursework::exam::{Mistake, Practice};
+//! use paxoscope::coursework::exam::PracticeHistory;
 //!
-//! // Save `practice` after each answer, with serde. The next question follows from it.
-//! let mut practice = Practice::new(7);
-//! let question = practice.question();
+//! let mut history = PracticeHistory::new(7);
+//! let question = history.next_question();
+//! println!("{}\n{}", question.lines.join("\n"), question.text);
 //!
-//! // Print the lines, which say it all, or draw the cluster of `run` as `view` says. What lies ahead in `run` shows the answer.
-//! let run = question.run.session().unwrap();
-//! question.lines.iter().for_each(|line| println!("{line}"));
-//! println!("{}", question.text);
-//! question.choices.iter().for_each(|choice| println!("{}", choice.text));
-//!
-//! // After a wrong answer: first the fact, then the belief, if only one leads there, and then what it would do.
-//! let wrong = question.choices.iter().position(|choice| !choice.mistakes.is_empty()).unwrap();
-//! practice.answer(&question, wrong);
-//! println!("No. {}", question.fact);
-//! let choice = &question.choices[wrong];
-//! choice.mistake().into_iter().for_each(|mistake| println!("{}", mistake.belief()));
-//! let run = choice.mistakes[0].harmful_run().unwrap().session().unwrap();
-//! println!("{} p shows it, in {} steps.", choice.mistakes[0].harm(), run.steps_ahead());
-//!
-//! // How far am I? `about` is the true rule.
-//! println!("{}% ready for the paper: {} of {} rules are sure", practice.percent(), practice.sure(), Mistake::ALL.len());
-//! for mistake in Mistake::ALL {
-//!     let (due, broken) = practice.marks(*mistake);
-//!     println!("{} {due} {broken}", mistake.about());
-//! }
+//! history.record_answer(&question, question.correct_index());
+//! assert!(history.percent_mastered() > 0);
 //! ```
 
 mod counterexamples;
+mod draft;
 mod kinds;
 mod misconception;
 mod practice;
@@ -47,6 +30,6 @@ mod trace_questions;
 
 pub use kinds::QuestionKind;
 pub use misconception::Misconception;
-pub use practice::PracticeHistory;
+pub use practice::{Mastery, PracticeHistory};
 pub use question::{Difficulty, ExamChoice, ExamQuestion, ExamRun};
 pub use sheet::ExamSheet;

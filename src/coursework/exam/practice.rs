@@ -1,4 +1,7 @@
-//! How far a learner is, and what comes next.
+//! Adaptive practice: the learner's answers so far, and the question to ask next.
+//!
+//! Practice targets the misconceptions that the learner has yet to rule out. Once all are ruled
+//! out, a mock exam follows.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,252 +11,268 @@ use super::kinds::QuestionKind;
 use super::misconception::Misconception;
 use super::question::{Difficulty, ExamQuestion};
 
-/// How often a rule must be kept until it's sure, and how often after it was broken.
+/// Number of correct answers that rule out a misconception.
 const CORRECT_TO_MASTER: u8 = 2;
+/// Number of correct answers that rule out a misconception that the learner has shown.
 const CORRECT_TO_MASTER_AFTER_MISTAKE: u8 = 3;
-/// How many wrong answers a paper may have.
+/// Number of wrong answers allowed in a passed mock exam.
 const MAX_WRONG_TO_PASS: usize = 1;
 
-/// How many questions a paper has.
 const MOCK_EXAM_LEN: usize = QuestionKind::ALL.len();
 
-/// What a learner has answered. How sure each rule is and what is asked next follow from it, so it's all that must be saved.
+/// A learner's answers. Mastery and the next question are derived from them.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PracticeHistory {
     seed: u64,
-    /// A number that no other window has: two windows may ask the same question.
+    /// Distinguishes this window from others, which may be asking the same question.
     #[serde(skip)]
-    pub window: u64,
+    pub window_id: u64,
     answers: Vec<AnswerRecord>,
 }
 
-/// An answer, or a question that was passed.
+/// An answered or skipped question.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 struct AnswerRecord {
-    /// The window in which it was given.
-    window: u64,
-    /// The seed of its question.
-    question: u64,
+    window_id: u64,
+    question_seed: u64,
     kind: QuestionKind,
-    /// The rules that it keeps.
-    kept: Vec<Misconception>,
-    /// The rule that it breaks.
-    broken: Option<Misconception>,
-    /// How many questions of a paper were answered by then; 0 if none is written.
-    in_paper: usize,
-    /// How many of those answers were right.
-    right_in_paper: usize,
+    /// The misconceptions behind the other choices, if the answer was correct.
+    avoided: Vec<Misconception>,
+    /// The misconception behind the answer, if it was wrong.
+    revealed: Option<Misconception>,
+    /// Number of mock exam questions answered, including this one; 0 outside a mock exam.
+    mock_exam_answered: usize,
+    /// Number of those that were answered correctly.
+    mock_exam_correct: usize,
+}
+
+/// A learner's standing with respect to one [`Misconception`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Mastery {
+    /// Number of correct answers still needed to rule it out.
+    pub correct_needed: u8,
+    /// Number of answers that revealed it.
+    pub mistakes: u8,
 }
 
 impl PracticeHistory {
-    /// Somebody who hasn't begun. Another seed gives other questions.
+    /// Creates an empty history. `seed` determines the questions.
     pub const fn new(seed: u64) -> Self {
         Self {
             seed,
-            window: seed,
+            window_id: seed,
             answers: Vec::new(),
         }
     }
 
-    /// Reads what [`Self::to_ron`] wrote.
+    /// Parses the output of [`Self::to_ron`], or returns `None` if `text` is anything else.
     pub fn parse(text: &str) -> Option<Self> {
         ron::from_str(text).ok()
     }
 
-    /// As it's saved.
+    /// Returns the text to save.
+    #[expect(clippy::missing_panics_doc, reason = "serialization can't fail")]
     pub fn to_ron(&self) -> String {
-        // Everything in it can be written.
-        ron::to_string(self).unwrap_or_default()
+        ron::to_string(self).expect("RON can represent every field")
     }
 
-    /// Adds what was answered in another window. Its answers come first.
+    /// Adds the answers from another window, placing them before those that only `self` has.
     pub fn merge(&mut self, other: Self) {
-        let own = std::mem::replace(&mut self.answers, other.answers);
-        for answer in own {
+        let own_answers = std::mem::replace(&mut self.answers, other.answers);
+        for answer in own_answers {
             if !self.answers.contains(&answer) {
                 self.answers.push(answer);
             }
         }
     }
 
-    /// How many questions were answered.
+    /// Returns the number of questions answered or skipped.
     pub const fn answer_count(&self) -> usize {
         self.answers.len()
     }
 
-    /// Whether a paper was good enough.
+    /// Returns `true` if the learner has ever passed a mock exam.
     pub fn has_passed_mock_exam(&self) -> bool {
         self.answers.iter().any(|answer| {
-            answer.in_paper == MOCK_EXAM_LEN && Self::is_passing_score(answer.right_in_paper)
+            answer.mock_exam_answered == MOCK_EXAM_LEN
+                && Self::is_passing_score(answer.mock_exam_correct)
         })
     }
 
-    /// Whether the rule that this mistake breaks is sure.
-    pub fn is_mastered(&self, mistake: Misconception) -> bool {
-        self.mastery(mistake).0 == 0
+    /// Returns `true` if enough correct answers have ruled out `misconception`.
+    pub fn is_mastered(&self, misconception: Misconception) -> bool {
+        self.mastery(misconception).correct_needed == 0
     }
 
-    /// How often the rule must still be kept, and how often it was broken.
-    pub fn mastery(&self, mistake: Misconception) -> (u8, u8) {
-        let mut due = CORRECT_TO_MASTER;
-        let mut broken: u8 = 0;
+    /// Returns the learner's standing with respect to `misconception`.
+    pub fn mastery(&self, misconception: Misconception) -> Mastery {
+        let mut mastery = Mastery {
+            correct_needed: CORRECT_TO_MASTER,
+            mistakes: 0,
+        };
         for answer in &self.answers {
-            if answer.broken == Some(mistake) {
-                due = CORRECT_TO_MASTER_AFTER_MISTAKE;
-                broken = broken.saturating_add(1);
-            } else if answer.kept.contains(&mistake) {
-                due = due.saturating_sub(1);
+            if answer.revealed == Some(misconception) {
+                mastery.correct_needed = CORRECT_TO_MASTER_AFTER_MISTAKE;
+                mastery.mistakes = mastery.mistakes.saturating_add(1);
+            } else if answer.avoided.contains(&misconception) {
+                mastery.correct_needed = mastery.correct_needed.saturating_sub(1);
             }
         }
-        (due, broken)
+        mastery
     }
 
-    /// How many rules are sure.
+    /// Returns the number of misconceptions that have been ruled out.
     pub fn mastered_count(&self) -> usize {
-        let mut sure = Misconception::ALL.to_vec();
-        sure.retain(|mistake| self.is_mastered(*mistake));
-        sure.len()
+        let mut mastered = Misconception::ALL.to_vec();
+        mastered.retain(|misconception| self.is_mastered(*misconception));
+        mastered.len()
     }
 
-    /// How much of the way to the paper is done. Each right answer leads on.
+    /// Returns the progress toward the mock exam, from 0 to 100.
     pub fn percent_mastered(&self) -> usize {
-        let mut needed = 0;
-        let mut kept = 0;
-        for mistake in Misconception::ALL {
-            let (due, broken) = self.mastery(*mistake);
-            let needed_here = if broken > 0 {
-                CORRECT_TO_MASTER_AFTER_MISTAKE
-            } else {
-                CORRECT_TO_MASTER
+        let mut required = 0;
+        let mut earned = 0;
+        for misconception in Misconception::ALL {
+            let mastery = self.mastery(*misconception);
+            let goal = match mastery.mistakes {
+                0 => CORRECT_TO_MASTER,
+                _ => CORRECT_TO_MASTER_AFTER_MISTAKE,
             };
-            needed += usize::from(needed_here);
-            kept += usize::from(needed_here - due);
+            required += usize::from(goal);
+            earned += usize::from(goal - mastery.correct_needed);
         }
-        100 * kept / needed
+        100 * earned / required
     }
 
-    /// How many questions of the paper at the end are answered, while it's written.
+    /// Returns the number of questions answered in the current mock exam, or `None` during
+    /// practice.
     pub fn mock_exam_position(&self) -> Option<usize> {
         let answered = match self.answers.last() {
-            Some(last) if last.in_paper < MOCK_EXAM_LEN => last.in_paper,
+            Some(last) if last.mock_exam_answered < MOCK_EXAM_LEN => last.mock_exam_answered,
             _ => 0,
         };
-        let is_written = answered > 0 || self.mastered_count() == Misconception::ALL.len();
-        is_written.then_some(answered)
+        let is_in_progress = answered > 0 || self.mastered_count() == Misconception::ALL.len();
+        is_in_progress.then_some(answered)
     }
 
-    /// How many answers of a paper were right, if its last one was just given.
+    /// Returns the number of correct answers if the last answer completed a mock exam.
     pub fn mock_exam_score(&self) -> Option<usize> {
         let last = self.answers.last()?;
-        (last.in_paper == MOCK_EXAM_LEN).then_some(last.right_in_paper)
+        (last.mock_exam_answered == MOCK_EXAM_LEN).then_some(last.mock_exam_correct)
     }
 
-    /// Whether so many right answers in a paper are enough.
-    pub const fn is_passing_score(right: usize) -> bool {
-        right + MAX_WRONG_TO_PASS >= MOCK_EXAM_LEN
+    /// Returns `true` if `correct` correct answers are enough to pass a mock exam.
+    pub const fn is_passing_score(correct: usize) -> bool {
+        correct + MAX_WRONG_TO_PASS >= MOCK_EXAM_LEN
     }
 
-    /// The seed of the next question.
     const fn next_seed(&self) -> u64 {
         self.seed.wrapping_add(self.answers.len() as u64)
     }
 
-    /// The next question. It stays the same until it's answered. Keep it: to make it takes some milliseconds.
+    /// Generates the next question, which stays the same until it is answered or skipped.
+    ///
+    /// This takes several milliseconds, so keep the result.
     pub fn next_question(&self) -> ExamQuestion {
         let mut rng = Rng::new(self.next_seed());
         if let Some(answered) = self.mock_exam_position() {
             let kind = QuestionKind::ALL[answered];
             return ExamQuestion::new(&mut rng, kind, None, Difficulty::Hard);
         }
-        let (kind, mut aim) = rng
-            .pick(&self.weakest_topics())
-            .copied()
-            .unwrap_or((QuestionKind::Leader, Misconception::OwnValue));
-        // Whoever adds up accepts is wrong only where nothing is chosen. Now and then something must be.
-        let other = Misconception::AllMustAnswer;
-        if kind == QuestionKind::Chosen && !self.is_mastered(other) && rng.below(2) == 0 {
-            aim = other;
+        let (kind, mut target) = rng.pick(&self.weakest_topics()).copied().unwrap_or((
+            QuestionKind::LeaderProposal,
+            Misconception::PreferOwnProposal,
+        ));
+        // Summing votes is revealed only when nothing is chosen. Vary the target, so that "none"
+        // is not always the answer.
+        let other = Misconception::QuorumNeedsAll;
+        if kind == QuestionKind::ChosenCommand && !self.is_mastered(other) && rng.below(2) == 0 {
+            target = other;
         }
-        let level = if self.mastery(aim).0 > 1 {
+        let difficulty = if self.mastery(target).mistakes > 1 {
             Difficulty::Easy
         } else {
             Difficulty::Hard
         };
-        ExamQuestion::new(&mut rng, kind, Some(aim), level)
+        ExamQuestion::new(&mut rng, kind, Some(target), difficulty)
     }
 
-    /// The mistakes that must be looked for most, each with a kind of question that finds it. No kind comes again so soon.
+    /// Returns the misconceptions that need the most correct answers, each with a kind of question
+    /// that detects it. The kinds of the last two questions are excluded.
     fn weakest_topics(&self) -> Vec<(QuestionKind, Misconception)> {
         let last_two = self.answers.iter().rev().take(2);
         let last_kinds: Vec<QuestionKind> = last_two.map(|answer| answer.kind).collect();
-        let mut most = 0;
-        let mut found = Vec::new();
+        let mut max_needed = 0;
+        let mut topics = Vec::new();
         for kind in QuestionKind::ALL {
             if last_kinds.contains(kind) {
                 continue;
             }
-            for mistake in kind.detects() {
-                let (due, _) = self.mastery(*mistake);
-                if due > most {
-                    most = due;
-                    found.clear();
+            for misconception in kind.detects() {
+                let needed = self.mastery(*misconception).correct_needed;
+                if needed > max_needed {
+                    max_needed = needed;
+                    topics.clear();
                 }
-                if due == most {
-                    found.push((*kind, *mistake));
+                if needed == max_needed {
+                    topics.push((*kind, *misconception));
                 }
             }
         }
-        found
+        topics
     }
 
-    /// Takes an answer to [`Self::question`]. A right one keeps all rules that the other choices break.
+    /// Records that the learner picked the choice at index `choice` for [`Self::next_question`].
+    ///
+    /// A correct answer counts against the misconceptions behind all the other choices.
     pub fn record_answer(&mut self, question: &ExamQuestion, choice: usize) {
-        let is_right = choice == question.correct_index();
-        let (in_paper, right_before) = match (self.mock_exam_position(), self.answers.last()) {
-            (Some(0), _) => (1, 0),
-            (Some(answered), Some(last)) => (answered + 1, last.right_in_paper),
-            _ => (0, 0),
-        };
+        let is_correct = choice == question.correct_index();
+        let (mock_exam_answered, correct_before) =
+            match (self.mock_exam_position(), self.answers.last()) {
+                (Some(0), _) => (1, 0),
+                (Some(answered), Some(last)) => (answered + 1, last.mock_exam_correct),
+                _ => (0, 0),
+            };
         let mut answer = AnswerRecord {
-            window: self.window,
-            question: self.next_seed(),
+            window_id: self.window_id,
+            question_seed: self.next_seed(),
             kind: question.kind,
-            kept: Vec::new(),
-            broken: None,
-            in_paper,
-            right_in_paper: right_before,
+            avoided: Vec::new(),
+            revealed: None,
+            mock_exam_answered,
+            mock_exam_correct: correct_before,
         };
-        if is_right {
-            answer.kept = detected_misconceptions(question);
-            answer.right_in_paper += usize::from(in_paper > 0);
+        if is_correct {
+            answer.avoided = detected_misconceptions(question);
+            answer.mock_exam_correct += usize::from(mock_exam_answered > 0);
         } else if let Some(choice) = question.choices.get(choice) {
-            answer.broken = choice.misconceptions.first().copied();
+            answer.revealed = choice.misconceptions.first().copied();
         }
         self.answers.push(answer);
     }
 
-    /// Goes on from [`Self::question`] without an answer: it proves nothing.
+    /// Moves past [`Self::next_question`] without affecting mastery.
     pub fn skip(&mut self, question: &ExamQuestion) {
         let last = self.answers.last();
         self.answers.push(AnswerRecord {
-            window: self.window,
-            question: self.next_seed(),
+            window_id: self.window_id,
+            question_seed: self.next_seed(),
             kind: question.kind,
-            kept: Vec::new(),
-            broken: None,
-            in_paper: last.map_or(0, |last| last.in_paper),
-            right_in_paper: last.map_or(0, |last| last.right_in_paper),
+            avoided: Vec::new(),
+            revealed: None,
+            mock_exam_answered: last.map_or(0, |last| last.mock_exam_answered),
+            mock_exam_correct: last.map_or(0, |last| last.mock_exam_correct),
         });
     }
 }
 
-/// The mistakes that its wrong choices come from.
+/// Returns the misconceptions behind the question's wrong choices.
 fn detected_misconceptions(question: &ExamQuestion) -> Vec<Misconception> {
-    let mut mistakes: Vec<Misconception> = Vec::new();
+    let mut misconceptions: Vec<Misconception> = Vec::new();
     for choice in &question.choices {
-        mistakes.extend(&choice.misconceptions);
+        misconceptions.extend(&choice.misconceptions);
     }
-    mistakes.sort_unstable();
-    mistakes.dedup();
-    mistakes
+    misconceptions.sort_unstable();
+    misconceptions.dedup();
+    misconceptions
 }

@@ -1,4 +1,4 @@
-//! A question with its choices.
+//! Exam questions, and the search for fair ones.
 
 use std::collections::BTreeSet;
 
@@ -8,58 +8,66 @@ use crate::sim::rng::Rng;
 use crate::sim::{Action, Setup, SetupError};
 use crate::timeline::RunTree;
 
-use super::kinds::{Draft, QuestionKind};
+use super::draft::Draft;
+use super::kinds::QuestionKind;
 use super::misconception::Misconception;
 
-/// How hard a question is.
+/// A preference for questions with few or with many facts to keep track of.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[allow(missing_docs)]
 pub enum Difficulty {
+    /// The simplest of several candidates.
     Easy,
+    /// The first question found.
     #[default]
     Any,
+    /// The most complex of several candidates.
     Hard,
 }
 
-/// A run to show: real steps from a start.
+/// The run behind a question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExamRun {
-    /// The cluster and its rules.
+    /// The cluster and its initial proposals.
     pub setup: Setup,
-    /// The steps from the start.
+    /// The actions that lead to the question, followed by those that demonstrate the answer.
     pub actions: Vec<Action>,
-    /// After how many of them it's shown first. The others lie ahead.
+    /// Number of actions that lead to the question.
     pub initial_step: usize,
 }
 
 impl ExamRun {
-    /// The run as the player needs it: it stands where it's shown first, and [`RunTree::forward`] goes on.
+    /// Returns the run, positioned at the question with the answer's steps ahead.
+    ///
+    /// # Errors
+    ///
+    /// Fails if [`Self::setup`] is invalid, which it never is in a generated question.
     pub fn to_run_tree(&self) -> Result<RunTree, SetupError> {
-        let mut session = RunTree::new(self.setup.clone())?;
-        let mut at = session.current();
+        let mut tree = RunTree::new(self.setup.clone())?;
+        let mut initial = tree.current();
         for (action, number) in self.actions.iter().zip(1..) {
-            if session.apply(action.clone()).is_ok() && number == self.initial_step {
-                at = session.current();
+            if tree.apply(action.clone()).is_ok() && number == self.initial_step {
+                initial = tree.current();
             }
         }
-        session.jump(at);
-        Ok(session)
+        tree.jump(initial);
+        Ok(tree)
     }
 }
 
-/// One of a question's answers.
+/// One possible answer to an [`ExamQuestion`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExamChoice {
-    /// What stands there: `A or B`.
+    /// The answer, such as `A or B`.
     pub text: String,
-    /// Whether it's the right one.
+    /// Whether this is the correct answer.
     pub is_correct: bool,
-    /// Whoever makes one of these mistakes takes it, the likeliest first. Some wrong choices are only there so that nobody can guess.
+    /// The misconceptions that lead to this answer. Empty for the correct one and for mere
+    /// distractors.
     pub misconceptions: Vec<Misconception>,
 }
 
 impl ExamChoice {
-    /// The mistake behind it, if no other leads to it.
+    /// Returns the misconception behind this answer, if there is exactly one.
     pub fn sole_misconception(&self) -> Option<Misconception> {
         match self.misconceptions.as_slice() {
             [only] => Some(*only),
@@ -68,129 +76,130 @@ impl ExamChoice {
     }
 }
 
-/// A question of an exam: real steps led to what it shows.
+/// A multiple-choice question about a reachable state of Paxos.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExamQuestion {
-    /// Which kind it is.
+    /// The subject of the question.
     pub kind: QuestionKind,
-    /// What it shows, as text: boxes, messages or a log.
+    /// The facts that the question refers to: acceptor states, deliveries or a log.
     pub lines: Vec<String>,
-    /// What it asks.
+    /// The question itself.
     pub text: String,
-    /// What one can answer. One is right.
+    /// The possible answers, exactly one of which is correct.
     pub choices: Vec<ExamChoice>,
-    /// Why the right answer is right.
+    /// The justification of the correct answer.
     pub explanation: String,
-    /// The run that led to what it shows. What lies ahead shows the right answer: only for whoever has answered.
+    /// The run behind the question. Its later steps reveal the answer.
     pub run: ExamRun,
-    /// What one sees of the cluster: nothing, if a picture of it would say less than the lines.
+    /// The parts of the cluster to draw; none if a drawing would convey less than `lines`.
     pub view: ViewOptions,
 }
 
-/// So many choices has each question.
 const CHOICES_PER_QUESTION: usize = 4;
-/// Of how many questions the easiest or the hardest is taken.
+/// Number of candidates from which the easiest or hardest is picked.
 const CANDIDATES_TO_RANK: usize = 5;
-/// How many runs are tried until something else is offered.
+/// Number of runs to try before drawing a new set of choices.
 const MAX_ATTEMPTS: usize = 300;
-/// The same while one mistake is looked for: some show seldom.
+/// Number of runs to try for a particular misconception; some are rarely revealed.
 const MAX_TARGETED_ATTEMPTS: usize = 1000;
-/// After so many runs, one question is enough.
+/// Number of runs after which a single candidate is enough.
 const MAX_ATTEMPTS_FOR_RANKING: usize = 60;
 
 impl ExamQuestion {
-    /// A question of this kind that finds out this mistake, or any.
+    /// Generates a question of `kind` that reveals `target`, or any misconception if that is `None`
+    /// or no such question is found.
     ///
-    /// What is offered is drawn first, and which of it is right. Then a run is looked for in which that is so. So no answer is right
-    /// more often than another one.
+    /// The choices and the position of the correct one are drawn first, and runs are then sampled
+    /// until one fits. This keeps any choice from being correct more often than the others.
     pub fn new(
         rng: &mut Rng,
         kind: QuestionKind,
-        mut aim: Option<Misconception>,
-        level: Difficulty,
+        mut target: Option<Misconception>,
+        difficulty: Difficulty,
     ) -> Self {
         loop {
-            let mut found = Self::candidates(rng, kind, aim, level);
-            found.sort_by_key(Self::difficulty);
-            let question = match level {
-                Difficulty::Hard => found.pop(),
-                _ => found.into_iter().next(),
+            let mut candidates = Self::candidates(rng, kind, target, difficulty);
+            candidates.sort_by_key(Self::fact_count);
+            let question = match difficulty {
+                Difficulty::Hard => candidates.pop(),
+                _ => candidates.into_iter().next(),
             };
             if let Some(question) = question {
                 return question;
             }
-            // Any question is better than none.
-            aim = None;
+            // No run revealed the target, so settle for any question.
+            target = None;
         }
     }
 
-    /// Some questions of this kind, if they are found soon: the easiest or the hardest is taken.
+    /// Returns up to [`CANDIDATES_TO_RANK`] questions; possibly none.
     fn candidates(
         rng: &mut Rng,
         kind: QuestionKind,
-        aim: Option<Misconception>,
-        level: Difficulty,
+        target: Option<Misconception>,
+        difficulty: Difficulty,
     ) -> Vec<Self> {
-        let count = if level == Difficulty::Any {
+        let count = if difficulty == Difficulty::Any {
             1
         } else {
             CANDIDATES_TO_RANK
         };
-        let patience = match aim {
+        let max_attempts = match target {
             Some(_) => MAX_TARGETED_ATTEMPTS,
             None => MAX_ATTEMPTS,
         };
-        let place = rng.below(CHOICES_PER_QUESTION);
-        let mut offers = Rng::new(rng.next_u64());
-        let mut found = Vec::new();
-        for run in 0..patience {
-            let is_late = run >= MAX_ATTEMPTS_FOR_RANKING;
-            if found.len() == count || is_late && !found.is_empty() {
+        let correct_index = rng.below(CHOICES_PER_QUESTION);
+        let mut choice_rng = Rng::new(rng.next_u64());
+        let mut candidates = Vec::new();
+        for attempt in 0..max_attempts {
+            let is_overdue = attempt >= MAX_ATTEMPTS_FOR_RANKING;
+            if candidates.len() == count || is_overdue && !candidates.is_empty() {
                 break;
             }
-            let mut wanted = Some(place);
-            if aim.is_some() {
-                // Many mistakes show only if a certain answer is right: then each run may offer something else.
-                offers = Rng::new(rng.next_u64());
-                wanted = wanted.filter(|_| !is_late);
+            let mut required_index = Some(correct_index);
+            if target.is_some() {
+                // Many misconceptions show only with certain choices, so vary those too.
+                choice_rng = Rng::new(rng.next_u64());
+                required_index = required_index.filter(|_| !is_overdue);
             }
-            if let Some(draft) = kind.draft(rng, &mut offers.clone(), aim) {
-                found.extend(Self::from_draft(kind, draft, wanted, aim));
+            if let Some(draft) = kind.draft(rng, &mut choice_rng.clone(), target) {
+                candidates.extend(Self::from_draft(kind, draft, required_index, target));
             }
         }
-        found
+        candidates
     }
 
-    /// The question, if its right answer has this place, and if it finds out this mistake, or any.
+    /// Accepts `draft` if it is fair, reveals `target`, and has its answer at `correct_index`.
+    /// `None` for either of those means any.
     fn from_draft(
         kind: QuestionKind,
         draft: Draft,
-        place: Option<usize>,
-        aim: Option<Misconception>,
+        correct_index: Option<usize>,
+        target: Option<Misconception>,
     ) -> Option<Self> {
         let mut solved = draft.run.clone();
-        let right = (draft.solve)(&mut solved);
-        let right_place = draft.choices.iter().position(|choice| *choice == right)?;
+        let correct = (draft.solve)(&mut solved);
+        let actual_index = draft.choices.iter().position(|choice| *choice == correct)?;
         if draft.choices.len() != CHOICES_PER_QUESTION
-            || place.is_some_and(|place| place != right_place)
+            || correct_index.is_some_and(|index| index != actual_index)
         {
             return None;
         }
-        if let Some(aim) = aim {
-            let wrong = draft.answer_under(aim);
-            if wrong == right || !draft.choices.contains(&wrong) {
+        if let Some(target) = target {
+            let wrong = draft.answer_under(target);
+            if wrong == correct || !draft.choices.contains(&wrong) {
                 return None;
             }
         }
-        // Some kinds of Paxos accept in a higher ballot than was promised. The answer must be the same there.
-        let mut elsewhere = draft.run.clone().with_config(ProtocolConfig {
+        // The answer must also hold in the variant where an acceptor accepts any higher ballot.
+        let mut variant = draft.run.clone().with_config(ProtocolConfig {
             p2a: P2aRule::AtLeast,
             ..ProtocolConfig::default()
         });
-        if (draft.solve)(&mut elsewhere) != right {
+        if (draft.solve)(&mut variant) != correct {
             return None;
         }
-        let choices = annotate_choices(&draft, &right);
+        let choices = annotate_choices(&draft, &correct);
         if choices
             .iter()
             .all(|choice| choice.misconceptions.is_empty())
@@ -212,49 +221,49 @@ impl ExamQuestion {
         })
     }
 
-    /// The right choice.
+    /// Returns the index of the correct choice.
     pub fn correct_index(&self) -> usize {
-        let right = self.choices.iter().position(|choice| choice.is_correct);
-        right.unwrap_or_default()
+        let correct = self.choices.iter().position(|choice| choice.is_correct);
+        correct.unwrap_or_default()
     }
 
-    /// How many facts there are to keep in mind.
-    fn difficulty(&self) -> usize {
+    /// Returns the number of lines and pvalues shown, as a measure of difficulty.
+    fn fact_count(&self) -> usize {
         self.lines.len() + self.lines.concat().matches('⟨').count()
     }
 }
 
-/// The answers, and behind each wrong one the mistakes that lead to it.
-fn annotate_choices(draft: &Draft, right: &str) -> Vec<ExamChoice> {
+/// Returns the draft's choices, each with the misconceptions that lead to it.
+fn annotate_choices(draft: &Draft, correct: &str) -> Vec<ExamChoice> {
     let mut choices = Vec::new();
     for text in &draft.choices {
         choices.push(ExamChoice {
             text: text.clone(),
-            is_correct: text == right,
+            is_correct: text == correct,
             misconceptions: Vec::new(),
         });
     }
-    for mistake in Misconception::ALL {
-        let answer = draft.answer_under(*mistake);
+    for misconception in Misconception::ALL {
+        let answer = draft.answer_under(*misconception);
         for choice in &mut choices {
             if choice.text == answer && !choice.is_correct {
-                choice.misconceptions.push(*mistake);
+                choice.misconceptions.push(*misconception);
             }
         }
     }
     choices
 }
 
-/// Shows the boxes of these processes, and messages of one kind.
+/// Returns a view of only `processes`, and of messages of one kind.
 fn view_showing(processes: &[ProcessId], messages: Option<MessageKind>) -> ViewOptions {
     let fields = processes.iter().copied().flat_map(ViewItem::fields_of);
-    let mut hides: BTreeSet<_> = MessageKind::ALL.iter().copied().collect();
-    hides.retain(|kind| Some(*kind) != messages);
+    let mut hidden_messages: BTreeSet<_> = MessageKind::ALL.iter().copied().collect();
+    hidden_messages.retain(|kind| Some(*kind) != messages);
     ViewOptions {
         visible: fields
             .chain([ViewItem::Concept(Concept::Ballots)])
             .collect(),
-        hidden_messages: hides,
+        hidden_messages,
         ..ViewOptions::default()
     }
 }

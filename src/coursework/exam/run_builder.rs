@@ -1,21 +1,30 @@
-//! A run while a question is made of it: the cluster now, and the steps that led there.
+//! Builds the run behind a question, and queries its state.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::protocol::{
-    AcceptorId, Ballot, Bug, Cluster, CommandId, LeaderId, Message, MessageKind, Op, PValue, Phase,
-    ProcessId, ProtocolConfig, SharedSet, Slot,
+    Acceptor, AcceptorId, Ballot, Bug, Cluster, CommandId, LeaderId, Message, MessageKind, Op,
+    PValue, Phase, ProcessId, ProtocolConfig, Slot,
 };
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope, Event, InitialCommand, InitialProposal, Machine, Setup, World};
 
-use super::Misconception;
+use super::misconception::Misconception;
 
-/// The leader that comes last in questions about a new one.
+/// The leader that questions call the new leader.
 pub(super) const NEW_LEADER: LeaderId = LeaderId(2);
 
-/// A leader's message reaches an acceptor.
+/// The order in which leaders start elections in runs that leave out [`NEW_LEADER`].
+pub(super) const EARLIER_ELECTIONS: [u8; 3] = [0, 1, 0];
+/// The order in which leaders start elections in all other runs.
+pub(super) const ALL_ELECTIONS: [u8; 4] = [0, 1, 2, 0];
+
+/// While requests are in flight, one step in this many starts an election instead of delivering.
+const ELECTION_ONE_IN: usize = 6;
+
+/// The delivery of a `p1a` or `p2a`, identified without its command, which depends on the run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Delivery {
     pub(super) kind: MessageKind,
@@ -23,19 +32,20 @@ pub(super) struct Delivery {
     pub(super) to: AcceptorId,
 }
 
-/// A run of a small cluster. Everything in it is a real step.
+/// A small simulated cluster, and the actions that have been applied to it.
 #[derive(Clone)]
 pub(super) struct RunBuilder {
     pub(super) setup: Setup,
     pub(super) world: World,
     pub(super) actions: Vec<Action>,
-    /// The mistake that its processes make, or whoever reads it.
+    /// The misconception that the processes, or the reader of the run, currently follow.
     misconception: Option<Misconception>,
 }
 
 impl RunBuilder {
-    /// The start: in slot 1 leader 0 wants A, leader 1 wants B, leader 2 wants C; in slot 2 they want D, E and F.
-    pub(super) fn new(acceptors: u8, slots: u32) -> Option<Self> {
+    /// Creates a cluster in which three leaders have competing proposals: A, B and C for slot 1,
+    /// and D, E and F for slot 2.
+    pub(super) fn new(acceptors: u8, slots: u32) -> Self {
         let cluster = Cluster {
             acceptors,
             leaders: 3,
@@ -58,143 +68,87 @@ impl RunBuilder {
             proposals,
             ..Setup::default()
         };
-        let world = World::new(&setup).ok()?;
-        Some(Self {
+        Self {
+            world: World::new(&setup).expect("the generators use only valid clusters"),
             setup,
-            world,
             actions: Vec::new(),
             misconception: None,
-        })
+        }
     }
 
-    /// The same run. From here on the cluster makes this mistake.
-    pub(super) fn with_misconception(mut self, mistake: Misconception) -> Self {
-        self.misconception = Some(mistake);
-        let rules = mistake.config(self.world.cluster().acceptors);
-        self.with_config(rules)
+    /// Makes the rest of the run follow `misconception`.
+    pub(super) fn with_misconception(mut self, misconception: Misconception) -> Self {
+        self.misconception = Some(misconception);
+        let config = misconception.config(self.setup.cluster.acceptors);
+        self.with_config(config)
     }
 
-    /// The same run. From here on these rules hold.
-    pub(super) fn with_config(mut self, rules: ProtocolConfig) -> Self {
-        Arc::make_mut(&mut self.world.context).config = rules;
+    /// Makes the rest of the run use `config`.
+    pub(super) fn with_config(mut self, config: ProtocolConfig) -> Self {
+        Arc::make_mut(&mut self.world.context).config = config;
         self
     }
 
-    /// Takes a step. If it's possible: the messages that were sent.
+    /// Applies `action` and returns the messages that it sent, or `None` if it is not enabled.
     pub(super) fn apply(&mut self, action: Action) -> Option<Vec<Envelope>> {
         let events = self.world.apply(&action).ok()?;
         self.actions.push(action);
-        let mut sent = Vec::new();
-        for event in events {
-            if let Event::Sent(envelope) = event {
-                sent.push(envelope);
-            }
+        let sent = events.into_iter().filter_map(|event| match event {
+            Event::Sent(envelope) => Some(envelope),
+            _ => None,
+        });
+        Some(sent.collect())
+    }
+
+    /// Delivers `request` to its acceptor and the reply to its leader. Returns the reply.
+    pub(super) fn deliver_with_reply(&mut self, request: &Envelope) -> Option<Envelope> {
+        let reply = self.apply(Action::Deliver(request.clone()))?.pop()?;
+        self.apply(Action::Deliver(reply.clone()))?;
+        Some(reply)
+    }
+
+    /// Performs `delivery` and delivers its reply, first starting elections until the leader has
+    /// reached the ballot. Returns the reply, or `None` if the leader never sent the request.
+    pub(super) fn deliver(&mut self, delivery: Delivery) -> Option<Envelope> {
+        while !self.has_reached_ballot(delivery.ballot) {
+            self.apply(Action::StartElection(delivery.ballot.leader))?;
         }
-        Some(sent)
+        let request = self.in_flight(delivery.kind).into_iter().find(|request| {
+            request.to == delivery.to.into() && request.message.ballot() == Some(delivery.ballot)
+        })?;
+        self.deliver_with_reply(&request)
     }
 
-    /// Lets a leader's message arrive, and then its answer.
-    pub(super) fn deliver_with_reply(&mut self, envelope: &Envelope) -> Option<Envelope> {
-        let answer = self.apply(Action::Deliver(envelope.clone()))?.pop()?;
-        self.apply(Action::Deliver(answer.clone()))?;
-        Some(answer)
-    }
-
-    /// The messages of this kind that acceptors can still get from leaders.
-    pub(super) fn in_flight(&self, kind: MessageKind) -> Vec<&Envelope> {
-        let mut found = Vec::new();
-        for (envelope, _) in self.world.network().distinct() {
-            if envelope.message.kind() == kind {
-                found.push(envelope);
-            }
-        }
-        found
-    }
-
-    /// Whether an acceptor has promised a higher ballot than this message has, or a lower one.
-    pub(super) fn compare_promise(&self, envelope: &Envelope) -> std::cmp::Ordering {
-        let ProcessId::Acceptor(id) = envelope.to else {
-            return std::cmp::Ordering::Equal;
-        };
-        self.acceptor_state(id).0.cmp(&envelope.message.ballot())
-    }
-
-    /// Lets a leader's message reach an acceptor, and then its answer, if the leader sends it. It runs for office if it must.
-    pub(super) fn deliver(&mut self, arrival: Delivery) -> Option<Envelope> {
-        while !self.has_reached_ballot(arrival.ballot) {
-            self.apply(Action::StartElection(arrival.ballot.leader))?;
-        }
-        let mut envelopes = self.in_flight(arrival.kind);
-        envelopes.retain(|envelope| envelope.to == arrival.to.into());
-        envelopes.retain(|envelope| envelope.message.ballot() == Some(arrival.ballot));
-        let envelope = Envelope::clone(envelopes.first()?);
-        self.deliver_with_reply(&envelope)
-    }
-
-    /// Plays several messages, one after the other.
-    pub(super) fn deliver_all(&mut self, arrivals: &[Delivery]) {
-        for arrival in arrivals {
-            self.deliver(*arrival);
+    /// Performs `deliveries` in order, skipping those whose request was never sent.
+    pub(super) fn deliver_all(&mut self, deliveries: &[Delivery]) {
+        for delivery in deliveries {
+            self.deliver(*delivery);
         }
     }
 
-    /// Whether a leader has run for office with this ballot, or with a later one.
-    fn has_reached_ballot(&self, ballot: Ballot) -> bool {
-        match self.world.leader(ballot.leader) {
-            Some(leader) => leader.state.has_scouted && leader.state.ballot_num >= ballot,
-            None => true,
-        }
-    }
-
-    /// Which messages have reached acceptors, in their order.
-    pub(super) fn deliveries(&self) -> Vec<Delivery> {
-        let mut arrivals = Vec::new();
-        for action in &self.actions {
-            if let Some(envelope) = action.message()
-                && let ProcessId::Acceptor(to) = envelope.to
-                && let Some(ballot) = envelope.message.ballot()
-            {
-                let kind = envelope.message.kind();
-                arrivals.push(Delivery { kind, ballot, to });
-            }
-        }
-        arrivals
-    }
-
-    /// An acceptor fails, and comes back without what was on its disk.
+    /// Restarts acceptor `id` with no stable storage.
     pub(super) fn lose_disk(self, id: AcceptorId) -> Self {
-        let rules = self.world.context().config.clone();
-        let mut broken = rules.clone();
-        broken.bugs.insert(Bug::Amnesia);
-        let mut run = self.with_config(broken);
+        let config = self.world.context().config.clone();
+        let mut with_amnesia = config.clone();
+        with_amnesia.bugs.insert(Bug::Amnesia);
+        let mut run = self.with_config(with_amnesia);
         run.apply(Action::Restart(Machine::Process(id.into())));
-        run.with_config(rules)
+        run.with_config(config)
     }
 
-    /// What an acceptor has promised and accepted.
-    pub(super) fn acceptor_state(&self, id: AcceptorId) -> (Option<Ballot>, &SharedSet<PValue>) {
-        static NOTHING: std::sync::LazyLock<SharedSet<PValue>> =
-            std::sync::LazyLock::new(SharedSet::new);
-        match self.world.acceptor(id) {
-            Some(node) => (node.state.ballot_num, &node.state.accepted),
-            None => (None, &NOTHING),
-        }
-    }
-
-    /// Plays by chance: leaders run for office one after another, and messages arrive in any order or never.
+    /// Extends the run at random: a prefix of `leaders` start elections in turn, and their requests
+    /// are delivered in any order or not at all.
     pub(super) fn random_walk(mut self, rng: &mut Rng, leaders: &[u8]) -> Self {
         let elections = 2 + rng.below(leaders.len() - 1);
         let mut leaders = leaders[..elections].iter();
         let steps = usize::from(self.setup.cluster.acceptors) * (3 + rng.below(4));
         for _ in 0..steps {
-            let mut envelopes = self.in_flight(MessageKind::P1a);
-            envelopes.extend(self.in_flight(MessageKind::P2a));
-            envelopes.retain(|envelope| self.is_variant_independent(envelope));
-            let next = rng.pick(&envelopes).copied().cloned();
-            if let Some(envelope) = next
-                && rng.below(6) > 0
+            let mut requests = self.requests_in_flight();
+            requests.retain(|request| self.is_variant_independent(request));
+            if let Some(request) = rng.pick(&requests)
+                && rng.below(ELECTION_ONE_IN) > 0
             {
-                self.deliver_with_reply(&envelope);
+                self.deliver_with_reply(request);
             } else if let Some(leader) = leaders.next() {
                 self.apply(Action::StartElection(LeaderId(*leader)));
             }
@@ -202,54 +156,88 @@ impl RunBuilder {
         self
     }
 
-    /// Whether all kinds of Paxos go on in the same way when it arrives. Some acceptors accept in a higher ballot than they promised,
-    /// and some leaders don't give up when they are refused.
-    fn is_variant_independent(&self, envelope: &Envelope) -> bool {
-        match envelope.message {
-            Message::P1a { ballot } => {
-                self.compare_promise(envelope).is_lt() || !self.has_scout(ballot)
-            }
-            _ => self.compare_promise(envelope).is_ge(),
-        }
-    }
-
-    /// Whether the leader of this ballot still needs promises.
-    fn has_scout(&self, ballot: Ballot) -> bool {
-        let leader = self.world.leader(ballot.leader);
-        leader.is_some_and(|leader| leader.state.scouts.contains_key(&ballot))
-    }
-
-    /// The new leader runs for office, until its ballot is higher than all that these acceptors have promised. They promise it,
-    /// and their answers are on their way.
+    /// Has [`NEW_LEADER`] start elections until all of `acceptors` promise its ballot.
+    ///
+    /// Returns their `p1b` messages, which are still in flight.
     pub(super) fn collect_promises(&mut self, acceptors: &[AcceptorId]) -> Option<Vec<Envelope>> {
-        let acceptors: Vec<ProcessId> = acceptors.iter().copied().map(ProcessId::from).collect();
         loop {
-            let mut asked = self.apply(Action::StartElection(NEW_LEADER))?;
-            asked.retain(|envelope| acceptors.contains(&envelope.to));
-            let refused = asked
-                .iter()
-                .find(|envelope| self.compare_promise(envelope).is_gt());
-            if let Some(refused) = refused {
-                self.deliver_with_reply(refused)?;
+            let mut requests = self.apply(Action::StartElection(NEW_LEADER))?;
+            requests.retain(|request| acceptors.iter().any(|id| request.to == (*id).into()));
+            let is_too_low = |request: &&Envelope| self.compare_promise(request).is_gt();
+            if let Some(request) = requests.iter().find(is_too_low) {
+                // The rejection tells the leader which ballot to exceed.
+                self.deliver_with_reply(request)?;
                 continue;
             }
-            let mut promises = Vec::new();
-            for envelope in asked {
-                promises.push(self.apply(Action::Deliver(envelope))?.pop()?);
-            }
-            return Some(promises);
+            let deliver = |request| self.apply(Action::Deliver(request))?.pop();
+            return requests.into_iter().map(deliver).collect();
         }
     }
 
-    /// What a leader proposes in its last ballot, by slot.
-    pub(super) fn proposed(&self, leader: LeaderId) -> BTreeMap<Slot, CommandId> {
-        let mut proposed = BTreeMap::new();
-        let Some(node) = self.world.leader(leader) else {
-            return proposed;
+    pub(super) fn acceptor_ids(&self) -> Vec<AcceptorId> {
+        self.setup.cluster.acceptors().collect()
+    }
+
+    pub(super) fn acceptor(&self, id: AcceptorId) -> &Acceptor {
+        let process = self.world.acceptor(id);
+        &process.expect("the id is from this cluster").state
+    }
+
+    /// Returns the size of a true majority, whatever the current misconception.
+    pub(super) fn majority(&self) -> usize {
+        usize::from(self.setup.cluster.acceptors) / 2 + 1
+    }
+
+    pub(super) fn in_flight(&self, kind: MessageKind) -> Vec<Envelope> {
+        let envelopes = self
+            .world
+            .network()
+            .distinct()
+            .map(|(envelope, _)| envelope);
+        let of_kind = envelopes.filter(|envelope| envelope.message.kind() == kind);
+        of_kind.cloned().collect()
+    }
+
+    /// Returns the `p1a` messages in flight, followed by the `p2a` messages.
+    pub(super) fn requests_in_flight(&self) -> Vec<Envelope> {
+        let mut requests = self.in_flight(MessageKind::P1a);
+        requests.extend(self.in_flight(MessageKind::P2a));
+        requests
+    }
+
+    /// Compares the receiving acceptor's `ballot_num` with the ballot of `request`.
+    pub(super) fn compare_promise(&self, request: &Envelope) -> Ordering {
+        let ProcessId::Acceptor(id) = request.to else {
+            return Ordering::Equal;
         };
-        for envelope in self.in_flight(MessageKind::P2a) {
-            if let Message::P2a { pvalue } = envelope.message
-                && pvalue.ballot == node.state.ballot_num
+        self.acceptor(id).ballot_num.cmp(&request.message.ballot())
+    }
+
+    /// Returns the deliveries to acceptors so far, in order.
+    pub(super) fn deliveries(&self) -> Vec<Delivery> {
+        let mut deliveries = Vec::new();
+        for action in &self.actions {
+            if let Some(envelope) = action.message()
+                && let ProcessId::Acceptor(to) = envelope.to
+                && let Some(ballot) = envelope.message.ballot()
+            {
+                let kind = envelope.message.kind();
+                deliveries.push(Delivery { kind, ballot, to });
+            }
+        }
+        deliveries
+    }
+
+    /// Returns the commands in the undelivered `p2a` messages of `leader`'s current ballot.
+    pub(super) fn proposed(&self, leader: LeaderId) -> BTreeMap<Slot, CommandId> {
+        let ballot = self
+            .world
+            .leader(leader)
+            .map(|leader| leader.state.ballot_num);
+        let mut proposed = BTreeMap::new();
+        for request in self.in_flight(MessageKind::P2a) {
+            if let Message::P2a { pvalue } = request.message
+                && Some(pvalue.ballot) == ballot
             {
                 proposed.insert(pvalue.slot, pvalue.command);
             }
@@ -257,69 +245,97 @@ impl RunBuilder {
         proposed
     }
 
-    /// Whether all that matters later is the same in another run: the acceptors' boxes, and what leaders propose.
+    /// Returns `true` if both runs have the same acceptor states and the same proposals in flight.
     pub(super) fn is_equivalent_to(&self, other: &Self) -> bool {
         let cluster = &self.setup.cluster;
         let mut acceptors = cluster.acceptors();
         let mut leaders = cluster.leaders();
-        acceptors.all(|id| self.acceptor_state(id) == other.acceptor_state(id))
+        acceptors.all(|id| self.acceptor(id) == other.acceptor(id))
             && leaders.all(|id| self.proposed(id) == other.proposed(id))
     }
 
-    /// What is chosen in slot 1, for whoever makes this mistake.
-    pub(super) fn chosen(&self) -> BTreeSet<CommandId> {
-        let mut votes = BTreeMap::<_, BTreeSet<_>>::new();
-        for id in self.setup.cluster.acceptors() {
-            for pvalue in self.acceptor_state(id).1 {
-                // Whoever adds up accepts takes all ballots for one.
-                let ballot = match self.misconception {
-                    Some(Misconception::AddsUp) => None,
-                    _ => Some(pvalue.ballot),
-                };
-                let acceptors = votes.entry((ballot, pvalue.command)).or_default();
-                acceptors.insert(id);
-            }
-        }
-        let mut chosen = BTreeSet::new();
-        if self.misconception == Some(Misconception::LastAccepted) {
-            if let Some(((_, command), _)) = votes.last_key_value() {
-                chosen.insert(*command);
-            }
-            return chosen;
-        }
-        let needed = self.world.context().quorum_size(Phase::Two);
-        for ((_, command), acceptors) in votes {
-            if acceptors.len() >= needed {
-                chosen.insert(command);
-            }
-        }
-        chosen
+    /// Returns the pvalue with the most votes, and its voters. The higher ballot wins a tie.
+    pub(super) fn most_voted(&self) -> Option<(PValue, Vec<AcceptorId>)> {
+        let votes = self.votes().into_iter();
+        votes.max_by_key(|(_, voters)| voters.len())
     }
 
-    /// What the new leader can propose, by the acceptors that promise it.
+    /// Returns the commands that count as chosen under the current misconception. Meaningful only
+    /// for runs with a single slot.
+    pub(super) fn chosen(&self) -> BTreeSet<CommandId> {
+        let votes = self.votes();
+        if self.misconception == Some(Misconception::LatestVoteWins) {
+            let latest = votes.keys().next_back();
+            return latest.map(|pvalue| pvalue.command).into_iter().collect();
+        }
+        let ignores_ballots = self.misconception == Some(Misconception::SumVotesAcrossBallots);
+        let mut tallies = BTreeMap::<_, BTreeSet<_>>::new();
+        for (pvalue, voters) in votes {
+            let ballot = (!ignores_ballots).then_some(pvalue.ballot);
+            let tally = tallies.entry((ballot, pvalue.command)).or_default();
+            tally.extend(voters);
+        }
+        let quorum_size = self.world.context().quorum_size(Phase::Two);
+        tallies.retain(|_, voters| voters.len() >= quorum_size);
+        tallies.into_keys().map(|(_, command)| command).collect()
+    }
+
+    /// Returns, for each phase 1 quorum, the command that [`NEW_LEADER`] would send for slot 1.
     pub(super) fn proposals_by_quorum(&self) -> BTreeMap<Vec<AcceptorId>, CommandId> {
-        let needed = self.world.context().quorum_size(Phase::One);
-        let all: Vec<AcceptorId> = self.setup.cluster.acceptors().collect();
+        let quorum_size = self.world.context().quorum_size(Phase::One);
         let mut proposals = BTreeMap::new();
-        for bits in 0_u32..1 << all.len() {
-            if bits.count_ones() as usize != needed {
+        for members in 0_u32..1 << self.setup.cluster.acceptors {
+            if members.count_ones() as usize != quorum_size {
                 continue;
             }
-            let mut acceptors = all.clone();
-            acceptors.retain(|id| bits >> id.0 & 1 == 1);
-            if let Some(command) = self.proposal_after_promises(&acceptors) {
-                proposals.insert(acceptors, command);
+            let mut quorum = self.acceptor_ids();
+            quorum.retain(|id| members >> id.0 & 1 == 1);
+            if let Some(command) = self.proposal_after_promises(&quorum) {
+                proposals.insert(quorum, command);
             }
         }
         proposals
     }
 
-    /// What the new leader proposes in slot 1, if these acceptors promise it.
-    fn proposal_after_promises(&self, acceptors: &[AcceptorId]) -> Option<CommandId> {
+    fn proposal_after_promises(&self, quorum: &[AcceptorId]) -> Option<CommandId> {
         let mut run = self.clone();
-        for promise in run.collect_promises(acceptors)? {
+        for promise in run.collect_promises(quorum)? {
             run.apply(Action::Deliver(promise));
         }
         run.proposed(NEW_LEADER).into_values().next()
+    }
+
+    /// Returns the acceptors that have accepted each pvalue.
+    fn votes(&self) -> BTreeMap<PValue, Vec<AcceptorId>> {
+        let mut votes = BTreeMap::<_, Vec<_>>::new();
+        for id in self.setup.cluster.acceptors() {
+            for pvalue in &self.acceptor(id).accepted {
+                votes.entry(*pvalue).or_default().push(id);
+            }
+        }
+        votes
+    }
+
+    /// Returns `true` if the ballot's leader has started phase 1 for it or for a higher ballot.
+    fn has_reached_ballot(&self, ballot: Ballot) -> bool {
+        let leader = self.world.leader(ballot.leader);
+        leader.is_none_or(|leader| leader.state.has_scouted && leader.state.ballot_num >= ballot)
+    }
+
+    /// Returns `true` if delivering `request` has the same effect in all textbook variants of Paxos.
+    ///
+    /// They differ on whether an acceptor accepts a ballot above its promise, and on whether a
+    /// scout gives up after a rejection.
+    fn is_variant_independent(&self, request: &Envelope) -> bool {
+        let promise = self.compare_promise(request);
+        match request.message {
+            Message::P1a { ballot } => promise.is_lt() || !self.has_scout(ballot),
+            _ => promise.is_ge(),
+        }
+    }
+
+    fn has_scout(&self, ballot: Ballot) -> bool {
+        let leader = self.world.leader(ballot.leader);
+        leader.is_some_and(|leader| leader.state.scouts.contains_key(&ballot))
     }
 }

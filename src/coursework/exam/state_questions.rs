@@ -1,159 +1,30 @@
-//! Questions about what acceptors' boxes say.
+//! Generators of questions that show the state of acceptors.
 
 use std::cmp::Ordering;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::narration::join_with_and;
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, SharedSet,
     Slot,
 };
-use crate::sim::format::{ballot_num, sentence};
+use crate::sim::format::ballot_num;
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope};
 
-use super::Misconception;
-use super::kinds::Draft;
-use super::run_builder::{NEW_LEADER, RunBuilder};
+use super::draft::{CHOSEN_CHOICES, Draft, chosen_text, describe_most_voted, sample, to_strings};
+use super::misconception::Misconception;
+use super::run_builder::{ALL_ELECTIONS, EARLIER_ELECTIONS, NEW_LEADER, RunBuilder};
 
-/// The leaders that run for office before a new one comes.
-const EARLIER_ELECTIONS: [u8; 3] = [0, 1, 0];
-pub(super) const ALL_ELECTIONS: [u8; 4] = [0, 1, 2, 0];
+/// More acceptors than this don't fit side by side on the screen.
+const MAX_DRAWN_ACCEPTORS: usize = 3;
 
-/// What can be chosen in slot 1.
-pub(super) const CHOSEN_CHOICES: [&str; 4] = ["A", "B", "C", "nothing"];
+const NO_QUORUM_YET: &str = "none yet";
+const NO_MESSAGE: &str = "none of them";
+const NO_DISK: &str = "nobody's";
 
-/// So many of these by chance, in their order.
-pub(super) fn sample<T>(rng: &mut Rng, mut all: Vec<T>, count: usize) -> Vec<T> {
-    while all.len() > count {
-        all.remove(rng.below(all.len()));
-    }
-    all
-}
-
-pub(super) fn to_strings(choices: &[&str]) -> Vec<String> {
-    choices.iter().map(ToString::to_string).collect()
-}
-
-/// `A0, A1 or A2`
-fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    let all = join_with_and(items);
-    match all.rsplit_once(" and ") {
-        Some((first, last)) => format!("{first} or {last}"),
-        None => all,
-    }
-}
-
-/// What an acceptor's box says.
-fn acceptor_state_text(run: &RunBuilder, id: AcceptorId) -> String {
-    let (ballot, accepted) = run.acceptor_state(id);
-    format_acceptor_state(ballot, accepted)
-}
-
-fn format_acceptor_state(ballot: Option<Ballot>, accepted: &SharedSet<PValue>) -> String {
-    let mut pvalues = Vec::new();
-    for pvalue in accepted {
-        pvalues.push(format!("{pvalue:#}"));
-    }
-    let accepted = pvalues.join(", ");
-    format!(
-        "ballot_num: {:<4} accepted: [{accepted}]",
-        ballot_num(ballot)
-    )
-}
-
-/// A question about all acceptors' boxes.
-fn draft_showing_acceptors(
-    run: RunBuilder,
-    text: String,
-    choices: Vec<String>,
-    fact: String,
-    answer: impl Fn(&mut RunBuilder) -> String + 'static,
-) -> Draft {
-    let acceptors: Vec<_> = run.setup.cluster.acceptors().collect();
-    let line = |id: &AcceptorId| format!("{id}  {}", acceptor_state_text(&run, *id));
-    let lines = acceptors.iter().map(line).collect();
-    // The boxes of five acceptors have no room beside each other.
-    let boxes = match run.setup.cluster.acceptors {
-        0..=3 => acceptors.into_iter().map(ProcessId::from).collect(),
-        _ => Vec::new(),
-    };
-    Draft {
-        run,
-        lines,
-        visible_processes: boxes,
-        visible_messages: None,
-        text,
-        choices,
-        solve: Box::new(answer),
-        explanation: fact,
-    }
-}
-
-/// What other books call a leader's message.
-pub(super) const fn lamport_name(kind: MessageKind) -> &'static str {
-    match kind {
-        MessageKind::P1a => "prepare",
-        _ => "accept",
-    }
-}
-
-/// What an acceptor does with a message, and why.
-fn explain_acceptor_step(run: &RunBuilder, envelope: &Envelope) -> String {
-    let Envelope { to, message, .. } = envelope;
-    let ProcessId::Acceptor(id) = *to else {
-        return String::new();
-    };
-    let ballot = ballot_num(message.ballot());
-    let promised = ballot_num(run.acceptor_state(id).0);
-    match (message, run.compare_promise(envelope)) {
-        (Message::P1a { .. }, Ordering::Greater) => {
-            format!("{to} doesn't promise {ballot}: it has promised {promised}")
-        }
-        (_, Ordering::Greater) => {
-            format!("{to} refuses to accept in {ballot}, which is lower than {promised}")
-        }
-        (Message::P2a { pvalue }, _) => {
-            format!(
-                "{to} accepts {} in {ballot}, which it promised last",
-                pvalue.command
-            )
-        }
-        _ => {
-            format!("{to} promises {ballot}, which is higher than {promised}, and forgets nothing")
-        }
-    }
-}
-
-/// Four boxes: each of these ballots with what the acceptor had accepted, and with another list.
-fn acceptor_state_choices(
-    rng: &mut Rng,
-    ballots: &[Ballot],
-    accepted: &SharedSet<PValue>,
-    coming: &[Envelope],
-) -> Option<Vec<String>> {
-    let mut other = accepted.clone();
-    for envelope in coming {
-        if let Message::P2a { pvalue } = envelope.message {
-            other.insert(pvalue);
-        }
-    }
-    if other == *accepted {
-        // Nobody asks it to accept anything. Does it forget something, or has it accepted something?
-        other = if accepted.is_empty() {
-            SharedSet::from([*rng.pick(&DISTRACTOR_PVALUES)?])
-        } else {
-            SharedSet::new()
-        };
-    }
-    let mut boxes = Vec::new();
-    for ballot in ballots {
-        boxes.push(format_acceptor_state(Some(*ballot), accepted));
-        boxes.push(format_acceptor_state(Some(*ballot), &other));
-    }
-    boxes.sort();
-    Some(boxes)
-}
+/// Pvalues for wrong choices about an acceptor that has accepted nothing.
+const DISTRACTOR_PVALUES: [PValue; 2] = [first_pvalue(0), first_pvalue(1)];
 
 const fn ballot(seqnum: u32, leader: u8) -> Ballot {
     Ballot {
@@ -162,10 +33,7 @@ const fn ballot(seqnum: u32, leader: u8) -> Ballot {
     }
 }
 
-/// What an acceptor may have accepted first.
-const DISTRACTOR_PVALUES: [PValue; 2] = [first_pvalue(0), first_pvalue(1)];
-
-/// The first accept that a leader asks for.
+/// Returns the pvalue of `leader`'s own proposal in its first ballot.
 const fn first_pvalue(leader: u8) -> PValue {
     PValue {
         ballot: ballot(0, leader),
@@ -174,380 +42,418 @@ const fn first_pvalue(leader: u8) -> PValue {
     }
 }
 
-/// Leaders' messages that this acceptor can still get, none of them of a higher ballot than this.
-fn requests_in_flight_to(
-    run: &RunBuilder,
-    id: AcceptorId,
-    highest: Option<Ballot>,
-) -> Vec<Envelope> {
-    let mut coming = run.in_flight(MessageKind::P1a);
-    coming.extend(run.in_flight(MessageKind::P2a));
-    coming.retain(|envelope| envelope.to == id.into());
-    coming.retain(|envelope| envelope.message.ballot() <= highest);
-    coming.into_iter().cloned().collect()
+fn format_acceptor_state(ballot: Option<Ballot>, accepted: &SharedSet<PValue>) -> String {
+    let pvalues: Vec<_> = accepted
+        .iter()
+        .map(|pvalue| format!("{pvalue:#}"))
+        .collect();
+    let (ballot, pvalues) = (ballot_num(ballot), pvalues.join(", "));
+    format!("ballot_num: {ballot:<4} accepted: [{pvalues}]")
 }
 
-/// Messages reach an acceptor: what does its box say then?
-pub(super) fn acceptor_state_question(rng: &mut Rng, offers: &mut Rng) -> Option<Draft> {
-    let ballots = vec![ballot(0, 1), ballot(0, 2), ballot(1, 0)];
-    // The higher one may have been promised before. So neither ballot is a better guess.
-    let offered = sample(offers, ballots, 2);
-    let (asked, higher) = (Some(offered[0]), Some(offered[1]));
-    let run = RunBuilder::new(3, 1)?.random_walk(rng, &ALL_ELECTIONS);
+fn acceptor_state_text(run: &RunBuilder, id: AcceptorId) -> String {
+    let acceptor = run.acceptor(id);
+    format_acceptor_state(acceptor.ballot_num, &acceptor.accepted)
+}
+
+fn acceptor_line(run: &RunBuilder, id: AcceptorId) -> String {
+    format!("{id}  {}", acceptor_state_text(run, id))
+}
+
+/// Formats a list such as `A, B or C`.
+fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    match items.as_slice() {
+        [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
+        _ => items.concat(),
+    }
+}
+
+/// Returns a draft that shows the state of every acceptor.
+fn draft_showing_acceptors(
+    run: RunBuilder,
+    text: &str,
+    choices: Vec<String>,
+    explanation: String,
+    solve: impl Fn(&mut RunBuilder) -> String + 'static,
+) -> Draft {
+    let acceptors = run.acceptor_ids();
+    let lines = acceptors
+        .iter()
+        .map(|id| acceptor_line(&run, *id))
+        .collect();
+    let mut visible_processes = Vec::new();
+    if acceptors.len() <= MAX_DRAWN_ACCEPTORS {
+        visible_processes.extend(acceptors.into_iter().map(ProcessId::from));
+    }
+    Draft {
+        run,
+        lines,
+        visible_processes,
+        visible_messages: None,
+        text: text.to_owned(),
+        choices,
+        solve: Box::new(solve),
+        explanation,
+    }
+}
+
+/// Asks for an acceptor's state after it receives one or two messages.
+pub(super) fn acceptor_state(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
+    // The messages carry the lower of two offered ballots, but the acceptor may already have
+    // promised the higher one, so neither is the better guess.
+    let offered = sample(
+        choice_rng,
+        vec![ballot(0, 1), ballot(0, 2), ballot(1, 0)],
+        2,
+    );
+    let (lower, higher) = (Some(offered[0]), Some(offered[1]));
+    let run = RunBuilder::new(3, 1).random_walk(rng, &ALL_ELECTIONS);
     let id = AcceptorId(rng.below(3) as u8);
-    let (promised, accepted) = run.acceptor_state(id);
-    if promised > asked && promised != higher {
+    let acceptor = run.acceptor(id);
+    if acceptor.ballot_num > lower && acceptor.ballot_num != higher {
         return None;
     }
-    let mut coming = requests_in_flight_to(&run, id, asked);
+    let mut requests = requests_in_flight_to(&run, id, lower);
     if rng.below(2) == 0 {
-        coming.reverse();
+        requests.reverse();
     }
-    let coming = sample(rng, coming, 2);
-    let mut ballots = coming.iter().map(|envelope| envelope.message.ballot());
-    if !ballots.any(|ballot| ballot == asked) {
+    let requests = sample(rng, requests, 2);
+    if requests
+        .iter()
+        .all(|request| request.message.ballot() != lower)
+    {
         return None;
     }
-    let choices = acceptor_state_choices(rng, &offered, accepted, &coming)?;
-    let mut names = Vec::new();
-    let mut reactions = Vec::new();
+    let choices = acceptor_state_choices(rng, &offered, &acceptor.accepted, &requests)?;
+    let messages = requests.iter().map(|request| request.message.to_string());
+    let messages = messages.collect::<Vec<_>>().join(" and then ");
+    let mut explanations = Vec::new();
     let mut after = run.clone();
-    for envelope in &coming {
-        let message = &envelope.message;
-        names.push(format!("{} {message}", lamport_name(message.kind())));
-        reactions.push(explain_acceptor_step(&after, envelope));
-        after.deliver_with_reply(envelope);
+    for request in &requests {
+        explanations.push(explain_acceptor_step(&after, id, request));
+        after.deliver_with_reply(request);
     }
     Some(Draft {
-        lines: vec![format!("{id}  {}", acceptor_state_text(&run, id))],
+        lines: vec![acceptor_line(&run, id)],
         visible_processes: vec![id.into()],
         visible_messages: None,
-        text: format!(
-            "{id} gets {}. What does its box say then?",
-            names.join(", and then ")
-        ),
+        text: format!("{id} receives {messages}. What is its state afterward?"),
         choices,
         solve: Box::new(move |run| {
-            for envelope in &coming {
-                run.deliver_with_reply(envelope);
+            for request in &requests {
+                run.deliver_with_reply(request);
             }
             acceptor_state_text(run, id)
         }),
-        explanation: reactions.join(". ") + ".",
+        explanation: explanations.join(" "),
         run,
     })
 }
 
-/// What these acceptors report of a slot, as far as it counts.
-fn describe_highest_pvalue(run: &RunBuilder, who: &[AcceptorId], slot: Slot) -> String {
-    let mut reports = BTreeSet::<&PValue>::new();
-    for id in who {
-        reports.extend(run.acceptor_state(*id).1);
-    }
-    reports.retain(|pvalue| pvalue.slot == slot);
-    match reports.last() {
-        Some(PValue {
-            ballot, command, ..
-        }) => {
-            format!("the highest ballot reported is {ballot}, with {command}")
-        }
-        None => "nobody reports anything".to_owned(),
-    }
+/// Returns the `p1a` and `p2a` messages in flight to `id` with a ballot of at most `max_ballot`.
+fn requests_in_flight_to(
+    run: &RunBuilder,
+    id: AcceptorId,
+    max_ballot: Option<Ballot>,
+) -> Vec<Envelope> {
+    let mut requests = run.requests_in_flight();
+    requests.retain(|request| request.to == id.into() && request.message.ballot() <= max_ballot);
+    requests
 }
 
-/// So many acceptors answer. Half of the time those come last that have nothing to report.
-fn pick_responders(rng: &mut Rng, run: &RunBuilder, count: usize) -> Vec<AcceptorId> {
-    let mut all: Vec<AcceptorId> = run.setup.cluster.acceptors().collect();
-    let is_silent = |id: &AcceptorId| run.acceptor_state(*id).1.is_empty();
-    if rng.below(2) == 0 {
-        while all.len() > count
-            && let Some(silent) = all.iter().position(is_silent)
-        {
-            all.remove(silent);
-        }
-    }
-    sample(rng, all, count)
-}
-
-/// What a leader may have to propose, in one slot or in two.
-fn proposal_choices(offers: &mut Rng, slots: u32) -> Option<Vec<String>> {
-    if slots == 1 {
-        return Some(to_strings(&["A", "B", "C", "nothing yet"]));
-    }
-    // In each one of them somebody has reported something.
-    let second = offers.pick(&["D", "E"])?;
-    let pairs = [("A", *second), ("A", "F"), ("B", *second), ("C", *second)];
-    Some(
-        pairs
-            .map(|(first, second)| format!("{first}, {second}"))
-            .to_vec(),
-    )
-}
-
-/// A leader has these promises: what must it propose?
-pub(super) fn leader_proposal_question(
+/// Returns each of `ballots` combined with two `accepted` sets: the current one and a plausible
+/// alternative.
+fn acceptor_state_choices(
     rng: &mut Rng,
-    offers: &mut Rng,
-    aim: Option<Misconception>,
-) -> Option<Draft> {
-    let (acceptors, slots) = match aim {
-        Some(mistake) => mistake.min_acceptors_and_slots(),
-        None => *offers.pick(&[(3, 1), (5, 1), (3, 2)])?,
-    };
-    let mut run = RunBuilder::new(acceptors, slots)?.random_walk(rng, &EARLIER_ELECTIONS);
-    let needed = usize::from(acceptors) / 2 + 1;
-    let is_enough = slots > 1 || rng.below(3) > 0;
-    let count = if is_enough { needed } else { needed - 1 };
-    let who = pick_responders(rng, &run, count);
-    let promises = run.collect_promises(&who)?;
-    let report = |slot| describe_highest_pvalue(&run, &who, Slot(slot));
-    let fact = match slots {
-        _ if !is_enough => format!("{NEW_LEADER} needs {needed} promises, and has {count}."),
-        1 => sentence(&report(1)),
-        _ => format!("Slot 1: {}. Slot 2: {}.", report(1), report(2)),
-    };
-    let asks = match slots {
-        1 => "Its client wants C. What must it propose now?",
-        _ => "It wants C in slot 1 and F in slot 2. What must it propose now, slot by slot?",
-    };
-    let mut lines = Vec::new();
-    for id in run.setup.cluster.acceptors() {
-        let says = if who.contains(&id) {
-            acceptor_state_text(&run, id)
-        } else {
-            "doesn't answer".to_owned()
-        };
-        lines.push(format!("{id}  {says}"));
+    ballots: &[Ballot],
+    accepted: &SharedSet<PValue>,
+    requests: &[Envelope],
+) -> Option<Vec<String>> {
+    let mut alternative = accepted.clone();
+    for request in requests {
+        if let Message::P2a { pvalue } = request.message {
+            alternative.insert(pvalue);
+        }
     }
+    if alternative == *accepted {
+        // There is no p2a to accept, so the alternative invents a vote or forgets the votes.
+        alternative = if accepted.is_empty() {
+            SharedSet::from([*rng.pick(&DISTRACTOR_PVALUES)?])
+        } else {
+            SharedSet::new()
+        };
+    }
+    let mut choices = Vec::new();
+    for ballot in ballots {
+        choices.push(format_acceptor_state(Some(*ballot), accepted));
+        choices.push(format_acceptor_state(Some(*ballot), &alternative));
+    }
+    choices.sort();
+    Some(choices)
+}
+
+fn explain_acceptor_step(run: &RunBuilder, id: AcceptorId, request: &Envelope) -> String {
+    let ballot = ballot_num(request.message.ballot());
+    let promised = ballot_num(run.acceptor(id).ballot_num);
+    match (&request.message, run.compare_promise(request)) {
+        (message, Ordering::Greater) => {
+            let kind = message.kind();
+            format!("{id} rejects the {kind}, since ballot {ballot} is below {promised}.")
+        }
+        (Message::P2a { pvalue }, _) => {
+            let command = pvalue.command;
+            format!("{id} accepts {command}, since ballot {ballot} is its ballot_num.")
+        }
+        _ => format!("{id} adopts the higher ballot {ballot} and keeps its accepted set."),
+    }
+}
+
+/// Asks which commands a leader must send in phase 2, given the promises that it has received.
+pub(super) fn leader_proposal(
+    rng: &mut Rng,
+    choice_rng: &mut Rng,
+    target: Option<Misconception>,
+) -> Option<Draft> {
+    let (acceptors, slots) = match target {
+        Some(target) => target.min_acceptors_and_slots(),
+        None => *choice_rng.pick(&[(3, 1), (5, 1), (3, 2)])?,
+    };
+    let mut run = RunBuilder::new(acceptors, slots).random_walk(rng, &EARLIER_ELECTIONS);
+    let has_quorum = slots > 1 || rng.below(3) > 0;
+    let count = run.majority() - usize::from(!has_quorum);
+    let responders = pick_responders(rng, &run, count);
+    let promises = run.collect_promises(&responders)?;
+    let line = |id: AcceptorId| {
+        if responders.contains(&id) {
+            acceptor_line(&run, id)
+        } else {
+            format!("{id}  (no reply)")
+        }
+    };
+    let question = match slots {
+        1 => "Its own proposal is C. Which command must it send in p2a?",
+        _ => "Its own proposals for slots 1 and 2 are C and F. Which commands must it send in p2a?",
+    };
     Some(Draft {
-        lines,
-        // A picture wouldn't say who doesn't answer.
+        lines: run.acceptor_ids().into_iter().map(line).collect(),
+        // A drawing wouldn't show which acceptors haven't replied.
         visible_processes: Vec::new(),
         visible_messages: None,
-        text: format!(
-            "{NEW_LEADER} sent prepare (p1a) to all. Who answered has promised (p1b). {asks}"
-        ),
-        choices: proposal_choices(offers, slots)?,
+        text: format!("{NEW_LEADER} has received a p1b from each acceptor shown. {question}"),
+        choices: proposal_choices(choice_rng, slots)?,
         solve: Box::new(move |run| {
             for promise in &promises {
                 run.apply(Action::Deliver(promise.clone()));
             }
             let proposed = run.proposed(NEW_LEADER);
             if proposed.is_empty() {
-                return "nothing yet".to_owned();
+                return NO_QUORUM_YET.to_owned();
             }
             let commands: Vec<_> = proposed.values().map(ToString::to_string).collect();
             commands.join(", ")
         }),
-        explanation: fact,
+        explanation: explain_leader_proposal(&run, &responders, slots),
         run,
     })
 }
 
-/// What is chosen, in words.
-pub(super) fn chosen_text(run: &RunBuilder) -> String {
-    let chosen = run.chosen();
-    if chosen.is_empty() {
-        return "nothing".to_owned();
-    }
-    join_with_and(chosen)
-}
-
-/// The ballot and the command with the most accepts, and whose they are.
-pub(super) fn most_voted(run: &RunBuilder) -> Option<((Ballot, CommandId), Vec<AcceptorId>)> {
-    let mut votes = BTreeMap::<_, Vec<_>>::new();
-    for id in run.setup.cluster.acceptors() {
-        for pvalue in run.acceptor_state(id).1 {
-            votes
-                .entry((pvalue.ballot, pvalue.command))
-                .or_default()
-                .push(id);
+/// Picks `count` acceptors. Half of the time, it prefers those that have a pvalue to report.
+fn pick_responders(rng: &mut Rng, run: &RunBuilder, count: usize) -> Vec<AcceptorId> {
+    let mut candidates = run.acceptor_ids();
+    let has_no_votes = |id: &AcceptorId| run.acceptor(*id).accepted.is_empty();
+    if rng.below(2) == 0 {
+        while candidates.len() > count
+            && let Some(index) = candidates.iter().position(has_no_votes)
+        {
+            candidates.remove(index);
         }
     }
-    votes.into_iter().max_by_key(|(_, who)| who.len())
+    sample(rng, candidates, count)
 }
 
-/// The most accepts that one ballot has, in a sentence: who `accepted` there, or would have.
-pub(super) fn describe_most_voted(run: &RunBuilder, accepted: &str) -> String {
-    let needed = usize::from(run.setup.cluster.acceptors) / 2 + 1;
-    match most_voted(run) {
-        Some(((ballot, command), who)) if who.len() >= needed => {
-            format!(
-                "{} {accepted} {command} in one ballot, {ballot}.",
-                join_with_and(who)
-            )
-        }
-        Some((_, who)) => {
-            format!(
-                "No ballot has {needed} accepts. The most that one has is {}.",
-                who.len()
-            )
-        }
-        None => "Nobody has accepted anything.".to_owned(),
+fn proposal_choices(choice_rng: &mut Rng, slots: u32) -> Option<Vec<String>> {
+    if slots == 1 {
+        return Some(to_strings(&["A", "B", "C", NO_QUORUM_YET]));
     }
+    // Every pair includes at least one command that is not the leader's own.
+    let reported = *choice_rng.pick(&["D", "E"])?;
+    let pairs = [
+        ("A", reported),
+        ("A", "F"),
+        ("B", reported),
+        ("C", reported),
+    ];
+    let choices = pairs.map(|(first, second)| format!("{first}, {second}"));
+    Some(choices.to_vec())
 }
 
-/// What is chosen?
-pub(super) fn chosen_value_question(rng: &mut Rng) -> Option<Draft> {
-    let run = RunBuilder::new(*rng.pick(&[3, 3, 5])?, 1)?.random_walk(rng, &ALL_ELECTIONS);
-    let fact = describe_most_voted(&run, "accepted");
-    let text = "What is chosen?".to_owned();
+fn explain_leader_proposal(run: &RunBuilder, responders: &[AcceptorId], slots: u32) -> String {
+    let (majority, count) = (run.majority(), responders.len());
+    if count < majority {
+        return format!("{NEW_LEADER} needs {majority} promises and has only {count}.");
+    }
+    let explain_slot = |slot| {
+        let reported = responders.iter().flat_map(|id| &run.acceptor(*id).accepted);
+        match reported.filter(|pvalue| pvalue.slot == Slot(slot)).max() {
+            Some(pmax) => format!("For slot {slot}, the highest pvalue reported is {pmax:#}."),
+            None => format!("For slot {slot}, no pvalue is reported."),
+        }
+    };
+    (1..=slots).map(explain_slot).collect::<Vec<_>>().join(" ")
+}
+
+/// Asks which command is chosen.
+pub(super) fn chosen_command(rng: &mut Rng) -> Option<Draft> {
+    let run = RunBuilder::new(*rng.pick(&[3, 3, 5])?, 1).random_walk(rng, &ALL_ELECTIONS);
+    let explanation = describe_most_voted(&run, "accepted");
+    let (text, choices) = ("Which command is chosen?", to_strings(&CHOSEN_CHOICES));
+    let solve = |run: &mut RunBuilder| chosen_text(run);
     Some(draft_showing_acceptors(
         run,
         text,
-        to_strings(&CHOSEN_CHOICES),
-        fact,
-        |run| chosen_text(run),
+        choices,
+        explanation,
+        solve,
     ))
 }
 
-/// Whether a value is chosen once this message has arrived, that wasn't before.
-fn completes_quorum(run: &RunBuilder, envelope: &Envelope) -> bool {
-    let mut after = run.clone();
-    after.deliver_with_reply(envelope);
-    !after.chosen().is_subset(&run.chosen())
+/// Asks which `p2a` would complete a quorum.
+pub(super) fn deciding_message(rng: &mut Rng) -> Option<Draft> {
+    let run = RunBuilder::new(5, 1).random_walk(rng, &ALL_ELECTIONS);
+    let (pvalue, voters) = run.most_voted()?;
+    if voters.len() + 1 != run.majority() {
+        return None;
+    }
+    // All choices are from the ballot that lacks one vote; an odd one out would be easy to guess.
+    let mut requests = run.in_flight(MessageKind::P2a);
+    requests.retain(|request| request.message.ballot() == Some(pvalue.ballot));
+    let mut requests = sample(rng, requests, 3);
+    requests.sort_by_key(describe_message);
+    let deciding = quorum_completing_messages(&run, &requests);
+    if deciding.len() > 1 || !run.chosen().is_empty() {
+        return None;
+    }
+    let explanation = match deciding.first() {
+        Some(request) => {
+            let mut after = run.clone();
+            after.deliver_with_reply(request);
+            describe_most_voted(&after, "would then have accepted")
+        }
+        None => "Each one is rejected: its acceptor has promised a higher ballot.".to_owned(),
+    };
+    let correct = deciding.first().cloned();
+    let mut choices: Vec<String> = requests.iter().map(describe_message).collect();
+    choices.push(NO_MESSAGE.to_owned());
+    let solve = move |run: &mut RunBuilder| {
+        let mut deciding = quorum_completing_messages(run, &requests);
+        // If a misconception makes several choices look correct, assume a wrong one is picked.
+        if deciding.len() > 1 {
+            deciding.retain(|request| Some(request) != correct.as_ref());
+        }
+        deciding
+            .first()
+            .map_or(NO_MESSAGE.to_owned(), describe_message)
+    };
+    let text = "Which of these messages, if delivered next, causes a command to be chosen?";
+    Some(Draft {
+        visible_messages: Some(MessageKind::P2a),
+        ..draft_showing_acceptors(run, text, choices, explanation, solve)
+    })
 }
 
-/// Which of these messages make a value chosen, if they arrive next.
-fn quorum_completing_messages(run: &RunBuilder, coming: &[Envelope]) -> Vec<Envelope> {
-    let mut deciding = coming.to_vec();
-    deciding.retain(|envelope| completes_quorum(run, envelope));
-    deciding
+/// Returns those of `requests` that would cause a new command to be chosen if delivered next.
+fn quorum_completing_messages(run: &RunBuilder, requests: &[Envelope]) -> Vec<Envelope> {
+    let completes_quorum = |request: &&Envelope| {
+        let mut after = run.clone();
+        after.deliver_with_reply(request);
+        !after.chosen().is_subset(&run.chosen())
+    };
+    requests.iter().filter(completes_quorum).cloned().collect()
 }
 
-/// `p2a(0.1, 1, B) to A0`
 fn describe_message(envelope: &Envelope) -> String {
     format!("{} to {}", envelope.message, envelope.to)
 }
 
-/// Which message makes a value chosen?
-pub(super) fn deciding_message_question(rng: &mut Rng) -> Option<Draft> {
-    let run = RunBuilder::new(5, 1)?.random_walk(rng, &ALL_ELECTIONS);
-    // All are in one ballot, which needs one more accept. One that stood alone would be a good guess.
-    let ((ballot, _), accepted) = most_voted(&run)?;
-    if accepted.len() != 2 {
-        return None;
-    }
-    let mut coming = run.in_flight(MessageKind::P2a);
-    coming.retain(|envelope| envelope.message.ballot() == Some(ballot));
-    let coming = coming.into_iter().cloned().collect();
-    let mut coming: Vec<Envelope> = sample(rng, coming, 3);
-    coming.sort_by_key(describe_message);
-    let deciding = quorum_completing_messages(&run, &coming);
-    if deciding.len() > 1 || !run.chosen().is_empty() {
-        return None;
-    }
-    let fact = match deciding.first() {
-        Some(envelope) => {
-            let mut after = run.clone();
-            after.deliver_with_reply(envelope);
-            describe_most_voted(&after, "would then have accepted")
-        }
-        None => "Each of them is refused: its acceptor has promised a higher ballot.".to_owned(),
-    };
-    let right = deciding.first().map(describe_message);
-    let text = "Which of these messages (p2a, accept) makes a value chosen, if it arrives next?";
-    let mut choices: Vec<String> = coming.iter().map(describe_message).collect();
-    choices.push("none of them".to_owned());
-    let answer = move |run: &mut RunBuilder| {
-        let mut found: Vec<String> = self::quorum_completing_messages(run, &coming)
-            .iter()
-            .map(describe_message)
-            .collect();
-        // Whoever would take a wrong one, too, takes that one.
-        if found.len() > 1 {
-            found.retain(|message| Some(message) != right.as_ref());
-        }
-        match found.into_iter().next() {
-            Some(message) => message,
-            None => "none of them".to_owned(),
-        }
-    };
-    let mut draft = draft_showing_acceptors(run, text.to_owned(), choices, fact, answer);
-    draft.visible_messages = Some(MessageKind::P2a);
-    Some(draft)
-}
-
-/// What can a new leader still propose?
-pub(super) fn possible_proposals_question(rng: &mut Rng, offers: &mut Rng) -> Option<Draft> {
-    let run = RunBuilder::new(3, 1)?.random_walk(rng, &EARLIER_ELECTIONS);
+/// Asks which commands a new leader might send, depending on which quorum replies.
+pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
+    let run = RunBuilder::new(3, 1).random_walk(rng, &EARLIER_ELECTIONS);
     let proposals = run.proposals_by_quorum();
-    let mut ways = Vec::new();
-    for (who, command) in &proposals {
-        ways.push(format!(
-            "Promises by {} lead to {command}.",
-            join_with_and(who)
-        ));
-    }
-    let mut fact = ways.join(" ");
     let commands: BTreeSet<_> = proposals.values().collect();
-    if let [command] = Vec::from_iter(commands)[..] {
-        fact = format!("Promises by any two acceptors lead to {command}.");
-    }
-    let text = "Now all leaders crash, and all messages are lost. A new leader, whose client wants C, gets promises \
-        from any two acceptors. What can it propose?";
-    let all = to_strings(&["A", "A or B", "A or C", "B", "B or C"]);
-    let choices = sample(offers, all, 4);
+    let explanation = if let [command] = Vec::from_iter(commands)[..] {
+        format!("Every quorum leads to {command}.")
+    } else {
+        let sentences = proposals.iter().map(|(quorum, command)| {
+            format!("Promises from {} lead to {command}.", join_with_and(quorum))
+        });
+        sentences.collect::<Vec<_>>().join(" ")
+    };
+    let text = "All leaders crash and all messages are lost. A new leader, whose own proposal is C, \
+                gets promises from some two acceptors. Which commands might it send in p2a?";
+    let choices = to_strings(&["A", "A or B", "A or C", "B", "B or C"]);
+    let choices = sample(choice_rng, choices, 4);
+    let solve = |run: &mut RunBuilder| {
+        let commands: BTreeSet<_> = run.proposals_by_quorum().into_values().collect();
+        join_with_or(commands)
+    };
     Some(draft_showing_acceptors(
         run,
-        text.to_owned(),
+        text,
         choices,
-        fact,
-        |run| {
-            let proposals: BTreeSet<_> = run.proposals_by_quorum().into_values().collect();
-            join_with_or(proposals)
-        },
+        explanation,
+        solve,
     ))
 }
 
-/// If this acceptor loses its disk: who can then lead a new leader to another value, and to which?
+/// Asks which acceptors would endanger the chosen command by losing their stable storage.
+pub(super) fn disk_loss(rng: &mut Rng) -> Option<Draft> {
+    let run = RunBuilder::new(3, 1).random_walk(rng, &EARLIER_ELECTIONS);
+    let chosen = run.chosen().pop_first()?;
+    let mut sentences = Vec::new();
+    for id in run.acceptor_ids() {
+        if let Some((quorum, command)) = conflict_after_disk_loss(&run, id, chosen) {
+            let quorum = join_with_and(quorum);
+            sentences.push(format!(
+                "Without {id}'s disk, promises from {quorum} lead to {command}."
+            ));
+        }
+    }
+    if sentences.is_empty() {
+        sentences.push(format!(
+            "Whichever disk is lost, the highest pvalue in every quorum still has {chosen}."
+        ));
+    }
+    let text = "A command is chosen. Then all messages are lost, and one acceptor restarts with an \
+                empty disk. Losing whose disk could make a new leader, whose own proposal is C, \
+                send a different command?";
+    let choices = to_strings(&["A0's or A1's", "A0's or A2's", "A1's or A2's", NO_DISK]);
+    let solve = move |run: &mut RunBuilder| {
+        let mut critical = run.acceptor_ids();
+        critical.retain(|id| conflict_after_disk_loss(run, *id, chosen).is_some());
+        if critical.is_empty() {
+            return NO_DISK.to_owned();
+        }
+        join_with_or(critical.iter().map(|id| format!("{id}'s")))
+    };
+    Some(draft_showing_acceptors(
+        run,
+        text,
+        choices,
+        sentences.join(" "),
+        solve,
+    ))
+}
+
+/// Returns a quorum that leads the new leader to a command other than `chosen` once `id` has lost
+/// its disk, together with that command.
 fn conflict_after_disk_loss(
     run: &RunBuilder,
     id: AcceptorId,
     chosen: CommandId,
 ) -> Option<(Vec<AcceptorId>, CommandId)> {
-    let next = run.clone().lose_disk(id).proposals_by_quorum();
-    next.into_iter().find(|(_, command)| *command != chosen)
-}
-
-/// Whose disk may not be lost?
-pub(super) fn disk_loss_question(rng: &mut Rng) -> Option<Draft> {
-    let run = RunBuilder::new(3, 1)?.random_walk(rng, &EARLIER_ELECTIONS);
-    let value = run.chosen().pop_first()?;
-    let mut harms = Vec::new();
-    for id in run.setup.cluster.acceptors() {
-        if let Some((who, command)) = conflict_after_disk_loss(&run, id, value) {
-            let who = join_with_and(who);
-            harms.push(format!(
-                "Without {id}'s disk, promises by {who} lead to {command}."
-            ));
-        }
-    }
-    if harms.is_empty() {
-        harms.push(format!(
-            "Whoever loses its disk: any two acceptors still report {value} in the highest ballot."
-        ));
-    }
-    let fact = harms.join(" ");
-    let text = "One value is chosen. Now all messages are lost, and one acceptor loses its disk: it comes back as if new. Whose \
-        disk must it be, so that a new leader, whose client wants C, can propose another value?";
-    let choices = to_strings(&["A0's or A1's", "A0's or A2's", "A1's or A2's", "nobody's"]);
-    Some(draft_showing_acceptors(
-        run,
-        text.to_owned(),
-        choices,
-        fact,
-        move |run| {
-            let mut disks = Vec::new();
-            for id in run.setup.cluster.acceptors() {
-                if conflict_after_disk_loss(run, id, value).is_some() {
-                    disks.push(format!("{id}'s"));
-                }
-            }
-            if disks.is_empty() {
-                return "nobody's".to_owned();
-            }
-            join_with_or(disks)
-        },
-    ))
+    let proposals = run.clone().lose_disk(id).proposals_by_quorum();
+    proposals
+        .into_iter()
+        .find(|(_, command)| *command != chosen)
 }

@@ -1,4 +1,6 @@
-//! Questions about messages that arrive one after the other.
+//! Generators of questions that show a sequence of events.
+
+use std::ops::Range;
 
 use crate::narration::join_with_and;
 use crate::protocol::{CommandId, Message, MessageKind, PValue, ProcessId, SharedSet};
@@ -6,45 +8,92 @@ use crate::sim::Envelope;
 use crate::sim::format::ballot_num;
 use crate::sim::rng::Rng;
 
-use super::Misconception;
-use super::kinds::Draft;
-use super::run_builder::{Delivery, RunBuilder};
-use super::state_questions::{
-    ALL_ELECTIONS, CHOSEN_CHOICES, chosen_text, describe_most_voted, lamport_name, most_voted,
-    sample, to_strings,
+use super::draft::{
+    CHOSEN_CHOICES, Draft, NONE, chosen_text, describe_most_voted, sample, to_strings,
 };
+use super::misconception::Misconception;
+use super::run_builder::{ALL_ELECTIONS, Delivery, RunBuilder};
 
-/// Why the leader of what is chosen proposed it, if its own client wants something else.
-fn explain_adopted_proposal(run: &RunBuilder) -> String {
-    if run.chosen().is_empty() {
-        return String::new();
+const OWN_PROPOSALS: &str = "L0's own proposal is A, L1's is B and L2's is C.";
+
+/// Acceptable numbers of lines in a trace.
+const TRACE_LENGTHS: Range<usize> = 4..10;
+
+/// Indices of the log lines that may be offered as choices. Earlier lines are rarely invalid, and
+/// the log ends after the last of these.
+const CANDIDATE_LINES: Range<usize> = 4..10;
+
+/// The misconceptions whose effects are visible in a log.
+const LOGGED_MISCONCEPTIONS: [Misconception; 6] = [
+    Misconception::PreferOwnProposal,
+    Misconception::PreferLowestBallot,
+    Misconception::OnePromiseSuffices,
+    Misconception::PromiseLowerBallot,
+    Misconception::AcceptLowerBallot,
+    Misconception::PromiseForgetsVotes,
+];
+
+/// Asks which command is chosen after a sequence of deliveries.
+pub(super) fn trace_outcome(rng: &mut Rng) -> Option<Draft> {
+    let start = RunBuilder::new(3, 1);
+    let deliveries = start.clone().random_walk(rng, &ALL_ELECTIONS).deliveries();
+    // Consecutive deliveries of the same broadcast share a line.
+    let mut groups: Vec<Vec<Delivery>> = deliveries
+        .chunk_by(|a, b| (a.kind, a.ballot) == (b.kind, b.ballot))
+        .map(<[Delivery]>::to_vec)
+        .collect();
+    for group in &mut groups {
+        group.sort_unstable();
     }
-    let Some(((ballot, command), _)) = most_voted(run) else {
-        return String::new();
-    };
-    let leader = ballot.leader;
-    let own = CommandId(leader.0.into());
-    if command == own {
-        return String::new();
+    if !TRACE_LENGTHS.contains(&groups.len()) || !is_order_independent(&start, &groups) {
+        return None;
     }
-    format!(" {leader} had to propose {command}, not {own}: a promise reported it.")
+    let mut lines = Vec::new();
+    for (group, number) in groups.iter().zip(1..) {
+        let Delivery { kind, ballot, .. } = group[0];
+        let acceptors = join_with_and(group.iter().map(|delivery| delivery.to));
+        lines.push(format!(
+            "{number}  {kind} of ballot {ballot} reaches {acceptors}"
+        ));
+    }
+    let deliveries = groups.concat();
+    let mut end = start.clone();
+    end.deliver_all(&deliveries);
+    let mut explanation = vec![describe_most_voted(&end, "accepted")];
+    explanation.extend(explain_adopted_proposal(&end));
+    Some(Draft {
+        run: start,
+        lines,
+        visible_processes: Vec::new(),
+        visible_messages: None,
+        text: format!(
+            "{OWN_PROPOSALS} These messages arrive in order, each followed by its reply. All \
+             others are lost. Which command is chosen in the end?"
+        ),
+        choices: to_strings(&CHOSEN_CHOICES),
+        solve: Box::new(move |run| {
+            run.deliver_all(&deliveries);
+            chosen_text(run)
+        }),
+        explanation: explanation.join(" "),
+    })
 }
 
-/// Whether the acceptors of each line can get its message in any order, and nobody notices.
-fn is_order_independent(start: &RunBuilder, lines: &[Vec<Delivery>]) -> bool {
+/// Returns `true` if the order of deliveries within each group makes no difference.
+fn is_order_independent(start: &RunBuilder, groups: &[Vec<Delivery>]) -> bool {
     let mut run = start.clone();
-    for line in lines {
-        let mut order = line.clone();
+    for group in groups {
         let mut after = run.clone();
-        after.deliver_all(line);
-        // Two turns for each acceptor are all orders of up to three.
-        for _ in 0..line.len() {
+        after.deliver_all(group);
+        // Rotations and their reversals cover every permutation of up to three deliveries.
+        let mut order = group.clone();
+        for _ in 0..group.len() {
             order.rotate_left(1);
             for _ in 0..2 {
                 order.reverse();
-                let mut other = run.clone();
-                other.deliver_all(&order);
-                if !after.is_equivalent_to(&other) {
+                let mut reordered = run.clone();
+                reordered.deliver_all(&order);
+                if !after.is_equivalent_to(&reordered) {
                     return false;
                 }
             }
@@ -54,101 +103,117 @@ fn is_order_independent(start: &RunBuilder, lines: &[Vec<Delivery>]) -> bool {
     true
 }
 
-/// These messages arrive: what is chosen in the end?
-pub(super) fn trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
-    let start = RunBuilder::new(3, 1)?;
-    let arrivals = start.clone().random_walk(rng, &ALL_ELECTIONS).deliveries();
-    let mut lines: Vec<Vec<Delivery>> = Vec::new();
-    for arrival in arrivals {
-        match lines.last_mut() {
-            Some(line) if line[0].kind == arrival.kind && line[0].ballot == arrival.ballot => {
-                line.push(arrival);
-            }
-            _ => lines.push(vec![arrival]),
-        }
-    }
-    for line in &mut lines {
-        line.sort_unstable();
-    }
-    if !(4..10).contains(&lines.len()) || !is_order_independent(&start, &lines) {
+/// Explains why the chosen command is not its leader's own proposal, if it isn't.
+fn explain_adopted_proposal(run: &RunBuilder) -> Option<String> {
+    let (
+        PValue {
+            ballot, command, ..
+        },
+        _,
+    ) = run.most_voted()?;
+    let leader = ballot.leader;
+    let own = CommandId(leader.0.into());
+    if run.chosen().is_empty() || command == own {
         return None;
     }
-    let mut text_lines = Vec::new();
-    for (line, number) in lines.iter().zip(1..) {
-        let Delivery { kind, ballot, .. } = line[0];
-        let acceptors = join_with_and(line.iter().map(|arrival| arrival.to));
-        text_lines.push(format!(
-            "{number}  {} {kind}({ballot}) reaches {acceptors}",
-            lamport_name(kind)
-        ));
+    Some(format!(
+        "{leader} had to send {command} instead of {own}, because a p1b reported it."
+    ))
+}
+
+/// Asks for the first line of a log that violates the protocol.
+pub(super) fn invalid_log_line(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
+    let start = RunBuilder::new(3, 1);
+    let misconception = *rng.pick(&LOGGED_MISCONCEPTIONS)?;
+    let mut log = random_log(rng, start.clone().with_misconception(misconception));
+    if log.len() < CANDIDATE_LINES.end {
+        return None;
     }
-    let arrivals = lines.concat();
+    log.truncate(CANDIDATE_LINES.end);
     let mut end = start.clone();
-    end.deliver_all(&arrivals);
+    let explanation = match first_invalid_line(&mut end, &log) {
+        Some(index) => format!(
+            "Line {}: {}.",
+            index + 1,
+            explain_invalid_line(&end, &log[index])?
+        ),
+        None => "Every line follows the protocol.".to_owned(),
+    };
+    let offered = sample(choice_rng, CANDIDATE_LINES.collect(), 3);
+    let mut choices: Vec<_> = offered.into_iter().map(line_label).collect();
+    choices.push(NONE.to_owned());
+    let lines = log.iter().filter_map(log_line).zip(1..);
+    let lines = lines.map(|(line, number)| format!("{number:>2}  {line}"));
     Some(Draft {
         run: start,
-        lines: text_lines,
-        // All are empty at first.
+        lines: lines.collect(),
         visible_processes: Vec::new(),
         visible_messages: None,
-        text: "L0 wants A, L1 wants B, L2 wants C. These messages arrive, in this order. Each answer arrives at once, and \
-            everything else is lost. What is chosen in the end?"
-            .to_owned(),
-        choices: to_strings(&CHOSEN_CHOICES),
-        solve: Box::new(move |run| {
-            run.deliver_all(&arrivals);
-            chosen_text(run)
+        text: format!("{OWN_PROPOSALS} Which is the first line that violates the protocol?"),
+        choices,
+        solve: Box::new(move |run| match first_invalid_line(run, &log) {
+            Some(index) => line_label(index),
+            None => NONE.to_owned(),
         }),
-        explanation: describe_most_voted(&end, "accepted") + &explain_adopted_proposal(&end),
+        explanation,
     })
 }
 
-/// `A in 0.0 and B in 0.1`
-fn describe_pvalues(accepted: &SharedSet<PValue>) -> String {
-    let mut all = Vec::new();
-    for PValue {
-        ballot, command, ..
-    } in accepted
-    {
-        all.push(format!("{command} in {ballot}"));
+/// Returns the messages that a random run from `start` would log.
+fn random_log(rng: &mut Rng, mut start: RunBuilder) -> Vec<Envelope> {
+    let actions = start.clone().random_walk(rng, &ALL_ELECTIONS).actions;
+    let mut log = Vec::new();
+    for action in actions {
+        log.extend(start.apply(action).unwrap_or_default());
     }
-    join_with_and(all)
+    log.retain(|sent| log_line(sent).is_some());
+    log
 }
 
-/// What a line of a log says: a leader proposes, or an acceptor promises or accepts. Nothing else is logged.
+/// Returns the log line for a promise, a vote or a `p2a` broadcast. Nothing else is logged.
 fn log_line(sent: &Envelope) -> Option<String> {
-    let Envelope { from, to, message } = sent;
-    match message {
+    let sender = sent.from;
+    match &sent.message {
         Message::P1b {
             ballot_num,
             accepted,
-            to,
-        } if *ballot_num == Some(*to) => {
-            let reports = if accepted.is_empty() {
-                "nothing".to_owned()
-            } else {
-                describe_pvalues(accepted)
-            };
-            Some(format!("{from} promises {to}, and reports {reports}"))
+            to: ballot,
+        } if *ballot_num == Some(*ballot) => {
+            let pvalues = describe_pvalues(accepted);
+            Some(format!(
+                "{sender} promises ballot {ballot} and reports {pvalues}"
+            ))
         }
-        // It's sent to all.
-        Message::P2a { pvalue } if to.index() == 0 => Some(format!(
-            "{from} proposes {} in {}",
-            pvalue.command, pvalue.ballot
-        )),
-        Message::P2b { ballot_num, to } if *ballot_num == Some(to.ballot) => {
-            Some(format!("{from} accepts {} in {}", to.command, to.ballot))
+        // One line stands for the whole broadcast.
+        Message::P2a { pvalue } if sent.to.index() == 0 => {
+            Some(format!("{sender} sends p2a for {pvalue:#}"))
         }
+        Message::P2b {
+            ballot_num,
+            to: pvalue,
+        } if *ballot_num == Some(pvalue.ballot) => Some(format!("{sender} accepts {pvalue:#}")),
         _ => None,
     }
 }
 
-/// Plays a log up to the first line that these processes wouldn't write, and says which one it is.
+fn describe_pvalues(pvalues: &SharedSet<PValue>) -> String {
+    if pvalues.is_empty() {
+        return "nothing".to_owned();
+    }
+    let pvalues: Vec<_> = pvalues.iter().map(|pvalue| format!("{pvalue:#}")).collect();
+    pvalues.join(", ")
+}
+
+fn line_label(index: usize) -> String {
+    format!("line {}", index + 1)
+}
+
+/// Replays `log` on `run`, and returns the index of the first line that `run` doesn't reproduce.
 fn first_invalid_line(run: &mut RunBuilder, log: &[Envelope]) -> Option<usize> {
     log.iter().position(|line| !replay_log_line(run, line))
 }
 
-/// Whether these processes write this line now.
+/// Delivers the request that `line` answers, if any, and returns `true` if `run` sent `line`.
 fn replay_log_line(run: &mut RunBuilder, line: &Envelope) -> bool {
     let (kind, ballot) = match &line.message {
         Message::P1b { to, .. } => (MessageKind::P1a, *to),
@@ -161,96 +226,28 @@ fn replay_log_line(run: &mut RunBuilder, line: &Envelope) -> bool {
     run.deliver(Delivery { kind, ballot, to }).as_ref() == Some(line)
 }
 
-fn line_label(line: usize) -> String {
-    format!("line {}", line + 1)
-}
-
-/// The lines that can be the first wrong one, from 0. Earlier ones seldom are.
-const CANDIDATE_LINES: std::ops::Range<usize> = 4..10;
-
-/// Which line of a log does Paxos not allow?
-pub(super) fn invalid_log_line_question(rng: &mut Rng, offers: &mut Rng) -> Option<Draft> {
-    use Misconception::{Forgets, LowerAccept, LowerPromise, Oldest, OnePromise, OwnValue};
-    let start = RunBuilder::new(3, 1)?;
-    let mistakes = [
-        OwnValue,
-        Oldest,
-        OnePromise,
-        LowerPromise,
-        LowerAccept,
-        Forgets,
-    ];
-    let mistake = *rng.pick(&mistakes)?;
-    let played = start
-        .clone()
-        .with_misconception(mistake)
-        .random_walk(rng, &ALL_ELECTIONS);
-    let mut again = start.clone().with_misconception(mistake);
-    let mut log = Vec::new();
-    for action in played.actions {
-        log.extend(again.apply(action).unwrap_or_default());
-    }
-    log.retain(|sent| log_line(sent).is_some());
-    let mut end = start.clone();
-    let wrong = first_invalid_line(&mut end, &log);
-    log.truncate(CANDIDATE_LINES.end);
-    if log.len() < CANDIDATE_LINES.end {
-        return None;
-    }
-    let mut fact = "Paxos allows each line.".to_owned();
-    if let Some(wrong) = wrong
-        && let Some(line) = log.get(wrong)
-    {
-        fact = format!("Line {}: {}.", wrong + 1, explain_invalid_line(&end, line));
-    }
-    let offered = sample(offers, CANDIDATE_LINES.collect(), 3);
-    let mut choices: Vec<_> = offered.into_iter().map(line_label).collect();
-    choices.push("none".to_owned());
-    let lines = log.iter().filter_map(log_line).zip(1..);
-    Some(Draft {
-        run: start,
-        lines: lines
-            .map(|(line, number)| format!("{number}  {line}"))
-            .collect(),
-        visible_processes: Vec::new(),
-        visible_messages: None,
-        text:
-            "L0's client wants A, L1's B, L2's C. Which is the first line that Paxos doesn't allow?"
-                .to_owned(),
-        choices,
-        solve: Box::new(move |run| match first_invalid_line(run, &log) {
-            Some(line) => line_label(line),
-            None => "none".to_owned(),
-        }),
-        explanation: fact,
-    })
-}
-
-/// Why no right process writes this line now.
-fn explain_invalid_line(run: &RunBuilder, line: &Envelope) -> String {
-    let who = line.from;
-    match who {
-        ProcessId::Leader(leader) => match run.proposed(leader).into_values().next() {
+/// Explains why a correct process would not have sent `line` at the end of `run`.
+fn explain_invalid_line(run: &RunBuilder, line: &Envelope) -> Option<String> {
+    match line.from {
+        ProcessId::Leader(id) => Some(match run.proposed(id).into_values().next() {
             Some(command) => {
-                format!(
-                    "the highest ballot that {who} hears of has {command}: it must propose that"
-                )
+                format!("{id} must send {command}, the command of the highest pvalue reported")
             }
-            None => format!("{who} has no majority of promises yet"),
-        },
+            None => format!("{id} doesn't have promises from a majority yet"),
+        }),
         ProcessId::Acceptor(id) => {
-            let (promised, accepted) = run.acceptor_state(id);
-            if promised > line.message.request_ballot() {
-                return format!(
-                    "{who} has promised {}, which is higher",
-                    ballot_num(promised)
-                );
+            let acceptor = run.acceptor(id);
+            if acceptor.ballot_num > line.message.request_ballot() {
+                let promised = ballot_num(acceptor.ballot_num);
+                return Some(format!(
+                    "{id} has already promised the higher ballot {promised}"
+                ));
             }
-            format!(
-                "{who} has accepted {}, and must report it",
-                describe_pvalues(accepted)
-            )
+            let pvalues = describe_pvalues(&acceptor.accepted);
+            Some(format!(
+                "{id} must report everything it has accepted: {pvalues}"
+            ))
         }
-        _ => String::new(),
+        _ => None,
     }
 }

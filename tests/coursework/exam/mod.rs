@@ -1,7 +1,7 @@
-//! Exam questions: each has one right answer, and it can't be guessed.
+//! The exam generator: each question has exactly one correct answer, which can't be guessed.
 
-mod guesser;
-mod played;
+mod guessability;
+mod screen;
 mod solver;
 
 use std::collections::BTreeMap;
@@ -12,18 +12,17 @@ use crate::common::binary::paxoscope;
 use paxoscope::coursework::exam::{Difficulty, ExamSheet, PracticeHistory, QuestionKind};
 use paxoscope::sim::rng::Rng;
 
-use solver::{Printed, solve};
+use solver::{PrintedQuestion, solve};
 
-/// The papers of the ordinary tests: 160 questions.
-static PAPERS: LazyLock<Vec<ExamSheet>> = LazyLock::new(|| {
+/// Twenty exams, shared by the quick tests.
+static SHEETS: LazyLock<Vec<ExamSheet>> = LazyLock::new(|| {
     (0..20)
-        .map(|word| ExamSheet::new(&word.to_string(), Difficulty::Any))
+        .map(|seed| ExamSheet::new(&seed.to_string(), Difficulty::Any))
         .collect()
 });
 
-/// The questions of a paper, read from its text.
-fn read(paper: &str) -> Vec<Printed> {
-    let questions = paper.split("```text\n").skip(1).map(|question| {
+fn parse_sheet(sheet: &str) -> Vec<PrintedQuestion> {
+    let questions = sheet.split("```text\n").skip(1).map(|question| {
         let (lines, rest) = question.split_once("\n```\n").unwrap();
         let mut paragraphs = rest.split("\n\n");
         let text = paragraphs.next().unwrap().to_owned();
@@ -32,7 +31,7 @@ fn read(paper: &str) -> Vec<Printed> {
             .unwrap()
             .lines()
             .map(|line| line.split_once(") ").unwrap().1.to_owned());
-        Printed {
+        PrintedQuestion {
             lines: lines.lines().map(str::to_owned).collect(),
             text,
             choices: choices.collect(),
@@ -41,8 +40,7 @@ fn read(paper: &str) -> Vec<Printed> {
     questions.collect()
 }
 
-/// The right answers, read from the key's text.
-fn read_key(key: &str) -> Vec<String> {
+fn parse_answer_key(key: &str) -> Vec<String> {
     let answers = key.split(". **").skip(1).map(|answer| {
         answer
             .split_once(") ")
@@ -55,55 +53,61 @@ fn read_key(key: &str) -> Vec<String> {
     answers.map(str::to_owned).collect()
 }
 
-/// Checks that each question of a paper has one right answer, and that it's the key's.
-fn check(paper: &ExamSheet) {
-    let (questions, key) = (read(&paper.to_markdown()), read_key(&paper.answer_key()));
+/// Asserts that the oracle finds exactly one answer to each question, and that the key has it.
+fn assert_fair(sheet: &ExamSheet) {
+    let (questions, key) = (
+        parse_sheet(&sheet.to_markdown()),
+        parse_answer_key(&sheet.answer_key()),
+    );
     assert_eq!((questions.len(), key.len()), (8, 8));
-    for (question, right) in questions.iter().zip(key) {
+    for (question, correct) in questions.iter().zip(key) {
         assert_eq!(
             question
                 .choices
                 .iter()
-                .filter(|choice| **choice == right)
+                .filter(|choice| **choice == correct)
                 .count(),
             1,
             "{question:#?}"
         );
-        assert_eq!(solve(question), [right].into(), "{question:#?}");
+        assert_eq!(solve(question), [correct].into(), "{question:#?}");
     }
 }
 
 #[test]
-fn each_question_has_one_right_answer() {
-    for paper in PAPERS.iter() {
-        check(paper);
+fn oracle_agrees_with_the_answer_key() {
+    for sheet in SHEETS.iter() {
+        assert_fair(sheet);
     }
 }
 
 #[test]
 #[ignore = "takes minutes"]
-fn each_of_5000_questions_has_one_right_answer() {
-    for word in 100..725 {
-        let level = [Difficulty::Any, Difficulty::Easy, Difficulty::Hard][word % 3];
-        check(&ExamSheet::new(&word.to_string(), level));
+fn oracle_agrees_with_the_answer_key_on_5000_questions() {
+    for seed in 100..725 {
+        let difficulty = [Difficulty::Any, Difficulty::Easy, Difficulty::Hard][seed % 3];
+        assert_fair(&ExamSheet::new(&seed.to_string(), difficulty));
     }
 }
 
 #[test]
-fn the_program_prints_a_paper_and_its_key() {
+fn exam_command_prints_the_sheet_and_its_answer_key() {
     let print = |arguments: &[&str]| paxoscope(Path::new("."), arguments).out;
-    let paper = ExamSheet::new("8", Difficulty::Hard);
-    assert_eq!(print(&["exam", "8", "--hard"]), paper.to_markdown());
+    let sheet = ExamSheet::new("8", Difficulty::Hard);
+    assert_eq!(print(&["exam", "8", "--hard"]), sheet.to_markdown());
     assert_eq!(
         print(&["exam", "8", "--hard", "--answer-key"]),
-        paper.answer_key()
+        sheet.answer_key()
     );
 }
 
 #[test]
-fn a_wrong_answer_is_noticed() {
-    let paper = ExamSheet::new("8", Difficulty::Any);
-    for (printed, question) in read(&paper.to_markdown()).iter().zip(&paper.questions) {
+fn oracle_rejects_every_wrong_choice() {
+    let sheet = ExamSheet::new("8", Difficulty::Any);
+    for (printed, question) in parse_sheet(&sheet.to_markdown())
+        .iter()
+        .zip(&sheet.questions)
+    {
         let found = solve(printed);
         for choice in &question.choices {
             assert_eq!(
@@ -115,76 +119,79 @@ fn a_wrong_answer_is_noticed() {
     }
 }
 
-/// How many of 100 questions the best guesser gets right, who has seen the first half of these papers with their keys.
-fn guessed_percent(papers: &[ExamSheet]) -> usize {
+/// Returns the percentage of the second half of `sheets` that can be guessed after studying the
+/// first half.
+fn guessed_percent(sheets: &[ExamSheet]) -> usize {
     let mut guessed = 0;
     for kind in 0..QuestionKind::ALL.len() {
-        let solved = |paper: &ExamSheet| {
-            let printed = read(&paper.to_markdown()).swap_remove(kind);
-            (printed, paper.questions[kind].correct_index())
+        let solved = |sheet: &ExamSheet| {
+            let printed = parse_sheet(&sheet.to_markdown()).swap_remove(kind);
+            (printed, sheet.questions[kind].correct_index())
         };
-        let questions: Vec<_> = papers.iter().map(solved).collect();
-        let (known, new) = questions.split_at(papers.len() / 2);
-        let right = guesser::guessed(known, new);
-        println!("{}: {right} of {}", QuestionKind::ALL[kind], new.len());
-        guessed += right;
+        let questions: Vec<_> = sheets.iter().map(solved).collect();
+        let (known, new) = questions.split_at(sheets.len() / 2);
+        let correct = guessability::best_guess_score(known, new);
+        println!("{}: {correct} of {}", QuestionKind::ALL[kind], new.len());
+        guessed += correct;
     }
-    200 * guessed / (papers.len() * QuestionKind::ALL.len())
+    200 * guessed / (sheets.len() * QuestionKind::ALL.len())
 }
 
 #[test]
 #[ignore = "takes minutes"]
-fn who_guesses_1000_papers_gets_at_most_3_of_8() {
-    let papers: Vec<_> = (0..1000)
-        .map(|word| ExamSheet::new(&word.to_string(), Difficulty::Any))
+fn guessing_from_the_wording_scores_at_most_3_of_8() {
+    let sheets: Vec<_> = (0..1000)
+        .map(|seed| ExamSheet::new(&seed.to_string(), Difficulty::Any))
         .collect();
-    assert!(guessed_percent(&papers) <= 37);
+    assert!(guessed_percent(&sheets) <= 37);
 }
 
 #[test]
-fn each_choice_is_right_sometimes() {
+fn every_frequent_choice_is_sometimes_correct() {
     let mut offered = BTreeMap::<_, [usize; 2]>::new();
-    for paper in PAPERS.iter() {
-        for question in &paper.questions {
+    for sheet in SHEETS.iter() {
+        for question in &sheet.questions {
             for choice in &question.choices {
-                let [right, all] = offered.entry((question.kind, &choice.text)).or_default();
-                *right += usize::from(choice.is_correct);
+                let [correct, all] = offered.entry((question.kind, &choice.text)).or_default();
+                *correct += usize::from(choice.is_correct);
                 *all += 1;
             }
         }
     }
-    for ((kind, text), [right, all]) in offered {
+    for ((kind, text), [correct, all]) in offered {
         assert!(
-            right > 0 || all < 20,
+            correct > 0 || all < 20,
             "{kind}: {text} was offered {all} times, and never right"
         );
     }
 }
 
-/// `A0's or A1's` needs two reasons, and so does `A or B`.
 #[test]
-fn a_reason_explains_the_whole_answer() {
-    for question in PAPERS.iter().flat_map(|paper| &paper.questions) {
-        let right = &question.choices[question.correct_index()].text;
-        if !matches!(question.kind, QuestionKind::Disk | QuestionKind::Follows)
-            || right == "nobody's"
+fn explanation_covers_each_part_of_a_compound_answer() {
+    for question in SHEETS.iter().flat_map(|sheet| &sheet.questions) {
+        let correct = &question.choices[question.correct_index()].text;
+        if !matches!(
+            question.kind,
+            QuestionKind::DiskLoss | QuestionKind::PossibleProposals
+        ) || correct == "nobody's"
         {
             continue;
         }
-        for part in right.split(" or ") {
+        for part in correct.split(" or ") {
             assert!(
                 question.explanation.contains(part),
-                "{right}: {}",
+                "{correct}: {}",
                 question.explanation
             );
         }
     }
 }
 
-/// How many questions somebody answers until they are ready, who knows so many of 100 answers, and guesses the others.
-fn questions_until_ready(seed: u64, known: usize, most: usize) -> Option<usize> {
+/// Returns the number of questions until a learner passes the mock exam, if they know `known`
+/// percent of the answers and guess the rest.
+fn questions_until_passing(seed: u64, known: usize, max_questions: usize) -> Option<usize> {
     let (mut practice, mut rng) = (PracticeHistory::new(seed), Rng::new(seed));
-    while !practice.has_passed_mock_exam() && practice.answer_count() < most {
+    while !practice.has_passed_mock_exam() && practice.answer_count() < max_questions {
         let question = practice.next_question();
         let choice = if rng.below(100) < known {
             question.correct_index()
@@ -199,13 +206,13 @@ fn questions_until_ready(seed: u64, known: usize, most: usize) -> Option<usize> 
 }
 
 #[test]
-fn who_knows_paxos_is_ready_after_one_evening_and_who_guesses_is_not() {
-    assert!(questions_until_ready(1, 100, 40).is_some());
-    assert_eq!(questions_until_ready(1, 0, 40), None);
+fn expert_passes_within_40_questions_and_guesser_does_not() {
+    assert!(questions_until_passing(1, 100, 40).is_some());
+    assert_eq!(questions_until_passing(1, 0, 40), None);
 }
 
 #[test]
-fn a_broken_rule_comes_back_until_it_was_kept_three_times() {
+fn revealed_misconception_takes_three_correct_answers_to_rule_out() {
     let mut practice = PracticeHistory::new(3);
     let question = practice.next_question();
     let wrong = question
@@ -213,29 +220,30 @@ fn a_broken_rule_comes_back_until_it_was_kept_three_times() {
         .iter()
         .position(|choice| !choice.misconceptions.is_empty())
         .unwrap();
-    let mistake = question.choices[wrong].misconceptions[0];
+    let misconception = question.choices[wrong].misconceptions[0];
     practice.record_answer(&question, wrong);
-    assert_eq!(practice.mastery(mistake), (3, 1));
-    let mut kept = 0;
-    while !practice.is_mastered(mistake) {
+    let mastery = practice.mastery(misconception);
+    assert_eq!((mastery.correct_needed, mastery.mistakes), (3, 1));
+    let mut correct_answers = 0;
+    while !practice.is_mastered(misconception) {
         let next = practice.next_question();
-        kept += u32::from(
+        correct_answers += u32::from(
             next.choices
                 .iter()
-                .any(|choice| choice.misconceptions.contains(&mistake)),
+                .any(|choice| choice.misconceptions.contains(&misconception)),
         );
         let before = practice.percent_mastered();
         practice.record_answer(&next, next.correct_index());
         assert!(
             practice.percent_mastered() > before,
-            "a right answer must be seen"
+            "a correct answer must increase the progress"
         );
     }
-    assert_eq!(kept, 3);
+    assert_eq!(correct_answers, 3);
 }
 
 #[test]
-fn what_is_saved_is_short_and_asks_the_same_question_again() {
+fn saved_history_is_small_and_resumes_with_the_same_question() {
     let mut practice = PracticeHistory::new(5);
     practice.record_answer(&practice.next_question(), 0);
     let saved = ron::to_string(&practice).unwrap();
@@ -245,13 +253,13 @@ fn what_is_saved_is_short_and_asks_the_same_question_again() {
 }
 
 #[test]
-fn a_word_gives_the_same_paper_on_each_machine() {
-    let paper = ExamSheet::new("8", Difficulty::Any);
-    let right: String = paper
+fn seed_determines_the_sheet() {
+    let sheet = ExamSheet::new("8", Difficulty::Any);
+    let correct: String = sheet
         .questions
         .iter()
         .map(|question| char::from(b'a' + question.correct_index() as u8))
         .collect();
-    // A change here is a change for whoever has printed papers: it needs another version.
-    assert_eq!(right, "bbbacdad");
+    // Changing this invalidates answer keys for printed exams, so it requires a new version.
+    assert_eq!(correct, "bbbacdad");
 }

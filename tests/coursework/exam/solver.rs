@@ -1,26 +1,26 @@
-//! Solves exam questions as a student does: from their text alone. It shares no code with what makes them, nor with the engine.
+//! An independent oracle that solves exam questions from their printed text. It shares no code with
+//! the generator or the simulator.
 //!
-//! A question is fair if a run leads to what it shows, and if the answer is the same in all such runs and in all kinds of Paxos: some
-//! acceptors accept only in the ballot that they promised last, others in a higher one, too; some leaders give up when they are
-//! refused.
+//! A question is fair if some run leads to what it shows, and its answer is the same in all such
+//! runs and in every textbook variant of Paxos.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A question as it stands on the paper.
 #[derive(Debug, Default)]
-pub(super) struct Printed {
+pub(super) struct PrintedQuestion {
     pub(super) lines: Vec<String>,
     pub(super) text: String,
     pub(super) choices: Vec<String>,
 }
 
-/// `1.0`. Before the first one it's `NONE`, printed `0`.
+/// A round and a leader, such as `1.0`.
 type Ballot = (i32, i32);
+/// The value before any ballot, printed as `0`.
 const NONE: Ballot = (-1, 0);
-/// The ballots of the leaders that came before the new one, as the paper's notes say.
+/// Every ballot that the leaders before the new one can use.
 const BALLOTS: [Ballot; 4] = [(0, 0), (0, 1), (0, 2), (1, 0)];
 
-/// What an acceptor accepted: slot, ballot, value.
+/// Pvalues as (slot, ballot, command).
 type Accepted = BTreeSet<(u32, Ballot, char)>;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -29,17 +29,19 @@ struct Acceptor {
     accepted: Accepted,
 }
 
-/// What different courses teach.
+/// The points on which textbook versions of Paxos differ.
 #[derive(Clone, Copy)]
-struct Paxos {
+struct Variant {
+    /// An acceptor accepts a ballot above the one it has promised.
     accepts_higher: bool,
+    /// A scout gives up after one rejection.
     gives_up: bool,
 }
 
-fn kinds_of_paxos() -> impl Iterator<Item = Paxos> {
+fn variants() -> impl Iterator<Item = Variant> {
     [(false, false), (false, true), (true, false), (true, true)]
         .into_iter()
-        .map(|(accepts_higher, gives_up)| Paxos {
+        .map(|(accepts_higher, gives_up)| Variant {
             accepts_higher,
             gives_up,
         })
@@ -59,8 +61,8 @@ impl Acceptor {
         promises
     }
 
-    fn accept(&mut self, paxos: Paxos, ballot: Ballot, value: char) -> bool {
-        let accepts = ballot == self.promised || paxos.accepts_higher && ballot > self.promised;
+    fn accept(&mut self, variant: Variant, ballot: Ballot, value: char) -> bool {
+        let accepts = ballot == self.promised || variant.accepts_higher && ballot > self.promised;
         if accepts {
             self.promised = ballot;
             self.accepted.insert((1, ballot, value));
@@ -69,7 +71,7 @@ impl Acceptor {
     }
 }
 
-// --- Reading ---
+// Parsing
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && c != '.')
@@ -96,13 +98,13 @@ fn ballot(word: &str) -> Option<Ballot> {
     Some((number.parse().ok()?, leader.parse().ok()?))
 }
 
-/// `ballot_num: 0.1  accepted: [⟨0.0, 1, A⟩]`
+/// Parses `ballot_num: 0.1  accepted: [⟨0.0, 1, A⟩]`.
 fn acceptor(text: &str) -> Option<Acceptor> {
     let (promised, accepted) = text
         .split_once("ballot_num: ")?
         .1
         .split_once("accepted: ")?;
-    let one = |text: &str| {
+    let item = |text: &str| {
         let parts: Vec<_> = words(text).collect();
         Some((
             parts.get(1)?.parse().ok()?,
@@ -112,12 +114,12 @@ fn acceptor(text: &str) -> Option<Acceptor> {
     };
     Some(Acceptor {
         promised: ballot(promised.trim()).unwrap_or(NONE),
-        accepted: accepted.split('⟨').filter_map(one).collect(),
+        accepted: accepted.split('⟨').filter_map(item).collect(),
     })
 }
 
-/// `L0 wants A, L1's B`: what each leader wants.
-fn wishes(text: &str) -> BTreeMap<i32, char> {
+/// Parses each leader's proposal from `L0's own proposal is A, L1's is B`.
+fn own_proposals(text: &str) -> BTreeMap<i32, char> {
     let (mut leader, mut all) = (None, BTreeMap::new());
     for word in words(text) {
         leader = number_after('L', word).or(leader);
@@ -128,7 +130,6 @@ fn wishes(text: &str) -> BTreeMap<i32, char> {
     all
 }
 
-/// `A`, `A and B`, `A, B or C`
 fn join<T: ToString>(items: impl IntoIterator<Item = T>, word: &str) -> String {
     let mut items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     match items.pop() {
@@ -138,13 +139,13 @@ fn join<T: ToString>(items: impl IntoIterator<Item = T>, word: &str) -> String {
     }
 }
 
-// --- Paxos ---
+// An independent model of Paxos
 
-fn majorities(who: &[usize], of: usize) -> Vec<Vec<usize>> {
-    let subsets = (0_u32..1 << who.len()).filter(|bits| bits.count_ones() as usize == of / 2 + 1);
+fn majorities(ids: &[usize], of: usize) -> Vec<Vec<usize>> {
+    let subsets = (0_u32..1 << ids.len()).filter(|bits| bits.count_ones() as usize == of / 2 + 1);
     subsets
         .map(|bits| {
-            who.iter()
+            ids.iter()
                 .enumerate()
                 .filter(|(at, _)| bits >> at & 1 == 1)
                 .map(|(_, id)| *id)
@@ -153,9 +154,9 @@ fn majorities(who: &[usize], of: usize) -> Vec<Vec<usize>> {
         .collect()
 }
 
-/// What a leader must propose that is told this; `None` if it's free.
-fn must_propose<'a>(told: impl IntoIterator<Item = &'a Accepted>, slot: u32) -> Option<char> {
-    let in_slot = told.into_iter().flatten().filter(|(at, ..)| *at == slot);
+/// Returns the command that `reports` force in `slot`, or `None` if the leader is free.
+fn must_propose<'a>(reports: impl IntoIterator<Item = &'a Accepted>, slot: u32) -> Option<char> {
+    let in_slot = reports.into_iter().flatten().filter(|(at, ..)| *at == slot);
     in_slot
         .map(|(_, ballot, value)| (*ballot, *value))
         .max()
@@ -163,35 +164,37 @@ fn must_propose<'a>(told: impl IntoIterator<Item = &'a Accepted>, slot: u32) -> 
 }
 
 fn chosen(all: &[Acceptor]) -> BTreeSet<char> {
-    let votes = |one: &(u32, Ballot, char)| {
+    let votes = |item: &(u32, Ballot, char)| {
         all.iter()
-            .filter(|acceptor| acceptor.accepted.contains(one))
+            .filter(|acceptor| acceptor.accepted.contains(item))
             .count()
     };
     let every = all.iter().flat_map(|acceptor| &acceptor.accepted);
     every
-        .filter(|one| votes(one) > all.len() / 2)
+        .filter(|item| votes(item) > all.len() / 2)
         .map(|(_, _, value)| *value)
         .collect()
 }
 
-fn say_chosen(all: &[Acceptor]) -> String {
+fn chosen_text(all: &[Acceptor]) -> String {
     let chosen = chosen(all);
     if chosen.is_empty() {
-        "nothing".to_owned()
+        "none".to_owned()
     } else {
         join(chosen, "and")
     }
 }
 
-/// Whether any run leads to these boxes. `None` is an acceptor of which nothing is known; `sent` was proposed besides.
+/// Returns `true` if some run leads to the acceptor states in `shown`, where `None` is unknown, and
+/// sends the pvalues in `sent`.
 ///
-/// It's enough to look at one ballot after the other: what an acceptor accepts below a ballot, it accepts before it promises that one.
-fn is_possible(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool {
-    let is_in_order = |one: &Acceptor| {
-        one.accepted
+/// Ballots can be considered in order, because an acceptor casts its votes below a ballot before it
+/// promises that ballot.
+fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool {
+    let is_in_order = |item: &Acceptor| {
+        item.accepted
             .iter()
-            .all(|(_, ballot, _)| *ballot <= one.promised)
+            .all(|(_, ballot, _)| *ballot <= item.promised)
     };
     let start = vec![Accepted::new(); shown.len()];
     let mut states = BTreeSet::from([start]);
@@ -199,20 +202,24 @@ fn is_possible(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool 
         let seen = shown
             .iter()
             .flatten()
-            .flat_map(|one| &one.accepted)
+            .flat_map(|item| &item.accepted)
             .chain(sent);
         let proposed: Accepted = seen.filter(|(_, at, _)| *at == ballot).copied().collect();
-        let can_promise = |id: &usize| shown[*id].as_ref().is_none_or(|one| one.promised >= ballot);
+        let can_promise = |id: &usize| {
+            shown[*id]
+                .as_ref()
+                .is_none_or(|item| item.promised >= ballot)
+        };
         let can_promise: Vec<usize> = (0..shown.len()).filter(can_promise).collect();
         let mut next = if proposed.is_empty() {
             states.clone()
         } else {
             BTreeSet::new()
         };
-        for (state, heard) in states.iter().flat_map(|state| {
+        for (state, quorum) in states.iter().flat_map(|state| {
             majorities(&can_promise, shown.len())
                 .into_iter()
-                .map(move |one| (state, one))
+                .map(move |item| (state, item))
         }) {
             let mut after = vec![state.clone()];
             for slot in 1..=slots {
@@ -221,7 +228,7 @@ fn is_possible(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool 
                     .filter(|(at, ..)| *at == slot)
                     .map(|(_, _, value)| *value)
                     .collect();
-                let must = must_propose(heard.iter().map(|id| &state[*id]), slot);
+                let must = must_propose(quorum.iter().map(|id| &state[*id]), slot);
                 after = match values.as_slice() {
                     [] => after
                         .iter()
@@ -243,7 +250,8 @@ fn is_possible(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool 
     shown.iter().flatten().all(is_in_order) && !states.is_empty()
 }
 
-/// The states after a value was proposed: who shows it has accepted it, and of whom nothing is known may have.
+/// Returns the possible states after a p2a. Acceptors whose state is unknown may or may not accept
+/// it.
 fn accepted_unseen(
     state: &[Accepted],
     shown: &[Option<Acceptor>],
@@ -257,7 +265,7 @@ fn accepted_unseen(
             state
         };
         match shown {
-            Some(one) if one.accepted.contains(&proposed) => {
+            Some(item) if item.accepted.contains(&proposed) => {
                 all = all.iter().map(accepts).collect();
             }
             Some(_) => {}
@@ -267,26 +275,27 @@ fn accepted_unseen(
     all
 }
 
-// --- The eight kinds of questions ---
+// One solver per kind of question
 
-/// All answers that some run and some kind of Paxos give, as the choices say them; none if no run leads there.
-pub(super) fn solve(question: &Printed) -> BTreeSet<String> {
-    let Printed {
+/// Returns every answer that some run and variant give, worded as in the choices. The set is empty
+/// if the state shown is unreachable.
+pub(super) fn solve(question: &PrintedQuestion) -> BTreeSet<String> {
+    let PrintedQuestion {
         lines,
         text,
         choices,
     } = question;
-    if text.contains("What does its box say then?") {
+    if text.contains("What is its state afterward?") {
         return after_messages(&lines[0], text, choices);
     }
-    if text.contains("What is chosen in the end?") {
-        return kinds_of_paxos()
-            .flat_map(|paxos| play_out(paxos, lines, &wishes(text)))
+    if text.contains("Which command is chosen in the end?") {
+        return variants()
+            .flat_map(|variant| trace_outcomes(variant, lines, &own_proposals(text)))
             .collect();
     }
-    if text.contains("first line that Paxos doesn't allow") {
-        return kinds_of_paxos()
-            .map(|paxos| first_wrong_line(paxos, lines, &wishes(text)))
+    if text.contains("first line that violates the protocol") {
+        return variants()
+            .map(|variant| first_invalid_line(variant, lines, &own_proposals(text)))
             .collect();
     }
     let shown: Vec<Option<Acceptor>> = lines.iter().map(|line| acceptor(line)).collect();
@@ -294,38 +303,40 @@ pub(super) fn solve(question: &Printed) -> BTreeSet<String> {
     if text.starts_with("Which of these messages") {
         return deciding_messages(&shown, choices);
     }
-    let slots = if text.contains("slot by slot") { 2 } else { 1 };
-    if !is_possible(&shown, slots, &Accepted::new()) {
+    let slots = if text.contains("slots 1 and 2") { 2 } else { 1 };
+    if !is_reachable(&shown, slots, &Accepted::new()) {
         return BTreeSet::new();
     }
-    // Where nobody says what the new leader wants, it's something else.
-    let wish = || {
+    // If the question gives no proposal for the new leader, it differs from all the others.
+    let own_proposal = || {
         words(text)
-            .skip_while(|word| *word != "wants")
+            .skip_while(|word| *word != "own")
             .find_map(value)
             .unwrap_or('?')
     };
     let next = |all: &[Acceptor]| -> BTreeSet<char> {
         let everyone: Vec<usize> = (0..all.len()).collect();
-        let told = majorities(&everyone, all.len()).into_iter();
-        told.map(|who| {
-            must_propose(who.iter().map(|id| &all[*id].accepted), 1).unwrap_or_else(wish)
-        })
-        .collect()
+        let reports = majorities(&everyone, all.len()).into_iter();
+        reports
+            .map(|ids| {
+                must_propose(ids.iter().map(|id| &all[*id].accepted), 1)
+                    .unwrap_or_else(own_proposal)
+            })
+            .collect()
     };
-    let answer = if text == "What is chosen?" {
-        say_chosen(&all)
-    } else if text.contains("promises from any two acceptors") {
+    let answer = if text == "Which command is chosen?" {
+        chosen_text(&all)
+    } else if text.contains("promises from some two acceptors") {
         join(next(&all), "or")
-    } else if text.contains("loses its disk") {
+    } else if text.contains("empty disk") {
         let value = chosen(&all).pop_first().unwrap();
-        let does_harm = |id: &usize| {
+        let is_critical = |id: &usize| {
             let mut all = all.clone();
             all[*id] = Acceptor::new();
             next(&all) != BTreeSet::from([value])
         };
         let disks: Vec<_> = (0..all.len())
-            .filter(does_harm)
+            .filter(is_critical)
             .map(|id| format!("A{id}'s"))
             .collect();
         if disks.is_empty() {
@@ -339,28 +350,28 @@ pub(super) fn solve(question: &Printed) -> BTreeSet<String> {
     BTreeSet::from([answer])
 }
 
-/// `L2 sent prepare (p1a) to all. Who answered has promised (p1b). Its client wants C. What must it propose now?`
 fn must_be_proposed(shown: &[Option<Acceptor>], text: &str) -> String {
     assert!(
-        text.contains("What must it propose now"),
-        "no such question is known: {text}"
+        text.contains("must it send in p2a"),
+        "unrecognized question: {text}"
     );
-    let heard = shown.iter().flatten().count();
-    let wishes = words(text)
-        .skip_while(|word| *word != "wants")
+    let replies = shown.iter().flatten().count();
+    let own_proposals = words(text)
+        .skip_while(|word| *word != "own")
         .filter_map(value);
-    let told = || shown.iter().flatten().map(|one| &one.accepted);
-    let proposals = (1..)
-        .zip(wishes)
-        .map(|(slot, wish)| must_propose(told(), slot).unwrap_or(wish).to_string());
-    if heard > shown.len() / 2 {
+    let reports = || shown.iter().flatten().map(|item| &item.accepted);
+    let proposals = (1..).zip(own_proposals).map(|(slot, own_proposal)| {
+        must_propose(reports(), slot)
+            .unwrap_or(own_proposal)
+            .to_string()
+    });
+    if replies > shown.len() / 2 {
         proposals.collect::<Vec<_>>().join(", ")
     } else {
-        "nothing yet".to_owned()
+        "none yet".to_owned()
     }
 }
 
-/// `A2 gets prepare p1a(0.1), and then accept p2a(0.1, 1, B). What does its box say then?`
 fn after_messages(line: &str, text: &str, choices: &[String]) -> BTreeSet<String> {
     let before = acceptor(line).unwrap();
     let messages: BTreeSet<_> = text
@@ -380,31 +391,30 @@ fn after_messages(line: &str, text: &str, choices: &[String]) -> BTreeSet<String
         .iter()
         .filter_map(|(ballot, value)| Some((1, *ballot, (*value)?)))
         .collect();
-    if !is_possible(&[Some(before.clone()), None, None], 1, &sent) {
+    if !is_reachable(&[Some(before.clone()), None, None], 1, &sent) {
         return BTreeSet::new();
     }
-    let after = kinds_of_paxos().map(|paxos| {
+    let after = variants().map(|variant| {
         let mut after = before.clone();
         for (ballot, value) in &messages {
             match value {
-                Some(value) => after.accept(paxos, *ballot, *value),
+                Some(value) => after.accept(variant, *ballot, *value),
                 None => after.prepare(*ballot),
             };
         }
         after
     });
-    let said = |after: Acceptor| {
+    let matching_choice = |after: Acceptor| {
         choices
             .iter()
             .find(|choice| acceptor(choice).as_ref() == Some(&after))
             .cloned()
     };
     after
-        .map(|after| said(after).unwrap_or_else(|| "no choice says so".to_owned()))
+        .map(|after| matching_choice(after).unwrap_or_else(|| "no matching choice".to_owned()))
         .collect()
 }
 
-/// `p2a(0.1, 1, B) to A3`
 fn deciding_messages(shown: &[Option<Acceptor>], choices: &[String]) -> BTreeSet<String> {
     let message = |text: &String| {
         let words: Vec<_> = words(text).collect();
@@ -417,7 +427,7 @@ fn deciding_messages(shown: &[Option<Acceptor>], choices: &[String]) -> BTreeSet
     };
     let messages: Vec<_> = choices.iter().filter_map(message).collect();
     let all: Vec<Acceptor> = shown.iter().flatten().cloned().collect();
-    if !is_possible(
+    if !is_reachable(
         shown,
         1,
         &messages
@@ -427,10 +437,10 @@ fn deciding_messages(shown: &[Option<Acceptor>], choices: &[String]) -> BTreeSet
     ) {
         return BTreeSet::new();
     }
-    let of_one = |paxos| {
+    let in_variant = |variant| {
         let decides = |(_, ballot, value, to): &&(String, Ballot, char, usize)| {
             let mut after = all.clone();
-            after[*to].accept(paxos, *ballot, *value) && chosen(&after) != chosen(&all)
+            after[*to].accept(variant, *ballot, *value) && chosen(&after) != chosen(&all)
         };
         let found: Vec<_> = messages
             .iter()
@@ -443,17 +453,17 @@ fn deciding_messages(shown: &[Option<Acceptor>], choices: &[String]) -> BTreeSet
             found
         }
     };
-    kinds_of_paxos().flat_map(of_one).collect()
+    variants().flat_map(in_variant).collect()
 }
 
-/// Leaders and acceptors while a run is played from text.
+/// The state of a run that is replayed from text.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Cluster {
     acceptors: Vec<Acceptor>,
-    /// What each promise of a ballot reported, by acceptor.
+    /// The pvalues in each promise, by ballot and acceptor.
     reports: BTreeMap<Ballot, BTreeMap<usize, Accepted>>,
     proposed: BTreeMap<Ballot, char>,
-    /// The ballots whose leaders have given up.
+    /// The ballots whose scouts have given up.
     gone: BTreeSet<Ballot>,
 }
 
@@ -476,21 +486,24 @@ impl Cluster {
         promises
     }
 
-    /// What the leader of this ballot can propose now, whichever majority of promises it looks at.
-    fn proposals(&self, ballot: Ballot, wishes: &BTreeMap<i32, char>) -> BTreeSet<char> {
+    /// Returns the commands that the leader of `ballot` could send, for any majority of its
+    /// promises.
+    fn proposals(&self, ballot: Ballot, own_proposals: &BTreeMap<i32, char>) -> BTreeSet<char> {
         let Some(reports) = self.reports.get(&ballot) else {
             return BTreeSet::new();
         };
-        let who: Vec<usize> = reports.keys().copied().collect();
-        let told = majorities(&who, 3).into_iter();
-        told.map(|who| {
-            must_propose(who.iter().map(|id| &reports[id]), 1).unwrap_or(wishes[&ballot.1])
-        })
-        .collect()
+        let ids: Vec<usize> = reports.keys().copied().collect();
+        let quorums = majorities(&ids, 3).into_iter();
+        quorums
+            .map(|ids| {
+                must_propose(ids.iter().map(|id| &reports[id]), 1)
+                    .unwrap_or(own_proposals[&ballot.1])
+            })
+            .collect()
     }
 }
 
-/// All orders of these acceptors.
+/// Returns all permutations of `ids`.
 fn orders(ids: &[usize]) -> Vec<Vec<usize>> {
     if ids.is_empty() {
         return vec![Vec::new()];
@@ -506,28 +519,32 @@ fn orders(ids: &[usize]) -> Vec<Vec<usize>> {
     all
 }
 
-/// `3  prepare p1a(0.1) reaches A0 and A2`, in any order
-fn play_out(paxos: Paxos, lines: &[String], wishes: &BTreeMap<i32, char>) -> BTreeSet<String> {
+/// Replays lines such as `3  p1a of ballot 0.1 reaches A0 and A2`, with the acceptors in any order.
+fn trace_outcomes(
+    variant: Variant,
+    lines: &[String],
+    own_proposals: &BTreeMap<i32, char>,
+) -> BTreeSet<String> {
     let mut runs = BTreeSet::from([Cluster::new()]);
     for line in lines {
         let mut after = BTreeSet::new();
         for run in &runs {
             for order in orders(&acceptors_in(line)) {
-                after.extend(play_line(paxos, run, line, &order, wishes));
+                after.extend(apply_trace_line(variant, run, line, &order, own_proposals));
             }
         }
         runs = after;
     }
-    runs.iter().map(|run| say_chosen(&run.acceptors)).collect()
+    runs.iter().map(|run| chosen_text(&run.acceptors)).collect()
 }
 
-/// What can come of it if acceptors get a line's message in this order.
-fn play_line(
-    paxos: Paxos,
+/// Returns the possible states after the line's message reaches the acceptors in `order`.
+fn apply_trace_line(
+    variant: Variant,
     before: &Cluster,
     line: &str,
     order: &[usize],
-    wishes: &BTreeMap<i32, char>,
+    own_proposals: &BTreeMap<i32, char>,
 ) -> Vec<Cluster> {
     let ballot = words(line).find_map(ballot).unwrap();
     let mut runs = vec![before.clone()];
@@ -536,17 +553,17 @@ fn play_line(
         for mut run in runs {
             if line.contains("p2a") {
                 let Some(value) = run.proposed.get(&ballot).copied() else {
-                    // Nobody can have sent it.
+                    // This p2a was never sent.
                     continue;
                 };
-                run.acceptors[*id].accept(paxos, ballot, value);
+                run.acceptors[*id].accept(variant, ballot, value);
             } else if !run.promise(ballot, *id)
                 && !run.proposed.contains_key(&ballot)
-                && paxos.gives_up
+                && variant.gives_up
             {
                 run.gone.insert(ballot);
             }
-            let proposals = run.proposals(ballot, wishes);
+            let proposals = run.proposals(ballot, own_proposals);
             if run.proposed.contains_key(&ballot)
                 || run.gone.contains(&ballot)
                 || proposals.is_empty()
@@ -565,11 +582,14 @@ fn play_line(
     runs
 }
 
-/// `4  A0 promises 0.1, and reports A in 0.0`, `L1 proposes A in 0.1`, `A0 accepts A in 0.1`
-fn first_wrong_line(paxos: Paxos, lines: &[String], wishes: &BTreeMap<i32, char>) -> String {
+fn first_invalid_line(
+    variant: Variant,
+    lines: &[String],
+    own_proposals: &BTreeMap<i32, char>,
+) -> String {
     let mut run = Cluster::new();
-    let is_right = |line: &String| {
-        let (what, reported) = line.split_once(", and reports ").unwrap_or((line, ""));
+    let is_valid = |line: &String| {
+        let (what, reported) = line.split_once(" and reports ").unwrap_or((line, ""));
         let at = words(what).filter_map(ballot).last().unwrap();
         let value = words(what).find_map(value);
         let id = acceptors_in(what).first().copied();
@@ -586,18 +606,19 @@ fn first_wrong_line(paxos: Paxos, lines: &[String], wishes: &BTreeMap<i32, char>
                 reported == run.acceptors[id].accepted && run.promise(at, id)
             }
             (Some(id), Some(value)) => {
-                run.proposed.get(&at) == Some(&value) && run.acceptors[id].accept(paxos, at, value)
+                run.proposed.get(&at) == Some(&value)
+                    && run.acceptors[id].accept(variant, at, value)
             }
             (None, value) => {
                 let value = value.unwrap();
-                run.proposals(at, wishes).contains(&value)
+                run.proposals(at, own_proposals).contains(&value)
                     && run.proposed.insert(at, value).is_none()
             }
         }
     };
     lines
         .iter()
-        .map(is_right)
-        .position(|is_right| !is_right)
+        .map(is_valid)
+        .position(|is_valid| !is_valid)
         .map_or("none".to_owned(), |at| format!("line {}", at + 1))
 }

@@ -1,0 +1,79 @@
+//! Candidate questions, and helpers shared by the generators.
+//!
+//! A generator may take two random number generators. `rng` drives the run, and differs between
+//! attempts. `choice_rng` picks which choices are offered, and can be repeated while the caller
+//! looks for a run in which a particular one of them is correct. A generator returns `None` if its
+//! run doesn't make a good question.
+
+use crate::narration::join_with_and;
+use crate::protocol::{MessageKind, ProcessId};
+use crate::sim::rng::Rng;
+
+use super::misconception::Misconception;
+use super::run_builder::RunBuilder;
+
+/// The answer when no command or line qualifies.
+pub(super) const NONE: &str = "none";
+
+/// The possible answers to which command is chosen in slot 1.
+pub(super) const CHOSEN_CHOICES: [&str; 4] = ["A", "B", "C", NONE];
+
+/// A candidate question that has not yet been checked for fairness.
+pub(super) struct Draft {
+    /// The run up to the state that the question shows.
+    pub(super) run: RunBuilder,
+    /// The facts that the question refers to, as text.
+    pub(super) lines: Vec<String>,
+    /// The processes to draw; empty if a drawing would convey less than `lines`.
+    pub(super) visible_processes: Vec<ProcessId>,
+    /// The kind of message to draw, if any.
+    pub(super) visible_messages: Option<MessageKind>,
+    pub(super) text: String,
+    pub(super) choices: Vec<String>,
+    /// Computes the answer by continuing a copy of `run`, under whatever rules that copy has.
+    pub(super) solve: Box<dyn Fn(&mut RunBuilder) -> String>,
+    /// The justification of the correct answer.
+    pub(super) explanation: String,
+}
+
+impl Draft {
+    /// Returns the answer that a student with `misconception` would give.
+    pub(super) fn answer_under(&self, misconception: Misconception) -> String {
+        (self.solve)(&mut self.run.clone().with_misconception(misconception))
+    }
+}
+
+/// Returns a random subset of at most `count` items, in their original order.
+pub(super) fn sample<T>(rng: &mut Rng, mut items: Vec<T>, count: usize) -> Vec<T> {
+    while items.len() > count {
+        items.remove(rng.below(items.len()));
+    }
+    items
+}
+
+pub(super) fn to_strings(texts: &[&str]) -> Vec<String> {
+    texts.iter().map(ToString::to_string).collect()
+}
+
+/// Returns the commands chosen in slot 1, worded as in [`CHOSEN_CHOICES`].
+pub(super) fn chosen_text(run: &RunBuilder) -> String {
+    let chosen = run.chosen();
+    if chosen.is_empty() {
+        return NONE.to_owned();
+    }
+    join_with_and(chosen)
+}
+
+/// Explains whether any ballot has a majority. `accepted` is that verb in the required tense.
+pub(super) fn describe_most_voted(run: &RunBuilder, accepted: &str) -> String {
+    let majority = run.majority();
+    let Some((pvalue, voters)) = run.most_voted() else {
+        return "No acceptor has accepted anything.".to_owned();
+    };
+    if voters.len() < majority {
+        let count = voters.len();
+        return format!("No ballot has {majority} votes. The highest count is {count}.");
+    }
+    let (voters, command, ballot) = (join_with_and(voters), pvalue.command, pvalue.ballot);
+    format!("{voters} {accepted} {command} in the same ballot, {ballot}.")
+}
