@@ -219,7 +219,7 @@ fn choice_html(choice: &QuizChoice) -> String {
 }
 
 fn choice_with_feedback_html(choice: &QuizChoice) -> String {
-    let feedback = choice.feedback.replacen("This is right.", "✓", 1);
+    let feedback = choice.feedback.replacen("Correct.", "✓", 1);
     format!(
         "<li><b>{}</b> {}</li>\n",
         inline_html(&choice.text),

@@ -81,8 +81,8 @@ fn log_line_number(text: &str) -> Option<usize> {
 /// Turns an author's `why` into feedback. One that starts in lowercase is a clause to be completed.
 fn feedback_text(is_correct: bool, why: &str) -> String {
     match (is_correct, why) {
-        (true, "") => "This is right.".to_owned(),
-        (true, why) => format!("This is right. {}", capitalized(why)),
+        (true, "") => "Correct.".to_owned(),
+        (true, why) => format!("Correct. {}", capitalized(why)),
         (false, why) if why.starts_with(char::is_uppercase) => why.to_owned(),
         (false, why) => format!("No: {why}"),
     }

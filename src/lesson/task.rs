@@ -109,12 +109,12 @@ impl Task {
             return Some(dead_end.say.text.clone());
         }
         let reason = match deliveries_left {
-            Some(0) => "No delivery is left.",
+            Some(0) => "You have no deliveries left.",
             Some(_) => "The goal needs more deliveries than are left.",
             None if self.is_search_exhaustive() => {
-                "No order of the messages leads to the goal any more."
+                "No order of deliveries can reach the goal from here."
             }
-            None => "A search found no way from here to the goal.",
+            None => "A search found no way to reach the goal from here.",
         };
         is_unreachable.then(|| reason.to_owned())
     }
