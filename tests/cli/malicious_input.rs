@@ -189,6 +189,14 @@ fn assert_safe_output(name: &str, text: &str, max_bytes: usize) {
     );
 }
 
+/// Counts the errors in `stderr`, not the lines of their source excerpts.
+fn error_count(stderr: &str) -> usize {
+    let errors = stderr
+        .lines()
+        .filter(|line| line.starts_with("paxoscope: "));
+    errors.count()
+}
+
 #[test]
 fn malicious_lesson_produces_one_short_error() {
     let dir = tempfile::tempdir().unwrap();
@@ -208,12 +216,16 @@ fn malicious_lesson_produces_one_short_error() {
             first.starts_with("paxoscope: ") && first.contains(expected),
             "{name}: {first}"
         );
-        let is_one_line = checked.err.lines().count() == 1 || name == "many assertions";
-        assert!(is_one_line, "{name}: {}", checked.err);
+        let is_one_error = error_count(&checked.err) == 1 || name == "many assertions";
+        assert!(is_one_error, "{name}: {}", checked.err);
         assert_safe_output(
             name,
             &checked.err,
-            if name == "many assertions" { 6000 } else { 800 },
+            if name == "many assertions" {
+                16_000
+            } else {
+                1200
+            },
         );
         // Some of these lessons can still be opened. Their output must be safe, too.
         let opened = paxoscope(
@@ -303,10 +315,10 @@ fn malicious_scenario_produces_one_short_error() {
                 result.out,
                 result.err
             );
-            assert_safe_output(name, &result.err, 800);
+            assert_safe_output(name, &result.err, 1200);
             assert_safe_output(name, &result.out, 1 << 20);
             assert_eq!(
-                result.err.lines().count(),
+                error_count(&result.err),
                 1,
                 "{name}, {command}: {}",
                 result.err

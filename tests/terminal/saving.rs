@@ -127,7 +127,8 @@ fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
     let data = tempdir().unwrap();
     let pages = (1..=5).map(|number| format!(r#"Say(title: "Page {number}", say: "Words."),"#));
     let pages: String = pages.collect();
-    let lesson = format!(r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [{pages}])"#);
+    let lesson =
+        format!(r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [{pages}])"#);
     fs::write(data.path().join("own.ron"), lesson).unwrap();
     let saved_page = || {
         let text = saved_files(data.path()).remove("lesson-own.ron");
