@@ -95,9 +95,9 @@ pub fn stale_leader_remark(view: &ViewOptions, world: &World) -> Option<String> 
 
 fn remark_if_superseded(view: &ViewOptions, world: &World, leader: &Leader) -> Option<String> {
     let higher: Vec<Ballot> = world
-        .acceptors()
-        .iter()
-        .filter_map(|acceptor| acceptor.state.ballot_num)
+        .current_acceptors()
+        .into_iter()
+        .filter_map(|id| world.acceptor(id)?.state.ballot_num)
         .filter(|ballot| *ballot > leader.ballot_num)
         .collect();
     let quorum = world.context().quorum_size(Phase::One);

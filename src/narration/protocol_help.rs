@@ -84,34 +84,34 @@ impl Bug {
         }
     }
 
-    /// Returns the rule of Paxos that this bug removes, as a clause without a full stop.
+    /// Returns the rule of Paxos that this bug removes, as a clause without a period.
     pub const fn violated_rule(self) -> &'static str {
         match self {
-            Self::Amnesia => "an acceptor forgets nothing",
+            Self::Amnesia => "an acceptor's state survives a crash",
             Self::ForgetAccepted => StableField::AcceptorAccepted.durability_rule(),
             Self::ForgetBallot => StableField::AcceptorBallotNum.durability_rule(),
-            Self::HideAccepted => "a promise tells what was accepted",
-            Self::PromiseForgets => "an acceptor that promises forgets nothing",
+            Self::HideAccepted => "a promise reports the accepted pvalues",
+            Self::PromiseForgets => "adopting a ballot keeps the accepted pvalues",
             Self::ScoutQuorum1 => "a majority must promise",
             Self::CommanderQuorum1 => "a majority must accept in one ballot",
-            Self::HalfQuorum => "half of the acceptors is no majority",
-            Self::IgnorePvalues => "a new leader respects the past",
-            Self::PreferOwnProposal => "what was accepted wins over a leader's own proposal",
-            Self::PmaxLowest => "the highest ballot counts",
-            Self::PmaxFirst => "the highest ballot counts, not the first answer",
-            Self::PmaxMostReported => "the highest ballot counts, not what most promises report",
-            Self::NewestLog => "each slot is decided by itself",
-            Self::AdoptLower => "acceptors promise no lower ballot",
-            Self::AcceptLower => "acceptors accept in the ballot promised last",
+            Self::HalfQuorum => "a majority is more than half",
+            Self::IgnorePvalues => "a new leader re-proposes reported commands",
+            Self::PreferOwnProposal => "reported commands override a leader's own",
+            Self::PmaxLowest => "the highest reported ballot wins",
+            Self::PmaxFirst => "the highest ballot wins, not the first reply",
+            Self::PmaxMostReported => "the highest ballot wins, not the most reports",
+            Self::NewestLog => "pmax is taken separately for each slot",
+            Self::AdoptLower => "an acceptor never adopts a lower ballot",
+            Self::AcceptLower => "an acceptor never accepts in a lower ballot",
             Self::AcceptNoRaise => "an acceptor accepts only in a ballot it has adopted",
-            Self::KeepFirstAccepted => "an acceptor may accept another command in a higher ballot",
-            Self::RejectionIsVote => "a refusal isn't an accept",
-            Self::CountDuplicates => "acceptors are counted, not answers",
+            Self::KeepFirstAccepted => "an acceptor may vote again in a higher ballot",
+            Self::RejectionIsVote => "a rejection is not a vote",
+            Self::CountDuplicates => "each acceptor's vote counts once",
             Self::NoTiebreak => "no two leaders share a ballot",
             Self::ReuseBallot => StableField::LeaderBallotNum.durability_rule(),
-            Self::OverwriteProposal => "the first proposal for a slot stays",
-            Self::StaleP1b => "a scout counts only answers to itself",
-            Self::StaleP2b => "a commander counts only answers to itself",
+            Self::OverwriteProposal => "a leader keeps its first proposal for a slot",
+            Self::StaleP1b => "a scout counts only replies to itself",
+            Self::StaleP2b => "a commander counts only replies to itself",
             Self::NoDedup => "a command is performed once",
             Self::ReconfigureAtOnce => "a new configuration takes effect WINDOW slots later",
             Self::NoRepropose => "a command that lost its slot is proposed again",
@@ -120,14 +120,14 @@ impl Bug {
 }
 
 impl StableField {
-    /// Returns the rule that this field survives a crash, as a clause without a full stop.
+    /// Returns the rule that this field survives a crash, as a clause without a period.
     pub const fn durability_rule(self) -> &'static str {
         match self {
             Self::AcceptorBallotNum => "an acceptor's ballot_num survives a crash",
-            Self::AcceptorAccepted => "what an acceptor accepted survives a crash",
+            Self::AcceptorAccepted => "an acceptor's pvalues survive a crash",
             Self::LeaderBallotNum => "a leader's ballot_num survives a crash",
             Self::ReplicaDecisions => "a replica's decisions survive a crash",
-            Self::ReplicaApp => "a replica's app survives a crash",
+            Self::ReplicaApp => "a replica's key-value state survives a crash",
             Self::ReplicaSlotOut => "a replica's slot_out survives a crash",
             Self::ReplicaResults => "a replica's results survive a crash",
         }

@@ -93,10 +93,10 @@ impl Checker<'_> {
 
     /// Every process, ballot, slot and command that is named must take part in the step.
     fn check_names(&self, facts: &BTreeSet<String>) {
-        // The screen colors names word by word.
-        self.require(!self.text.contains("'s "), "possessive");
         let is_delivery = matches!(self.step.action, Action::Deliver(_));
         for name in names(self.text, &self.view.command_labels) {
+            // The screen colors names word by word.
+            self.require(!self.text.contains(&format!("{name}'s")), "possessive");
             let is_bystander = !is_delivery && name.parse::<Machine>().is_ok();
             self.require(
                 facts.contains(&name) || is_bystander,

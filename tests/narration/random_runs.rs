@@ -46,6 +46,7 @@ fn configurations() -> Vec<String> {
         "local: stepped",
         "window: 1",
         "duplicate_request: answer",
+        "state_reduction: true",
         "stable: []",
     ];
     let lost_fields = StableField::ALL.iter().map(|lost| {

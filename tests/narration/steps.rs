@@ -305,3 +305,16 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
     view.hide(Concept::Rules);
     assert_eq!(narrate(&view, &step), actual);
 }
+
+#[test]
+fn replica_announces_a_reconfiguration() {
+    let script = format!(
+        "reconfigure A0 A1 A3; deliver C0>R0; deliver R0>L0; {L0_IS_ELECTED};
+        deliver L0>A0; deliver L0>A1; deliver A0>L0; deliver A1>L0"
+    );
+    let run = Run::new("cluster: (standby: 1)", &script);
+    assert_eq!(
+        forecast(&notation(), &run.state, &run.message("L0>R0")),
+        "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 6."
+    );
+}

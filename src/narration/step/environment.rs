@@ -82,7 +82,7 @@ pub(super) fn option_change(
             if bug.volatile_fields().is_empty() {
                 return description;
             }
-            description.and("It matters at a restart.", "Now let one fail.")
+            description.and("Try a crash.", "Let one fail.")
         }
         OptionChange::Bugs(SetChange::Remove(bug)) => {
             labeled(phrases, step, format!("Remove bug {bug}"))

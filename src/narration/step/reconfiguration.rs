@@ -67,7 +67,7 @@ impl ReconfigurationStep<'_> {
             notation: format!(
                 "{id} performs reconfiguration {name}: {members} take over at slot {first_slot}."
             ),
-            plain: format!("{id} logs {name}: {members} take over at slot {first_slot}."),
+            plain: format!("{id} adds {name}: {members} take over at slot {first_slot}."),
             summary: format!("{id} reconfigures at slot {first_slot}"),
         })
     }
