@@ -9,8 +9,7 @@ use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
-use imbl::ordset::DiffItem;
-use imbl::{OrdMap, OrdSet};
+use imbl::{OrdMap, OrdSet, ordmap, ordset};
 
 /// An ordered map whose clones share memory. Use it like a `BTreeMap`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -30,6 +29,19 @@ impl<K: Ord, V> SharedMap<K, V> {
     /// Returns the entry with the highest key.
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.0.get_max().map(|(key, value)| (key, value))
+    }
+
+    /// Returns the keys that were added, removed or given another value since `earlier`. Skips the
+    /// memory that both maps share.
+    pub fn keys_changed_since<'a>(&'a self, earlier: &'a Self) -> impl Iterator<Item = &'a K>
+    where
+        V: PartialEq,
+    {
+        earlier.0.diff(&self.0).map(|change| match change {
+            ordmap::DiffItem::Add(key, _)
+            | ordmap::DiffItem::Remove(key, _)
+            | ordmap::DiffItem::Update { new: (key, _), .. } => key,
+        })
     }
 }
 
@@ -131,8 +143,8 @@ impl<T: Ord> SharedSet<T> {
     /// Returns the elements that are not in `other`, in order. Skips the memory that both share.
     pub fn difference<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> {
         self.0.diff(&other.0).filter_map(|change| match change {
-            DiffItem::Remove(value) => Some(value),
-            DiffItem::Add(_) => None,
+            ordset::DiffItem::Remove(value) => Some(value),
+            ordset::DiffItem::Add(_) => None,
         })
     }
 }

@@ -8,7 +8,7 @@ use crate::protocol::{
 };
 
 use super::process::{collect_events, handle_input};
-use super::world::check_config;
+use super::setup::check_config;
 use super::{
     Action, Envelope, EnvironmentEvent, Event, InvalidReconfiguration, Machine, Partition,
     ProcessInput, SetupError, World,

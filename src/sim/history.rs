@@ -1,19 +1,20 @@
-//! What was ever voted, commanded and decided: folded from events beside the world, and no part of its equality. It
-//! only grows, and survives every crash; but what a leader found out goes with it.
+//! The votes, commanders and decisions of a run so far.
+//!
+//! These are history variables in Lamport's sense: no process can read them, they only grow, and
+//! they survive every crash. Invariants and predicates use them to talk about the past.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, Configuration, Context, HandlerBranch, LeaderId, Message,
-    MessageKind, PValue, Phase, ProcessId, Slot,
+    MessageKind, PValue, Phase, ProcessId, SharedMap, SharedSet, Slot,
 };
 
-use super::{EnvironmentEvent, Event, World};
+use super::{Event, World};
 
-/// A set of acceptors, as one bit each: a cluster has fewer than 128.
+/// A set of acceptors, stored as a bit mask. Ids are below 128.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct AcceptorSet(u128);
 
@@ -22,17 +23,17 @@ impl AcceptorSet {
         self.0 |= 1_u128.checked_shl(acceptor.0.into()).unwrap_or(0);
     }
 
-    /// Whether this acceptor is one of them.
+    /// Returns `true` if `acceptor` is in the set.
     pub fn contains(self, acceptor: AcceptorId) -> bool {
         self.0.checked_shr(acceptor.0.into()).unwrap_or(0) & 1 == 1
     }
 
-    /// How many they are.
+    /// Returns the number of acceptors in the set.
     pub fn count(self) -> usize {
         self.0.count_ones() as usize
     }
 
-    /// The acceptors, in order.
+    /// Returns the acceptors in order.
     pub fn iter(self) -> impl Iterator<Item = AcceptorId> {
         (0..128)
             .map(AcceptorId)
@@ -40,32 +41,33 @@ impl AcceptorSet {
     }
 }
 
-/// The run's memory. What grows with each slot is shared between states as long as it is the same.
+/// Everything that was accepted, promised, proposed to acceptors and decided in a run.
+///
+/// Cloning is cheap, and a query about one slot takes logarithmic time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct History {
+    /// The number of votes that make a pvalue chosen.
     quorum_size: usize,
-    /// The acceptors that ever accepted each pvalue.
-    votes: Arc<BTreeMap<PValue, AcceptorSet>>,
-    /// How many commanders were ever started for each pvalue.
-    commanders: Arc<BTreeMap<PValue, u32>>,
-    /// How many scouts were ever started for each ballot.
-    scouts: BTreeMap<Ballot, u32>,
-    /// Commands that were ever said to be decided, by slot.
-    decided: Arc<BTreeSet<(Slot, CommandId)>>,
-    /// The pvalues whose commanders found a majority and told every replica, by slot, as far as their leaders remember.
-    told: Arc<BTreeSet<PValue>>,
-    /// The acceptors that ever answered a `p1a` of each ballot with a promise.
-    promises: BTreeMap<Ballot, AcceptorSet>,
+    /// The acceptors that have accepted each pvalue.
+    votes: SharedMap<PValue, AcceptorSet>,
+    /// The number of commanders spawned for each pvalue.
+    commanders: SharedMap<PValue, u32>,
+    /// The number of scouts spawned for each ballot.
+    scouts: SharedMap<Ballot, u32>,
+    /// The contents of all `decision` messages sent.
+    decided: SharedSet<(Slot, CommandId)>,
+    /// The acceptors that have adopted each ballot in response to a `p1a`.
+    promises: SharedMap<Ballot, AcceptorSet>,
     /// The highest slot ever proposed for each configuration.
-    configurations: Arc<BTreeMap<Configuration, Slot>>,
+    configurations: SharedMap<Configuration, Slot>,
     /// Whether state reduction has ever made an acceptor discard a pvalue.
     has_discarded_pvalues: bool,
-    /// How many messages of each kind were ever sent.
+    /// The number of messages sent, indexed by kind.
     sent: [u64; MessageKind::ALL.len()],
 }
 
 impl History {
-    /// Before the first step of such a cluster.
+    /// Creates an empty history for the cluster of `context`.
     pub fn new(context: &Context) -> Self {
         Self {
             quorum_size: context.quorum_size(Phase::Two),
@@ -73,7 +75,7 @@ impl History {
         }
     }
 
-    /// Takes in what lies there before the first step: leaders may run for office already.
+    /// Records the scouts and messages of leaders that start phase 1 before the first step.
     pub(super) fn record_initial_state(&mut self, world: &World) {
         for leader in world.leaders() {
             for ballot in leader.state.scouts.keys() {
@@ -85,26 +87,15 @@ impl History {
         }
     }
 
-    /// Takes in what happened in a step.
+    /// Records the events of one step.
     pub fn record_events(&mut self, events: &[Event]) {
         for event in events {
             match event {
-                Event::Executed {
-                    process,
-                    branch: reason,
-                } => self.record_branch(*process, reason),
+                Event::Executed { process, branch } => self.record_branch(*process, branch),
                 Event::Sent(envelope) => self.record_sent(&envelope.message),
-                Event::Environment(EnvironmentEvent::Crash(ProcessId::Leader(leader))) => {
-                    self.forgot(*leader)
-                }
                 Event::Environment(_) => {}
             }
         }
-    }
-
-    /// This leader knows no more which of its commanders found a majority.
-    fn forgot(&mut self, leader: LeaderId) {
-        Arc::make_mut(&mut self.told).retain(|pvalue| pvalue.ballot.leader != leader);
     }
 
     fn record_sent(&mut self, message: &Message) {
@@ -116,61 +107,62 @@ impl History {
         } = *message
             && self.configurations.get(&configuration) < Some(&slot)
         {
-            Arc::make_mut(&mut self.configurations).insert(configuration, slot);
+            self.configurations.insert(configuration, slot);
         }
         if let Message::Decision { slot, command } = message {
-            Arc::make_mut(&mut self.decided).insert((*slot, *command));
+            self.decided.insert((*slot, *command));
         }
     }
 
-    fn record_branch(&mut self, process: ProcessId, reason: &HandlerBranch) {
-        match (process, *reason) {
+    fn record_branch(&mut self, process: ProcessId, branch: &HandlerBranch) {
+        match (process, *branch) {
             (ProcessId::Acceptor(acceptor), HandlerBranch::P2aAccept { pvalue, .. }) => {
-                let votes = Arc::make_mut(&mut self.votes);
-                votes.entry(pvalue).or_default().insert(acceptor);
+                self.votes.entry(pvalue).or_default().insert(acceptor);
             }
             (ProcessId::Acceptor(acceptor), HandlerBranch::P1aAdopt { ballot, .. }) => {
                 self.promises.entry(ballot).or_default().insert(acceptor);
             }
             (_, HandlerBranch::PValueDiscarded { .. }) => self.has_discarded_pvalues = true,
             (_, HandlerBranch::SpawnCommander { pvalue }) => {
-                let commanders = Arc::make_mut(&mut self.commanders);
-                *commanders.entry(pvalue).or_default() += 1;
-            }
-            (_, HandlerBranch::P2bQuorum { pvalue, .. }) => {
-                Arc::make_mut(&mut self.told).insert(pvalue);
+                *self.commanders.entry(pvalue).or_default() += 1;
             }
             (_, HandlerBranch::SpawnScout { ballot }) => {
-                *self.scouts.entry(ballot).or_default() += 1
+                *self.scouts.entry(ballot).or_default() += 1;
             }
             _ => {}
         }
     }
 
-    /// What a search can be asked about the past. Only some questions are about how many messages were sent.
-    pub(crate) fn search_key(&self, with_sent: bool) -> impl Hash {
-        (&self.votes, &self.decided, with_sent.then_some(&self.sent))
+    /// Returns the part of the history that a search goal can depend on, for telling states apart.
+    pub(crate) fn search_key(&self, include_message_counts: bool) -> impl Hash {
+        (
+            &self.votes,
+            &self.decided,
+            include_message_counts.then_some(&self.sent),
+        )
     }
 
-    /// The acceptors that ever accepted this pvalue.
+    /// Returns the acceptors that have ever accepted `pvalue`.
     pub fn voters(&self, pvalue: &PValue) -> AcceptorSet {
         self.votes.get(pvalue).copied().unwrap_or_default()
     }
 
-    /// What this acceptor ever accepted.
+    /// Returns every pvalue that `acceptor` has ever accepted.
     pub(super) fn votes_of(&self, acceptor: AcceptorId) -> impl Iterator<Item = &PValue> {
         let votes = self.votes.iter();
         votes.filter_map(move |(vote, voters)| voters.contains(acceptor).then_some(vote))
     }
 
-    /// The votes in one slot, by ballot.
+    /// Returns the accepted pvalues of `slot` in ballot order, each with its voters.
     pub fn votes_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, AcceptorSet)> {
         let votes = self.votes.range(pvalues_in_slot(slot));
         votes.map(|(pvalue, voters)| (pvalue, *voters))
     }
 
-    /// What a majority ever accepted for this slot under one ballot, with the lowest such ballot of each command: the
-    /// slot is chosen, whether or not anybody knows it.
+    /// Returns the commands chosen for `slot`, each with the lowest ballot that chose it.
+    ///
+    /// A command is chosen once a quorum has accepted it in one ballot, even if no process knows
+    /// that yet. There is more than one only if agreement is violated.
     pub fn chosen(&self, slot: Slot) -> impl Iterator<Item = (CommandId, Ballot)> {
         let mut lowest = BTreeMap::new();
         for (pvalue, voters) in self.votes_in_slot(slot) {
@@ -181,26 +173,22 @@ impl History {
         lowest.into_iter()
     }
 
-    /// Whether this vote's command is chosen for its slot, under any ballot.
+    /// Returns `true` if the command of `vote` is chosen for its slot, in any ballot.
     pub(super) fn is_command_chosen(&self, vote: PValue) -> bool {
         let mut chosen = self.chosen(vote.slot);
         chosen.any(|(command, _)| command == vote.command)
     }
 
-    /// Whether a majority ever accepted this very pvalue.
+    /// Returns `true` if a quorum has accepted exactly `pvalue`.
     pub fn is_chosen(&self, pvalue: &PValue) -> bool {
         self.voters(pvalue).count() >= self.quorum_size
     }
 
-    /// The commanders that were ever started for this slot, by ballot, with how many of each.
+    /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order, each with
+    /// the number of commanders.
     pub fn commanders_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, u32)> {
         let commanders = self.commanders.range(pvalues_in_slot(slot));
         commanders.map(|(pvalue, count)| (pvalue, *count))
-    }
-
-    /// How many scouts and commanders were ever started, but for equal ones.
-    pub(super) fn size(&self) -> usize {
-        self.scouts.len() + self.commanders.len()
     }
 
     /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in a
@@ -219,37 +207,106 @@ impl History {
         self.has_discarded_pvalues
     }
 
-    /// How many scouts were ever started with this ballot.
+    /// Returns the number of scouts spawned for `ballot`.
     pub fn scouts(&self, ballot: Ballot) -> u32 {
         self.scouts.get(&ballot).copied().unwrap_or(0)
     }
 
-    /// The commands that were ever said to be decided for this slot.
+    /// Returns the commands that `decision` messages have announced for `slot`.
     pub fn decided(&self, slot: Slot) -> impl Iterator<Item = CommandId> {
         let commands = (slot, CommandId(0))..=(slot, CommandId(u16::MAX));
         self.decided.range(commands).map(|(_, command)| *command)
     }
 
-    /// The acceptors that ever promised this ballot.
+    /// Returns the acceptors that have adopted `ballot` in response to a `p1a`.
     pub fn promises(&self, ballot: Ballot) -> AcceptorSet {
         self.promises.get(&ballot).copied().unwrap_or_default()
     }
 
-    /// How many messages of this kind were ever sent.
+    /// Returns the number of messages of `kind` sent so far.
     pub fn sent(&self, kind: MessageKind) -> u64 {
         self.sent[kind as usize]
     }
 
-    /// Every slot in which anything was ever commanded, voted or decided.
+    /// Returns every slot that has had a commander, a vote or a decision, in order.
+    ///
+    /// This takes time proportional to the number of slots.
     pub fn slots(&self) -> impl DoubleEndedIterator<Item = Slot> {
-        let asked = self.commanders.keys().chain(self.votes.keys());
-        let mut slots: BTreeSet<Slot> = asked.map(|pvalue| pvalue.slot).collect();
+        let pvalues = self.commanders.keys().chain(self.votes.keys());
+        let mut slots: BTreeSet<Slot> = pvalues.map(|pvalue| pvalue.slot).collect();
         slots.extend(self.decided.iter().map(|(slot, _)| *slot));
         slots.into_iter()
     }
+
+    /// Returns the highest of [`Self::slots`], in logarithmic time.
+    pub fn last_slot(&self) -> Option<Slot> {
+        let commanded = self
+            .commanders
+            .last_key_value()
+            .map(|(pvalue, _)| pvalue.slot);
+        let voted = self.votes.last_key_value().map(|(pvalue, _)| pvalue.slot);
+        let decided = self.decided.last().map(|(slot, _)| *slot);
+        commanded.max(voted).max(decided)
+    }
+
+    /// Returns the slots that have gained a commander, a vote or a decision since `earlier`.
+    pub(super) fn slots_changed_since<'a>(
+        &'a self,
+        earlier: &'a Self,
+    ) -> impl Iterator<Item = Slot> {
+        let commanded = self.commanders.keys_changed_since(&earlier.commanders);
+        let voted = self.votes.keys_changed_since(&earlier.votes);
+        let decided = self
+            .decided
+            .difference(&earlier.decided)
+            .map(|(slot, _)| *slot);
+        commanded
+            .chain(voted)
+            .map(|pvalue| pvalue.slot)
+            .chain(decided)
+    }
+
+    /// Returns those of [`Self::slots`] that have been assigned to a configuration since `earlier`.
+    pub(super) fn slots_assigned_since(&self, earlier: &Self) -> BTreeSet<Slot> {
+        let mut slots = BTreeSet::new();
+        for configuration in self
+            .configurations
+            .keys_changed_since(&earlier.configurations)
+        {
+            let previous_last = earlier.configurations.get(configuration);
+            let first = previous_last.map_or(configuration.first_slot(), |slot| slot.next());
+            let last = self.configurations[configuration];
+            if first > last {
+                continue;
+            }
+            let pvalues = *pvalues_in_slot(first).start()..=*pvalues_in_slot(last).end();
+            slots.extend(
+                self.commanders
+                    .range(pvalues.clone())
+                    .map(|(pvalue, _)| pvalue.slot),
+            );
+            slots.extend(self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot));
+            let decisions = (first, CommandId(0))..=(last, CommandId(u16::MAX));
+            slots.extend(self.decided.range(decisions).map(|(slot, _)| *slot));
+        }
+        slots
+    }
+
+    /// Returns the pvalues that `acceptor` has accepted for the first time since `earlier`.
+    pub(super) fn new_votes_of<'a>(
+        &'a self,
+        acceptor: AcceptorId,
+        earlier: &'a Self,
+    ) -> impl Iterator<Item = &'a PValue> {
+        self.votes
+            .keys_changed_since(&earlier.votes)
+            .filter(move |vote| {
+                self.voters(vote).contains(acceptor) && !earlier.voters(vote).contains(acceptor)
+            })
+    }
 }
 
-/// Every pvalue of a slot.
+/// Returns the range that contains every possible pvalue of `slot`.
 pub(super) fn pvalues_in_slot(slot: Slot) -> RangeInclusive<PValue> {
     let bound = |seqnum, leader, command| PValue {
         slot,

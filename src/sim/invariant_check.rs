@@ -1,18 +1,22 @@
-//! The invariants as functions, each over as little as it needs: a replica, a leader, an acceptor or a slot in a state, or a
-//! step. What they return says where the invariant does not hold.
+//! Checks the invariants that constrain a single state.
+//!
+//! Each invariant is a method that returns `None` if it holds in one [`Scope`], and otherwise a
+//! description of the violation. If you add one, or make one depend on more of the state, make sure
+//! that [`super::incremental_check`] selects its scope whenever a step could affect it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use crate::protocol::{
-    AcceptorId, AppState, Ballot, CommandId, Configuration, Context, HandlerBranch, LeaderId,
-    Message, PValue, Phase, ProcessId, Replica, ReplicaId, SharedSet, Slot, StableField,
+    Acceptor, AcceptorId, AppState, Ballot, CommandId, Configuration, Context, LeaderId, Message,
+    PValue, Phase, ReplicaId, SharedMap, SharedSet, Slot,
 };
 
 use super::format::ballot_num;
 use super::history::pvalues_in_slot;
-use super::{Event, History, Invariant, Violation, World, comma_separated};
+use super::{History, Invariant, World, comma_separated};
 
-/// What an invariant about states is judged on.
+/// The process or slot for which an invariant is checked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Scope {
     Replica(ReplicaId),
@@ -21,39 +25,79 @@ pub(super) enum Scope {
     Slot(Slot),
 }
 
-/// Whatever does not hold in a state, where, and why.
-pub(super) type Violations = BTreeMap<(Invariant, Scope), String>;
+/// The violations in one state, each with its description.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct Violations(SharedMap<Invariant, SharedMap<Scope, Arc<str>>>);
 
-/// A state: the world, and what was ever voted and decided.
+impl Violations {
+    pub(super) fn get(&self, invariant: Invariant, scope: Scope) -> Option<&str> {
+        self.0.get(&invariant)?.get(&scope).map(Arc::as_ref)
+    }
+
+    /// Records the result of a check: `None` means that `invariant` holds in `scope`.
+    pub(super) fn set(&mut self, invariant: Invariant, scope: Scope, description: Option<String>) {
+        if self.get(invariant, scope) == description.as_deref() {
+            return;
+        }
+        let scopes = self.0.entry(invariant).or_default();
+        match description {
+            Some(description) => scopes.insert(scope, description.into()),
+            None => scopes.remove(&scope),
+        };
+    }
+
+    pub(super) fn has_any_in(&self, scope: Scope) -> bool {
+        self.0.values().any(|scopes| scopes.contains_key(&scope))
+    }
+
+    pub(super) fn scopes(&self) -> impl Iterator<Item = Scope> {
+        self.0.values().flat_map(|scopes| scopes.keys().copied())
+    }
+
+    /// Returns each violated invariant with its description in the first scope.
+    pub(super) fn first_of_each(&self) -> impl Iterator<Item = (Invariant, &str)> {
+        self.0.iter().filter_map(|(invariant, scopes)| {
+            let (_, description) = scopes.first_key_value()?;
+            Some((*invariant, description.as_ref()))
+        })
+    }
+}
+
+/// A state whose invariants can be checked.
 #[derive(Clone, Copy)]
 pub(super) struct InvariantCheck<'a> {
     pub(super) world: &'a World,
     pub(super) history: &'a History,
 }
 
-impl InvariantCheck<'_> {
-    /// Judges all invariants about states.
-    pub(super) fn check_all(&self) -> Violations {
+impl<'a> InvariantCheck<'a> {
+    pub(super) fn new(world: &'a World, history: &'a History) -> Self {
+        Self { world, history }
+    }
+
+    /// Returns every scope in which an invariant could be violated.
+    pub(super) fn scopes(&self) -> BTreeSet<Scope> {
         let cluster = self.world.cluster();
-        let mut broken = Violations::new();
-        for id in cluster.replicas() {
-            add(&mut broken, Scope::Replica(id), self.check_replica(id));
+        let mut scopes: BTreeSet<_> = self.slots().into_iter().map(Scope::Slot).collect();
+        scopes.extend(cluster.replicas().map(Scope::Replica));
+        scopes.extend(cluster.leaders().map(Scope::Leader));
+        scopes.extend(cluster.acceptors().map(Scope::Acceptor));
+        scopes
+    }
+
+    /// Returns each invariant of `scope`, with a description if it is violated.
+    pub(super) fn check_scope(&self, scope: Scope) -> Vec<(Invariant, Option<String>)> {
+        match scope {
+            Scope::Replica(id) => self.check_replica(id).into(),
+            Scope::Leader(id) => self.check_leader(id).into(),
+            Scope::Acceptor(id) => self.check_acceptor(id).into(),
+            Scope::Slot(slot) => self.check_slot(slot).into(),
         }
-        for id in cluster.leaders() {
-            add(&mut broken, Scope::Leader(id), self.check_leader(id));
-        }
-        for id in cluster.acceptors() {
-            add(&mut broken, Scope::Acceptor(id), self.check_acceptor(id));
-        }
-        for slot in self.slots() {
-            add(&mut broken, Scope::Slot(slot), self.check_slot(slot));
-        }
-        broken
     }
 
     fn check_replica(&self, id: ReplicaId) -> [(Invariant, Option<String>); 2] {
         [
-            (Invariant::NoHoles, self.no_holes(id)),
+            (Invariant::NoGaps, self.no_gaps(id)),
             (Invariant::PerformedInOrder, self.performed_in_order(id)),
         ]
     }
@@ -69,8 +113,14 @@ impl InvariantCheck<'_> {
     fn check_acceptor(&self, id: AcceptorId) -> [(Invariant, Option<String>); 3] {
         [
             (Invariant::AcceptedIsKept, self.accepted_is_kept(id)),
-            (Invariant::PromiseTellsPast, self.promise_tells_past(id)),
-            (Invariant::AnswersAreTrue, self.answers_are_true(id)),
+            (
+                Invariant::PromiseReportsVotes,
+                self.promise_reports_votes(id),
+            ),
+            (
+                Invariant::ReportedVotesAreReal,
+                self.reported_votes_are_real(id),
+            ),
         ]
     }
 
@@ -97,12 +147,12 @@ impl InvariantCheck<'_> {
                 self.one_command_chosen(slot, chosen),
             ),
             (Invariant::DecidedWasRequested, self.was_requested(slot)),
-            (Invariant::AsksAreSafe, self.asks_are_safe(slot)),
+            (Invariant::ProposalsAreSafe, self.proposals_are_safe(slot)),
             (Invariant::OneConfiguration, self.one_configuration(slot)),
         ]
     }
 
-    /// Whether a slot has got two commands.
+    /// Returns `true` if R1 or D2 is violated in any slot.
     pub(super) fn violates_agreement(&self) -> bool {
         let mut slots = self.slots().into_iter();
         slots.any(|slot| {
@@ -111,12 +161,11 @@ impl InvariantCheck<'_> {
         })
     }
 
-    /// The commands that a majority accepted for a slot, each with its lowest ballot.
     fn chosen(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
         self.history.chosen(slot).collect()
     }
 
-    /// Every slot that anybody knows of.
+    /// Returns the slots that appear in the history or in a replica's decisions.
     fn slots(&self) -> BTreeSet<Slot> {
         let mut slots: BTreeSet<Slot> = self.history.slots().collect();
         for replica in self.world.replicas() {
@@ -127,8 +176,8 @@ impl InvariantCheck<'_> {
 
     fn same_decisions(&self, slot: Slot) -> Option<String> {
         let mut first: Option<(ReplicaId, CommandId)> = None;
-        for node in self.world.replicas() {
-            let replica = &node.state;
+        for process in self.world.replicas() {
+            let replica = &process.state;
             let Some(&command) = replica.decisions.get(&slot) else {
                 continue;
             };
@@ -143,7 +192,7 @@ impl InvariantCheck<'_> {
         None
     }
 
-    fn no_holes(&self, id: ReplicaId) -> Option<String> {
+    fn no_gaps(&self, id: ReplicaId) -> Option<String> {
         let replica = &self.world.replica(id)?.state;
         let slot_out = replica.slot_out;
         let mut slot = self.world.context().config.first_slot;
@@ -160,7 +209,12 @@ impl InvariantCheck<'_> {
 
     fn performed_in_order(&self, id: ReplicaId) -> Option<String> {
         let replica = &self.world.replica(id)?.state;
-        let (app, log) = performed(self.world.context(), replica);
+        let decided = replica
+            .decisions
+            .range(..replica.slot_out)
+            .map(|(_, command)| *command);
+        let (app, log) =
+            perform_decisions(self.world.context(), AppState::new(), Vec::new(), decided);
         if replica.app == app && replica.log == log {
             return None;
         }
@@ -170,22 +224,24 @@ impl InvariantCheck<'_> {
     }
 
     fn accepted_is_kept(&self, id: AcceptorId) -> Option<String> {
-        let accepted = &self.world.acceptor(id)?.state.accepted;
+        let acceptor = &self.world.acceptor(id)?.state;
         let mut votes = self.history.votes_of(id);
-        // State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
-        let is_reduced = self.history.has_discarded_pvalues();
-        let is_kept =
-            |vote: &PValue| accepted.contains(vote) || (is_reduced && covers(accepted, vote));
-        let lost = votes.find(|vote| !is_kept(vote))?;
+        let lost = votes.find(|vote| !self.remembers(acceptor, vote))?;
         Some(format!("{id} accepted {lost} and no longer has it"))
+    }
+
+    /// State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
+    pub(super) fn remembers(&self, acceptor: &Acceptor, vote: &PValue) -> bool {
+        acceptor.accepted.contains(vote)
+            || (self.history.has_discarded_pvalues() && covers(&acceptor.accepted, vote))
     }
 
     fn one_per_ballot(&self, slot: Slot) -> Option<String> {
         let votes = self.history.votes_in_slot(slot).map(|(vote, _)| vote);
-        let (one, other) = same_ballot(votes)?;
+        let (first, second) = first_pair_with_same_ballot(votes)?;
         Some(format!(
             "under ballot {} both {} and {} were accepted for slot {slot}",
-            one.ballot, one.command, other.command
+            first.ballot, first.command, second.command
         ))
     }
 
@@ -193,10 +249,10 @@ impl InvariantCheck<'_> {
         for (chosen, ballot) in chosen {
             for (vote, voters) in self.history.votes_in_slot(slot) {
                 if vote.ballot > *ballot && vote.command != *chosen {
-                    let who: Vec<String> = voters.iter().map(|id| id.to_string()).collect();
+                    let voters: Vec<String> = voters.iter().map(|id| id.to_string()).collect();
                     return Some(format!(
                         "{chosen} is chosen for slot {slot}, but {} accepted {}",
-                        who.join(" and "),
+                        voters.join(" and "),
                         vote.command
                     ));
                 }
@@ -215,10 +271,10 @@ impl InvariantCheck<'_> {
             .history
             .commanders_in_slot(slot)
             .map(|(pvalue, _)| pvalue);
-        let (one, other) = same_ballot(started)?;
+        let (first, second) = first_pair_with_same_ballot(started)?;
         Some(format!(
             "under ballot {} commanders were started for both {} and {} in slot {slot}",
-            one.ballot, one.command, other.command
+            first.ballot, first.command, second.command
         ))
     }
 
@@ -227,7 +283,7 @@ impl InvariantCheck<'_> {
             for (started, _) in self.history.commanders_in_slot(slot) {
                 if started.ballot > *ballot && started.command != *chosen {
                     return Some(format!(
-                        "{chosen} is chosen for slot {slot}, but {} asks for {}",
+                        "{chosen} is chosen for slot {slot}, but {} proposes {}",
                         started.ballot.leader, started.command
                     ));
                 }
@@ -245,9 +301,9 @@ impl InvariantCheck<'_> {
     }
 
     fn one_command_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<String> {
-        if let [(one, under), (other, under_other), ..] = chosen {
+        if let [(first, first_ballot), (second, second_ballot), ..] = chosen {
             return Some(format!(
-                "slot {slot}: a majority accepted {one} under {under}, and a majority {other} under {under_other}"
+                "slot {slot}: a majority accepted {first} under {first_ballot}, and a majority {second} under {second_ballot}"
             ));
         }
         let decided = self.history.decided(slot);
@@ -255,8 +311,8 @@ impl InvariantCheck<'_> {
         if decided.len() < 2 {
             return None;
         }
-        let commands = decided.join(" and to be ");
-        Some(format!("slot {slot} was said to be {commands}"))
+        let commands = decided.join(" and as ");
+        Some(format!("slot {slot} was decided as {commands}"))
     }
 
     fn was_requested(&self, slot: Slot) -> Option<String> {
@@ -264,63 +320,68 @@ impl InvariantCheck<'_> {
         let mut decided = self.history.decided(slot);
         let command = decided.find(|command| context.command(*command).is_none())?;
         Some(format!(
-            "slot {slot} was decided as {command}, which nobody asked for"
+            "slot {slot} was decided as {command}, which was never requested"
         ))
     }
 
-    fn promise_tells_past(&self, id: AcceptorId) -> Option<String> {
+    fn promise_reports_votes(&self, id: AcceptorId) -> Option<String> {
         let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.wrong_promise(id, &envelope.message))
+        sent.find_map(|(envelope, _)| self.false_promise(id, &envelope.message))
     }
 
-    /// What is wrong with an answer to a `p1a`.
-    fn wrong_promise(&self, id: AcceptorId, message: &Message) -> Option<String> {
+    /// Describes the violation if `message` is a `p1b` that contradicts the acceptor's state or
+    /// votes.
+    fn false_promise(&self, id: AcceptorId, message: &Message) -> Option<String> {
         let Message::P1b {
             ballot_num: promised,
-            accepted: told,
+            accepted: reported,
             ..
         } = message
         else {
             return None;
         };
-        let wrong = |what: String| {
+        let describe = |problem: String| {
             let ballot = ballot_num(*promised);
-            Some(format!("{id} answered with ballot_num {ballot}{what}"))
+            Some(format!("{id} answered with ballot_num {ballot}{problem}"))
         };
         let current = self.world.acceptor(id)?.state.ballot_num;
         if *promised > current {
             let current = ballot_num(current);
-            return wrong(format!(", but its ballot_num is {current} now"));
+            return describe(format!(", but its ballot_num is {current} now"));
         }
-        for pvalue in told.iter() {
+        for pvalue in reported {
             if !self.history.voters(pvalue).contains(id) {
-                return wrong(format!(" and {pvalue}, which it never accepted"));
+                return describe(format!(" and {pvalue}, which it never accepted"));
             }
         }
         for vote in self.history.votes_of(id) {
-            if Some(vote.ballot) < *promised && !covers(told, vote) {
-                return wrong(format!(", and did not tell of its vote for {vote}"));
+            if Some(vote.ballot) < *promised && !covers(reported, vote) {
+                return describe(format!(", and did not report its vote for {vote}"));
             }
         }
         None
     }
 
-    fn answers_are_true(&self, id: AcceptorId) -> Option<String> {
-        for (envelope, _) in self.world.network().sent_by(id.into()) {
-            if let Message::P2b { ballot_num, to } = &envelope.message
-                && *ballot_num == Some(to.ballot)
-                && !self.history.voters(to).contains(id)
-            {
-                return Some(format!("{id} says it accepted {to}, but never did"));
-            }
+    fn reported_votes_are_real(&self, id: AcceptorId) -> Option<String> {
+        let mut sent = self.world.network().sent_by(id.into());
+        sent.find_map(|(envelope, _)| self.false_vote(id, &envelope.message))
+    }
+
+    /// Describes the violation if `message` is a `p2b` that reports a vote that was never cast.
+    pub(super) fn false_vote(&self, id: AcceptorId, message: &Message) -> Option<String> {
+        let Message::P2b { ballot_num, to } = message else {
+            return None;
+        };
+        if *ballot_num != Some(to.ballot) || self.history.voters(to).contains(id) {
+            return None;
         }
-        None
+        Some(format!("{id} says it accepted {to}, but never did"))
     }
 
     fn leader_has_majority(&self, id: LeaderId) -> Option<String> {
         let leader = &self.world.leader(id)?.state;
         let ballot = leader.ballot_num;
-        let majority = self.world.context().quorum_size(Phase::One);
+        let quorum_size = self.world.context().quorum_size(Phase::One);
         let promises_in = |&configuration: &Configuration| {
             let members = self.world.context().acceptors_of(configuration).into_iter();
             members
@@ -334,11 +395,11 @@ impl InvariantCheck<'_> {
             .map(promises_in)
             .min();
         let count = fewest.unwrap_or_else(|| promises_in(&Configuration::Initial));
-        if !leader.active || count >= majority {
+        if !leader.active || count >= quorum_size {
             return None;
         }
         Some(format!(
-            "{id} is active with {ballot}: it needs {majority} acceptors with that or a higher one, and has {count}"
+            "{id} is active with {ballot}: it needs {quorum_size} acceptors with that or a higher one, and has {count}"
         ))
     }
 
@@ -370,7 +431,7 @@ impl InvariantCheck<'_> {
         ))
     }
 
-    fn asks_are_safe(&self, slot: Slot) -> Option<String> {
+    fn proposals_are_safe(&self, slot: Slot) -> Option<String> {
         for (lower, _) in self.history.commanders_in_slot(slot) {
             for (higher, _) in self.history.commanders_in_slot(slot) {
                 if higher.ballot > lower.ballot
@@ -386,60 +447,53 @@ impl InvariantCheck<'_> {
         None
     }
 
-    /// Whether a majority voted for this pvalue or still could.
+    /// Returns `true` if a quorum has accepted `pvalue` or could still do so.
     fn could_be_chosen(&self, pvalue: &PValue) -> bool {
         let voters = self.history.voters(pvalue);
         let context = self.world.context();
         let configuration = self.history.configurations_of(pvalue.slot).next();
         let acceptors = context.acceptors_of(configuration.unwrap_or_default());
-        let could = acceptors.into_iter().filter(|&id| {
+        let possible_voters = acceptors.into_iter().filter(|&id| {
             voters.contains(id) || self.world.promised_ballot(id) <= Some(pvalue.ballot)
         });
-        could.count() >= context.quorum_size(Phase::Two)
+        possible_voters.count() >= context.quorum_size(Phase::Two)
     }
 
     fn one_configuration(&self, slot: Slot) -> Option<String> {
         let mut configurations = self.history.configurations_of(slot);
-        let [one, other] = [configurations.next()?, configurations.next()?]
-            .map(|each| comma_separated(self.world.context().acceptors_of(each)));
+        let [first, second] = [configurations.next()?, configurations.next()?]
+            .map(|configuration| comma_separated(self.world.context().acceptors_of(configuration)));
         Some(format!(
-            "slot {slot} is assigned to both {{{one}}} and {{{other}}}"
+            "slot {slot} is assigned to both {{{first}}} and {{{second}}}"
         ))
     }
 }
 
-/// Takes in what was judged in one scope.
-fn add<const N: usize>(
-    broken: &mut Violations,
-    scope: Scope,
-    judged: [(Invariant, Option<String>); N],
-) {
-    for (invariant, why) in judged {
-        if let Some(why) = why {
-            broken.insert((invariant, scope), why);
-        }
-    }
-}
-
-/// The first two pvalues of one ballot, if there are any. They must be sorted by ballot.
-fn same_ballot<'a>(pvalues: impl Iterator<Item = &'a PValue>) -> Option<(&'a PValue, &'a PValue)> {
-    let mut before: Option<&PValue> = None;
+/// Returns the first two of `pvalues` that share a ballot. They must be sorted by ballot.
+fn first_pair_with_same_ballot<'a>(
+    pvalues: impl Iterator<Item = &'a PValue>,
+) -> Option<(&'a PValue, &'a PValue)> {
+    let mut previous: Option<&PValue> = None;
     for pvalue in pvalues {
-        if let Some(before) = before
-            && before.ballot == pvalue.ballot
+        if let Some(previous) = previous
+            && previous.ballot == pvalue.ballot
         {
-            return Some((before, pvalue));
+            return Some((previous, pvalue));
         }
-        before = Some(pvalue);
+        previous = Some(pvalue);
     }
     None
 }
 
-/// What a replica's state and log must be: each command that was decided below `slot_out` is performed once.
-fn performed(ctx: &Context, replica: &Replica) -> (AppState, Vec<CommandId>) {
-    let mut app = AppState::new();
-    let mut log = Vec::new();
-    for (_, &id) in replica.decisions.range(..replica.slot_out) {
+/// Returns `app` and `log` after performing each of the `decided` commands that is not yet in
+/// `log`.
+pub(super) fn perform_decisions(
+    ctx: &Context,
+    mut app: AppState,
+    mut log: Vec<CommandId>,
+    decided: impl IntoIterator<Item = CommandId>,
+) -> (AppState, Vec<CommandId>) {
+    for id in decided {
         if log.contains(&id) {
             continue;
         }
@@ -451,80 +505,10 @@ fn performed(ctx: &Context, replica: &Replica) -> (AppState, Vec<CommandId>) {
     (app, log)
 }
 
-/// Whether the pvalues of an answer cover a vote: by itself, or by one of a higher ballot for the same slot.
-fn covers(told: &SharedSet<PValue>, vote: &PValue) -> bool {
-    // Sorted by slot, then ballot: the last of the slot has its highest ballot.
-    let highest = told.range(pvalues_in_slot(vote.slot)).next_back();
-    told.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
-}
-
-/// The invariants about steps that this one broke.
-pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec<Violation> {
-    let mut broken = Vec::new();
-    for (old, new) in before.replicas().iter().zip(after.replicas()) {
-        broken.extend(check_replica_step(&old.state, &new.state, after.context()));
-    }
-    for (old, new) in before.leaders().iter().zip(after.leaders()) {
-        let id = new.state.id;
-        let old = old.state.ballot_num;
-        let new = new.state.ballot_num;
-        if new < old {
-            let why = format!("{id}'s ballot_num went from {old} to {new}");
-            broken.push(violation(Invariant::BallotsUsedOnce, why));
-        }
-    }
-    let acceptors = before.acceptors().iter().zip(after.acceptors());
-    for (id, (old, new)) in after.cluster().acceptors().zip(acceptors) {
-        let old = old.state.ballot_num;
-        let new = new.state.ballot_num;
-        if new < old {
-            let old = ballot_num(old);
-            let new = ballot_num(new);
-            let why = format!("{id}'s ballot_num went from {old} to {new}");
-            broken.push(violation(Invariant::BallotNeverFalls, why));
-        }
-    }
-    for event in events {
-        if let Event::Executed {
-            process,
-            branch: reason,
-        } = event
-            && let ProcessId::Acceptor(id) = process
-            && let HandlerBranch::P2aAccept { pvalue, .. } = reason
-        {
-            let current = after.acceptors()[usize::from(*id)].state.ballot_num;
-            if current != Some(pvalue.ballot) {
-                let current = ballot_num(current);
-                let why = format!("{id} accepted {pvalue} with ballot_num {current}");
-                broken.push(violation(Invariant::AcceptsOnlyPromised, why));
-            }
-        }
-    }
-    broken
-}
-
-/// What is broken by how a replica changed in a step.
-fn check_replica_step(old: &Replica, new: &Replica, ctx: &Context) -> Vec<Violation> {
-    let mut broken = Vec::new();
-    let id = new.id;
-    let slot_in = new.slot_in;
-    let slot_out = new.slot_out;
-    // A replica may forget its log: it learns it again.
-    if slot_out < old.slot_out && ctx.config.is_stable(StableField::ReplicaSlotOut) {
-        let why = format!("{id}'s slot_out went from {} to {slot_out}", old.slot_out);
-        broken.push(violation(Invariant::SlotOutGrows, why));
-    }
-    let window = ctx.config.window;
-    if slot_in > old.slot_in && slot_in.0 > slot_out.0.saturating_add(window) {
-        let why = format!("{id} has slot_in {slot_in} with slot_out {slot_out}, window {window}");
-        broken.push(violation(Invariant::WithinWindow, why));
-    }
-    broken
-}
-
-fn violation(invariant: Invariant, why: String) -> Violation {
-    Violation {
-        invariant,
-        description: why,
-    }
+/// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
+/// high.
+fn covers(reported: &SharedSet<PValue>, vote: &PValue) -> bool {
+    // Pvalues are sorted by slot, then by ballot.
+    let highest = reported.range(pvalues_in_slot(vote.slot)).next_back();
+    reported.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
 }

@@ -19,6 +19,7 @@ mod field_value;
 mod fields;
 pub mod format;
 mod history;
+mod incremental_check;
 mod invariant_check;
 mod invariants;
 mod machine;
@@ -35,7 +36,9 @@ mod reconfiguration;
 mod recovery;
 mod relevance;
 pub mod rng;
+mod setup;
 mod step;
+mod step_check;
 mod substitution;
 mod timed;
 mod workload;
@@ -60,13 +63,16 @@ pub use predicate::{Predicate, PredicateSignature};
 pub use predicate_args::{BallotNum, CountBound, Pattern, PredicateArg};
 pub use preemption::{CannotPreempt, plan_preemption};
 pub use process::{AnyProcess, Process, ProcessInput, ProcessRef};
-pub use reconfiguration::{AcceptorStatus, InvalidReconfiguration};
+pub use reconfiguration::AcceptorStatus;
 pub(crate) use recovery::recovery_action;
 pub use relevance::Relevance;
+pub use setup::{
+    ClientRequest, InitialCommand, InitialProposal, InvalidReconfiguration, Setup, SetupError,
+};
 pub use step::{State, Step};
 pub use substitution::Substitution;
 pub use timed::{
     BackOff, Clock, FailureDetector, InvalidTiming, Metrics, Simulation, TimeMark, TimingSettings,
 };
 pub use workload::{Workload, next_request};
-pub use world::{ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, World};
+pub use world::World;

@@ -1,139 +1,164 @@
-//! What is remembered of a run, and which of its invariants broke: each is judged after each step.
+//! Runtime verification: records the history of a run and checks the invariants after every step.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::protocol::{HandlerBranch, PValue};
 
-use super::invariant_check::{InvariantCheck, Scope, Violations, check_step};
-use super::{Event, History, Invariant, Violation, World};
+use super::event::Event;
+use super::history::History;
+use super::incremental_check::Transition;
+use super::invariant_check::{InvariantCheck, Scope, Violations};
+use super::invariants::{Invariant, Violation};
+use super::step_check::check_step;
+use super::world::World;
 
-/// What is remembered of a run: what was ever voted and decided, and which invariants broke.
+/// The [`History`] of a run and its invariant violations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Monitor {
     history: History,
-    /// About this state.
+    /// The violations of state invariants in the current state.
     state_violations: Violations,
-    /// About the last step.
-    new_violations: Vec<Violation>,
-    /// Those of them that began with the last step.
+    /// Those of `state_violations` that began with the last step.
     newly_violated: BTreeSet<(Invariant, Scope)>,
-    /// The vote of the last step, if it made its command chosen.
-    newly_chosen: Option<PValue>,
-    /// Which of all did not hold at some moment of the run.
+    /// The violations of step invariants by the last step.
+    step_violations: Vec<Violation>,
     ever_violated: BTreeSet<Invariant>,
-    /// Whether each step of the run was as with all rules of Paxos in.
+    newly_chosen: Option<PValue>,
+    /// Whether `state_violations` is out of date, so that the next check can't be incremental.
+    has_unchecked_steps: bool,
+    /// Whether every step so far is one that correct Paxos would have taken.
     pub(crate) followed_correct_paxos: bool,
 }
 
 impl Monitor {
-    /// Before the first step. Leaders may run for office already, so something may not hold already.
+    /// Creates the monitor of a run that starts in `world`, and checks that state.
     pub(super) fn new(world: &World) -> Self {
         let mut history = History::new(world.context());
         history.record_initial_state(world);
-        let mut past = Self {
+        let mut monitor = Self {
             history,
-            state_violations: Violations::new(),
-            new_violations: Vec::new(),
+            state_violations: Violations::default(),
             newly_violated: BTreeSet::new(),
-            newly_chosen: None,
+            step_violations: Vec::new(),
             ever_violated: BTreeSet::new(),
+            newly_chosen: None,
+            has_unchecked_steps: false,
             followed_correct_paxos: true,
         };
-        past.check_state(world);
-        past
+        monitor.check_all(world);
+        monitor
     }
 
-    /// What was ever voted and decided.
+    /// Returns the votes and decisions so far.
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// Takes in a step.
-    pub(super) fn observe(&mut self, before: &World, after: &World, events: &[Event]) {
-        let vote = events.iter().find_map(accepted_pvalue);
-        let was_chosen = vote.is_some_and(|vote| self.history.is_command_chosen(vote));
-        self.history.record_events(events);
-        let is_chosen = vote.is_some_and(|vote| self.history.is_command_chosen(vote));
-        self.newly_chosen = if is_chosen && !was_chosen { vote } else { None };
-        self.followed_correct_paxos &= after.context().is_correct_paxos();
-        self.new_violations = check_step(before, after, events);
-        for violation in &self.new_violations {
-            self.ever_violated.insert(violation.invariant);
-        }
-        self.check_state(after);
-    }
-
-    /// Judges the invariants about states.
-    fn check_state(&mut self, world: &World) {
-        let check = InvariantCheck {
-            world,
-            history: &self.history,
-        };
-        let broken = check.check_all();
-        self.newly_violated.clear();
-        for place in broken.keys() {
-            if !self.state_violations.contains_key(place) {
-                self.newly_violated.insert(*place);
-                self.ever_violated.insert(place.0);
-            }
-        }
-        self.state_violations = broken;
-    }
-
-    /// Takes in what was voted and decided, and judges nothing.
-    pub(super) fn record_unchecked(&mut self, events: &[Event]) {
-        self.history.record_events(events);
-    }
-
-    /// The vote of the last step, if with it a majority has accepted a command for the first time: it is chosen now.
+    /// Returns the vote of the last step if it made its command chosen for the first time.
     pub fn newly_chosen(&self) -> Option<PValue> {
         self.newly_chosen
     }
 
-    /// The invariants that did not hold at some moment of the run, this one included: one about steps is broken by a step,
-    /// and the next step says nothing of it any more.
+    /// Returns the invariants that have been violated at any point of the run so far.
     pub fn ever_violated(&self) -> &BTreeSet<Invariant> {
         &self.ever_violated
     }
 
-    /// The invariants that the last step broke, each with the first place where it did: not those that were broken there
-    /// before. "One command chosen" comes first: the others often follow from it.
-    pub fn new_violations(&self) -> Vec<Violation> {
-        let mut fresh = self.state_violations.clone();
-        fresh.retain(|place, _| self.newly_violated.contains(place));
-        let mut all = self.merge_step_violations(&fresh);
-        all.sort_by_key(|violation| violation.invariant != Invariant::OneCommandChosen);
-        all
-    }
-
-    /// The invariants that do not hold in this state or were broken by the last step, in the fixed order, each with the
-    /// first place where it fails.
+    /// Returns one violation for each invariant that the current state or the last step violates,
+    /// in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> Vec<Violation> {
-        self.merge_step_violations(&self.state_violations)
+        self.merge_step_violations(self.state_violations.first_of_each())
     }
 
-    /// What the last step broke, and this: each invariant once, with what is said of it first.
-    fn merge_step_violations(&self, broken: &Violations) -> Vec<Violation> {
-        let mut all = BTreeMap::new();
-        for Violation {
-            invariant,
-            description: why,
-        } in &self.new_violations
-        {
-            all.entry(*invariant).or_insert(why);
+    /// Like [`Self::violations`], but only for those that began with the last step.
+    ///
+    /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from it.
+    pub fn new_violations(&self) -> Vec<Violation> {
+        let newly_violated = self.newly_violated.iter();
+        let described = newly_violated.filter_map(|&(invariant, scope)| {
+            Some((invariant, self.state_violations.get(invariant, scope)?))
+        });
+        let mut violations = self.merge_step_violations(described);
+        violations.sort_by_key(|violation| violation.invariant != Invariant::OneCommandChosen);
+        violations
+    }
+
+    /// Records a step, and checks the invariants that it may have affected.
+    pub(super) fn observe(&mut self, before: &World, after: &World, events: &[Event]) {
+        let old_history = self.history.clone();
+        self.history.record_events(events);
+        self.newly_chosen = events.iter().find_map(accepted_pvalue).filter(|vote| {
+            self.history.is_command_chosen(*vote) && !old_history.is_command_chosen(*vote)
+        });
+        self.followed_correct_paxos &= after.context().is_correct_paxos();
+
+        self.step_violations = check_step(before, after, events);
+        let violated = self
+            .step_violations
+            .iter()
+            .map(|violation| violation.invariant);
+        self.ever_violated.extend(violated);
+
+        self.newly_violated.clear();
+        if self.has_unchecked_steps {
+            self.check_all(after);
+            return;
         }
-        for ((invariant, _), why) in broken {
-            all.entry(*invariant).or_insert(why);
-        }
-        let violation = |(invariant, why): (Invariant, &String)| Violation {
-            invariant,
-            description: why.clone(),
+        let transition = Transition {
+            before: InvariantCheck::new(before, &old_history),
+            after: InvariantCheck::new(after, &self.history),
+            events,
         };
-        all.into_iter().map(violation).collect()
+        let scopes = transition.scopes_to_recheck(&self.state_violations);
+        self.check_scopes(after, scopes);
+    }
+
+    /// Records a step in the history without checking any invariant.
+    pub(super) fn record_unchecked(&mut self, events: &[Event]) {
+        self.history.record_events(events);
+        self.has_unchecked_steps = true;
+    }
+
+    /// Checks the state invariants for every process and every slot of `world`.
+    pub(super) fn check_all(&mut self, world: &World) {
+        let mut scopes = InvariantCheck::new(world, &self.history).scopes();
+        scopes.extend(self.state_violations.scopes());
+        self.check_scopes(world, scopes);
+        self.has_unchecked_steps = false;
+    }
+
+    fn check_scopes(&mut self, world: &World, scopes: BTreeSet<Scope>) {
+        let check = InvariantCheck::new(world, &self.history);
+        for scope in scopes {
+            for (invariant, description) in check.check_scope(scope) {
+                if description.is_some() && self.state_violations.get(invariant, scope).is_none() {
+                    self.newly_violated.insert((invariant, scope));
+                    self.ever_violated.insert(invariant);
+                }
+                self.state_violations.set(invariant, scope, description);
+            }
+        }
+    }
+
+    /// Returns the first violation of each invariant, preferring those of the last step.
+    fn merge_step_violations<'a>(
+        &'a self,
+        state_violations: impl Iterator<Item = (Invariant, &'a str)>,
+    ) -> Vec<Violation> {
+        let step_violations = self.step_violations.iter();
+        let step_violations =
+            step_violations.map(|violation| (violation.invariant, violation.description.as_str()));
+        let mut first = BTreeMap::new();
+        for (invariant, description) in step_violations.chain(state_violations) {
+            first.entry(invariant).or_insert_with(|| Violation {
+                invariant,
+                description: description.to_owned(),
+            });
+        }
+        first.into_values().collect()
     }
 }
 
-/// What an acceptor accepted in this event.
 fn accepted_pvalue(event: &Event) -> Option<PValue> {
     match event.branch()? {
         HandlerBranch::P2aAccept { pvalue, .. } => Some(*pvalue),

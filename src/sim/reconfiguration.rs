@@ -8,7 +8,7 @@ use strum::Display;
 
 use crate::protocol::{AcceptorId, Configuration, Op, Replica, Slot};
 
-use super::World;
+use super::{InvalidReconfiguration, World};
 
 /// An acceptor's part in the current configuration. It displays in lowercase.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]
@@ -20,35 +20,6 @@ pub enum AcceptorStatus {
     Standby,
     /// All slots of its configurations are decided, so it can be shut down.
     Retired,
-}
-
-/// The reason why a reconfiguration command can't be submitted.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum InvalidReconfiguration {
-    /// The cluster has no acceptors beyond its initial configuration.
-    #[error(
-        "can't reconfigure: this cluster has no standby acceptor; start a run with one, as in \
-         `cluster: (standby: 1)`"
-    )]
-    NoStandby,
-    /// The command names an acceptor that doesn't exist.
-    #[error("can't reconfigure: there is no {acceptor}; this cluster has A0 to {last}")]
-    UnknownAcceptor {
-        /// The acceptor that was named.
-        acceptor: AcceptorId,
-        /// The last acceptor of the cluster.
-        last: AcceptorId,
-    },
-    /// The command would change the size of a quorum.
-    #[error(
-        "can't reconfigure: name all {expected} acceptors of the new configuration, not {actual}"
-    )]
-    WrongSize {
-        /// The size of every configuration in this cluster.
-        expected: usize,
-        /// The number of different acceptors that were named.
-        actual: usize,
-    },
 }
 
 impl World {

@@ -107,11 +107,15 @@ impl State {
     /// That is, two different commands were chosen or two were decided (D2), or two replicas hold
     /// different decisions (the paper's invariant R1).
     pub fn violates_agreement(&self) -> bool {
-        InvariantCheck {
-            world: &self.world,
-            history: self.history(),
-        }
-        .violates_agreement()
+        InvariantCheck::new(&self.world, self.history()).violates_agreement()
+    }
+
+    /// Checks the state invariants for every process and every slot, and updates the monitor.
+    ///
+    /// This is needed only after [`Self::apply_unmonitored`]. The other ways to take a step get the
+    /// same result faster, by checking just what the step could have affected.
+    pub fn check_all_invariants(&mut self) {
+        Arc::make_mut(&mut self.monitor).check_all(&self.world);
     }
 
     /// Replaces the remaining workload, from which searches take their requests, with `requests`.
@@ -119,13 +123,6 @@ impl State {
     pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
         (self.world.workload, self.world.requests_issued) = (Arc::new(requests), 0);
         self
-    }
-
-    /// How much there is of what grows in a run: commands, ballots, and messages in flight.
-    pub(crate) fn size(&self) -> usize {
-        let commands = self.world.context().commands.len();
-        let in_flight = self.world.network().distinct().len();
-        commands + in_flight + self.history().size()
     }
 
     /// Returns the votes and decisions up to this state.

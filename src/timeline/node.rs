@@ -39,8 +39,8 @@ pub(super) struct Node {
     /// The step's line in a saved run, formatted once because a run is saved after every key.
     pub(super) line: Arc<SourceLine>,
     pub(super) undo_position: UndoGroupPosition,
-    /// Total size of the states since the root.
-    pub(super) size: usize,
+    /// Number of events since the root.
+    pub(super) event_count: usize,
     pub(super) costs: Arc<Costs>,
     /// The clock after `step`, or `None` if the step is untimed.
     pub(super) clock: Option<Arc<Clock>>,
@@ -59,7 +59,7 @@ impl Node {
             step: None,
             line: Arc::default(),
             undo_position: UndoGroupPosition::Ungrouped,
-            size: 0,
+            event_count: 0,
             costs: Arc::default(),
             clock: None,
             next_clock: None,
@@ -84,7 +84,7 @@ impl Node {
             step_number: self.step_number + 1,
             line: Arc::new(SourceLine::from(line)),
             undo_position: UndoGroupPosition::Ungrouped,
-            size: self.size + step.after.size(),
+            event_count: self.event_count + step.events.len(),
             costs: Arc::new(costs),
             next_clock: clock.clone(),
             clock,

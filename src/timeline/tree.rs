@@ -16,8 +16,12 @@ use super::node::{Node, NodeId, ROOT};
 /// Number of steps on either side of the current one in [`RunTree::nearby_steps`].
 const NEARBY_STEPS: u32 = 100;
 
-/// Limit on the total size of the states of a run.
-const MAX_RUN_SIZE: usize = 700_000;
+/// The limit on the steps of one run, which keeps it within about 300 MB.
+const MAX_STEPS: u32 = 25_000;
+
+/// The limit on the events of one run. A typical step has three, but a single election or resend
+/// can have thousands.
+const MAX_EVENTS: usize = 250_000;
 
 /// All runs tried from one initial state, and the current position among them.
 ///
@@ -118,7 +122,7 @@ impl RunTree {
         if self.redo_if_known(time, &action) {
             return Ok(());
         }
-        if self.node(self.current).size > MAX_RUN_SIZE {
+        if self.step_number() >= MAX_STEPS || self.node(self.current).event_count >= MAX_EVENTS {
             return Err(NotEnabled::RunIsFull(self.step_number()));
         }
         let step = self.state().step(action)?;

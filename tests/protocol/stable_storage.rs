@@ -80,7 +80,7 @@ fn losing_decisions_but_not_state_performs_a_command_twice() {
     run.apply("restart R0");
     request(&mut run, "A");
     assert_eq!(run.value_at(0), Some("AA"));
-    let expected = [Invariant::NoHoles, Invariant::PerformedInOrder];
+    let expected = [Invariant::NoGaps, Invariant::PerformedInOrder];
     assert_eq!(run.violated(), expected);
 }
 

@@ -1,0 +1,213 @@
+//! The description of a run's initial state, and its validation.
+
+use std::fmt;
+use std::mem::discriminant;
+
+use crate::protocol::{
+    AcceptorId, Bug, ClientId, Cluster, CommandId, LeaderId, Op, ProtocolConfig, Slot,
+};
+
+use super::machine::Machine;
+
+/// Leaves room for far more slots than any run can use, so slot numbers never overflow.
+const MAX_FIRST_SLOT: u32 = 1_000_000_000;
+
+/// The initial state of a run.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Setup {
+    /// The number of processes in each role.
+    pub cluster: Cluster,
+    /// The protocol variant and the enabled bugs.
+    pub config: ProtocolConfig,
+    /// The requests that searches and random runs may submit, in this order.
+    pub workload: Vec<ClientRequest>,
+    /// The proposals that leaders hold from the start.
+    pub proposals: Vec<InitialProposal>,
+}
+
+/// A request that a client has yet to submit.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct ClientRequest {
+    /// The client.
+    pub client: ClientId,
+    /// The operation to request.
+    pub op: Op,
+}
+
+/// A proposal that a leader holds before the first step.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct InitialProposal {
+    /// The leader.
+    pub leader: LeaderId,
+    /// The slot.
+    pub slot: Slot,
+    /// The proposed command.
+    pub command: InitialCommand,
+}
+
+/// The command of an [`InitialProposal`].
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum InitialCommand {
+    /// A new command with this operation.
+    New(Op),
+    /// A command that an earlier initial proposal created.
+    Existing(CommandId),
+}
+
+/// An invalid cluster, configuration or process name.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum SetupError {
+    /// The cluster has no process of this role.
+    #[error("a cluster needs at least one {0}")]
+    MissingRole(&'static str),
+    /// A role has more than [`Cluster::MAX_PER_ROLE`] processes.
+    #[error("{count} {role}s are too many: at most {max} fit", max = Cluster::MAX_PER_ROLE)]
+    TooManyProcesses {
+        /// The role's name.
+        role: &'static str,
+        /// The number requested.
+        count: u8,
+    },
+    /// A cluster of servers has standby acceptors.
+    #[error("a cluster of servers can't have standby acceptors")]
+    StandbyOnServers,
+    /// A reconfiguration in the workload or in an initial proposal is invalid.
+    #[error(transparent)]
+    Reconfiguration(#[from] InvalidReconfiguration),
+    /// A process or server is not part of the cluster.
+    #[error("there is no {machine}: this cluster has {}", RoleMembers(*.machine, *.cluster))]
+    NoSuchMachine {
+        /// The unknown process or server.
+        machine: Machine,
+        /// The cluster.
+        cluster: Cluster,
+    },
+    /// A quorum size is 0 or exceeds the number of acceptors.
+    #[error("phase1_quorum and phase2_quorum must be from 1 to the number of acceptors")]
+    QuorumOutOfRange,
+    /// The window is 0.
+    #[error("window must be 1 or more: with 0 no slot could ever be proposed")]
+    EmptyWindow,
+    /// The first slot is so high that slot numbers could overflow.
+    #[error("first_slot must be {MAX_FIRST_SLOT} at most")]
+    FirstSlotTooHigh,
+    /// [`Bug::HalfQuorum`] is enabled but would have no effect.
+    #[error(
+        "half_quorum needs an even number of acceptors, like 4: otherwise half or more is always a majority"
+    )]
+    HalfQuorumWithOddCluster,
+    /// An initial proposal is for a slot that doesn't exist.
+    #[error("slot {slot} is below the first slot, {first_slot}")]
+    SlotBelowFirst {
+        /// The proposal's slot.
+        slot: Slot,
+        /// The configured first slot.
+        first_slot: Slot,
+    },
+    /// An initial proposal refers to a command that no earlier one created.
+    #[error("a proposal refers to {0}, but no earlier proposal creates that command")]
+    UnknownCommand(CommandId),
+    /// A leader has two initial proposals for one slot.
+    #[error("{0} cannot hold two proposals for slot {1}")]
+    DuplicateProposal(LeaderId, Slot),
+}
+
+/// The reason why a reconfiguration command can't be submitted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum InvalidReconfiguration {
+    /// The cluster has no acceptors beyond its initial configuration.
+    #[error(
+        "can't reconfigure: this cluster has no standby acceptor; start a run with one, as in \
+         `cluster: (standby: 1)`"
+    )]
+    NoStandby,
+    /// The command names an acceptor that doesn't exist.
+    #[error("can't reconfigure: there is no {acceptor}; this cluster has A0 to {last}")]
+    UnknownAcceptor {
+        /// The acceptor that was named.
+        acceptor: AcceptorId,
+        /// The last acceptor of the cluster.
+        last: AcceptorId,
+    },
+    /// The command would change the size of a quorum.
+    #[error(
+        "can't reconfigure: name all {expected} acceptors of the new configuration, not {actual}"
+    )]
+    WrongSize {
+        /// The size of every configuration in this cluster.
+        expected: usize,
+        /// The number of different acceptors that were named.
+        actual: usize,
+    },
+}
+
+/// Displays the members of a cluster that are of the same kind as a machine: `A0 to A2`.
+pub(super) struct RoleMembers(pub(super) Machine, pub(super) Cluster);
+
+impl fmt::Display for RoleMembers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self(example, cluster) = *self;
+        let members: Vec<Machine> = match example {
+            Machine::Server(_) => cluster.servers().map(Machine::Server).collect(),
+            Machine::Process(example) => cluster
+                .processes()
+                .filter(|process| discriminant(process) == discriminant(&example))
+                .map(Machine::Process)
+                .collect(),
+        };
+        match (members.as_slice(), example) {
+            ([], Machine::Server(_)) => f.write_str("no servers"),
+            ([], Machine::Process(_)) => f.write_str("none of its kind"),
+            ([only], _) => write!(f, "only {only}"),
+            ([first, .., last], _) => write!(f, "{first} to {last}"),
+        }
+    }
+}
+
+/// Checks the number of processes in each role.
+pub(super) fn check_cluster(cluster: Cluster) -> Result<(), SetupError> {
+    if cluster.is_colocated && cluster.is_reconfigurable() {
+        return Err(SetupError::StandbyOnServers);
+    }
+    let required = if cluster.is_colocated {
+        vec![("server", cluster.acceptors)]
+    } else {
+        vec![
+            ("acceptor", cluster.acceptors),
+            ("leader", cluster.leaders),
+            ("replica", cluster.replicas),
+        ]
+    };
+    for &(role, count) in &required {
+        if count == 0 {
+            return Err(SetupError::MissingRole(role));
+        }
+    }
+    let all_acceptors = cluster.acceptors.saturating_add(cluster.standby);
+    let others = [("client", cluster.clients), ("acceptor", all_acceptors)];
+    for (role, count) in required.into_iter().chain(others) {
+        if count > Cluster::MAX_PER_ROLE {
+            return Err(SetupError::TooManyProcesses { role, count });
+        }
+    }
+    Ok(())
+}
+
+/// Checks that `config` is valid for `cluster`.
+pub(super) fn check_config(cluster: Cluster, config: &ProtocolConfig) -> Result<(), SetupError> {
+    let valid_sizes = 1..=u32::from(cluster.acceptors);
+    let mut quorum_sizes = config.phase1_quorum.iter().chain(&config.phase2_quorum);
+    if !quorum_sizes.all(|size| valid_sizes.contains(size)) {
+        return Err(SetupError::QuorumOutOfRange);
+    }
+    if config.window == 0 {
+        return Err(SetupError::EmptyWindow);
+    }
+    if config.first_slot.0 > MAX_FIRST_SLOT {
+        return Err(SetupError::FirstSlotTooHigh);
+    }
+    if config.has_bug(Bug::HalfQuorum) && !cluster.acceptors.is_multiple_of(2) {
+        return Err(SetupError::HalfQuorumWithOddCluster);
+    }
+    Ok(())
+}
