@@ -1,96 +1,198 @@
-//! How many messages a second the engine delivers, alone and with every invariant judged after every step. Prints; asserts
-//! no time.
+//! The speed of the simulator, the model checker and the run tree.
+//!
+//! The `long_run` benchmarks take the length of the run as their argument. Except for saving, their
+//! times should not depend on it.
 
 #![allow(clippy::unwrap_used)]
 
-use std::hint::black_box;
-use std::time::Instant;
-
+use divan::counter::ItemsCount;
+use divan::{Bencher, black_box};
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits};
 use paxoscope::protocol::{ClientId, LeaderId, Op};
-use paxoscope::sim::{Action, Setup, State, World};
-
-/// Requests to each cluster, which then gives way to a fresh one: its state stays small.
-const REQUESTS: usize = 20;
-/// Clusters in one measurement.
-const CLUSTERS: usize = 500;
-/// Measurements, of which the median counts.
-const MEASUREMENTS: usize = 9;
-
-/// A cluster of 3 acceptors, 2 leaders and 2 replicas that is asked again and again; the messages that it delivers.
-fn run(begin: &World, step: &mut impl FnMut(&mut World, &Action)) -> usize {
-    let mut world = begin.clone();
-    let mut delivered = 0;
-    step(&mut world, &Action::StartElection(LeaderId(0)));
-    for _ in 0..=REQUESTS {
-        loop {
-            let next = world
-                .network()
-                .distinct()
-                .next()
-                .map(|(envelope, _)| envelope.clone());
-            let Some(envelope) = next else { break };
-            step(&mut world, &Action::Deliver(envelope));
-            delivered += 1;
-        }
-        step(
-            &mut world,
-            &Action::Request(
-                ClientId(0),
-                Op::Put {
-                    key: "k1".into(),
-                    value: "v1".into(),
-                },
-            ),
-        );
-    }
-    black_box(&world);
-    delivered
-}
-
-/// The median of deliveries a second.
-fn rate(mut once: impl FnMut() -> usize) -> f64 {
-    let mut rates: Vec<f64> = (0..MEASUREMENTS)
-        .map(|_| {
-            let start = Instant::now();
-            let delivered: usize = (0..CLUSTERS).map(|_| once()).sum();
-            f64::from(u32::try_from(delivered).unwrap()) / start.elapsed().as_secs_f64()
-        })
-        .collect();
-    rates.sort_by(f64::total_cmp);
-    rates[MEASUREMENTS / 2]
-}
+use paxoscope::sim::{Action, ActionKind, Setup, State};
 
 fn main() {
-    let begin = World::new(&Setup::default()).unwrap();
-    let plain = rate(|| {
-        run(&begin, &mut |world, action| {
-            drop(black_box(world.apply(action).unwrap()));
-        })
-    });
-    println!(
-        "plain engine: {:.2} million deliveries a second (aim: 3.6)",
-        plain / 1e6
-    );
-    let cloned = rate(|| {
-        run(&begin, &mut |world, action| {
-            let mut next = world.clone();
-            drop(black_box(next.apply(action).unwrap()));
-            *world = next;
-        })
-    });
-    println!(
-        "a world kept before every step: {:.2} million",
-        cloned / 1e6
-    );
-    let watched = rate(|| {
-        let mut state = State::from(begin.clone());
-        run(&begin, &mut |world, action| {
-            drop(black_box(state.apply(action).unwrap()));
-            world.clone_from(&state.world);
-        })
-    });
-    println!(
-        "every invariant judged after every step: {:.2} million",
-        watched / 1e6
-    );
+    divan::main();
+}
+
+fn put() -> Action {
+    let op = Op::Put {
+        key: "k1".into(),
+        value: "v1".into(),
+    };
+    Action::Request(ClientId(0), op)
+}
+
+/// Deliveries per second in a short run, with more and more bookkeeping.
+mod short_run {
+    use super::{Action, Bencher, ItemsCount, LeaderId, Setup, State, black_box, put};
+
+    const REQUESTS: usize = 20;
+
+    /// Returns a schedule that elects a leader and completes the requests one at a time.
+    fn schedule(start: &State) -> Vec<Action> {
+        let mut world = start.world.clone();
+        let mut schedule = Vec::new();
+        let requests = std::iter::repeat_with(put).take(REQUESTS);
+        for first in [Action::StartElection(LeaderId(0))]
+            .into_iter()
+            .chain(requests)
+        {
+            let mut next = Some(first);
+            while let Some(action) = next {
+                world.apply(&action).unwrap();
+                schedule.push(action);
+                next = world.deliverable().next().cloned().map(Action::Deliver);
+            }
+        }
+        schedule
+    }
+
+    fn replay(bencher: Bencher<'_, '_>, apply: fn(&mut State, &Action)) {
+        let start = State::new(&Setup::default()).unwrap();
+        let schedule = schedule(&start);
+        bencher.counter(ItemsCount::new(schedule.len())).bench(|| {
+            let mut state = start.clone();
+            for action in &schedule {
+                apply(&mut state, action);
+            }
+            state
+        });
+    }
+
+    #[divan::bench]
+    fn world_only(bencher: Bencher<'_, '_>) {
+        replay(bencher, |state, action| {
+            black_box(state.world.apply(action).unwrap());
+        });
+    }
+
+    #[divan::bench]
+    fn with_invariants(bencher: Bencher<'_, '_>) {
+        replay(bencher, |state, action| {
+            black_box(state.apply(action).unwrap());
+        });
+    }
+
+    #[divan::bench]
+    fn with_invariants_and_steps(bencher: Bencher<'_, '_>) {
+        replay(bencher, |state, action| {
+            *state = state.step(action.clone()).unwrap().after;
+        });
+    }
+}
+
+/// States per second of a breadth-first search with two requests and two elections.
+#[divan::bench(sample_count = 5)]
+fn model_checker(bencher: Bencher<'_, '_>) {
+    const STATES: usize = 50_000;
+    let mut start = State::new(&Setup::default()).unwrap();
+    start.apply(&put()).unwrap();
+    start.apply(&put()).unwrap();
+    let query = Query {
+        goal: Goal::AgreementViolated,
+        budget: Budget::default().with(ActionKind::Elect, Some(2)),
+        limits: SearchLimits {
+            max_depth: None,
+            max_states: Some(STATES),
+        },
+    };
+    bencher
+        .counter(ItemsCount::new(STATES))
+        .bench(|| BreadthFirstSearch::new(&start, query.clone()).run_to_completion());
+}
+
+mod long_run {
+    use paxoscope::narration::ViewOptions;
+    use paxoscope::sim::Workload;
+    use paxoscope::timeline::RunTree;
+
+    use super::{Action, Bencher, ItemsCount, LeaderId, Setup, black_box};
+
+    const LENGTHS: [u32; 4] = [100, 1_000, 10_000, 20_000];
+
+    /// The steps at which another leader takes over and proposes every earlier slot again.
+    const ELECTIONS: [(u32, LeaderId); 3] = [
+        (500, LeaderId(1)),
+        (3_000, LeaderId(0)),
+        (12_000, LeaderId(1)),
+    ];
+
+    /// Steps differ in cost, so each sample takes enough of them to complete several commands.
+    const STEPS_PER_SAMPLE: u32 = 60;
+
+    fn take_step(run: &mut RunTree) {
+        let election = ELECTIONS
+            .iter()
+            .find(|(step, _)| *step == run.step_number());
+        let action = match election {
+            Some(&(_, leader)) => Action::StartElection(leader),
+            None => run.suggested_action(Workload::Continuous).unwrap(),
+        };
+        run.apply(action).unwrap();
+    }
+
+    fn run_of_length(length: u32) -> RunTree {
+        let mut run = RunTree::new(Setup::default()).unwrap();
+        while run.step_number() < length {
+            take_step(&mut run);
+        }
+        run
+    }
+
+    /// Asks the tree for everything that one frame of the sandbox shows.
+    fn query_frame(run: &RunTree) {
+        black_box((run.state(), run.last_step(), run.branch_length()));
+        black_box((run.marks(), run.costs(), run.state().monitor.violations()));
+        black_box(run.messages().take(20).collect::<Vec<_>>());
+        black_box(run.nearby_steps().collect::<Vec<_>>());
+        if let Some(slot) = run.history().last_slot() {
+            black_box(run.history().chosen(slot).collect::<Vec<_>>());
+            black_box(run.history().votes_in_slot(slot).collect::<Vec<_>>());
+        }
+    }
+
+    /// Picks the next action and applies it. One item is one step.
+    #[divan::bench(args = LENGTHS, sample_count = 20)]
+    fn step(bencher: Bencher<'_, '_>, length: u32) {
+        let run = run_of_length(length - 1);
+        let fresh_copy = || {
+            let mut copy = run.clone();
+            // A clone has no spare capacity, so its first step would reallocate.
+            take_step(&mut copy);
+            copy
+        };
+        bencher
+            .counter(ItemsCount::new(STEPS_PER_SAMPLE))
+            .with_inputs(fresh_copy)
+            .bench_local_refs(|run| (0..STEPS_PER_SAMPLE).for_each(|_| take_step(run)));
+    }
+
+    #[divan::bench(args = LENGTHS)]
+    fn frame(bencher: Bencher<'_, '_>, length: u32) {
+        let run = run_of_length(length);
+        bencher.bench_local(|| query_frame(&run));
+    }
+
+    #[divan::bench(args = LENGTHS)]
+    fn back_and_forward(bencher: Bencher<'_, '_>, length: u32) {
+        let mut run = run_of_length(length);
+        bencher.bench_local(|| (run.back(), run.forward()));
+    }
+
+    #[divan::bench(args = LENGTHS)]
+    fn jump_to_middle_and_end(bencher: Bencher<'_, '_>, length: u32) {
+        let mut run = run_of_length(length);
+        bencher.bench_local(|| {
+            run.jump_to_step(black_box(length / 2));
+            run.jump_to_end();
+        });
+    }
+
+    /// The part of saving that can't move to a background thread. It copies a pointer per step.
+    #[divan::bench(args = LENGTHS, sample_count = 20)]
+    fn snapshot_for_saving(bencher: Bencher<'_, '_>, length: u32) {
+        let run = run_of_length(length);
+        bencher.bench_local(|| run.to_scenario("", &ViewOptions::default()));
+    }
 }

@@ -108,17 +108,31 @@ impl Network {
 
     /// Like [`Self::distinct`], but only for the messages sent by `from`.
     pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = (&Envelope, u32)> {
-        let first = Envelope {
-            from,
-            to: ClientId(0).into(),
-            message: Message::Request {
-                command: CommandId(0),
-            },
+        let rest = self.starting_at_link(from, ClientId(0).into());
+        rest.take_while(move |(envelope, _)| envelope.from == from)
+    }
+
+    /// Like [`Self::distinct`], but only for the messages from `from` to `to`.
+    pub fn on_link(
+        &self,
+        from: ProcessId,
+        to: ProcessId,
+    ) -> impl Iterator<Item = (&Envelope, u32)> {
+        let rest = self.starting_at_link(from, to);
+        rest.take_while(move |(envelope, _)| envelope.from == from && envelope.to == to)
+    }
+
+    fn starting_at_link(
+        &self,
+        from: ProcessId,
+        to: ProcessId,
+    ) -> impl Iterator<Item = (&Envelope, u32)> {
+        // The message that sorts before all others.
+        let message = Message::Request {
+            command: CommandId(0),
         };
-        let copies = self.copies.range(first..);
-        copies
-            .map(|(envelope, copies)| (envelope.as_ref(), *copies))
-            .take_while(move |(envelope, _)| envelope.from == from)
+        let rest = self.copies.range(Envelope { from, to, message }..);
+        rest.map(|(envelope, copies)| (envelope.as_ref(), *copies))
     }
 
     /// Removes all copies of the messages for which `keep` returns `false`.

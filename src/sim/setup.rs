@@ -142,7 +142,7 @@ pub enum InvalidReconfiguration {
 }
 
 /// Displays the members of a cluster that are of the same kind as a machine: `A0 to A2`.
-pub(super) struct RoleMembers(pub(super) Machine, pub(super) Cluster);
+struct RoleMembers(Machine, Cluster);
 
 impl fmt::Display for RoleMembers {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -8,8 +8,7 @@ use crate::protocol::{
 };
 
 use super::setup::{
-    ClientRequest, InitialCommand, InitialProposal, RoleMembers, Setup, SetupError, check_cluster,
-    check_config,
+    ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, check_cluster, check_config,
 };
 use super::{Machine, Network, Partition, Process, ProcessInput, ProcessRef};
 
@@ -128,11 +127,6 @@ impl World {
             return Err(SetupError::NoSuchMachine { machine, cluster });
         }
         Ok(())
-    }
-
-    /// Describes the cluster's members of the same kind as `example`: `A0 to A2`.
-    pub(crate) fn describe_role_members(&self, example: impl Into<Machine>) -> String {
-        RoleMembers(example.into(), self.cluster()).to_string()
     }
 
     /// Registers `command` and returns its id.

@@ -1,6 +1,6 @@
 //! Formats in-flight messages, and finds the message that a typed description refers to.
 
-use crate::protocol::{Message, MessageKind, ProcessId};
+use crate::protocol::{Message, MessageKind, ProcessId, Slot};
 use crate::sim::{Envelope, World, message_tokens};
 
 use super::error::{ActionError, quote};
@@ -17,6 +17,7 @@ pub fn format_message(envelope: &Envelope, world: &World) -> String {
     let text = envelope.message.to_string();
     let is_ambiguous = matches!(envelope.message, Message::P2b { .. })
         && in_flight_on_link(world, envelope.from, envelope.to)
+            .filter(|other| other.message.slot() == envelope.message.slot())
             .any(|other| other != envelope && other.message.to_string() == text);
     if is_ambiguous {
         return format_unambiguous(envelope);
@@ -45,8 +46,10 @@ pub(super) fn in_flight_on_link(
     from: ProcessId,
     to: ProcessId,
 ) -> impl Iterator<Item = &Envelope> {
-    let in_flight = world.network().distinct().map(|(envelope, _)| envelope);
-    in_flight.filter(move |envelope| envelope.from == from && envelope.to == to)
+    world
+        .network()
+        .on_link(from, to)
+        .map(|(envelope, _)| envelope)
 }
 
 /// Parses `L0>A1 p1a(0.0)`, or any prefix of it that identifies exactly one in-flight message.
@@ -117,7 +120,18 @@ fn matching_envelopes<'a>(
     let typed = tokenize(description.text);
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
+    // After an election, a link can hold a message for each of a thousand slots. A slot is always
+    // one of the first two fields, and comparing it is much cheaper than formatting the message.
+    let typed_slots = typed.get(1..3).map(|fields| {
+        let slots = fields.iter().filter_map(|field| field.parse().ok());
+        slots.collect::<Vec<Slot>>()
+    });
     for envelope in envelopes {
+        if let (Some(typed_slots), Some(slot)) = (&typed_slots, envelope.message.slot())
+            && !typed_slots.contains(&slot)
+        {
+            continue;
+        }
         let long_form = tokenize(&format_unambiguous(envelope));
         if long_form == typed || tokenize(&envelope.message.to_string()) == typed {
             exact_matches.push(envelope);

@@ -134,7 +134,7 @@ fn safety_status_remembers_a_violation_that_has_passed() {
     let run = Run::new("rules: (bugs: [amnesia])", script);
     assert_eq!(
         safety_status(&notation(), &run.state),
-        SafetyStatus::ViolatedEarlier(Invariant::BallotNeverFalls)
+        SafetyStatus::ViolatedEarlier(Invariant::BallotNeverDecreases)
     );
 }
 

@@ -1,5 +1,7 @@
-//! What is counted in runs is what the formulas say: 3r + rl + 2n messages and 6 delays for a
-//! command, 2n and 2 for an election, and 2n + r for each slot that a new leader takes over.
+//! The measured costs match the formulas.
+//!
+//! With n acceptors, r replicas and l leaders, a command takes 3r + rl + 2n messages and 6 delays.
+//! An election takes 2n messages and 2 delays, plus 2n + r messages for each earlier slot.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +13,6 @@ use paxoscope::timeline::RunTree;
 
 use crate::common::screen::lesson;
 
-/// First in, first out.
 fn deliver_all(run: &mut RunTree) {
     loop {
         let next = run.world().network().all_copies().next().cloned();
@@ -30,7 +31,7 @@ fn request(run: &mut RunTree, value: u64) {
 }
 
 #[test]
-fn counts_are_the_formulas() {
+fn costs_match_the_formulas() {
     for (n, r, l) in [(3, 2, 2), (3, 3, 3), (5, 3, 3), (5, 5, 5), (7, 4, 2)] {
         let cluster = Cluster {
             acceptors: n,
@@ -45,8 +46,8 @@ fn counts_are_the_formulas() {
         .unwrap();
         run.apply(Action::StartElection(LeaderId(0))).unwrap();
         deliver_all(&mut run);
-        let known = 4;
-        for value in 0..known {
+        let command_count = 4;
+        for value in 0..command_count {
             request(&mut run, value);
         }
         let (n, r, l) = (u64::from(n), u64::from(r), u64::from(l));
@@ -62,7 +63,7 @@ fn counts_are_the_formulas() {
         let costs = run.costs();
         assert_eq!(
             (costs.commands.len() as u64, costs.elections.len()),
-            (known, 2)
+            (command_count, 2)
         );
         for cost in costs.commands.values() {
             assert_eq!(
@@ -81,10 +82,9 @@ fn counts_are_the_formulas() {
     }
 }
 
-/// What stays inside a server costs nothing.
 #[test]
-fn servers_send_fewer_messages() {
-    for (servers, of_a_command) in [(1, 2), (3, 18), (5, 42)] {
+fn messages_within_a_server_are_free() {
+    for (servers, expected_messages) in [(1, 2), (3, 18), (5, 42)] {
         let cluster = Cluster::colocated(servers, 1);
         let mut run = RunTree::new(Setup {
             cluster,
@@ -94,7 +94,10 @@ fn servers_send_fewer_messages() {
         run.apply(Action::StartElection(LeaderId(0))).unwrap();
         deliver_all(&mut run);
         request(&mut run, 0);
-        assert_eq!(run.costs().commands[&CommandId(0)].messages, of_a_command);
+        assert_eq!(
+            run.costs().commands[&CommandId(0)].messages,
+            expected_messages
+        );
         assert_eq!(
             run.costs().elections.values().next().unwrap().messages,
             2 * (u64::from(servers) - 1)
@@ -102,7 +105,7 @@ fn servers_send_fewer_messages() {
     }
 }
 
-/// Plays these lines in the usual cluster.
+/// Returns a run of the default cluster after `lines`.
 fn after(lines: &[&str]) -> RunTree {
     let mut run = RunTree::new(Setup::default()).unwrap();
     for line in lines {
@@ -118,7 +121,7 @@ const ELECTED: [&str; 5] = [
     "deliver A0>L0 p1b",
     "deliver A1>L0 p1b",
 ];
-const ASKED: [&str; 3] = [
+const PROPOSED: [&str; 3] = [
     "request C0 put k1 v1",
     "deliver C0>R0",
     "deliver R0>L0 propose",
@@ -129,27 +132,30 @@ const ACCEPTED: [&str; 4] = [
     "deliver A0>L0 p2b",
     "deliver A1>L0 p2b",
 ];
-const ANSWERED: [&str; 2] = ["deliver L0>R0 decision", "deliver R0>C0 response"];
+const RESPONDED: [&str; 2] = ["deliver L0>R0 decision", "deliver R0>C0 response"];
 
-/// A command that waits for an election, for a leader that sends again, or for another command,
-/// has not come sooner.
+/// A command's delays include the time it waits for an election, a retransmission or another
+/// command.
 #[test]
-fn who_waits_does_not_have_the_answer_sooner() {
+fn waiting_counts_toward_message_delays() {
     let delays =
         |parts: &[&[&str]]| after(&parts.concat()).costs().commands[&CommandId(0)].message_delays;
-    assert_eq!(delays(&[&ELECTED, &ASKED, &ACCEPTED, &ANSWERED]), Some(6));
     assert_eq!(
-        delays(&[&ASKED, &ELECTED, &ACCEPTED, &ANSWERED]),
+        delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]),
+        Some(6)
+    );
+    assert_eq!(
+        delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]),
         Some(8),
-        "p1a and p1b come between"
+        "phase 1 adds two delays"
     );
     let lost = ["drop L0>A0 p2a", "drop L0>A1 p2a", "resend L0"];
     assert_eq!(
-        delays(&[&ELECTED, &ASKED, &lost, &ACCEPTED, &ANSWERED]),
+        delays(&[&ELECTED, &PROPOSED, &lost, &ACCEPTED, &RESPONDED]),
         Some(6),
-        "a loss makes nothing quicker"
+        "time passes only when a message arrives"
     );
-    let half = [
+    let one_vote_then_resend = [
         "deliver L0>A2 p2a",
         "deliver A2>L0 p2b",
         "drop L0>A0 p2a",
@@ -157,11 +163,17 @@ fn who_waits_does_not_have_the_answer_sooner() {
         "resend L0",
     ];
     assert_eq!(
-        delays(&[&ELECTED, &ASKED, &half, &ACCEPTED, &ANSWERED]),
+        delays(&[
+            &ELECTED,
+            &PROPOSED,
+            &one_vote_then_resend,
+            &ACCEPTED,
+            &RESPONDED
+        ]),
         Some(8),
-        "nor does half a one"
+        "the resend follows a completed round trip"
     );
-    // B has slot 1 before A, which is proposed once more.
+    // B wins slot 1, so A is proposed again for slot 2.
     let both = [
         "request C0 put k1 v1",
         "request C0 put k1 v2",
@@ -169,7 +181,7 @@ fn who_waits_does_not_have_the_answer_sooner() {
         "deliver C0>R1 request(B)",
     ];
     let first = ["deliver R1>L0 propose(1, B)"];
-    let again = [
+    let repropose = [
         "deliver L0>R0 decision(1, B)",
         "deliver R0>L0 propose(2, A)",
     ];
@@ -178,21 +190,21 @@ fn who_waits_does_not_have_the_answer_sooner() {
             .replace("p2b", "p2b(0.0, 2)")
     });
     let second: Vec<&str> = second.iter().map(String::as_str).collect();
-    let answered = [
+    let responded = [
         "deliver L0>R0 decision(2, A)",
         "deliver R0>C0 response(A, v1)",
     ];
     assert_eq!(
         delays(&[
-            &ELECTED, &both, &first, &ACCEPTED, &again, &second, &answered
+            &ELECTED, &both, &first, &ACCEPTED, &repropose, &second, &responded
         ]),
         Some(10),
-        "5 more"
+        "A goes through phase 2 after B is decided"
     );
 }
 
 #[test]
-fn an_election_that_was_not_won_has_no_delays() {
+fn unfinished_election_has_no_delay_count() {
     let lines = [
         "elect L0",
         "elect L0",
@@ -211,12 +223,11 @@ fn an_election_that_was_not_won_has_no_delays() {
     );
 }
 
-/// What the lesson `costs` says.
 #[test]
-fn the_lesson_counts_right() {
+fn costs_lesson_quotes_the_measured_numbers() {
     let (mut commands, mut elections) = (BTreeSet::new(), BTreeSet::new());
-    for moment in lesson_frames(&lesson("costs")).unwrap() {
-        let costs = moment.run.costs();
+    for frame in lesson_frames(&lesson("costs")).unwrap() {
+        let costs = frame.run.costs();
         commands.extend(
             costs
                 .commands

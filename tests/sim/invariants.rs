@@ -1,12 +1,17 @@
-//! The invariants over random schedules: each deliberate bug breaks something. That correct
-//! variants break none, `properties` shows.
+//! The invariants catch the deliberate bugs. For correct variants, see `properties`.
 
-use paxoscope::protocol::{Bug, Cluster, Op, ProtocolConfig, Slot};
+use paxoscope::protocol::{Bug, Cluster, LeaderId, Op, ProtocolConfig, Slot};
 use paxoscope::sim::{Action, ActionKind, InitialCommand, InitialProposal, Setup, State};
 
 use crate::common::random_run::Schedule;
 
-fn run(setup: &Setup, seed: u64, steps: usize, faults: &[ActionKind], mut see: impl FnMut(&State)) {
+fn run(
+    setup: &Setup,
+    seed: u64,
+    steps: usize,
+    faults: &[ActionKind],
+    mut observe: impl FnMut(&State),
+) {
     let mut state = State::new(setup).unwrap();
     let mut schedule = Schedule::new(seed, faults.iter().copied());
     for _ in 0..steps {
@@ -15,28 +20,28 @@ fn run(setup: &Setup, seed: u64, steps: usize, faults: &[ActionKind], mut see: i
         };
         state
             .apply(&action)
-            .unwrap_or_else(|refusal| panic!("{action:?}: {refusal}"));
-        see(&state);
+            .unwrap_or_else(|error| panic!("{action:?}: {error}"));
+        observe(&state);
     }
 }
 
-/// Settings in which a bug shows within a random run.
-fn broken_variants() -> Vec<Setup> {
-    let with = |rules: ProtocolConfig, cluster: Cluster| Setup {
+/// Returns a setup for each bug, with a cluster in which the bug can show.
+fn buggy_setups() -> Vec<Setup> {
+    let setup_with = |config: ProtocolConfig, cluster: Cluster| Setup {
         cluster,
-        config: rules,
+        config,
         ..Setup::default()
     };
     Bug::ALL
         .iter()
         .map(|&bug| {
             let acceptors = if bug == Bug::HalfQuorum { 4 } else { 3 };
-            let rules = ProtocolConfig {
+            let config = ProtocolConfig {
                 bugs: [bug].into(),
                 ..ProtocolConfig::default()
             };
-            with(
-                rules,
+            setup_with(
+                config,
                 Cluster {
                     acceptors,
                     leaders: 3,
@@ -49,8 +54,8 @@ fn broken_variants() -> Vec<Setup> {
 
 #[test]
 fn random_schedules_find_most_bugs_that_break_safety() {
-    // Two break liveness only; the others need more acceptors, or two different values met in one
-    // order, as fixed schedules show.
+    // The first two only break liveness. The others need a larger cluster or a specific schedule,
+    // which the tests of the individual bugs provide.
     let not_found = [
         Bug::NoRepropose,
         Bug::KeepFirstAccepted,
@@ -59,22 +64,22 @@ fn random_schedules_find_most_bugs_that_break_safety() {
         Bug::ReconfigureAtOnce,
     ];
     let can_be_found = |setup: &Setup| !not_found.iter().any(|bug| setup.config.has_bug(*bug));
-    for setup in broken_variants().into_iter().filter(can_be_found) {
+    for setup in buggy_setups().into_iter().filter(can_be_found) {
         let is_found = (0..60).any(|seed| {
-            let mut is_broken = false;
+            let mut is_violated = false;
             run(&setup, seed, 600, ActionKind::ALL, |state| {
-                is_broken |= !state.monitor.violations().is_empty();
+                is_violated |= !state.monitor.violations().is_empty();
             });
-            is_broken
+            is_violated
         });
         assert!(is_found, "{:?}", setup.config);
     }
 }
 
 #[test]
-fn a_proposal_that_lies_at_a_leader_was_asked_for() {
+fn initial_proposal_counts_as_requested() {
     let proposals = vec![InitialProposal {
-        leader: paxoscope::protocol::LeaderId(0),
+        leader: LeaderId(0),
         slot: Slot(1),
         command: InitialCommand::New(Op::Noop),
     }];
@@ -91,7 +96,7 @@ fn a_proposal_that_lies_at_a_leader_was_asked_for() {
         ..Setup::default()
     };
     let mut state = State::new(&setup).unwrap();
-    let mut next = Some(Action::StartElection(paxoscope::protocol::LeaderId(0)));
+    let mut next = Some(Action::StartElection(LeaderId(0)));
     while let Some(action) = next {
         state.apply(&action).unwrap();
         assert_eq!(state.monitor.violations(), []);

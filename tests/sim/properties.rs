@@ -1,7 +1,5 @@
-//! Random runs under every rule: nothing panics, no invariant is ever violated, every action can be said and is
-//! understood again.
-
-// Helpers of tests are tests too, which clippy does not see.
+//! Properties of random runs of correct Paxos: nothing panics, no invariant is violated, and every
+//! action survives formatting and parsing.
 
 use crate::common::playback::Play as _;
 use paxoscope::protocol::{
@@ -18,51 +16,51 @@ use crate::rounds;
 
 const STEPS: usize = 2_000;
 
-fn pick<T: Clone>(random: &mut Rng, from: &[T]) -> T {
-    random.pick(from).expect("something to pick").clone()
+fn pick<T: Clone>(rng: &mut Rng, from: &[T]) -> T {
+    rng.pick(from).expect("a non-empty slice").clone()
 }
 
-/// A cluster and rules of its own for every seed.
-fn setup(random: &mut Rng) -> Setup {
+/// Returns a random cluster and protocol variant.
+fn setup(rng: &mut Rng) -> Setup {
     let cluster = Cluster {
-        acceptors: pick(random, &[1, 2, 3, 3, 4, 5]),
-        leaders: pick(random, &[1, 2, 3]),
-        replicas: pick(random, &[1, 2, 3]),
-        clients: pick(random, &[1, 2]),
+        acceptors: pick(rng, &[1, 2, 3, 3, 4, 5]),
+        leaders: pick(rng, &[1, 2, 3]),
+        replicas: pick(rng, &[1, 2, 3]),
+        clients: pick(rng, &[1, 2]),
         ..Cluster::default()
     };
-    let cluster = if random.below(4) == 0 {
+    let cluster = if rng.below(4) == 0 {
         Cluster::colocated(cluster.acceptors, cluster.clients)
     } else {
         cluster
     };
-    let rules = ProtocolConfig {
-        on_preempted: pick(random, OnPreempted::VARIANTS),
-        p2a: pick(random, P2aRule::VARIANTS),
-        lower_p2b: pick(random, OnLowerP2b::VARIANTS),
-        first_slot: pick(random, &[Slot(0), Slot(1)]),
-        window: pick(random, &[1, 2, 5]),
-        start: pick(random, LeaderStart::VARIANTS),
-        local: pick(random, LocalDelivery::VARIANTS),
-        duplicate_request: pick(random, OnDuplicateRequest::VARIANTS),
+    let config = ProtocolConfig {
+        on_preempted: pick(rng, OnPreempted::VARIANTS),
+        p2a: pick(rng, P2aRule::VARIANTS),
+        lower_p2b: pick(rng, OnLowerP2b::VARIANTS),
+        first_slot: pick(rng, &[Slot(0), Slot(1)]),
+        window: pick(rng, &[1, 2, 5]),
+        start: pick(rng, LeaderStart::VARIANTS),
+        local: pick(rng, LocalDelivery::VARIANTS),
+        duplicate_request: pick(rng, OnDuplicateRequest::VARIANTS),
         ..ProtocolConfig::default()
     };
     let workload = (0..12)
         .map(|number| ClientRequest {
             client: ClientId(number % cluster.clients),
-            op: op(random, usize::from(number)),
+            op: op(rng, usize::from(number)),
         })
         .collect();
     Setup {
         cluster,
-        config: rules,
+        config,
         workload,
         proposals: Vec::new(),
     }
 }
 
-fn op(random: &mut Rng, number: usize) -> Op {
-    let key = format!("k{}", random.below(3));
+fn op(rng: &mut Rng, number: usize) -> Op {
+    let key = format!("k{}", rng.below(3));
     match number % 4 {
         0 => Op::Put {
             key,
@@ -77,24 +75,23 @@ fn op(random: &mut Rng, number: usize) -> Op {
     }
 }
 
-/// The action's text, parsed against the same world, is the action.
-fn round_trip(action: &Action, world: &World) {
+fn assert_round_trips(action: &Action, world: &World) {
     let text = format_action(action, world);
     assert_eq!(parse_action(&text, world).as_ref(), Ok(action), "{text}");
 }
 
-fn play(seed: u64, setup: &Setup) -> State {
-    let mut state = State::new(setup).expect("a sound setup");
+fn check_random_run(seed: u64, setup: &Setup) -> State {
+    let mut state = State::new(setup).expect("a valid setup");
     let mut schedule = Schedule::new(seed, Schedule::FAULTS);
     for step in 0..STEPS {
         let world = &state.world;
-        let action = schedule.next(world).expect("something to do");
+        let action = schedule.next(world).expect("an enabled action");
         if step % 10 == 0 {
-            round_trip(&action, world);
+            assert_round_trips(&action, world);
         }
         if step % 500 == 0 {
             for enabled in world.enabled() {
-                round_trip(&enabled, world);
+                assert_round_trips(&enabled, world);
                 assert!(
                     world.clone().apply(&enabled).is_ok(),
                     "seed {seed}, step {step}: {enabled:?}"
@@ -103,14 +100,14 @@ fn play(seed: u64, setup: &Setup) -> State {
         }
         state
             .apply(&action)
-            .unwrap_or_else(|refusal| panic!("{action:?}: {refusal}"));
+            .unwrap_or_else(|error| panic!("{action:?}: {error}"));
         assert_eq!(
             state.monitor.violations(),
             [],
             "seed {seed}, step {step}, {setup:?}"
         );
     }
-    // A commander that gives up can leave a slot open for ever.
+    // A commander that exits on a lower ballot can leave a slot undecided forever.
     let is_decided = state.history().decided(Slot(2)).next().is_some();
     assert!(
         is_decided || setup.config.lower_p2b == OnLowerP2b::Exit,
@@ -120,51 +117,52 @@ fn play(seed: u64, setup: &Setup) -> State {
 }
 
 #[test]
-fn random_runs_hold() {
+fn random_runs_of_correct_variants_violate_no_invariant() {
     for seed in 0..rounds(10) {
-        play(seed, &setup(&mut Rng::new(seed)));
+        check_random_run(seed, &setup(&mut Rng::new(seed)));
     }
 }
 
-/// One to four characters of the text replaced, removed, doubled or moved.
-fn mutated(random: &mut Rng, text: &str) -> String {
+/// Returns `text` after one to four random replacements, deletions, copies or insertions.
+fn mutated(rng: &mut Rng, text: &str) -> String {
     let mut chars: Vec<char> = text.chars().collect();
-    let strange: Vec<char> = "()[]{}\"'`\\,:;.>|/*#r0179-+AZaz_ \n\t\0\u{1b}\u{feff}⟨⟩→é\u{10ffff}"
-        .chars()
-        .collect();
-    for _ in 0..=random.below(4) {
-        let at = random.below(chars.len().max(1));
-        match random.below(4) {
-            0 if at < chars.len() => chars[at] = pick(random, &strange),
-            1 if at < chars.len() => drop(chars.remove(at)),
-            2 if at < chars.len() => {
-                let end = (at + 1 + random.below(20)).min(chars.len());
-                let piece = chars[at..end].to_vec();
-                let to = random.below(chars.len());
+    let alphabet: Vec<char> =
+        "()[]{}\"'`\\,:;.>|/*#r0179-+AZaz_ \n\t\0\u{1b}\u{feff}⟨⟩→é\u{10ffff}"
+            .chars()
+            .collect();
+    for _ in 0..=rng.below(4) {
+        let index = rng.below(chars.len().max(1));
+        match rng.below(4) {
+            0 if index < chars.len() => chars[index] = pick(rng, &alphabet),
+            1 if index < chars.len() => drop(chars.remove(index)),
+            2 if index < chars.len() => {
+                let end = (index + 1 + rng.below(20)).min(chars.len());
+                let piece = chars[index..end].to_vec();
+                let to = rng.below(chars.len());
                 chars.splice(to..to, piece);
             }
-            _ => chars.insert(at.min(chars.len()), pick(random, &strange)),
+            _ => chars.insert(index.min(chars.len()), pick(rng, &alphabet)),
         }
     }
     chars.into_iter().collect()
 }
 
 #[test]
-fn no_text_makes_it_panic() {
-    let random = &mut Rng::new(7);
+fn mutated_input_parses_or_gives_a_located_error() {
+    let rng = &mut Rng::new(7);
     let scenario = include_str!("../scenarios/worked_trace.ron");
     for _ in 0..rounds(500) {
-        let text = mutated(random, scenario);
+        let text = mutated(rng, scenario);
         match Scenario::parse("mutated.ron", &text) {
             Ok(scenario) => {
                 let again = Scenario::parse("again.ron", &scenario.to_ron());
                 assert_eq!(again.as_ref(), Ok(&scenario), "{text}");
                 let steps = scenario
                     .run()
-                    .expect("a sound setup")
+                    .expect("a valid setup")
                     .filter_map(Result::err);
                 for error in steps {
-                    assert!(sentence(&error.to_string()), "{error}");
+                    assert!(is_printable_line(&error.to_string()), "{error}");
                 }
             }
             Err(error) => {
@@ -173,19 +171,19 @@ fn no_text_makes_it_panic() {
                     (1..=lines).contains(&error.position.line) && error.position.column > 0,
                     "{error}"
                 );
-                assert!(sentence(&error.to_string()), "{error}");
+                assert!(is_printable_line(&error.to_string()), "{error}");
             }
         }
     }
-    let mut world = World::new(&setup(random)).expect("a sound setup");
+    let mut world = World::new(&setup(rng)).expect("a valid setup");
     let mut schedule = Schedule::new(7, Schedule::FAULTS);
     for _ in 0..rounds(1_000) {
-        let action = schedule.next(&world).expect("something to do");
-        let text = mutated(random, &format_action(&action, &world));
+        let action = schedule.next(&world).expect("an enabled action");
+        let text = mutated(rng, &format_action(&action, &world));
         match parse_action(&text, &world) {
-            Ok(understood) => round_trip(&understood, &world),
+            Ok(parsed) => assert_round_trips(&parsed, &world),
             Err(error) => {
-                assert!(sentence(&error.to_string()), "{error}");
+                assert!(is_printable_line(&error.to_string()), "{error}");
                 assert!(
                     (1..=text.chars().count() + 1).contains(&error.column),
                     "{text:?}: {error}"
@@ -196,7 +194,6 @@ fn no_text_makes_it_panic() {
     }
 }
 
-/// One line that a terminal can be given.
-fn sentence(text: &str) -> bool {
+fn is_printable_line(text: &str) -> bool {
     !text.is_empty() && !text.chars().any(char::is_control)
 }

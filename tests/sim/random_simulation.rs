@@ -1,4 +1,4 @@
-//! The correct variants of the protocol over many random runs.
+//! Safety and liveness of the correct protocol variants in many random runs.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -11,7 +11,7 @@ use strum::VariantArray;
 use crate::common::random_run::{Plan, requests, unanswered};
 use crate::rounds;
 
-/// Every correct variant: 1 to 5 acceptors with every combination of the paper's choices.
+/// Returns clusters of 1 to 5 acceptors with every combination of three protocol options.
 fn variants() -> Vec<Setup> {
     let mut variants = Vec::new();
     for acceptors in 1..=5 {
@@ -25,7 +25,7 @@ fn variants() -> Vec<Setup> {
             .flat_map(|p2a| OnLowerP2b::VARIANTS.iter().map(move |lower| (p2a, lower)))
         {
             for &on_preempted in OnPreempted::VARIANTS {
-                let rules = ProtocolConfig {
+                let config = ProtocolConfig {
                     p2a,
                     lower_p2b,
                     on_preempted,
@@ -33,7 +33,7 @@ fn variants() -> Vec<Setup> {
                 };
                 variants.push(Setup {
                     cluster,
-                    config: rules,
+                    config,
                     ..Setup::default()
                 });
             }
@@ -42,12 +42,11 @@ fn variants() -> Vec<Setup> {
     variants
 }
 
-/// 50 runs of 2,000 steps of each of the 40 variants, all faults:
-/// `cargo test --release simulate -- --ignored`. With `ROUNDS=20` in the environment, 1,000 runs
-/// of each.
+/// Plays 50 runs of 2,000 steps with all faults for each of the 40 variants. Run it with `cargo
+/// test --release random_simulation -- --ignored`; `ROUNDS=20` makes that 1,000 runs.
 #[test]
 #[ignore = "takes a minute even with --release"]
-fn correct_variants_break_nothing_in_many_runs() {
+fn correct_variants_violate_no_invariant_in_many_runs() {
     let seeds = rounds(50);
     let (variants, next) = (variants(), AtomicUsize::new(0));
     let work = || {
@@ -88,17 +87,16 @@ fn correct_variants_break_nothing_in_many_runs() {
     assert_eq!(steps as u64, 2_000 * seeds * variants.len() as u64);
 }
 
-/// Whatever was lost: when everybody is back and sends again, and one leader is elected, every
-/// request is answered.
+/// Once all processes are up, retransmit, and follow one leader, every request gets a response.
 #[test]
 fn correct_variants_answer_every_request_when_faults_stop() {
-    // Leaders that run again at once may duel for ever.
+    // Leaders that retry at once may duel forever.
     let waiting = variants()
         .into_iter()
         .filter(|setup| setup.config.on_preempted == OnPreempted::Wait);
     for (seed, mut setup) in (0..).zip(waiting) {
         setup.workload = requests(&setup, 10);
-        // As the paper has it, a client whose answers were all lost is never answered again.
+        // In the paper, a client whose responses were all lost never gets another.
         setup.config.duplicate_request = OnDuplicateRequest::Answer;
         let plan = Plan {
             setup,

@@ -42,7 +42,7 @@ fn full_run_keeps_its_steps_and_can_still_branch() {
         }
     };
     let steps = run.step_number();
-    assert!(steps > 500, "{steps}");
+    assert!(steps > 20_000, "{steps}");
     assert!(error.to_string().starts_with("this run is full"));
     assert!(run.back());
     assert_eq!(run.steps_ahead(), 1);

@@ -1,0 +1,112 @@
+//! Checking only what a step could have affected gives the same result as checking everything.
+
+use std::collections::BTreeSet;
+
+use paxoscope::protocol::{
+    Bug, ClientId, Cluster, Op, OptionChange, ProtocolConfig, SetChange, StableField,
+};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, ActionKind, Invariant, Machine, Setup, State};
+
+use crate::common::random_run::Schedule;
+use crate::rounds;
+
+const STEPS: usize = 500;
+
+/// Returns a restart, a reconfiguration or an option change, which the usual random schedule lacks.
+fn sabotage(state: &State, rng: &mut Rng) -> Action {
+    let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
+    let bug = *rng.pick(Bug::ALL).unwrap();
+    let field = *rng.pick(&StableField::ALL).unwrap();
+    let quorum = 1 + rng.below(3) as u32;
+    Action::SetOption(match rng.below(15) {
+        0 => OptionChange::Bugs(SetChange::Add(bug)),
+        1 => OptionChange::Bugs(SetChange::Remove(bug)),
+        2 | 3 => OptionChange::Stable(SetChange::Remove(field)),
+        4 => OptionChange::Stable(SetChange::Add(field)),
+        5 => OptionChange::Phase1Quorum(quorum),
+        6 => OptionChange::Phase2Quorum(quorum),
+        7 => OptionChange::StateReduction(rng.below(2) == 0),
+        8 | 9 => {
+            let op = state.world.suggested_reconfiguration();
+            return Action::Request(ClientId(0), op.unwrap_or(Op::Noop));
+        }
+        _ => return Action::Restart(*rng.pick(&machines).unwrap()),
+    })
+}
+
+/// Compares both checks after every step of a random run, and returns the violated invariants.
+fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<Invariant> {
+    let setup = Setup {
+        cluster: Cluster {
+            acceptors: if bug == Bug::HalfQuorum { 4 } else { 3 },
+            standby: 1,
+            ..Cluster::default()
+        },
+        config: ProtocolConfig {
+            bugs: [bug].into(),
+            window: 2,
+            ..ProtocolConfig::default()
+        },
+        ..Setup::default()
+    };
+    let mut state = State::new(&setup).unwrap();
+    let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
+    let mut rng = Rng::new(!seed);
+    for step in 0..STEPS {
+        let action = if with_sabotage && rng.below(8) == 0 {
+            sabotage(&state, &mut rng)
+        } else {
+            schedule.next(&state.world).unwrap()
+        };
+        // Sabotage is not always enabled: the client may be down, for example.
+        if state.apply(&action).is_err() {
+            continue;
+        }
+        let mut fully_checked = state.clone();
+        fully_checked.check_all_invariants();
+        assert!(
+            state.monitor == fully_checked.monitor,
+            "{bug:?}, seed {seed}, step {step}, {action:?}:\nincremental: {:?}\nfull: {:?}",
+            state.monitor.violations(),
+            fully_checked.monitor.violations(),
+        );
+    }
+    state.monitor.ever_violated().clone()
+}
+
+#[test]
+fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
+    let mut violated = BTreeSet::new();
+    let mut seeds = Rng::new(1);
+    for _ in 0..rounds(1) {
+        for &bug in Bug::ALL {
+            violated.extend(compare_in_random_run(seeds.next_u64(), bug, false));
+            violated.extend(compare_in_random_run(seeds.next_u64(), bug, true));
+        }
+    }
+    // Otherwise the comparison would prove little.
+    assert!(violated.len() >= 16, "the runs violated only {violated:?}");
+}
+
+#[test]
+fn first_checked_step_finds_violations_of_unmonitored_steps() {
+    let config = ProtocolConfig {
+        bugs: [Bug::NoTiebreak].into(),
+        ..ProtocolConfig::default()
+    };
+    let mut state = State::new(&Setup {
+        config,
+        ..Setup::default()
+    })
+    .unwrap();
+    let elections = state.world.enabled_of_kind(ActionKind::Elect);
+    state.apply_unmonitored(&elections[1]).unwrap();
+    assert_eq!(state.monitor.violations(), []);
+    let drops = state.world.enabled_of_kind(ActionKind::Drop);
+    state.apply(&drops[0]).unwrap();
+    assert_eq!(
+        state.monitor.violations()[0].invariant,
+        Invariant::BallotsUsedOnce
+    );
+}
