@@ -257,7 +257,9 @@ impl Generator<'_> {
         let mut proposals = self.proposals();
         if self.chance(70) {
             let unused = CommandId(self.profile.commands);
-            proposals.values_mut().for_each(|command| *command = unused);
+            for command in proposals.values_mut() {
+                *command = unused;
+            }
         }
         let mut quorum = match self.profile.quorums {
             Quorums::Uniform => self.shuffled_acceptors(),

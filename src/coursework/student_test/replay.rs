@@ -44,7 +44,7 @@ pub(super) fn replay(
                 proposals,
             } => replay.elect(event.ballot, *restarted, proposals),
             Outcome::Delivery(delivery) => {
-                replay.deliver(delivery, &execution.outcomes[index + 1..])
+                replay.deliver(delivery, &execution.outcomes[index + 1..]);
             }
         }
     }

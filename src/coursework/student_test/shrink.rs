@@ -108,8 +108,12 @@ fn edited(schedule: &Schedule, edit: impl FnOnce(&mut Vec<Event>)) -> Schedule {
 }
 
 /// Returns a copy of `schedule` after `edit` has changed each of its events.
-fn mapped(schedule: &Schedule, edit: impl FnMut(&mut Event)) -> Schedule {
-    edited(schedule, |events| events.iter_mut().for_each(edit))
+fn mapped(schedule: &Schedule, mut edit: impl FnMut(&mut Event)) -> Schedule {
+    edited(schedule, |events| {
+        for event in events {
+            edit(event);
+        }
+    })
 }
 
 /// Returns every proposal as the index of its election, its slot and its command.
