@@ -10,6 +10,10 @@ pub(crate) struct ClusterArgs {
     #[arg(long, value_name = "N", default_value_t = 3)]
     #[arg(value_parser = value_parser!(u8).range(1..=99))]
     acceptors: u8,
+    /// Number of extra acceptors that a reconfiguration can bring in
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    #[arg(value_parser = value_parser!(u8).range(0..=98))]
+    standby: u8,
     /// Number of leaders
     #[arg(long, value_name = "N", default_value_t = 2)]
     #[arg(value_parser = value_parser!(u8).range(1..=99))]
@@ -24,7 +28,7 @@ pub(crate) struct ClusterArgs {
     clients: u8,
     /// Use N servers that each run a replica, leader and acceptor
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=99))]
-    #[arg(conflicts_with_all = ["acceptors", "leaders", "replicas"])]
+    #[arg(conflicts_with_all = ["acceptors", "standby", "leaders", "replicas"])]
     servers: Option<u8>,
 }
 
@@ -35,6 +39,7 @@ impl ClusterArgs {
         }
         Cluster {
             acceptors: self.acceptors,
+            standby: self.standby,
             leaders: self.leaders,
             replicas: self.replicas,
             clients: self.clients,

@@ -13,7 +13,7 @@ use super::{input, interactive, load};
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Scenario or saved run to open; the file itself is never modified
-    #[arg(conflicts_with_all = ["acceptors", "leaders", "replicas", "clients", "servers"])]
+    #[arg(conflicts_with_all = ["acceptors", "standby", "leaders", "replicas", "clients", "servers"])]
     file: Option<PathBuf>,
     #[command(flatten)]
     cluster: ClusterArgs,

@@ -2,6 +2,7 @@
 //! `s + WINDOW`.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use paxoscope::coursework::log_check::{HasReconfiguration, export_log};
 use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate};
@@ -11,7 +12,9 @@ use paxoscope::protocol::{
 };
 use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{AcceptorStatus, Action, Invariant, Machine, Setup, State, Workload};
+use paxoscope::sim::{
+    AcceptorStatus, Action, Invariant, Machine, Setup, Simulation, State, TimingSettings, Workload,
+};
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::RunTree;
 use strum::VariantArray;
@@ -148,6 +151,29 @@ fn default_schedule_keeps_going_without_the_old_configuration() {
     ] {
         apply_and_settle(&mut tree, text);
     }
+}
+
+#[test]
+fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
+    let run = Run::new("cluster: (standby: 3), rules: (duplicate_request: answer)");
+    let mut simulation = Simulation::new(run.state, TimingSettings::default()).unwrap();
+    let mut now = Duration::ZERO;
+    for text in [
+        "reconfigure A3 A4 A5",
+        "crash A0; crash A1; crash A2",
+        "crash L1",
+        "restart L1; crash L0",
+    ] {
+        for action in parse_actions(text, &simulation.state().world).unwrap() {
+            simulation.apply_at(now, &action).unwrap();
+        }
+        let before = simulation.clock().metrics().commands();
+        now += Duration::from_secs(8);
+        simulation.run_until(now).unwrap();
+        let completed = simulation.clock().metrics().commands() - before;
+        assert!(completed >= 3, "{completed} commands after {text}");
+    }
+    assert!(simulation.state().monitor.ever_violated().is_empty());
 }
 
 #[test]
