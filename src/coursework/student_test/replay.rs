@@ -108,16 +108,13 @@ impl Replay {
                 Vec::new(),
             );
         }
-        // A leader's next round is the one after its last, so pretend that it has used that.
         let mut leader = self.leader(id);
-        leader.has_scouted = ballot.seqnum > 0;
-        leader.ballot_num.seqnum = ballot.seqnum.saturating_sub(1);
         leader.proposals = proposals
             .iter()
             .map(|(slot, command)| (*slot, *command))
             .collect();
         self.step(
-            Action::StartElection(id),
+            Action::StartElectionWith(ballot),
             Some(Substitution::Leader(leader)),
         );
         let wanted = describe_proposals(proposals.iter());
