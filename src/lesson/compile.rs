@@ -11,7 +11,7 @@ use super::task_rules::TaskRules;
 /// Maximum length of one list of actions.
 const MAX_ACTIONS_PER_PAGE: usize = 500;
 
-/// Maximum total length of the runs of all pages. This bounds memory, since each page keeps its own.
+/// Maximum total length of the runs of all pages. Each page keeps its own, so this bounds memory.
 const MAX_STEPS_PER_LESSON: usize = 20_000;
 
 /// A page whose actions have been run.

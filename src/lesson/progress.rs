@@ -82,7 +82,8 @@ impl Progress {
     /// Combines this progress with `saved`, which another window may have written.
     ///
     /// If another window has moved the saved position, the later of the two positions wins, so a
-    /// stale window can't set the learner back. Otherwise this position wins, even if it is earlier.
+    /// stale window can't set the learner back. Otherwise this position wins, even if it is
+    /// earlier.
     pub fn merge(&mut self, saved: Self) {
         let was_moved_elsewhere = self.previous_position != Some(saved.position());
         let is_saved_ahead =

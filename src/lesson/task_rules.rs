@@ -172,7 +172,8 @@ impl TaskRules {
     ///
     /// # Errors
     ///
-    /// Fails unless every action is enabled and permitted, and the goal is first reached by the last.
+    /// Fails unless every action is enabled and permitted, and the goal is first reached by the
+    /// last.
     pub(super) fn replay_solution(
         &self,
         context: &ErrorContext<'_>,

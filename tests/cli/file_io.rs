@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::common::binary::{Said, paxoscope, with_stdin};
+use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
 use tempfile::{TempDir, tempdir};
 
 const LESSON: &str = include_str!("../../assets/lesson-template.ron");
@@ -20,7 +20,7 @@ fn populated_dir() -> TempDir {
 }
 
 /// Runs a subcommand in line mode with `lines` as its input.
-fn run_plain(dir: &Path, args: &[&str], lines: &str) -> Said {
+fn run_plain(dir: &Path, args: &[&str], lines: &str) -> ProcessOutput {
     with_stdin(dir, &[&["--plain"], args].concat(), lines.as_bytes())
 }
 
@@ -30,7 +30,7 @@ const WRITERS: [(&[&str], &str); 2] = [
     (&["new-lesson", "FILE"], ""),
 ];
 
-fn write_with(dir: &Path, (args, lines): (&[&str], &str), file: &str) -> Said {
+fn write_with(dir: &Path, (args, lines): (&[&str], &str), file: &str) -> ProcessOutput {
     let args: Vec<&str> = args
         .iter()
         .map(|arg| if *arg == "FILE" { file } else { arg })

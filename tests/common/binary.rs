@@ -1,4 +1,4 @@
-//! Runs the program as somebody does who types its name.
+//! Runs the `paxoscope` executable without a terminal.
 
 #![allow(dead_code, clippy::unwrap_used)]
 
@@ -6,22 +6,22 @@ use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// What it said, and its exit code.
+/// The exit code, standard output and standard error of a finished process.
 #[derive(PartialEq, Eq, Debug)]
-pub(crate) struct Said {
+pub(crate) struct ProcessOutput {
     pub(crate) code: Option<i32>,
     pub(crate) out: String,
     pub(crate) err: String,
 }
 
-pub(crate) fn paxoscope(directory: &Path, arguments: &[&str]) -> Said {
+pub(crate) fn paxoscope(directory: &Path, arguments: &[&str]) -> ProcessOutput {
     with_stdin(directory, arguments, b"")
 }
 
-pub(crate) fn with_stdin(directory: &Path, arguments: &[&str], input: &[u8]) -> Said {
+pub(crate) fn with_stdin(directory: &Path, arguments: &[&str], input: &[u8]) -> ProcessOutput {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxoscope"));
     command.current_dir(directory).args(arguments);
-    // Nothing of the user who runs the tests is read or written.
+    // Keep the tests away from the developer's own data directory.
     command
         .env("XDG_DATA_HOME", directory.join(".data"))
         .env("XDG_CONFIG_HOME", directory.join(".config"));
@@ -31,11 +31,11 @@ pub(crate) fn with_stdin(directory: &Path, arguments: &[&str], input: &[u8]) -> 
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    // It may end before it has read anything.
+    // The process may exit without reading its input.
     let _ = child.stdin.take().unwrap().write_all(input);
     let output = child.wait_with_output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
-    Said {
+    ProcessOutput {
         code: output.status.code(),
         out: text(output.stdout),
         err: text(output.stderr),

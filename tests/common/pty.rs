@@ -1,5 +1,5 @@
-//! The real program in a pseudo-terminal of 80x24.
-// Helpers of tests fail as tests do; not every test file uses all of them.
+//! Runs the `paxoscope` executable in an 80x24 pseudo-terminal.
+
 #![allow(dead_code)]
 
 use std::io::{Read, Write};
@@ -15,12 +15,12 @@ use portable_pty::{Child, CommandBuilder, MasterPty, PtySize, SlavePty, native_p
 use vt100::{MouseProtocolMode, Parser};
 
 pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_paxoscope");
-/// Only ever reached by a failure, so it may be long enough for any machine.
+/// Timeout for every wait. Only a failing test reaches it, so it can be generous.
 const DEADLINE: Duration = Duration::from_secs(30);
-/// What is on the screen before the program starts.
+/// The contents of the screen before the program starts.
 const PROMPT: &str = "$ paxoscope";
 
-/// What the terminal has received: as a screen, and as bytes.
+/// The program's output, both as an emulated screen and as raw bytes.
 pub(crate) struct Received {
     pub(crate) screen: Parser,
     bytes: Vec<u8>,
@@ -34,19 +34,19 @@ pub(crate) struct Terminal {
     is_closing: Arc<AtomicBool>,
     modes_before: String,
     master: Box<dyn MasterPty + Send>,
-    /// The terminal outlives the program.
+    /// Keeps the terminal open after the program exits.
     _slave: Box<dyn SlavePty + Send>,
 }
 
 impl Terminal {
-    /// Starts the program with these arguments. It saves in this folder.
+    /// Starts the program with `args`, using `data` as its data directory.
     pub(crate) fn start(data: &Path, args: &[&str]) -> Self {
         let mut command = CommandBuilder::new(PROGRAM);
         command.args(args);
         Self::run(data, command)
     }
 
-    /// Starts a shell with this line, in which `$0` is the program.
+    /// Runs the shell command `line`, in which `$0` is the program.
     pub(crate) fn shell(data: &Path, line: &str) -> Self {
         let mut command = CommandBuilder::new("sh");
         command.args(["-c", line, PROGRAM]);
@@ -56,7 +56,7 @@ impl Terminal {
     pub(crate) fn run(data: &Path, mut command: CommandBuilder) -> Self {
         let pair = native_pty_system().openpty(size(80, 24)).unwrap();
         command.cwd(env!("CARGO_MANIFEST_DIR"));
-        // A long one would scroll away what was on the screen before.
+        // A backtrace would scroll the prompt off the screen.
         command.env("RUST_BACKTRACE", "0");
         command.env("TERM", "xterm-256color");
         command.env("LC_ALL", "C.UTF-8");
@@ -95,7 +95,7 @@ impl Terminal {
         }
     }
 
-    /// While this is held the terminal reads nothing more.
+    /// Returns the output so far. Holding the guard blocks further reading.
     pub(crate) fn received(&self) -> MutexGuard<'_, Received> {
         self.received.lock().unwrap()
     }
@@ -104,7 +104,7 @@ impl Terminal {
         self.received().screen.screen().contents()
     }
 
-    /// All that the program ever wrote to the terminal.
+    /// Returns everything that the program has written.
     pub(crate) fn bytes(&self) -> Vec<u8> {
         self.received().bytes.clone()
     }
@@ -120,7 +120,7 @@ impl Terminal {
         while !condition(self) {
             assert!(
                 start.elapsed() < DEADLINE,
-                "waited in vain for: {what}; the screen:\n{}",
+                "timed out waiting for: {what}; the screen:\n{}",
                 self.contents()
             );
             thread::sleep(Duration::from_millis(5));
@@ -128,14 +128,14 @@ impl Terminal {
     }
 
     pub(crate) fn type_keys(&mut self, keys: &str) {
-        // It may be dead already.
+        // The process may already have exited.
         let _ = self
             .keyboard
             .write_all(keys.as_bytes())
             .and_then(|()| self.keyboard.flush());
     }
 
-    /// For typing while the terminal reads nothing; see [`Self::received`].
+    /// Returns the input side, for typing while [`Self::received`] blocks the output.
     pub(crate) fn take_keyboard(&mut self) -> Box<dyn Write + Send> {
         std::mem::replace(&mut self.keyboard, Box::new(std::io::sink()))
     }
@@ -157,13 +157,13 @@ impl Terminal {
         self.master.resize(size(columns, rows)).unwrap();
     }
 
-    /// The modes of the line (raw or not, echo, …) as text that can be compared.
+    /// Returns `true` if the termios settings are those from before the program started.
     pub(crate) fn has_old_modes(&self) -> bool {
         modes(&*self.master) == self.modes_before
     }
 
-    /// Whether the terminal is as it was before the program started.
-    pub(crate) fn is_given_back(&self) -> bool {
+    /// Returns `true` if every terminal mode is as it was before the program started.
+    pub(crate) fn is_restored(&self) -> bool {
         let received = self.received();
         let screen = received.screen.screen();
         !screen.alternate_screen()
@@ -174,7 +174,8 @@ impl Terminal {
             && self.has_old_modes()
     }
 
-    /// The program ends by itself with this code, and the terminal is given back. What stands on it then.
+    /// Asserts that the program exits with `code` and restores the terminal. Returns what it
+    /// printed.
     #[track_caller]
     pub(crate) fn ends(&mut self, code: u32) -> String {
         assert_eq!(
@@ -183,33 +184,33 @@ impl Terminal {
             "the screen:\n{}",
             self.contents()
         );
-        self.wait_until("the terminal is given back", Self::is_given_back);
-        // What was written last may still be on its way.
+        self.wait_until("the terminal is restored", Self::is_restored);
+        // The last output may not have been read yet.
         thread::sleep(Duration::from_millis(20));
         let screen = self.contents();
         screen
             .strip_prefix(PROMPT)
-            .expect("what was there before is there again")
+            .expect("the previous screen contents are restored")
             .replace('\n', "")
     }
 
-    /// Ends it as a power cut would.
+    /// Kills the program without giving it a chance to clean up.
     pub(crate) fn kill(mut self) {
         self.child.kill().unwrap();
         self.child.wait().unwrap();
     }
 
-    /// Closes the terminal, as closing its window does; the exit code of the program.
+    /// Closes the terminal, as closing its window would, and returns the program's exit code.
     pub(crate) fn close(mut self) -> u32 {
         self.is_closing.store(true, Ordering::SeqCst);
-        // The thread that reads holds the terminal open until it has read something more.
+        // The reader thread keeps the terminal open until it receives more output.
         self.type_keys("\x0c");
         self.reader.join().unwrap();
         drop((self.keyboard, self.master));
         wait_for_end(&mut *self.child)
     }
 
-    /// Waits until it ends by itself; its exit code.
+    /// Waits for the program to exit and returns its exit code.
     #[track_caller]
     pub(crate) fn wait_for_end(&mut self) -> u32 {
         wait_for_end(&mut *self.child)
@@ -233,7 +234,7 @@ fn wait_for_end(child: &mut (dyn Child + Send + Sync)) -> u32 {
         }
         if start.elapsed() > DEADLINE {
             let _ = child.kill();
-            panic!("the program doesn't end");
+            panic!("the process did not exit");
         }
         thread::sleep(Duration::from_millis(5));
     }

@@ -107,7 +107,8 @@ fn corrupted_assertion_or_action_is_reported_at_its_position() {
         for line in actions.into_iter().step_by(5) {
             assert_error_at(&with_line(text, line, &format!("un{line}")), line);
         }
-        // Corrupt all assertions at once, last first. Each shifts later ones on its line by a column.
+        // Corrupt all assertions at once, last first. Each shifts later ones on its line by a
+        // column.
         let mut text = text.to_owned();
         let mut sorted = assertions;
         sorted.sort_by_key(|line| line.position);

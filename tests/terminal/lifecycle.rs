@@ -28,7 +28,7 @@ fn with_environment(environment: &[(&str, &str)]) -> (TempDir, Terminal) {
     }
     let mut terminal = Terminal::run(data.path(), command);
     terminal.wait_for("C0 asks for A");
-    assert!(!terminal.is_given_back());
+    assert!(!terminal.is_restored());
     if environment.is_empty() {
         crash(&mut terminal);
     }
@@ -187,7 +187,7 @@ fn ctrl_z_suspends_and_fg_resumes() {
     terminal.wait_for("C0 asks for A");
     terminal.type_keys("\x1a");
     terminal.wait_for("stopped");
-    terminal.wait_until("the terminal is restored", Terminal::is_given_back);
+    terminal.wait_until("the terminal is restored", Terminal::is_restored);
     terminal.type_keys("\r");
     terminal.wait_for("C0 asks for A");
     terminal.type_keys("\x03");
@@ -276,7 +276,7 @@ fn extreme_window_sizes_do_not_crash() {
     terminal.wait_for("is down");
     terminal.type_keys("\x03");
     assert_eq!(terminal.wait_for_end(), 0);
-    terminal.wait_until("the terminal is restored", Terminal::is_given_back);
+    terminal.wait_until("the terminal is restored", Terminal::is_restored);
 }
 
 #[test]
@@ -426,7 +426,7 @@ fn signal_during_startup(tries: u32) {
             thread::sleep(longest * number / tries);
             terminal.signal(signal);
             terminal.wait_for_end();
-            terminal.wait_until("the terminal is restored", Terminal::is_given_back);
+            terminal.wait_until("the terminal is restored", Terminal::is_restored);
         }
     }
 }
@@ -474,7 +474,7 @@ fn send_random_input(sessions: u64, count: usize) {
         }
         terminal.type_keys("\x0c\x03");
         assert_eq!(terminal.wait_for_end(), 0, "seed {seed}");
-        terminal.wait_until("the terminal is restored", Terminal::is_given_back);
+        terminal.wait_until("the terminal is restored", Terminal::is_restored);
         assert!(
             saved_runs(data.path())
                 .iter()

@@ -322,7 +322,8 @@ impl RunBuilder {
         leader.is_none_or(|leader| leader.state.has_scouted && leader.state.ballot_num >= ballot)
     }
 
-    /// Returns `true` if delivering `request` has the same effect in all textbook variants of Paxos.
+    /// Returns `true` if delivering `request` has the same effect in all textbook variants of
+    /// Paxos.
     ///
     /// They differ on whether an acceptor accepts a ballot above its promise, and on whether a
     /// scout gives up after a rejection.
