@@ -59,7 +59,6 @@ impl Progress {
     }
 
     /// Returns the contents of a progress file.
-    #[expect(clippy::missing_panics_doc, reason = "serialization can't fail")]
     pub fn to_ron(&self) -> String {
         let text = ron::ser::to_string_pretty(self, PrettyConfig::default());
         let text = text.expect("RON can represent every field");

@@ -25,7 +25,7 @@ pub struct Task {
     pub solution: Vec<Action>,
     /// Hints, to be revealed one at a time.
     pub hints: Vec<String>,
-    rules: TaskRules,
+    rules: Box<TaskRules>,
     start: NodeId,
     /// Kinds of messages that the page hides, and that the learner therefore can't deliver.
     hidden_messages: BTreeSet<MessageKind>,
@@ -39,7 +39,7 @@ impl Task {
         hidden_messages: BTreeSet<MessageKind>,
     ) -> Option<Self> {
         Some(Self {
-            rules: compiled.task_rules.clone()?,
+            rules: Box::new(compiled.task_rules.clone()?),
             solution: compiled.actions_to_end(0),
             hints: page.hints.iter().map(|hint| hint.text.clone()).collect(),
             start: compiled.start.current(),

@@ -42,7 +42,7 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
         lesson.seek_to_frame(at);
         let frame = lesson.current_frame();
         let mut report = |problem: String| {
-            problems.push(format!("{} ({}): {problem}", file.file, frame.page().title))
+            problems.push(format!("{} ({}): {problem}", file.file, frame.page().title));
         };
         for text in texts(frame) {
             let text = strip_markdown(&text);

@@ -96,7 +96,7 @@ impl QuestionKind {
             Self::ChosenCommand => state_questions::chosen_command(rng),
             Self::TraceOutcome => trace_questions::trace_outcome(rng),
             Self::DecidingMessage => state_questions::deciding_message(rng),
-            Self::PossibleProposals => state_questions::possible_proposals(rng, choice_rng),
+            Self::PossibleProposals => Some(state_questions::possible_proposals(rng, choice_rng)),
             Self::InvalidLogLine => trace_questions::invalid_log_line(rng, choice_rng),
             Self::DiskLoss => state_questions::disk_loss(rng),
         }

@@ -71,7 +71,6 @@ impl PracticeHistory {
     }
 
     /// Returns the text to save.
-    #[expect(clippy::missing_panics_doc, reason = "serialization can't fail")]
     pub fn to_ron(&self) -> String {
         ron::to_string(self).expect("RON can represent every field")
     }

@@ -377,7 +377,7 @@ fn describe_message(envelope: &Envelope) -> String {
 }
 
 /// Asks which commands a new leader might send, depending on which quorum replies.
-pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
+pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Draft {
     let run = RunBuilder::new(3, 1).random_walk(rng, &EARLIER_ELECTIONS);
     let proposals = run.proposals_by_quorum();
     let commands: BTreeSet<_> = proposals.values().collect();
@@ -390,20 +390,14 @@ pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Option<
         sentences.collect::<Vec<_>>().join(" ")
     };
     let text = "All leaders crash and all messages are lost. A new leader, whose own proposal is C, \
-                gets promises from some two acceptors. Which commands might it send in p2a?";
+                gets promises from two of the acceptors. Which commands might it send in p2a?";
     let choices = to_strings(&["A", "A or B", "A or C", "B", "B or C"]);
     let choices = sample(choice_rng, choices, 4);
     let solve = |run: &mut RunBuilder| {
         let commands: BTreeSet<_> = run.proposals_by_quorum().into_values().collect();
         join_with_or(commands)
     };
-    Some(draft_showing_acceptors(
-        run,
-        text,
-        choices,
-        explanation,
-        solve,
-    ))
+    draft_showing_acceptors(run, text, choices, explanation, solve)
 }
 
 /// Asks which acceptors would endanger the chosen command by losing their stable storage.

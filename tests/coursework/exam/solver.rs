@@ -326,7 +326,7 @@ pub(super) fn solve(question: &PrintedQuestion) -> BTreeSet<String> {
     };
     let answer = if text == "Which command is chosen?" {
         chosen_text(&all)
-    } else if text.contains("promises from some two acceptors") {
+    } else if text.contains("promises from two of the acceptors") {
         join(next(&all), "or")
     } else if text.contains("empty disk") {
         let value = chosen(&all).pop_first().unwrap();
