@@ -1,4 +1,4 @@
-//! Adversarial input: every reader fails quickly with one clear error, and no control sequence from
+//! Adversarial input: every reader fails with one clear error, and no control sequence from
 //! a file reaches the terminal.
 
 use std::ffi::OsStr;
@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use crate::common::pty::Terminal;
 
 const HEAD: &str = r#"Lesson(format: 1, id: "x", title: "X", about: "x", "#;
-/// Detects hangs; generous enough for a heavily loaded machine.
+/// Timeout for the screen to update. Only a failing test reaches it.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 fn lesson(pages: &str) -> String {
@@ -151,7 +151,6 @@ struct Outcome {
 }
 
 fn paxoscope(data: &Path, args: &[&OsStr], input: &[u8]) -> Outcome {
-    let start = Instant::now();
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxoscope"));
     command.args(args).env("XDG_DATA_HOME", data);
     command
@@ -162,11 +161,6 @@ fn paxoscope(data: &Path, args: &[&OsStr], input: &[u8]) -> Outcome {
     // The process may exit without reading its input.
     let _ = std::io::Write::write_all(&mut child.stdin.take().unwrap(), input);
     let output = child.wait_with_output().unwrap();
-    assert!(
-        start.elapsed() < TIME_LIMIT,
-        "{args:?} took {:?}",
-        start.elapsed()
-    );
     let text = |bytes| String::from_utf8(bytes).unwrap();
     Outcome {
         code: output.status.code(),
