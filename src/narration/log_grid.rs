@@ -62,7 +62,7 @@ impl LogGrid {
         let first_slot = state.world.context().config.first_slot;
         let replicas = state.world.replicas();
         let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
-        let after_last_vote = state.history().slots().next_back().map(Slot::next);
+        let after_last_vote = state.history().last_slot().map(Slot::next);
         let end = next_proposals.chain(after_last_vote).max();
 
         let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);

@@ -109,15 +109,12 @@ enum Evidence {
 impl Conflict {
     /// Returns the conflict behind `violation`, or `None` if it is not about agreement.
     fn find(state: &State, violation: &Violation) -> Option<Self> {
-        let in_slot = match violation.invariant {
-            Invariant::OneCommandChosen => Self::in_history,
-            Invariant::SameDecisions => Self::between_replicas,
-            _ => return None,
-        };
-        state
-            .history()
-            .slots()
-            .find_map(|slot| in_slot(state, slot))
+        let slot = state.monitor.first_violated_slot(violation.invariant)?;
+        match violation.invariant {
+            Invariant::OneCommandChosen => Self::in_history(state, slot),
+            Invariant::SameDecisions => Self::between_replicas(state, slot),
+            _ => None,
+        }
     }
 
     fn in_history(state: &State, slot: Slot) -> Option<Self> {

@@ -54,6 +54,11 @@ impl Violations {
         self.0.values().flat_map(|scopes| scopes.keys().copied())
     }
 
+    pub(super) fn first_scope(&self, invariant: Invariant) -> Option<Scope> {
+        let (scope, _) = self.0.get(&invariant)?.first_key_value()?;
+        Some(*scope)
+    }
+
     /// Returns each violated invariant with its description in the first scope.
     pub(super) fn first_of_each(&self) -> impl Iterator<Item = (Invariant, &str)> {
         self.0.iter().filter_map(|(invariant, scopes)| {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::protocol::{HandlerBranch, PValue};
+use crate::protocol::{HandlerBranch, PValue, Slot};
 
 use super::event::Event;
 use super::history::History;
@@ -68,6 +68,15 @@ impl Monitor {
     /// in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> Vec<Violation> {
         self.merge_step_violations(self.state_violations.first_of_each())
+    }
+
+    /// Returns the lowest slot in which the current state violates `invariant`, or `None` if the
+    /// invariant holds or is not checked per slot.
+    pub fn first_violated_slot(&self, invariant: Invariant) -> Option<Slot> {
+        match self.state_violations.first_scope(invariant)? {
+            Scope::Slot(slot) => Some(slot),
+            _ => None,
+        }
     }
 
     /// Like [`Self::violations`], but only for those that began with the last step.
