@@ -2,6 +2,7 @@
 
 use textwrap::{Options, WordSplitter};
 
+use crate::narration::join_with_and;
 use crate::protocol::{Bug, MessageKind, StableField};
 use crate::sim::{Invariant, Predicate};
 
@@ -17,7 +18,7 @@ pub(super) fn format_reference() -> String {
         .map(|kind| (kind.name().to_owned(), kind.help()));
     let bugs = Bug::ALL
         .iter()
-        .map(|bug| (bug.name().to_owned(), bug.help()));
+        .map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
     let predicates = Predicate::FORMS.iter().map(|predicate| {
         let signature = format!("{}({})", predicate.name, predicate.parameters.join(", "));
         (signature, predicate.description.trim())
@@ -35,18 +36,27 @@ pub(super) fn format_reference() -> String {
         .replace("{invariants}", &two_columns(invariants))
 }
 
+fn describe_bug(bug: Bug) -> String {
+    let invariants = bug.violated_invariants();
+    if invariants.is_empty() {
+        return format!("{} This is safe, but can block progress.", bug.help());
+    }
+    let codes = join_with_and(invariants.iter().map(|invariant| invariant.code()));
+    format!("{} Violates {codes}.", bug.help())
+}
+
 /// Lays out terms on the left and their wrapped descriptions on the right.
-fn two_columns<'a>(rows: impl Iterator<Item = (String, &'a str)>) -> String {
-    let rows: Vec<(String, &str)> = rows.collect();
+fn two_columns<D: AsRef<str>>(rows: impl Iterator<Item = (String, D)>) -> String {
+    let rows: Vec<(String, D)> = rows.collect();
     let term_width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or(0) + 2;
     let indent = " ".repeat(term_width);
-    let format_row = |(term, description): &(String, &str)| {
+    let format_row = |(term, description): &(String, D)| {
         let term = format!("{term:term_width$}");
         let options = Options::new(WIDTH)
             .word_splitter(WordSplitter::NoHyphenation)
             .initial_indent(&term)
             .subsequent_indent(&indent);
-        textwrap::fill(description, options)
+        textwrap::fill(description.as_ref(), options)
     };
     rows.iter().map(format_row).collect::<Vec<_>>().join("\n")
 }

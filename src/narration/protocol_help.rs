@@ -1,6 +1,7 @@
 //! Help text for the protocol's messages, bugs and stable fields.
 
 use crate::protocol::{Bug, MessageKind, StableField};
+use crate::sim::Invariant;
 
 impl MessageKind {
     /// Returns a description of this kind of message, with an example.
@@ -81,6 +82,28 @@ impl Bug {
             Self::NoDedup => "A replica performs a command each time it is decided.",
             Self::ReconfigureAtOnce => "A replica switches to a new configuration at once.",
             Self::NoRepropose => "A replica drops a command that lost its slot.",
+        }
+    }
+
+    /// Returns the invariants that this bug violates most directly; none if it only harms liveness.
+    pub const fn violated_invariants(self) -> &'static [Invariant] {
+        match self {
+            Self::Amnesia => &[Invariant::BallotNeverDecreases, Invariant::AcceptedIsKept],
+            Self::ForgetAccepted | Self::PromiseForgets => &[Invariant::AcceptedIsKept],
+            Self::ForgetBallot | Self::AdoptLower => &[Invariant::BallotNeverDecreases],
+            Self::HideAccepted => &[Invariant::PromiseReportsVotes],
+            Self::ScoutQuorum1 => &[Invariant::LeaderHasMajority, Invariant::ProposalsAreSafe],
+            Self::CommanderQuorum1 | Self::RejectionIsVote | Self::CountDuplicates | Self::StaleP2b => &[Invariant::DecidedIsChosen],
+            Self::HalfQuorum => &[Invariant::LeaderHasMajority],
+            Self::IgnorePvalues | Self::PreferOwnProposal | Self::PmaxLowest | Self::PmaxFirst | Self::PmaxMostReported | Self::NewestLog => &[Invariant::LeadersKeepChosen, Invariant::ProposalsAreSafe],
+            Self::AcceptLower | Self::AcceptNoRaise => &[Invariant::AcceptsOnlyPromised],
+            Self::KeepFirstAccepted | Self::NoRepropose => &[],
+            Self::NoTiebreak => &[Invariant::BallotsUsedOnce],
+            Self::ReuseBallot => &[Invariant::BallotsUsedOnce, Invariant::OneCommander],
+            Self::OverwriteProposal => &[Invariant::OneCommander],
+            Self::StaleP1b => &[Invariant::LeadersKeepChosen],
+            Self::NoDedup => &[Invariant::PerformedInOrder],
+            Self::ReconfigureAtOnce => &[Invariant::OneConfiguration],
         }
     }
 

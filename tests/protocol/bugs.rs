@@ -175,6 +175,19 @@ fn every_safety_bug_has_a_counterexample() {
 }
 
 #[test]
+fn each_bug_violates_the_invariants_that_the_reference_lists() {
+    for bug in Bug::ALL {
+        let listed = bug.violated_invariants();
+        let has_counterexample = ROWS.iter().any(|row| row.name == bug.name());
+        assert_eq!(!listed.is_empty(), has_counterexample, "{bug}");
+        for invariant in listed {
+            let violations = Outcome::of(bug.name()).violations;
+            assert!(violations.contains_key(invariant), "{bug}: {invariant}");
+        }
+    }
+}
+
+#[test]
 fn counterexamples_violate_nothing_without_their_bug() {
     let liveness_scenarios = ["no_repropose", "lower_p2b_exit"];
     for name in ROWS.iter().map(|row| row.name).chain(liveness_scenarios) {
