@@ -18,6 +18,9 @@ pub enum NotAllowed {
     /// The attempt has reached the maximum length.
     #[error("a task can take at most {MAX_TASK_STEPS} steps")]
     TooManySteps,
+    /// The search for dead ends does not try hand-picked ballots, so tasks can't allow them.
+    #[error("you can't pick the ballot in a task; leave it out")]
+    PickedBallot,
     /// The task permits most kinds of action, but not this one.
     #[error("this task doesn't allow `{0}`")]
     Forbidden(ActionKind),
@@ -137,6 +140,9 @@ impl TaskRules {
     ) -> Result<(), NotAllowed> {
         if status.action_counts.values().sum::<usize>() >= MAX_TASK_STEPS {
             return Err(NotAllowed::TooManySteps);
+        }
+        if matches!(action, Action::StartElectionWith(_)) {
+            return Err(NotAllowed::PickedBallot);
         }
         let kind = action.kind();
         match self.allowed.get(&kind) {
