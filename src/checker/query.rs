@@ -120,8 +120,8 @@ impl Query {
     /// Creates a query with no limits and a budget suited to `goal` and `start`.
     ///
     /// The budget allows the remaining workload and two or three elections. It adds one restart if
-    /// some state is not in stable storage, one duplicate for [`Bug::CountDuplicates`], and one resend if
-    /// a message has already been lost.
+    /// some state is not in stable storage, one duplicate for [`Bug::CountDuplicates`], and one
+    /// resend if a message has already been lost.
     pub fn new(start: &State, goal: Goal) -> Self {
         let config = &start.world.context().config;
         // Some bugs need a third election before they violate agreement.

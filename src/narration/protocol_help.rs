@@ -93,9 +93,17 @@ impl Bug {
             Self::ForgetBallot | Self::AdoptLower => &[Invariant::BallotNeverDecreases],
             Self::HideAccepted => &[Invariant::PromiseReportsVotes],
             Self::ScoutQuorum1 => &[Invariant::LeaderHasMajority, Invariant::ProposalsAreSafe],
-            Self::CommanderQuorum1 | Self::RejectionIsVote | Self::CountDuplicates | Self::StaleP2b => &[Invariant::DecidedIsChosen],
+            Self::CommanderQuorum1
+            | Self::RejectionIsVote
+            | Self::CountDuplicates
+            | Self::StaleP2b => &[Invariant::DecidedIsChosen],
             Self::HalfQuorum => &[Invariant::LeaderHasMajority],
-            Self::IgnorePvalues | Self::PreferOwnProposal | Self::PmaxLowest | Self::PmaxFirst | Self::PmaxMostReported | Self::NewestLog => &[Invariant::LeadersKeepChosen, Invariant::ProposalsAreSafe],
+            Self::IgnorePvalues
+            | Self::PreferOwnProposal
+            | Self::PmaxLowest
+            | Self::PmaxFirst
+            | Self::PmaxMostReported
+            | Self::NewestLog => &[Invariant::LeadersKeepChosen, Invariant::ProposalsAreSafe],
             Self::AcceptLower | Self::AcceptNoRaise => &[Invariant::AcceptsOnlyPromised],
             Self::KeepFirstAccepted | Self::NoRepropose => &[],
             Self::NoTiebreak => &[Invariant::BallotsUsedOnce],

@@ -1,7 +1,7 @@
 //! The Markdown subset used in lessons: `**bold**`, `` `code` ``, paragraphs and `- ` lists.
 //!
-//! This is deliberately not CommonMark. Lessons are full of `_`, `*`, `[…]` and `<…>` that must
-//! appear literally, and an unclosed delimiter should be an error instead of text on a slide.
+//! This is deliberately not full Markdown. Lessons are full of `_`, `*`, `[…]` and `<…>` that
+//! must appear literally, and an unclosed delimiter should be an error instead of text on a slide.
 
 const LIST_MARKER: &str = "- ";
 

@@ -16,7 +16,7 @@ impl Position {
     /// The position of the first character of a text.
     pub(super) const START: Self = Self { line: 1, column: 1 };
 
-    /// Returns the position of byte `offset` in `text`, or the end of `text` if `offset` is invalid.
+    /// Returns the position of byte `offset` in `text`, or of its end if `offset` is invalid.
     pub fn from_byte_offset(text: &str, offset: usize) -> Self {
         Self::START.after(text.get(..offset).unwrap_or(text))
     }

@@ -186,7 +186,11 @@ impl Scenario {
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
-    #[expect(clippy::missing_panics_doc, reason = "serialization cannot fail")]
+    #[expect(
+        clippy::expect_used,
+        clippy::missing_panics_doc,
+        reason = "serialization cannot fail"
+    )]
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
         scenario.sanitize_names();

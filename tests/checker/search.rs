@@ -1,7 +1,9 @@
 //! Breadth-first search: state counts, shortest schedules and limits.
 
 use crate::common::playback::Play as _;
-use paxoscope::checker::{BreadthFirstSearch, Goal, LimitKind, Query, SearchLimits, SearchOutcome};
+use paxoscope::checker::{
+    BreadthFirstSearch, Goal, LimitKind, Query, RandomWalk, SearchLimits, SearchOutcome,
+};
 use paxoscope::protocol::ProcessId;
 use paxoscope::sim::{Action, ActionKind, Setup, State};
 use paxoscope::syntax::{Scenario, parse_ron};
@@ -364,4 +366,19 @@ fn completed_depth_counts_only_fully_checked_levels() {
     let mut search = BreadthFirstSearch::new(&start, query);
     search.run_to_completion();
     assert_eq!(search.completed_depth(), 2);
+}
+
+#[test]
+fn random_walk_returns_a_schedule_with_no_redundant_action() {
+    let start = final_state("(format: 1)");
+    let query = unbounded_query(predicate_goal("Active(L1)"), "elect=2,drop");
+    let mut walk = RandomWalk::new(&start, &query);
+    let schedule = (0..100).find_map(|_| walk.run_once()).unwrap();
+    // One election, and a p1a and a p1b for each of two acceptors.
+    assert_eq!(schedule.len(), 5, "{schedule:?}");
+    let mut state = start;
+    for action in &schedule {
+        state.apply(action).unwrap();
+    }
+    assert!(query.goal.is_reached_in(&state));
 }

@@ -1,5 +1,6 @@
 //! The actions that keep a lecturer's own examples short: `propose` and `elect` with a ballot.
 
+use paxoscope::lesson::parse_and_validate;
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::{State, World};
 use paxoscope::syntax::{Scenario, parse_actions};
@@ -91,4 +92,19 @@ fn invalid_proposals_are_rejected() {
 
     let reconfigurable = world_after("(format: 1, cluster: (standby: 1))");
     assert!(error(&reconfigurable, "propose L0 1 Noop").contains("standby"));
+}
+
+#[test]
+fn tasks_allow_neither_shortcut_by_default() {
+    let errors = |solution: &str| {
+        let text = format!(
+            r#"Lesson(format: 1, id: "x", title: "x", about: "x", pages: [
+                Try(title: "x", say: "x", goal: Scouting(L0), hints: ["x"], solution: [{solution}]),
+            ])"#
+        );
+        let errors = parse_and_validate("x.ron", &text).err().unwrap_or_default();
+        errors.iter().map(ToString::to_string).collect::<String>()
+    };
+    assert!(errors(r#""elect L0 5.0""#).contains("can't pick the ballot"));
+    assert!(errors(r#""propose L0 1 Noop", "elect L0""#).contains("doesn't allow `propose`"));
 }
