@@ -1,328 +1,314 @@
-//! Keys: each layer lists what it can do now, and nothing else works there.
+//! The binding table. Key handling, the key bar, the fault menu and the help all read it.
 
-use super::{App, Layer, LayerMsg, Transition};
+use super::injection::{MessageOperation, NodeOperation};
+use super::key::Key;
 
-/// A key, what it does now in a few words, and how. Without words it belongs to the one before: `↑↓`.
-pub(super) struct KeyBinding<L> {
-    key: &'static str,
-    label: String,
-    run: Box<dyn FnOnce(&mut L) -> Transition>,
+/// The meaning of a key. It is the same on every screen, though a screen may not support it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Intent {
+    /// Take the next step, or show the next frame.
+    Step,
+    /// Like `Step`, but never wait for a choice, so that a clicker alone can present.
+    Advance,
+    /// Go back one step, or decrease the selected value.
+    Back,
+    /// Undo `Advance`.
+    Retreat,
+    /// Redo one recorded step, or increase the selected value.
+    Forward,
+    /// Deliver the message, or pick the item, that has this digit (1 to 9).
+    Digit(u8),
+    /// Select the previous item.
+    Up,
+    /// Select the next item.
+    Down,
+    /// Go to the first step or page.
+    First,
+    /// Go to the last step or page.
+    Last,
+    /// Open the list of steps, branches or pages.
+    Jump,
+    /// Start over, keeping what was recorded.
+    Reset,
+    /// Start or pause autoplay.
+    Autoplay,
+    /// Double the autoplay speed.
+    Faster,
+    /// Halve the autoplay speed.
+    Slower,
+    /// Turn timed mode on or off.
+    Timed,
+    /// Switch to the next back-off policy.
+    BackOff,
+    /// Open the fault menu.
+    FaultMenu,
+    /// Ask for a node to apply the operation to.
+    OnNode(NodeOperation),
+    /// Ask for a message to apply the operation to.
+    OnMessage(MessageOperation),
+    /// Ask for the nodes on one side of a partition.
+    Partition,
+    /// Restore all links.
+    Heal,
+    /// Open the list of injectable bugs.
+    BugMenu,
+    /// Replay the first faulty step in correct Paxos.
+    ReplayWithoutBug,
+    /// Ask for a client command to submit.
+    Submit,
+    /// Show the next hint of a task.
+    Hint,
+    /// Show the next panel.
+    NextPanel,
+    /// Show the previous panel.
+    PreviousPanel,
+    /// Maximize or restore the panel.
+    Maximize,
+    /// Switch between notation and plain English.
+    Wording,
+    /// Blank the screen until the next key.
+    Blank,
+    /// Open the options.
+    Options,
+    /// Open the command line.
+    CommandLine,
+    /// Open the FAQ.
+    Faq,
+    /// Open the help.
+    Help,
+    /// Confirm the selection.
+    Confirm,
+    /// Cancel a prompt or close a menu or panel. It never leaves a screen.
+    Cancel,
+    /// Leave the screen. It never closes a menu.
+    Quit,
 }
 
-pub(super) fn key<L>(
-    key: &'static str,
-    label: impl Into<String>,
-    run: impl FnOnce(&mut L) -> Transition + 'static,
-) -> KeyBinding<L> {
-    KeyBinding {
-        key,
-        label: label.into(),
-        run: Box::new(run),
+/// The heading under which the help and the fault menu list a binding.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
+pub enum KeyGroup {
+    /// Moving through a run.
+    Step,
+    /// Autoplay and timed mode.
+    Play,
+    /// Faults of one node.
+    Nodes,
+    /// Elections and preemptions.
+    Leaders,
+    /// Faults of one message.
+    Messages,
+    /// Partitions.
+    Network,
+    /// Commands and deliberate bugs.
+    Protocol,
+    /// Panels and wording.
+    View,
+    /// Everything else.
+    General,
+}
+
+impl KeyGroup {
+    /// The groups of the fault menu, in order.
+    pub const FAULTS: [Self; 5] = [
+        Self::Nodes,
+        Self::Leaders,
+        Self::Messages,
+        Self::Network,
+        Self::Protocol,
+    ];
+}
+
+/// A row of the binding table.
+#[derive(Debug)]
+pub struct KeyBinding {
+    /// The key.
+    pub key: Key,
+    /// Its meaning.
+    pub intent: Intent,
+    /// Its heading in the help.
+    pub group: KeyGroup,
+    /// The word or two that the key bar shows.
+    pub label: &'static str,
+    /// The description in the help and the fault menu. If empty, the help leaves the key out.
+    pub help: &'static str,
+}
+
+/// Every key binding.
+#[rustfmt::skip]
+pub const BINDINGS: &[KeyBinding] = {
+    use Intent::{OnMessage, OnNode};
+    use Key::Char;
+    use KeyGroup::{General, Leaders, Messages, Network, Nodes, Play, Protocol, Step, View};
+    const fn bind(key: Key, intent: Intent, group: KeyGroup, label: &'static str, help: &'static str) -> KeyBinding {
+        KeyBinding { key, intent, group, label, help }
     }
-}
-
-/// A key that closes the layer, and leaves this for the one below.
-pub(super) fn closes<L>(
-    name: &'static str,
-    label: impl Into<String>,
-    value: LayerMsg,
-) -> KeyBinding<L> {
-    key(name, label, |_| Transition::Close(value))
-}
-
-pub(super) const DIGITS: [&str; 9] = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
-
-/// What a layer can do.
-pub(super) trait Keymap: Sized + 'static {
-    /// All that can be done here, the most important first.
-    fn commands(&self) -> Vec<KeyBinding<Self>>;
-
-    /// Takes what a click gives it, or the layer above when it closes.
-    fn take(&mut self, value: LayerMsg) -> Transition;
-
-    /// A key that isn't listed: only where one types it means something.
-    fn type_key(&mut self, _: &str) -> bool {
-        false
-    }
-
-    /// Does what a key does here.
-    fn press_key(&mut self, pressed: &str) -> Transition {
-        let mut commands = self.commands();
-        if let Some(at) = place_of(&commands, pressed) {
-            return (commands.swap_remove(at).run)(self);
-        }
-        if self.type_key(pressed) {
-            return Transition::Stay;
-        }
-        let why = format!("{} does nothing here.", sign(pressed));
-        match first_of(&commands) {
-            Some(first) => Transition::Notify(format!("{why} {first}.")),
-            None => Transition::Notify(why),
-        }
-    }
-}
-
-/// The first command that says what it does, with the digits that do the same: "1-3 deliver".
-fn first_of<L>(commands: &[KeyBinding<L>]) -> Option<String> {
-    let at = commands
-        .iter()
-        .position(|command| !command.label.is_empty())?;
-    let first = &commands[at];
-    let mut keys = sign(first.key).to_owned();
-    if DIGITS.contains(&first.key) {
-        for command in &commands[at + 1..] {
-            if !command.label.is_empty() || !DIGITS.contains(&command.key) {
-                break;
-            }
-            keys += command.key;
-        }
-        keys = one_of(&keys);
-    }
-    Some(format!("{keys} {}", first.label))
-}
-
-/// Which of the commands belongs to this key. A lecturer's clicker has two keys: where they have no command of their own, they do
-/// what `space` and `←` do.
-fn place_of<L>(commands: &[KeyBinding<L>], pressed: &str) -> Option<usize> {
-    let place = |pressed: &str| {
-        commands
-            .iter()
-            .position(|command| is_same(command.key, pressed))
-    };
-    match pressed {
-        "page down" => place(pressed).or(place("space")),
-        "page up" => place(pressed).or(place("left")),
-        _ => place(pressed),
-    }
-}
-
-/// Whether the key that was pressed does what this one does.
-fn is_same(key: &str, pressed: &str) -> bool {
-    key == pressed || [("space", "enter"), ("q", "esc"), ("b", ".")].contains(&(key, pressed))
-}
-
-/// What can be done wherever one doesn't type.
-pub(super) fn everywhere<L>() -> [KeyBinding<L>; 3] {
-    [
-        key("f", "what if…?", |_| Transition::UpdateApp(App::open_faq)),
-        key("?", "help", |_| Transition::UpdateApp(App::open_help)),
-        key("b", "black screen", |_| {
-            Transition::UpdateApp(App::blank_screen)
-        }),
+    &[
+        bind(Key::SPACE,    Intent::Step,                           Step,     "step",      "next step"),
+        bind(Char('1'),     Intent::Digit(1),                       Step,     "deliver",   "deliver a message"),
+        bind(Key::Up,       Intent::Up,                             Step,     "select",    "select a message"),
+        bind(Key::Down,     Intent::Down,                           Step,     "select",    ""),
+        bind(Key::Left,     Intent::Back,                           Step,     "back",      "back one step"),
+        bind(Key::Right,    Intent::Forward,                        Step,     "forward",   "forward again"),
+        bind(Key::PageDown, Intent::Advance,                        Step,     "next",      "next (clicker)"),
+        bind(Key::PageUp,   Intent::Retreat,                        Step,     "back",      "back (clicker)"),
+        bind(Key::Home,     Intent::First,                          Step,     "first",     "first step"),
+        bind(Key::End,      Intent::Last,                           Step,     "last",      "last step"),
+        bind(Char('j'),     Intent::Jump,                           Step,     "jump",      "jump to a step"),
+        bind(Char('z'),     Intent::Reset,                          Step,     "reset",     "reset to step 0"),
+        bind(Char('H'),     Intent::Hint,                           Step,     "hint",      "hint for a task"),
+        bind(Char('g'),     Intent::Autoplay,                       Play,     "autoplay",  "autoplay, pause"),
+        bind(Char('+'),     Intent::Faster,                         Play,     "faster",    "faster"),
+        bind(Char('='),     Intent::Faster,                         Play,     "faster",    ""),
+        bind(Char('-'),     Intent::Slower,                         Play,     "slower",    "slower"),
+        bind(Char('t'),     Intent::Timed,                          Play,     "timed",     "timed mode"),
+        bind(Char('k'),     Intent::BackOff,                        Play,     "back-off",  "back-off policy"),
+        bind(Char('c'),     OnNode(NodeOperation::Crash),           Nodes,    "crash",     "crash a node"),
+        bind(Char('r'),     OnNode(NodeOperation::Restart),         Nodes,    "restart",   "restart a node"),
+        bind(Char('w'),     OnNode(NodeOperation::WipeDisk),        Nodes,    "wipe disk", "wipe a disk"),
+        bind(Char('y'),     OnNode(NodeOperation::Resend),          Nodes,    "resend",    "resend requests"),
+        bind(Char('p'),     OnNode(NodeOperation::Preempt),         Leaders,  "preempt",   "preempt a leader"),
+        bind(Char('e'),     OnNode(NodeOperation::Elect),           Leaders,  "elect",     "start an election"),
+        bind(Char('d'),     OnMessage(MessageOperation::Drop),      Messages, "drop",      "drop a message"),
+        bind(Char('u'),     OnMessage(MessageOperation::Duplicate), Messages, "duplicate", "duplicate a message"),
+        bind(Char('x'),     OnMessage(MessageOperation::CutLink),   Messages, "cut link",  "cut its link"),
+        bind(Char('n'),     Intent::Partition,                      Network,  "partition", "partition the network"),
+        bind(Char('h'),     Intent::Heal,                           Network,  "heal",      "heal all links"),
+        bind(Char('s'),     Intent::Submit,                         Protocol, "submit",    "submit a command"),
+        bind(Char('!'),     Intent::BugMenu,                        Protocol, "bug",       "turn a bug on or off"),
+        bind(Char('F'),     Intent::ReplayWithoutBug,               Protocol, "fix",       "replay without the bug"),
+        bind(Key::Tab,      Intent::NextPanel,                      View,     "panels",    "next panel"),
+        bind(Key::BackTab,  Intent::PreviousPanel,                  View,     "panels",    ""),
+        bind(Char('m'),     Intent::Maximize,                       View,     "maximize",  "maximize panel"),
+        bind(Char('i'),     OnNode(NodeOperation::Inspect),         View,     "inspect",   "inspect a node"),
+        bind(Char('v'),     Intent::Wording,                        View,     "wording",   "notation or words"),
+        bind(Char('b'),     Intent::Blank,                          View,     "blank",     "blank the screen"),
+        bind(Char('.'),     Intent::Blank,                          View,     "blank",     ""),
+        bind(Char('f'),     Intent::FaultMenu,                      General,  "faults",    "fault menu"),
+        bind(Char('o'),     Intent::Options,                        General,  "options",   "options"),
+        bind(Char(':'),     Intent::CommandLine,                    General,  "type",      "command line"),
+        bind(Char('/'),     Intent::Faq,                            General,  "ask",       "ask a question"),
+        bind(Char('?'),     Intent::Help,                           General,  "help",      "this help"),
+        bind(Key::Enter,    Intent::Confirm,                        General,  "confirm",   "confirm"),
+        bind(Key::Esc,      Intent::Cancel,                         General,  "close",     "cancel, close"),
+        bind(Char('q'),     Intent::Quit,                           General,  "quit",      "leave the screen"),
     ]
-}
+};
 
-/// Lists the pages of a lesson.
-pub(super) fn goes_to_a_page<L>() -> KeyBinding<L> {
-    key("J", "go to a page", |_| {
-        Transition::UpdateApp(App::open_page_picker)
-    })
-}
+impl Intent {
+    /// Returns the meaning of `key`, or `None` if it is not bound.
+    pub fn of(key: Key) -> Option<Self> {
+        if let Key::Char(digit @ '1'..='9') = key {
+            return Some(Self::Digit(digit as u8 - b'0'));
+        }
+        let binding = BINDINGS.iter().find(|binding| binding.key == key)?;
+        Some(binding.intent)
+    }
 
-/// `↑` and `↓`: the line before and after this one, in a circle.
-pub(super) fn arrows<L: 'static>(
-    label: &str,
-    at: Option<usize>,
-    count: usize,
-    choose: impl Fn(&mut L, usize) -> Transition + Copy + 'static,
-) -> Vec<KeyBinding<L>> {
-    let Some(last) = count.checked_sub(1) else {
-        return Vec::new();
-    };
-    let above = match at {
-        None | Some(0) => last,
-        Some(at) => at - 1,
-    };
-    let below = match at {
-        Some(at) if at < last => at + 1,
-        _ => 0,
-    };
-    vec![
-        key("up", label, move |layer| choose(layer, above)),
-        key("down", "", move |layer| choose(layer, below)),
-    ]
-}
-
-/// `1` to `9`: the first lines of a list.
-pub(super) fn digits<L: 'static>(
-    label: &str,
-    count: usize,
-    choose: impl Fn(&mut L, usize) -> Transition + Copy + 'static,
-) -> impl Iterator<Item = KeyBinding<L>> {
-    let keys = DIGITS.into_iter().enumerate().take(count);
-    keys.map(move |(at, digit)| {
-        key(digit, if at == 0 { label } else { "" }, move |layer| {
-            choose(layer, at)
-        })
-    })
-}
-
-/// Keys that do the same, as the screen shows them.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct KeyLabel {
-    /// How they look: `space`, `↑↓`, `1-4`.
-    pub keys: String,
-    /// The last of them, by its name; `None` if one must choose.
-    pub name: Option<String>,
-    /// What they do now.
-    pub label: String,
-}
-
-impl Layer {
-    /// All its keys, the most important first.
-    pub fn keys(&self) -> Vec<KeyLabel> {
-        let mut shown: Vec<KeyLabel> = Vec::new();
-        // Whoever reads one example knows them all. A task may need it.
-        let after_example = match self {
-            Self::Run(play) if play.solving().is_some() => "h",
-            _ => "w",
+    /// Returns the first row of the table for this intent. All digits share one row.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the table lacks the intent, which is a bug.
+    pub fn binding(self) -> &'static KeyBinding {
+        let listed = match self {
+            Self::Digit(_) => Self::Digit(1),
+            other => other,
         };
-        for (key, label) in self.commands() {
-            match shown.last_mut() {
-                // It's there for whoever presses it.
-                None if label.is_empty() => {}
-                Some(_) if label.is_empty() && (key == "esc" || key.starts_with("page")) => {}
-                Some(first) if label.is_empty() => {
-                    let is_digit = DIGITS.contains(&key);
-                    first.keys.push_str(sign(key));
-                    first.name = Some(key.to_owned()).filter(|_| !is_digit);
-                }
-                _ => {
-                    shown.extend(self.example().filter(|_| key == after_example));
-                    shown.push(KeyLabel {
-                        keys: sign(key).to_owned(),
-                        name: Some(key.to_owned()),
-                        label,
-                    });
-                }
-            }
-        }
-        for key in &mut shown {
-            let is_choice = key.keys.len() > 1 && key.name.is_none();
-            if is_choice {
-                key.keys = one_of(&key.keys);
-            }
-        }
-        shown
-    }
-
-    fn commands(&self) -> Vec<(&'static str, String)> {
-        fn labels<L: Keymap>(layer: &L) -> Vec<(&'static str, String)> {
-            let mut labels = Vec::new();
-            for command in layer.commands() {
-                labels.push((command.key, command.label));
-            }
-            labels
-        }
-        each!(self, layer => labels(layer))
-    }
-
-    pub(super) fn press(&mut self, key: &str) -> Transition {
-        each!(self, layer => layer.press_key(key))
-    }
-
-    pub(super) fn take(&mut self, value: LayerMsg) -> Transition {
-        each!(self, layer => layer.take(value))
+        let binding = BINDINGS.iter().find(|binding| binding.intent == listed);
+        binding.expect("every intent has a binding")
     }
 }
 
-/// Does the same with whatever layer it is.
-macro_rules! each {
-    ($layer:expr, $one:ident => $do:expr) => {
-        match $layer {
-            Layer::Home($one) => $do,
-            Layer::Lesson($one) => $do,
-            Layer::Run($one) => $do,
-            Layer::BuildPaxos($one) => $do,
-            Layer::Exam($one) => $do,
-            Layer::Picker($one) => $do,
-            Layer::TextViewer($one) => $do,
-            Layer::Search($one) => $do,
-            Layer::StudentTest($one) => $do,
+impl KeyBinding {
+    /// Returns the key as the screen shows it. The digits and the two arrows each share an entry.
+    pub fn key_text(&self) -> String {
+        match self.intent {
+            Intent::Digit(_) => "1-9".to_owned(),
+            Intent::Up => "↑↓".to_owned(),
+            _ => self.key.to_string(),
         }
-    };
-}
-use each;
-
-/// `1245` is no key: it's `1,2,4,5`, and `12357` is `1-3,5,7`.
-pub fn one_of(keys: &str) -> String {
-    let digits = DIGITS.concat();
-    let mut parts: Vec<String> = Vec::new();
-    for key in keys.chars() {
-        if let Some(last) = parts.last_mut() {
-            let longer = format!("{last}{key}");
-            if digits.contains(&longer) {
-                *last = longer;
-                continue;
-            }
-        }
-        parts.push(key.to_string());
-    }
-    for part in &mut parts {
-        if part.len() > 2 {
-            part.replace_range(1..part.len() - 1, "-");
-        } else if part.len() == 2 {
-            part.insert(1, ',');
-        }
-    }
-    parts.join(",")
-}
-
-/// How a key looks on the screen.
-fn sign(key: &str) -> &str {
-    match key {
-        "left" => "←",
-        "right" => "→",
-        "up" => "↑",
-        "down" => "↓",
-        key => key,
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::app::shortcuts::is_first_key;
-    use crate::app::{HomeScreen, Settings};
+/// An entry of the key bar.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct KeyHint {
+    /// The meaning of the key.
+    pub intent: Intent,
+    /// The key, or range of keys, as shown in brackets.
+    pub keys: String,
+    /// The text next to the key.
+    pub label: String,
+    /// Whether the key can do anything now.
+    pub availability: Availability,
+}
 
-    /// The second of two would never do anything.
-    #[test]
-    fn no_layer_has_a_key_twice() {
-        let mut app = App::new(HomeScreen::new(Vec::new(), Vec::new()), Settings::default());
-        for lesson in app.home().all_lessons().cloned().collect::<Vec<_>>() {
-            let open = app.home().open_lesson(&lesson).unwrap();
-            app.open_layer(Layer::Lesson(open));
-            for key in [
-                "w",
-                "esc",
-                "page down",
-                "page down",
-                "f",
-                "esc",
-                "e",
-                "?",
-                "q",
-                "q",
-                "page down",
-                "page down",
-            ] {
-                let mut keys: Vec<_> = app
-                    .top_layer()
-                    .commands()
-                    .into_iter()
-                    .map(|(key, _)| key)
-                    .collect();
-                let count = keys.len();
-                keys.sort_unstable();
-                keys.dedup();
-                assert_eq!(keys.len(), count, "{}: {keys:?}", app.top_layer().title());
-                let is_free =
-                    !app.top_layer().has_acts() || keys.iter().all(|key| !is_first_key(key));
-                assert!(is_free, "{}: {keys:?}", app.top_layer().title());
-                app.handle_key(key);
-                app.tick(std::time::Duration::from_secs(1));
-            }
-            app.go_home();
+/// The state of a key in the key bar.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Availability {
+    /// The key works.
+    Available,
+    /// The key is dimmed. Pressing it gives the reason.
+    Unavailable,
+    /// The key is dimmed, and the first to be left out of a narrow key bar.
+    Irrelevant,
+}
+
+impl KeyHint {
+    /// Returns the hint with the label from the binding table.
+    pub fn new(intent: Intent) -> Self {
+        Self::labeled(intent, intent.binding().label)
+    }
+
+    /// Returns the hint with a label that says what the key does on this screen.
+    pub fn labeled(intent: Intent, label: impl Into<String>) -> Self {
+        Self {
+            intent,
+            keys: intent.binding().key_text(),
+            label: label.into(),
+            availability: Availability::Available,
         }
     }
+
+    /// Returns the hint for the digits 1 to `count`.
+    pub(super) fn digits(count: usize, label: &str) -> Self {
+        Self {
+            keys: format!("1-{count}"),
+            ..Self::labeled(Intent::Digit(1), label)
+        }
+    }
+
+    pub(super) fn available_if(self, condition: bool) -> Self {
+        self.unless(condition, Availability::Unavailable)
+    }
+
+    pub(super) fn relevant_if(self, condition: bool) -> Self {
+        self.unless(condition, Availability::Irrelevant)
+    }
+
+    fn unless(mut self, condition: bool, otherwise: Availability) -> Self {
+        if !condition {
+            self.availability = otherwise;
+        }
+        self
+    }
+
+    /// Returns the key that a click on the hint presses, or `None` if it stands for several keys.
+    pub fn key(&self) -> Option<Key> {
+        match self.intent {
+            Intent::Digit(_) | Intent::Up => None,
+            intent => Some(intent.binding().key),
+        }
+    }
+}
+
+/// Returns the index that `Up` or `Down` moves to in a list of `len` items, wrapping around.
+pub(super) fn move_selection(selected: Option<usize>, len: usize, intent: Intent) -> Option<usize> {
+    let last = len.checked_sub(1)?;
+    Some(match (intent, selected) {
+        (Intent::Up, None | Some(0)) => last,
+        (Intent::Up, Some(index)) => index - 1,
+        (_, Some(index)) if index < last => index + 1,
+        _ => 0,
+    })
 }

@@ -1,72 +1,81 @@
-//! What is saved of somebody's work. Another window may have saved more of the same since this one looked, so it's added to
-//! what is there, and never written over it. A file to which one only appends would need no merging, but a saved run is a
-//! scenario that each command opens, and a progress file can be deleted to begin a lesson again.
+//! The user's work, as it is saved.
+//!
+//! Another window may have saved more of the same work in the meantime, so new data is always merged
+//! with the existing file and never simply written over it.
 
 use crate::coursework::exam::PracticeHistory;
 use crate::lesson::Progress;
 use crate::syntax::Scenario;
 
-use super::DEFAULT_RUN_TITLE;
+/// The title of a run that the user has not named.
+pub const DEFAULT_RUN_TITLE: &str = "Sandbox";
 
-/// A part of somebody's work that is saved by itself.
+/// The contents of one saved file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SaveData {
-    /// A run, and the name of its file.
+    /// A run, after the stem of its file name.
     Run(String, Scenario),
-    /// How far a lesson is.
+    /// The progress in one lesson.
     LessonProgress(Progress),
     /// The answers to exam questions.
     ExamPractice(PracticeHistory),
 }
 
+/// The identity of a saved file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SaveKey {
+    /// The run with this file stem.
+    Run(String),
+    /// The progress in the lesson with this id.
+    LessonProgress(String),
+    /// The exam history.
+    ExamPractice,
+}
+
 impl SaveData {
-    /// Whether both are saved in the same place.
-    pub(super) fn has_same_file(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Run(file, _), Self::Run(other, _)) => file == other,
-            (Self::LessonProgress(progress), Self::LessonProgress(other)) => {
-                progress.lesson == other.lesson
-            }
-            (Self::ExamPractice(_), Self::ExamPractice(_)) => true,
-            _ => false,
+    /// Returns the identity of the file in which the data belongs.
+    pub fn key(&self) -> SaveKey {
+        match self {
+            Self::Run(file, _) => SaveKey::Run(file.clone()),
+            Self::LessonProgress(progress) => SaveKey::LessonProgress(progress.lesson.clone()),
+            Self::ExamPractice(_) => SaveKey::ExamPractice,
         }
     }
 
-    /// The text to save where nothing is saved.
+    /// Returns the text of a new file.
     pub fn to_ron(&self) -> String {
         match self {
             Self::Run(_, run) => run.to_ron(),
             Self::LessonProgress(progress) => progress.to_ron(),
-            Self::ExamPractice(practice) => practice.to_ron(),
+            Self::ExamPractice(history) => history.to_ron(),
         }
     }
 
-    /// The text to save where this one is saved: it has all of both. `None` if that text is something else, or of another
-    /// version of the program.
+    /// Returns a text that holds both this data and all of `saved`, the existing file.
+    ///
+    /// Returns `None` if `saved` doesn't parse, or is a run of a different cluster.
     pub fn merged_with(&self, saved: &str) -> Option<String> {
-        let all = match self {
+        match self {
             Self::Run(file, run) => {
-                let saved = Scenario::parse(file, saved).ok()?;
-                if saved.setup != run.setup {
-                    return None;
+                let saved = Scenario::parse(file, saved)
+                    .ok()
+                    .filter(|saved| saved.setup == run.setup)?;
+                let mut merged = run.merged_with(&saved);
+                if merged.title == DEFAULT_RUN_TITLE {
+                    merged.title = saved.title;
                 }
-                let mut all = run.merged_with(&saved);
-                if all.title == DEFAULT_RUN_TITLE {
-                    all.title = saved.title;
-                }
-                Self::Run(file.clone(), all)
+                Some(merged.to_ron())
             }
             Self::LessonProgress(progress) => {
-                let mut all = progress.clone();
-                all.merge(Progress::parse(&progress.lesson, saved).ok()?);
-                Self::LessonProgress(all)
+                let mut merged = progress.clone();
+                merged.merge(Progress::parse(&progress.lesson, saved).ok()?);
+                Some(merged.to_ron())
             }
-            Self::ExamPractice(practice) => {
-                let mut all = practice.clone();
-                all.merge(PracticeHistory::parse(saved)?);
-                Self::ExamPractice(all)
+            Self::ExamPractice(history) => {
+                let mut merged = history.clone();
+                merged.merge(PracticeHistory::parse(saved)?);
+                Some(merged.to_ron())
             }
-        };
-        Some(all.to_ron())
+        }
     }
 }

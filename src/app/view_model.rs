@@ -1,309 +1,672 @@
-//! What there is to draw of a run: in the terminal, in the browser and in files.
+//! Everything the widgets need to know about a run, without keys or layout.
+
+use std::time::Duration;
 
 use crate::narration::{
     Concept, ProcessField, ProcessStatus, SpoilerLevel, ViewOptions, VisibleField, VoteTable,
-    describe_violation, narrate, process_status, visible_fields,
+    describe_violation, join_with_and, narrate, process_status, visible_fields,
 };
-use crate::protocol::{MessageKind, OptionChange, ProcessId, SetChange, Slot};
-use crate::sim::{Action, Envelope, Invariant, Machine, Relevance, State, Step, Violation, World};
-use crate::timeline::{InFlightMessage, MessageDigits, RunTree};
+use crate::protocol::{
+    Bug, CommandId, LeaderId, MessageKind, OptionChange, ProcessId, SetChange, Slot, StableField,
+};
+use crate::sim::{
+    AcceptorStatus, Action, Envelope, Invariant, Machine, Relevance, State, Step, World,
+};
+use crate::timeline::{InFlightMessage, RunTree};
 
-/// A run to be drawn, and what may be said of it. It knows nothing of keys: whoever plays or reads the run fills it in.
-#[allow(clippy::struct_excessive_bools)]
+/// No screen has room for more messages, and an election in a long run sends thousands.
+const MAX_MESSAGES: usize = 120;
+
+/// A run as the screen shows it.
+#[derive(Clone)]
+#[allow(
+    clippy::struct_excessive_bools,
+    reason = "they are independent display switches"
+)]
 pub struct RunViewModel<'a> {
-    /// The run up to here.
+    /// The run.
     pub run: &'a RunTree,
-    /// What may be seen, and by which names.
+    /// The fields and concepts that are visible, and their wording.
     pub view: ViewOptions,
-    /// The messages between the boxes.
-    pub messages: Vec<InFlightMessage>,
-    /// The message that `space` delivers.
-    pub next_message: Option<&'a Envelope>,
-    /// While the message of the last step flies: how far it has come, from 0 to 1.
+    /// The messages to draw, oldest first.
+    pub messages: Vec<MessageView>,
+    /// The number of stale messages that were left out of `messages`.
+    pub hidden_stale_count: usize,
+    /// The action that Space applies.
+    pub next_action: Option<Action>,
+    /// Progress of the step animation, from 0.0 to 1.0, or `None` if it isn't running.
     pub animation_progress: Option<f32>,
-    /// Whether the last step is worth showing.
+    /// The virtual time in timed mode. During autoplay it runs ahead of the last step's time.
+    pub now: Option<Duration>,
+    /// Whether the last step is narrated and highlighted.
     pub shows_last_step: bool,
-    /// Whether another run begins here.
-    pub starts_new_run: bool,
-    /// Whether one reads here, and doesn't play.
-    pub is_read_only: bool,
-    /// The messages that digits deliver.
-    pub digit_keys: MessageDigits<'a>,
-    /// Whether a table says who accepted what, once there is something to say.
-    pub vote_table_enabled: bool,
-    /// How much is said of what is coming.
+    /// Whether the user drives the run, rather than paging through a lesson.
+    pub is_interactive: bool,
+    /// Whether messages show their digits.
+    pub shows_digits: bool,
+    /// Whether the vote grid may be shown.
+    pub shows_votes: bool,
+    /// The amount that may be revealed about what happens next.
     pub spoiler_level: SpoilerLevel,
+    /// The processes whose boxes show what a student's program last returned.
+    pub student_processes: Vec<ProcessId>,
+    /// The legal targets of the operation that is waiting for a node.
+    pub targets: Vec<Machine>,
+    /// The targets that Enter would take.
+    pub selected_targets: Vec<Machine>,
 }
 
-/// A process in sight, and what stands in its box.
-#[derive(Clone)]
-pub struct ProcessView {
-    /// Which one.
-    pub id: ProcessId,
-    /// Its values.
-    pub fields: Vec<VisibleField>,
-    /// What it waits for.
-    pub status: Vec<ProcessStatus>,
+/// A message to draw.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MessageView {
+    /// The message with its sender and receiver.
+    pub envelope: Envelope,
+    /// The number of identical copies in flight.
+    pub copies: u32,
+    /// The digit that selects it.
+    pub digit: Option<u8>,
+    /// The step that sent it.
+    pub sent_at_step: u32,
+    /// Whether it is in flight, and whether it can be delivered.
+    pub state: MessageState,
+}
+
+/// The state of a message, from the most to the least worth showing.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum MessageState {
+    /// The last step dropped it.
+    JustDropped,
+    /// It can be delivered.
+    Deliverable,
+    /// The last step delivered it.
+    JustDelivered,
+    /// Its receiver is down, or its link is cut.
+    Held,
+    /// It can be delivered, but would change nothing.
+    Stale,
+}
+
+/// The state of a node in a word, for its title.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeBadge {
+    /// The node is down.
+    Crashed,
+    /// The leader believes that its ballot is adopted.
+    Active,
+    /// The leader's scout is waiting for promises.
+    Scouting,
+    /// The acceptor has not been part of any configuration.
+    Standby,
+    /// A reconfiguration has replaced the acceptor.
+    Retired,
+    /// A student's program implements the node, and the box shows what it last returned.
+    Student,
+}
+
+/// A client's latest command.
+pub struct ClientActivity {
+    /// The command's name.
+    pub command: String,
+    /// Its operation, such as `put k1 v1`.
+    pub operation: String,
+    /// `done`, `waiting`, or in timed mode the time spent waiting.
+    pub status: String,
+}
+
+impl NodeBadge {
+    /// Returns the text for the border of a box.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Crashed => "✗ CRASHED",
+            Self::Active => "ACTIVE",
+            Self::Scouting => "PHASE 1",
+            Self::Standby => "standby",
+            Self::Retired => "retired",
+            Self::Student => "returned",
+        }
+    }
+
+    /// Returns the mark for a narrow table.
+    pub const fn symbol(self) -> &'static str {
+        match self {
+            Self::Crashed => "✗",
+            Self::Active => "●",
+            Self::Scouting => "?",
+            Self::Standby | Self::Retired => "-",
+            Self::Student => "",
+        }
+    }
+}
+
+impl MessageView {
+    /// Returns `true` unless the last step removed the message from the network.
+    pub const fn is_in_flight(&self) -> bool {
+        !matches!(
+            self.state,
+            MessageState::JustDropped | MessageState::JustDelivered
+        )
+    }
+
+    fn in_flight(message: InFlightMessage) -> Self {
+        let state = match message.relevance {
+            _ if message.is_held => MessageState::Held,
+            Relevance::Stale => MessageState::Stale,
+            Relevance::Live | Relevance::Early => MessageState::Deliverable,
+        };
+        Self {
+            envelope: message.envelope,
+            copies: message.copies,
+            digit: message.digit,
+            sent_at_step: message.sent_at_step,
+            state,
+        }
+    }
+
+    fn removed(envelope: &Envelope, state: MessageState) -> Self {
+        Self {
+            envelope: envelope.clone(),
+            copies: 1,
+            digit: None,
+            sent_at_step: 0,
+            state,
+        }
+    }
 }
 
 impl<'a> RunViewModel<'a> {
-    /// A run that is read or played, and the message that `space` delivers.
-    pub fn new(
-        session: &'a RunTree,
-        view: &ViewOptions,
-        next: Option<&'a Envelope>,
-        (is_read, tells): (bool, SpoilerLevel),
-    ) -> Self {
-        let mut messages = session.in_flight().to_vec();
-        messages.retain(|message| view.shows_message(&message.envelope));
-        // Of a message that the page hides, nothing else is told either.
-        let last = session.last_action().and_then(Action::message);
-        let has_news = last.is_none_or(|message| view.shows_message(message));
-        let view = view.clone();
+    /// Returns the view model of a run that the user only watches.
+    pub fn new(run: &'a RunTree, view: &ViewOptions, next_action: Option<Action>) -> Self {
+        let selected = next_action.as_ref().and_then(Action::message);
+        let last_message = run.last_action().and_then(Action::message);
         Self {
-            run: session,
-            view,
-            messages,
-            next_message: next,
+            run,
+            view: view.clone(),
+            messages: messages_in_flight(run, view, selected),
+            hidden_stale_count: 0,
             animation_progress: None,
-            shows_last_step: has_news,
-            starts_new_run: false,
-            is_read_only: is_read,
-            digit_keys: [None; 9],
-            vote_table_enabled: true,
-            spoiler_level: tells,
+            now: run.clock().map(|clock| clock.now()),
+            shows_last_step: last_message.is_none_or(|message| view.shows_message(message)),
+            is_interactive: false,
+            shows_digits: false,
+            shows_votes: true,
+            spoiler_level: SpoilerLevel::Page,
+            student_processes: Vec::new(),
+            targets: Vec::new(),
+            selected_targets: Vec::new(),
+            next_action,
         }
     }
 
-    /// The messages that can arrive now.
-    pub fn deliverable(&self) -> impl Iterator<Item = &InFlightMessage> {
-        self.messages
-            .iter()
-            .filter(|message| self.run.world().can_deliver(&message.envelope).is_ok())
-    }
-
-    /// The same with a digit at each message, also where digits do something else: then `x3` loses message 3.
-    #[must_use]
-    pub fn with_digit_keys(mut self) -> Self {
-        if self.digit_keys.iter().all(Option::is_none) {
-            self.digit_keys = self.run.digits(&self.view, self.run.step_number());
+    /// Adds the messages that the last step removed, so that a viewer sees what it reacted to.
+    pub(super) fn add_removed_messages(&mut self) {
+        if !self.shows_last_step {
+            return;
         }
-        self
-    }
-
-    /// The digit that delivers a message; empty without one.
-    pub fn digit_key_for(&self, envelope: &Envelope) -> String {
-        let mut digits = self.digit_keys.iter();
-        match digits.position(|message| *message == Some(envelope)) {
-            Some(at) => (at + 1).to_string(),
-            None => String::new(),
-        }
-    }
-
-    /// What the last step did, if that is worth telling, or that another run begins.
-    pub fn narration(&self) -> Option<String> {
-        if self.shows_new_run_notice() {
-            return Some("A new start.".to_owned());
-        }
-        self.last_step_narration()
-    }
-
-    /// Whether another run begins here, and no step of it is told yet.
-    pub fn shows_new_run_notice(&self) -> bool {
-        self.starts_new_run && self.has_cluster() && self.last_step_narration().is_none()
-    }
-
-    fn last_step_narration(&self) -> Option<String> {
-        if !self.shows_last_step || self.animation_progress.is_some() {
-            return None;
-        }
-        let step = self.step_to_narrate()?;
-        if let Action::SetOption(_) = step.action
-            && self.is_read_only
-            && !self.view.shows(Concept::Rules)
+        if let Some(Action::Deliver(envelope)) = self.run.last_action()
+            && !self.is_interactive
         {
-            return None;
+            self.messages.insert(
+                0,
+                MessageView::removed(envelope, MessageState::JustDelivered),
+            );
         }
-        if let Some(envelope) = step.action.message()
-            && self.view.hidden_messages.contains(&envelope.message.kind())
-        {
-            return None;
-        }
-        Some(narrate(&self.view, step))
-    }
-
-    /// The last step. If a rule was out for one step only, that one is what happened: an acceptor lost its disk.
-    fn step_to_narrate(&self) -> Option<&'a Step> {
-        let mut steps = self.run.past_steps().map(|(_, step)| step);
-        let last = steps.next()?;
-        let Action::SetOption(OptionChange::Bugs(SetChange::Remove(back))) = &last.action else {
-            return Some(last);
-        };
-        let out = Action::SetOption(OptionChange::Bugs(SetChange::Add(*back)));
-        match (steps.next(), steps.next()) {
-            (Some(between), Some(first)) if first.action == out => Some(between),
-            _ => Some(last),
-        }
-    }
-
-    /// How the last step broke a promise of Paxos. A page that shows only some values speaks of no other promise than that a seat
-    /// isn't sold twice.
-    pub fn violation_text(&self) -> Option<String> {
-        if !self.shows_last_step || self.animation_progress.is_some() {
-            return None;
-        }
-        let state = self.run.state();
-        let shows_all = self.view.shows_everything();
-        let broken_now = state.monitor.new_violations();
-        let mut told = broken_now
-            .iter()
-            .filter(|violation| shows_all || is_agreement_violation(violation));
-        let text = describe_violation(&self.view, state, told.next()?);
-        // Harm can come long after the mistake.
-        if !self.is_read_only
-            && let Some((mistake, _)) = self.run.first_faulty_step()
-            && mistake != self.run.current()
-        {
-            let step = self.run.step_number_of(mistake);
-            return Some(format!("{text} First broken rule: step {step}."));
-        }
-        Some(text)
-    }
-
-    /// Whether a lecture's page is read, and no story.
-    pub fn is_lecture_slide(&self) -> bool {
-        self.is_read_only && !self.view.has_command_labels()
-    }
-
-    /// Whether there is anything to draw.
-    pub fn has_cluster(&self) -> bool {
-        self.view.shows_seats() || self.processes_by_role().iter().any(|role| !role.is_empty())
-    }
-
-    /// The message that flies, and how far it has come.
-    pub fn animated_message(&self) -> Option<(&'a Envelope, f32)> {
-        let progress = self.animation_progress?;
-        let envelope = self.run.last_action()?.message()?;
-        Some((envelope, progress))
-    }
-
-    /// The state that is shown: while a message flies, the one before it arrived.
-    pub fn state(&self) -> &'a State {
-        match self.run.last_step() {
-            Some(step) if self.animated_message().is_some() => &step.before,
-            _ => self.run.state(),
-        }
-    }
-
-    /// The world before the last step, if that step is worth showing.
-    pub fn previous_world(&self) -> Option<&'a World> {
-        if !self.shows_last_step || self.animation_progress.is_some() {
-            return None;
-        }
-        Some(&self.run.last_step()?.before.world)
-    }
-
-    /// The message that the screen is about.
-    pub fn selected_message(&self) -> Option<&'a Envelope> {
-        match self.animated_message() {
-            Some((envelope, _)) => Some(envelope),
-            None => self.next_message,
-        }
-    }
-
-    /// Whether a message would only be in the way: it waits for a process that is down and out of sight, or while one plays it has
-    /// come too late to change anything. What was sent just now is always shown, and what comes next.
-    pub fn hides_message(&self, message: &InFlightMessage) -> bool {
-        let to = message.envelope.to;
-        if !self.view.shows_process(to) && !self.state().world.is_up(to) {
-            return true;
-        }
-        if self.is_read_only
-            || self.hides_message_effects()
-            || self.selected_message() == Some(&message.envelope)
-        {
-            // A lesson's text may speak of each message, or ask for it.
-            return false;
-        }
-        message.relevance == Relevance::Stale && message.sent_at_step != self.run.step_number()
-    }
-
-    /// Whether nothing says what a message would do.
-    pub fn hides_message_effects(&self) -> bool {
-        self.spoiler_level != SpoilerLevel::All
-    }
-
-    /// The replicas, leaders and acceptors in sight.
-    pub fn processes_by_role(&self) -> [Vec<ProcessView>; 3] {
-        let cluster = self.state().world.cluster();
-        [
-            self.visible_processes(cluster.replicas().map(ProcessId::from)),
-            self.visible_processes(cluster.leaders().map(ProcessId::from)),
-            self.visible_processes(cluster.acceptors().map(ProcessId::from)),
-        ]
-    }
-
-    /// Those of these processes that one sees.
-    fn visible_processes(&self, ids: impl Iterator<Item = ProcessId>) -> Vec<ProcessView> {
-        let view = &self.view;
-        let world = &self.state().world;
-        let mut processes = Vec::new();
-        for id in ids {
-            if view.shows_machine(Machine::hosting(id, world.cluster())) {
-                processes.push(ProcessView {
-                    id,
-                    fields: visible_fields(view, self.previous_world(), world, id, usize::MAX),
-                    status: process_status(view, world, id),
-                });
+        // A lesson may drop a whole broadcast in one frame.
+        let limit = if self.is_interactive { 1 } else { usize::MAX };
+        for (_, step) in self.run.past_steps().take(limit) {
+            let Action::Drop(envelope) = &step.action else {
+                break;
+            };
+            if self.view.shows_message(envelope) {
+                self.messages
+                    .insert(0, MessageView::removed(envelope, MessageState::JustDropped));
             }
         }
+    }
+
+    /// Hides the stale messages, except the selected one and those that the last step sent.
+    pub(super) fn hide_stale_messages(&mut self) {
+        let (before, step) = (self.messages.len(), self.run.step_number());
+        let selected = self.selected_message().cloned();
+        self.messages.retain(|message| {
+            message.state != MessageState::Stale
+                || message.sent_at_step == step
+                || Some(&message.envelope) == selected.as_ref()
+        });
+        self.hidden_stale_count = before - self.messages.len();
+    }
+
+    /// Returns the current state of the run.
+    pub fn state(&self) -> &'a State {
+        self.run.state()
+    }
+
+    /// Returns the cluster in the current state.
+    pub fn world(&self) -> &'a World {
+        self.run.world()
+    }
+
+    /// Returns the message that the next action concerns.
+    pub fn selected_message(&self) -> Option<&Envelope> {
+        self.next_action.as_ref().and_then(Action::message)
+    }
+
+    /// Returns `true` if `message` is the one that the next action concerns.
+    pub fn is_selected(&self, message: &MessageView) -> bool {
+        message.is_in_flight() && self.selected_message() == Some(&message.envelope)
+    }
+
+    /// Returns `true` if a wire leads to `message`: it is the selected message, or part of the same
+    /// broadcast. Without a selection, wires lead to the messages that the last step sent.
+    pub fn has_wire(&self, message: &MessageView) -> bool {
+        if !message.is_in_flight() || message.state == MessageState::Held {
+            return false;
+        }
+        let Envelope {
+            from,
+            message: payload,
+            ..
+        } = &message.envelope;
+        match self.selected_message() {
+            Some(selected) => selected.from == *from && selected.message == *payload,
+            None => self.shows_last_step && message.sent_at_step == self.run.step_number(),
+        }
+    }
+
+    /// Keeps the `capacity` most relevant of `messages`, in order. Returns the number of messages in
+    /// flight that it removed.
+    pub fn keep_most_relevant(&self, messages: &mut Vec<&MessageView>, capacity: usize) -> usize {
+        let mut ranked: Vec<(usize, &MessageView)> = messages.drain(..).enumerate().collect();
+        ranked.sort_by_key(|(_, message)| {
+            (
+                !self.is_selected(message),
+                message.state,
+                message.digit.is_none(),
+            )
+        });
+        let removed = ranked.split_off(capacity.min(ranked.len()));
+        ranked.sort_by_key(|(index, _)| *index);
+        messages.extend(ranked.into_iter().map(|(_, message)| message));
+        removed
+            .iter()
+            .filter(|(_, message)| message.is_in_flight())
+            .count()
+    }
+
+    /// Returns `true` if `envelope` is a rejection and its label may say so.
+    pub fn is_marked_as_rejection(&self, envelope: &Envelope) -> bool {
+        let message = &envelope.message;
+        let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
+        is_reply
+            && message.ballot() > message.request_ballot()
+            && !self.view.is_plain_english()
+            && self.spoiler_level != SpoilerLevel::Nothing
+    }
+
+    /// Returns the replicas, leaders and acceptors that have a box.
+    pub fn visible_processes(&self) -> Vec<ProcessId> {
+        let mut processes: Vec<ProcessId> = self.world().cluster().processes().collect();
+        processes.retain(|process| {
+            !matches!(process, ProcessId::Client(_)) && self.view.shows_process(*process)
+        });
         processes
     }
 
-    /// Who accepted what in one slot. `None` before a leader has asked for a command, and where a lesson shows nothing of what
-    /// acceptors accept.
-    pub fn vote_table(&self) -> Option<VoteTable> {
-        if !self.shows_votes() {
-            return None;
-        }
-        Some(VoteTable::new(self.state(), self.vote_table_slot()?))
+    /// Returns `true` if there is a cluster to draw.
+    pub fn has_cluster(&self) -> bool {
+        !self.visible_processes().is_empty()
     }
 
-    /// Whether one may see what acceptors accept.
-    fn shows_votes(&self) -> bool {
-        if !self.vote_table_enabled || self.view.hidden_messages.contains(&MessageKind::P2a) {
-            return false;
-        }
-        let mut acceptors = self.state().world.cluster().acceptors();
-        acceptors.any(|id| self.view.shows_field(id.into(), ProcessField::Accepted))
+    /// Returns `true` if clients get a line, given the room.
+    pub fn shows_clients(&self) -> bool {
+        self.view.shows_everything() && self.world().cluster().clients > 0
     }
 
-    /// The slot that the next or the last message speaks of, or else the newest one.
-    fn vote_table_slot(&self) -> Option<Slot> {
-        let state = self.state();
-        let history = state.history();
-        let slots: Vec<Slot> = VoteTable::proposed_slots(history).collect();
-        let told = self.run.last_action().and_then(Action::message);
-        let mut messages = [self.selected_message(), told];
-        if self.is_read_only {
-            // Where one reads, a step is told; where one plays, one asks what comes next.
-            messages.reverse();
-        }
-        for envelope in messages.into_iter().flatten() {
-            if let Some(slot) = envelope.message.slot()
-                && slots.contains(&slot)
-            {
-                return Some(slot);
+    /// Returns `true` if links are cut and the screen should say so.
+    pub fn shows_partition(&self) -> bool {
+        self.world().partition().is_some()
+    }
+
+    /// Returns `true` if fields in stable storage are tagged, given the room.
+    pub fn shows_disk_tags(&self) -> bool {
+        self.is_interactive && self.view.shows_everything()
+    }
+
+    /// Returns the processes on each side of the partition, the largest side first.
+    ///
+    /// Returns a single side unless the cut links divide all servers into groups. Clients that reach
+    /// everyone are on the first side.
+    pub fn sides(&self) -> Vec<Vec<ProcessId>> {
+        let cluster = self.world().cluster();
+        let groups = self
+            .world()
+            .partition()
+            .map(|cut| cut.groups_by_size())
+            .unwrap_or_default();
+        let mut sides = vec![Vec::new(); groups.len().max(1)];
+        for process in cluster.processes() {
+            let machine = Machine::hosting(process, cluster);
+            match groups.iter().position(|group| group.contains(&machine)) {
+                Some(side) => sides[side].push(process),
+                None if matches!(process, ProcessId::Client(_))
+                    || !self.view.shows_process(process) =>
+                {
+                    sides[0].push(process);
+                }
+                None => return vec![cluster.processes().collect()],
             }
         }
-        slots.last().copied()
+        sides
+    }
+
+    /// Returns the visible fields of `process`, with the newest `max_entries` entries of each list.
+    pub fn fields(&self, process: ProcessId, max_entries: usize) -> Vec<VisibleField> {
+        let before = self.highlighted_step().map(|step| &step.before.world);
+        visible_fields(&self.view, before, self.world(), process, max_entries)
+    }
+
+    /// Returns the state of `process` that the slides leave out, the most useful line first.
+    pub fn details(&self, process: ProcessId) -> Vec<String> {
+        let ProcessId::Replica(id) = process else {
+            return Vec::new();
+        };
+        let Some(node) = self
+            .world()
+            .replica(id)
+            .filter(|_| self.view.shows_everything())
+        else {
+            return Vec::new();
+        };
+        let replica = &node.state;
+        let pairs = replica.app.iter().take(MAX_MESSAGES);
+        let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
+        let state = if pairs.is_empty() {
+            "empty".to_owned()
+        } else {
+            pairs.join(" ")
+        };
+        vec![
+            format!("state: {state}"),
+            format!(
+                "slot_in: {}  slot_out: {}",
+                replica.slot_in, replica.slot_out
+            ),
+        ]
+    }
+
+    /// Returns what `process` is waiting for, the most important line first.
+    pub fn status(&self, process: ProcessId) -> Vec<String> {
+        let mut lines = match process {
+            ProcessId::Leader(leader) => self.failure_detector_lines(leader),
+            _ => Vec::new(),
+        };
+        let status = process_status(&self.view, self.world(), process).into_iter();
+        lines.extend(
+            status
+                .filter(|status| *status != ProcessStatus::Down)
+                .map(|status| status.to_string()),
+        );
+        lines
+    }
+
+    fn failure_detector_lines(&self, leader: LeaderId) -> Vec<String> {
+        const GAUGE_WIDTH: usize = 8;
+        let detector = self
+            .run
+            .clock()
+            .and_then(|clock| clock.failure_detector(leader));
+        let (Some(detector), Some(now)) = (detector, self.now) else {
+            return Vec::new();
+        };
+        let left = detector.time_left(now);
+        let filled =
+            (left.div_duration_f64(detector.timeout).min(1.0) * GAUGE_WIDTH as f64).ceil() as usize;
+        let gauge = "█".repeat(filled) + &"░".repeat(GAUGE_WIDTH - filled);
+        let rival = detector
+            .rival
+            .map_or("peers".to_owned(), |rival| rival.to_string());
+        vec![
+            format!("timeout {gauge} {}", format_seconds(left)),
+            format!("ping {rival}: {} unanswered", detector.unanswered_pings),
+        ]
+    }
+
+    /// Returns the word for the title of the box of `process`.
+    pub fn badge(&self, process: ProcessId) -> Option<NodeBadge> {
+        if !self.world().is_up(process) {
+            return Some(NodeBadge::Crashed);
+        }
+        if self.student_processes.contains(&process) {
+            return Some(NodeBadge::Student);
+        }
+        match process {
+            ProcessId::Leader(id) if self.view.shows(Concept::Ballots) => {
+                let leader = &self.world().leader(id)?.state;
+                let scouting = leader.is_scouting().then_some(NodeBadge::Scouting);
+                leader.active.then_some(NodeBadge::Active).or(scouting)
+            }
+            ProcessId::Acceptor(id) => match self.world().acceptor_status(id) {
+                AcceptorStatus::Member => None,
+                AcceptorStatus::Standby => Some(NodeBadge::Standby),
+                AcceptorStatus::Retired => Some(NodeBadge::Retired),
+            },
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if `field` of `process` survives a crash.
+    pub fn is_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
+        let config = &self.world().context().config;
+        config.is_stable(match (process, field) {
+            (ProcessId::Acceptor(_), ProcessField::BallotNum) => StableField::AcceptorBallotNum,
+            (ProcessId::Acceptor(_), ProcessField::Accepted) => StableField::AcceptorAccepted,
+            (ProcessId::Leader(_), ProcessField::BallotNum) => StableField::LeaderBallotNum,
+            (ProcessId::Replica(_), ProcessField::Decisions) => StableField::ReplicaDecisions,
+            (ProcessId::Replica(_), ProcessField::Log) => StableField::ReplicaApp,
+            (ProcessId::Replica(_), _) => return config.keeps_proposals,
+            _ => return false,
+        })
+    }
+
+    /// Returns the latest command of `client`.
+    pub fn client_activity(&self, client: ProcessId) -> Option<ClientActivity> {
+        let ProcessId::Client(id) = client else {
+            return None;
+        };
+        let client = &self.world().client(id)?.state;
+        let pending = client.pending.last().copied();
+        let command = pending.or_else(|| {
+            client
+                .responses
+                .last_key_value()
+                .map(|(command, _)| *command)
+        })?;
+        let waited = self
+            .run
+            .clock()
+            .zip(self.now)
+            .and_then(|(clock, now)| clock.metrics().waiting_time(command, now));
+        Some(ClientActivity {
+            command: self.view.command_name(command),
+            operation: self.world().context().command(command)?.op.to_string(),
+            status: match (pending, waited) {
+                (None, _) => "done".to_owned(),
+                (Some(_), None) => "waiting".to_owned(),
+                (Some(_), Some(waited)) => format_seconds(waited),
+            },
+        })
+    }
+
+    /// Returns the newest command with its operation, such as `B = put k1 v2`.
+    pub fn newest_command(&self) -> Option<String> {
+        let context = self.world().context();
+        let id = CommandId(context.commands.len().checked_sub(1)? as u16);
+        Some(format!(
+            "{} = {}",
+            self.view.command_name(id),
+            context.command(id)?.op
+        ))
+    }
+
+    /// Returns `true` if `process` handled the last step.
+    pub fn just_acted(&self, process: ProcessId) -> bool {
+        match self.highlighted_step().map(|step| &step.action) {
+            None | Some(Action::Drop(_) | Action::Duplicate(_)) => false,
+            Some(Action::Deliver(envelope)) => envelope.to == process,
+            Some(action) => action.involved_processes().any(|actor| actor == process),
+        }
+    }
+
+    fn highlighted_step(&self) -> Option<&'a Step> {
+        self.run.last_step().filter(|_| self.shows_last_step)
+    }
+
+    /// Returns the narration of the last step, unless the view hides that step.
+    pub fn narration(&self) -> Option<String> {
+        let mut step = self.highlighted_step()?;
+        if let Some(restart) = self.disk_wipe() {
+            step = restart;
+        }
+        let is_hidden = match &step.action {
+            Action::SetOption(_) => !self.is_interactive && !self.view.shows(Concept::Rules),
+            action => action.message().is_some_and(|envelope| {
+                self.view.hidden_messages.contains(&envelope.message.kind())
+            }),
+        };
+        (!is_hidden).then(|| narrate(&self.view, step))
+    }
+
+    /// Returns the restart, if the last three steps wiped a disk.
+    fn disk_wipe(&self) -> Option<&'a Step> {
+        let steps: Vec<&Step> = self
+            .run
+            .past_steps()
+            .take(3)
+            .map(|(_, step)| step)
+            .collect();
+        let [off, restart, on] = steps[..] else {
+            return None;
+        };
+        let is_change =
+            |step: &Step, change| step.action == Action::SetOption(OptionChange::Bugs(change));
+        (is_change(on, SetChange::Add(Bug::Amnesia))
+            && is_change(off, SetChange::Remove(Bug::Amnesia)))
+        .then_some(restart)
+    }
+
+    /// Describes the invariant that the last step violated. A restricted view mentions only
+    /// agreement, because it hasn't introduced the other invariants.
+    pub fn new_violation(&self) -> Option<String> {
+        self.highlighted_step()?;
+        let violations = self.state().monitor.new_violations();
+        let violation = violations.iter().find(|violation| {
+            self.view.shows_everything()
+                || matches!(
+                    violation.invariant,
+                    Invariant::OneCommandChosen | Invariant::SameDecisions
+                )
+        })?;
+        Some(describe_violation(&self.view, self.state(), violation))
+    }
+
+    /// Returns the command that became chosen in the last step, if the view may reveal it.
+    pub fn newly_chosen(&self) -> Option<CommandId> {
+        let vote = self.highlighted_step()?.after.monitor.newly_chosen()?;
+        self.view.shows(Concept::Chosen).then_some(vote.command)
+    }
+
+    /// Returns a headline such as `slot 1: A is chosen` for the slot that was chosen last.
+    pub fn chosen_headline(&self) -> Option<String> {
+        let vote = self
+            .run
+            .deciding_votes()
+            .next()
+            .filter(|_| self.view.shows(Concept::Chosen))?;
+        let chosen = self.run.history().chosen(vote.slot);
+        let names: Vec<String> = chosen
+            .map(|(command, _)| self.view.command_name(command))
+            .collect();
+        let verb = if names.len() > 1 { "are" } else { "is" };
+        Some(format!(
+            "slot {}: {} {verb} chosen",
+            vote.slot,
+            join_with_and(&names)
+        ))
+    }
+
+    /// Returns the votes for the slot of the selected or last message, or else for the newest slot.
+    ///
+    /// Returns `None` before phase 2 has begun, and if the view hides what acceptors accept.
+    pub fn vote_table(&self) -> Option<VoteTable> {
+        let mut acceptors = self.world().cluster().acceptors();
+        let shows_accepted =
+            acceptors.any(|id| self.view.shows_field(id.into(), ProcessField::Accepted));
+        if !self.shows_votes
+            || !shows_accepted
+            || self.view.hidden_messages.contains(&MessageKind::P2a)
+        {
+            return None;
+        }
+        let mut messages = [
+            self.selected_message(),
+            self.run.last_action().and_then(Action::message),
+        ];
+        if !self.is_interactive {
+            // A lesson's text is about the last step.
+            messages.reverse();
+        }
+        let message_slots = messages
+            .into_iter()
+            .flatten()
+            .filter_map(|envelope| envelope.message.slot());
+        let slots = message_slots.chain(self.run.history().last_slot());
+        slots
+            .map(|slot: Slot| VoteTable::new(self.state(), slot))
+            .find(|table| !table.rows.is_empty())
     }
 }
 
-/// Whether it's what Paxos promises, and not how it keeps that.
-const fn is_agreement_violation(violation: &Violation) -> bool {
-    matches!(
-        violation.invariant,
-        Invariant::OneCommandChosen | Invariant::SameDecisions
-    )
+/// Formats a duration as `0.7 s`.
+pub fn format_seconds(duration: Duration) -> String {
+    format!("{:.1} s", duration.as_secs_f64())
+}
+
+/// Returns the visible messages in flight. `selected` is among them however many there are.
+fn messages_in_flight(
+    run: &RunTree,
+    view: &ViewOptions,
+    selected: Option<&Envelope>,
+) -> Vec<MessageView> {
+    let is_displayed = |message: &InFlightMessage| {
+        let to = message.envelope.to;
+        view.shows_message(&message.envelope) && (view.shows_process(to) || run.world().is_up(to))
+    };
+    // The deliverable messages come first and the held ones last, with any number of stale ones between.
+    let mut all = run.messages();
+    let mut sample: Vec<InFlightMessage> = all.by_ref().take(MAX_MESSAGES).collect();
+    sample.extend(all.rev().take(MAX_MESSAGES / 2));
+    let displayed = sample.into_iter().filter(is_displayed);
+    let mut messages: Vec<MessageView> = displayed.map(MessageView::in_flight).collect();
+    if let Some(selected) = selected
+        && view.shows_message(selected)
+        && run.world().network().contains(selected)
+        && !messages.iter().any(|message| message.envelope == *selected)
+    {
+        messages.push(MessageView {
+            sent_at_step: run.step_number(),
+            ..MessageView::removed(selected, MessageState::Deliverable)
+        });
+    }
+    if !view.shows_everything() || !view.hidden_messages.is_empty() {
+        // Hidden messages must not use up the digits.
+        let digits = run.digits(view, 0);
+        for message in &mut messages {
+            let index = digits
+                .iter()
+                .position(|numbered| *numbered == Some(&message.envelope));
+            let index = index.filter(|_| message.state != MessageState::Held);
+            message.digit = index.map(|index| index as u8 + 1);
+        }
+    }
+    messages.sort_by_key(|message| message.sent_at_step);
+    messages
 }

@@ -26,7 +26,7 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: Args, options: &Options) -> Result<ExitCode, CliError> {
     let Some(seed) = args.seed else {
-        return interactive::run_app(load::load_home(), App::open_exam, options);
+        return interactive::run_app(load::load_library(), App::open_exam, options);
     };
     let difficulty = match (args.easy, args.hard) {
         (true, _) => Difficulty::Easy,

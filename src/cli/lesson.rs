@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use crate::app::Layer;
+use crate::app::LessonScreen;
 use crate::lesson::split_page_suffix;
 
 use super::options::Options;
@@ -48,27 +48,27 @@ pub(crate) fn open_lecture(args: LectureArgs, options: &Options) -> Result<ExitC
     if args.notes {
         return speaker_notes::run();
     }
-    let mut home = load::load_home();
-    let lecture = load::find_lesson(&mut home, "lecture")?;
-    let mut screen = home.open_lesson(&lecture)?;
+    let mut library = load::load_library();
+    let lecture = load::find_lesson(&mut library, "lecture")?;
+    let mut screen = LessonScreen::resume(&lecture, library.progress(&lecture))?;
     screen.show_first_page();
-    interactive::run_app(home, |app| app.open_layer(Layer::Lesson(screen)), options)
+    interactive::run_app(library, |app| app.open(screen), options)
 }
 
 /// Opens a lesson at `page`, or at its saved position if `page` is `None`.
 fn open(name: &str, page: Option<usize>, options: &Options) -> Result<ExitCode, CliError> {
-    let mut home = load::load_home();
-    let lesson = load::find_lesson(&mut home, name)?;
+    let mut library = load::load_library();
+    let lesson = load::find_lesson(&mut library, name)?;
     let screen = match page {
         Some(page) => load::open_at_page(&lesson, page)?,
-        None => home.open_lesson(&lesson)?,
+        None => LessonScreen::resume(&lesson, library.progress(&lesson))?,
     };
-    interactive::run_app(home, |app| app.open_layer(Layer::Lesson(screen)), options)
+    interactive::run_app(library, |app| app.open(screen), options)
 }
 
 fn list_lessons() -> Result<ExitCode, CliError> {
     let mut out = stdout();
-    for lesson in load::load_home().listed_lessons() {
+    for lesson in load::load_library().listed_lessons() {
         writeln!(out, "{:<18} {}", lesson.id.text, lesson.about.text)?;
     }
     Ok(ExitCode::SUCCESS)

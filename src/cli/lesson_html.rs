@@ -166,7 +166,7 @@ fn diagram_text(lesson: &LessonScreen) -> String {
     let mut model = lesson.view_model();
     if matches!(lesson.current_frame().kind, FrameKind::Task(_)) {
         // A written solution refers to messages by number.
-        model = model.with_digit_keys();
+        model.shows_digits = true;
     }
     let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
     let mut text = remove_filler_rows(&ui::buffer_to_string(&cluster));

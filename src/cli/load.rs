@@ -1,28 +1,28 @@
-//! Loading the home screen, and the lessons and runs that are named on the command line.
+//! Loading the library, and the lessons and runs that are named on the command line.
 
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::app::{HomeScreen, Layer, LessonScreen, load_saved_run};
+use crate::app::{LessonScreen, Library, RunScreen, Screen};
 use crate::lesson::split_page_suffix;
 use crate::syntax::{FileError, Lesson, did_you_mean, is_lesson_source};
 
 use super::output::{CliError, print_error};
 use super::{input, storage};
 
-/// Returns the home screen with the user's saved work and lessons.
+/// Returns the library of the user's saved work and lessons.
 ///
 /// A lesson that doesn't parse is reported on standard error and left out.
-pub(crate) fn load_home() -> HomeScreen {
-    let mut home = HomeScreen::new(storage::load_saved_runs(), storage::load_progress());
-    home.exam_practice = storage::load_exam_history();
+pub(crate) fn load_library() -> Library {
+    let mut library = Library::new(storage::load_saved_runs(), storage::load_progress());
+    library.exam_history = storage::load_exam_history();
     for path in storage::user_lesson_files() {
         match read_lesson(&path) {
-            Ok(lesson) => _ = home.add_lesson(lesson),
+            Ok(lesson) => _ = library.add_lesson(lesson),
             Err(error) => print_error(&error.to_string()),
         }
     }
-    home
+    library
 }
 
 /// Reads and parses a lesson file.
@@ -30,15 +30,17 @@ pub(crate) fn read_lesson(path: &Path) -> Result<Lesson, FileError> {
     Lesson::parse(&input::display_name(path), &input::read_text(path)?)
 }
 
-/// Returns the lesson with the id or file name `name`. A file is also added to `home`.
-pub(crate) fn find_lesson(home: &mut HomeScreen, name: &str) -> Result<Arc<Lesson>, CliError> {
+/// Returns the lesson with the id or file name `name`. A file is also added to `library`.
+pub(crate) fn find_lesson(library: &mut Library, name: &str) -> Result<Arc<Lesson>, CliError> {
     if is_file_name(name) {
-        return Ok(home.add_lesson(read_lesson(Path::new(name))?));
+        return Ok(library.add_lesson(read_lesson(Path::new(name))?));
     }
-    if let Some(lesson) = home.find_lesson(name) {
+    if let Some(lesson) = library.find_lesson(name) {
         return Ok(Arc::clone(lesson));
     }
-    let ids = home.listed_lessons().map(|lesson| lesson.id.text.as_str());
+    let ids = library
+        .listed_lessons()
+        .map(|lesson| lesson.id.text.as_str());
     let advice = match did_you_mean(name, ids) {
         Some(id) => format!("did you mean `{id}`?"),
         None => "run `paxoscope lesson` to list them".to_owned(),
@@ -59,28 +61,27 @@ pub(crate) fn open_at_page(lesson: &Arc<Lesson>, page: usize) -> Result<LessonSc
 }
 
 /// Loads a run file or a lesson. A lesson named with a page suffix begins at that page.
-pub(crate) fn load_layer(name: &str) -> Result<Layer, CliError> {
-    match load_layer_lenient(name)? {
-        (layer, None) => Ok(layer),
+pub(crate) fn load_screen(name: &str) -> Result<Screen, CliError> {
+    match load_screen_lenient(name)? {
+        (screen, None) => Ok(screen),
         (_, Some(error)) => Err(error.into()),
     }
 }
 
-/// Like [`load_layer`], but loads a run up to its first invalid action and also returns that error.
-pub(crate) fn load_layer_lenient(name: &str) -> Result<(Layer, Option<FileError>), CliError> {
+/// Like [`load_screen`], but loads a run up to its first invalid action and also returns that error.
+pub(crate) fn load_screen_lenient(name: &str) -> Result<(Screen, Option<FileError>), CliError> {
     if is_file_name(name) {
         let path = Path::new(name);
         let text = input::read_text(path)?;
         if !is_lesson_source(&text) {
-            let (screen, error) = load_saved_run(&input::display_name(path), &text)?;
-            return Ok((Layer::Run(screen), error));
+            let (screen, error) = RunScreen::load(&input::display_name(path), &text)?;
+            return Ok((screen.into(), error));
         }
     }
     let (id, page) = split_page_suffix(name);
-    let lesson = find_lesson(&mut load_home(), id)?;
-    let mut screen = open_at_page(&lesson, page.unwrap_or(1))?;
-    screen.drop_earlier_frames();
-    Ok((Layer::Lesson(screen), None))
+    let lesson = find_lesson(&mut load_library(), id)?;
+    let screen = open_at_page(&lesson, page.unwrap_or(1))?;
+    Ok((screen.into(), None))
 }
 
 /// Returns `true` if `name` refers to a file rather than to a lesson's id.

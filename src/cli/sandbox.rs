@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use crate::app::{Layer, load_saved_run, new_sandbox};
+use crate::app::RunScreen;
 
 use super::cluster_args::ClusterArgs;
 use super::options::Options;
@@ -20,19 +20,19 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: Args, options: &Options) -> Result<ExitCode, CliError> {
-    let layer = match args.file {
+    let screen = match args.file {
         Some(path) => open_run(&path)?,
-        None => Layer::Run(new_sandbox(args.cluster.cluster())?),
+        None => RunScreen::sandbox(args.cluster.cluster())?,
     };
-    interactive::run_app(load::load_home(), |app| app.open_layer(layer), options)
+    interactive::run_app(load::load_library(), |app| app.open(screen), options)
 }
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
-fn open_run(path: &Path) -> Result<Layer, CliError> {
+fn open_run(path: &Path) -> Result<RunScreen, CliError> {
     let text = input::read_text(path)?;
-    let (screen, error) = load_saved_run(&input::display_name(path), &text)?;
+    let (screen, error) = RunScreen::load(&input::display_name(path), &text)?;
     if let Some(error) = error {
         print_error(&error.to_string());
     }
-    Ok(Layer::Run(screen))
+    Ok(screen)
 }

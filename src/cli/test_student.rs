@@ -15,14 +15,14 @@ use std::time::{Duration, Instant};
 
 use clap::builder::RangedU64ValueParser;
 
-use crate::app::{Layer, StudentTestScreen};
+use crate::app::StudentTestScreen;
 use crate::coursework::student_test::{
     DEFAULT_RUNS, ProgramError, StudentRole, TestPlan, TestProgress, TestStatus, test_program,
 };
 
 use super::input;
 use super::interactive::run_app;
-use super::load::load_home;
+use super::load::load_library;
 use super::options::Options;
 use super::output::{CliError, stdout, write_new_file};
 use driver::Driver;
@@ -85,11 +85,7 @@ pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> 
     }
     let name = args.file.file_name().map_or(args.file.as_path(), Path::new);
     let screen = StudentTestScreen::new(input::display_name(name), is_template, updates);
-    run_app(
-        load_home(),
-        |app| app.open_layer(Layer::StudentTest(screen)),
-        options,
-    )
+    run_app(load_library(), |app| app.open(screen), options)
 }
 
 fn template(args: &Args) -> &'static str {

@@ -7,7 +7,7 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr;
 
-use crate::ui::{CellSide, box_drawing_sides, same_style_runs};
+use crate::ui::{CellSide, box_drawing_sides, rgb, same_style_runs};
 
 /// Size of a terminal cell, in pixels.
 const CELL_WIDTH: u32 = 9;
@@ -20,8 +20,6 @@ const MARGIN: u32 = 10;
 /// The concrete colors that stand in for a terminal's color scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct SvgTheme {
-    /// Maps a named text color to CSS; `None` means the default foreground.
-    palette: fn(Color) -> Option<&'static str>,
     foreground: &'static str,
     /// Color of dimmed text. Opacity would leave darker spots where borders overlap.
     dim: &'static str,
@@ -30,14 +28,12 @@ pub struct SvgTheme {
 
 /// Light text on a dark background, like most terminals.
 pub const DARK: SvgTheme = SvgTheme {
-    palette: bright_palette,
     foreground: "#e6e6e6",
     dim: "#969696",
     background: "#1e1e1e",
 };
 /// Dark text on white, for slides and print.
 pub const LIGHT: SvgTheme = SvgTheme {
-    palette: dark_palette,
     foreground: "#1e1e1e",
     dim: "#787878",
     background: "#ffffff",
@@ -128,7 +124,7 @@ fn write_screen(out: &mut String, buffer: &Buffer, theme: SvgTheme) {
 
 /// SVG path data for box borders, keyed by color and whether the line is thick. Sharing one path
 /// avoids painting joints twice.
-type BorderPaths = BTreeMap<(&'static str, bool), String>;
+type BorderPaths = BTreeMap<(String, bool), String>;
 
 /// The position of adjacent cells in one row, in pixels.
 #[derive(Clone, Copy)]
@@ -153,11 +149,11 @@ fn add_border_segments(path: &mut String, sides: &[CellSide], area: PixelSpan) {
 }
 
 /// Returns the foreground and background colors of `cell`.
-fn cell_colors(cell: &Cell, theme: SvgTheme) -> (&'static str, &'static str) {
+fn cell_colors(cell: &Cell, theme: SvgTheme) -> (String, String) {
     let is_dim = cell.modifier.contains(Modifier::DIM);
     let default_foreground = if is_dim { theme.dim } else { theme.foreground };
-    let foreground = (theme.palette)(cell.fg).unwrap_or(default_foreground);
-    let background = bright_palette(cell.bg).unwrap_or(theme.background);
+    let foreground = css_color(cell.fg).unwrap_or_else(|| default_foreground.to_owned());
+    let background = css_color(cell.bg).unwrap_or_else(|| theme.background.to_owned());
     if cell.modifier.contains(Modifier::REVERSED) {
         return (background, foreground);
     }
@@ -205,34 +201,8 @@ fn write_span(
     );
 }
 
-fn bright_palette(color: Color) -> Option<&'static str> {
-    Some(match color {
-        Color::Black => "#000000",
-        Color::Red => "#e5484d",
-        Color::Green => "#6cc96c",
-        Color::Yellow => "#f0d048",
-        Color::Magenta => "#d987e0",
-        Color::Cyan => "#4fc4dc",
-        Color::LightBlue => "#8ab4ff",
-        Color::LightMagenta => "#ffa6c9",
-        Color::LightGreen => "#b4e08c",
-        Color::LightCyan => "#9ce5e0",
-        _ => return None,
-    })
-}
-
-fn dark_palette(color: Color) -> Option<&'static str> {
-    Some(match color {
-        Color::Green => "#2f8a2f",
-        Color::Yellow => "#a37b00",
-        Color::Magenta => "#a13fae",
-        Color::Cyan => "#0f7f96",
-        Color::LightBlue => "#2456c4",
-        Color::LightMagenta => "#b0266c",
-        Color::LightGreen => "#4c7a12",
-        Color::LightCyan => "#0d7a74",
-        other => return bright_palette(other),
-    })
+fn css_color(color: Color) -> Option<String> {
+    rgb(color).map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"))
 }
 
 /// Escapes markup, and replaces control characters and those that XML forbids with `?`.

@@ -32,7 +32,7 @@ use ratatui::Terminal;
 use ratatui::backend::CrosstermBackend;
 use ratatui::layout::Position;
 
-use crate::app::{App, Effect};
+use crate::app::{App, Effect, Key};
 use crate::ui::{self, ClickAreas, DisplayOptions};
 
 use signals::Signals;
@@ -212,10 +212,13 @@ fn event_loop(
         if signals.take_suspend_request() {
             effects.push(Effect::Suspend);
         }
-        needs_redraw |= !effects.is_empty();
+        needs_redraw |= effects.iter().any(|effect| *effect != Effect::PollFiles);
+        // Polling files rarely changes anything, and when it does, it leaves a message.
+        let messages = (app.notice.clone(), app.save_error.clone());
         if run_effects(app, effects, terminal, signals, run_effect)?.is_break() {
             return Ok(ExitReason::Quit);
         }
+        needs_redraw |= messages != (app.notice.clone(), app.save_error.clone());
     }
 }
 
@@ -270,16 +273,16 @@ fn run_effects(
 
 fn handle_event(app: &mut App, event: &Event, click_areas: &ClickAreas) -> Vec<Effect> {
     match event {
-        Event::Key(key) if key.kind != KeyEventKind::Release => key_name(key)
-            .map(|key| app.handle_key(&key))
+        Event::Key(key) if key.kind != KeyEventKind::Release => translate_key(key)
+            .map(|key| app.handle_key(key))
             .unwrap_or_default(),
         Event::Paste(text) => {
             app.paste(text);
             Vec::new()
         }
         Event::Mouse(mouse) => match mouse.kind {
-            MouseEventKind::ScrollUp => app.handle_key("up"),
-            MouseEventKind::ScrollDown => app.handle_key("down"),
+            MouseEventKind::ScrollUp => app.handle_key(Key::Up),
+            MouseEventKind::ScrollDown => app.handle_key(Key::Down),
             MouseEventKind::Down(MouseButton::Left) => {
                 let position = Position::new(mouse.column, mouse.row);
                 let target = click_areas.iter().find(|(area, _)| area.contains(position));
@@ -295,30 +298,44 @@ fn handle_event(app: &mut App, event: &Event, click_areas: &ClickAreas) -> Vec<E
     }
 }
 
-/// Returns the app's name for `key`, or `None` if the app has no use for it.
-fn key_name(key: &KeyEvent) -> Option<String> {
-    let name = match key.code {
-        KeyCode::Char(character) if key.modifiers.contains(KeyModifiers::CONTROL) => {
-            return Some(format!("ctrl-{character}"));
-        }
-        KeyCode::Char(' ') => "space",
-        KeyCode::Char(character) => return Some(character.to_string()),
-        KeyCode::Enter => "enter",
-        KeyCode::Esc => "esc",
-        KeyCode::Tab => "tab",
-        KeyCode::Backspace => "backspace",
-        KeyCode::Delete => "delete",
-        KeyCode::Up => "up",
-        KeyCode::Down => "down",
-        KeyCode::Left => "left",
-        KeyCode::Right => "right",
-        KeyCode::Home => "home",
-        KeyCode::End => "end",
-        KeyCode::PageUp => "page up",
-        KeyCode::PageDown => "page down",
-        // A presentation remote's start button alternates between F5 and Esc.
-        KeyCode::F(5) => "f5",
+/// Returns the app's equivalent of `key`, or `None` if the app has no use for it.
+fn translate_key(key: &KeyEvent) -> Option<Key> {
+    // AltGr arrives as Ctrl+Alt, together with the character that it produced.
+    let is_ctrl =
+        key.modifiers.contains(KeyModifiers::CONTROL) && !key.modifiers.contains(KeyModifiers::ALT);
+    Some(match key.code {
+        KeyCode::Char(letter) if is_ctrl => Key::Ctrl(letter.to_ascii_lowercase()),
+        KeyCode::Char(symbol) => Key::Char(symbol),
+        KeyCode::Enter => Key::Enter,
+        KeyCode::Esc => Key::Esc,
+        KeyCode::Tab => Key::Tab,
+        KeyCode::BackTab => Key::BackTab,
+        KeyCode::Backspace => Key::Backspace,
+        KeyCode::Delete => Key::Delete,
+        KeyCode::Up => Key::Up,
+        KeyCode::Down => Key::Down,
+        KeyCode::Left => Key::Left,
+        KeyCode::Right => Key::Right,
+        KeyCode::Home => Key::Home,
+        KeyCode::End => Key::End,
+        KeyCode::PageUp => Key::PageUp,
+        KeyCode::PageDown => Key::PageDown,
         _ => return None,
-    };
-    Some(name.to_owned())
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn altgr_characters_are_typed_rather_than_taken_for_control_keys() {
+        let translate =
+            |symbol, modifiers| translate_key(&KeyEvent::new(KeyCode::Char(symbol), modifiers));
+        assert_eq!(
+            translate('|', KeyModifiers::CONTROL | KeyModifiers::ALT),
+            Some(Key::Char('|'))
+        );
+        assert_eq!(translate('c', KeyModifiers::CONTROL), Some(Key::Ctrl('c')));
+    }
 }

@@ -102,7 +102,10 @@ impl MessageQueue {
     }
 
     /// Returns the messages in queue order. `world` is the state that this queue belongs to.
-    pub(super) fn messages(&self, world: &World) -> impl Iterator<Item = InFlightMessage> {
+    pub(super) fn messages(
+        &self,
+        world: &World,
+    ) -> impl DoubleEndedIterator<Item = InFlightMessage> {
         let envelopes = self.queue.values();
         envelopes.map(|envelope| self.describe(envelope, world))
     }

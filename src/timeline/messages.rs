@@ -20,7 +20,7 @@ impl RunTree {
     /// one is free, and loses it if a message that isn't stale would otherwise have none.
     ///
     /// The iterator is lazy: the cost depends only on how many messages the caller takes.
-    pub fn messages(&self) -> impl Iterator<Item = InFlightMessage> {
+    pub fn messages(&self) -> impl DoubleEndedIterator<Item = InFlightMessage> {
         self.message_queue(self.current()).messages(self.world())
     }
 

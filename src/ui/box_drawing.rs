@@ -1,40 +1,44 @@
-//! The screen to be painted elsewhere, in a picture or on a web page: there no font draws boxes without gaps, and
-//! none is as wide as another.
+//! Helpers for painting a screen in SVG or HTML, where fonts differ in width and leave gaps between
+//! box-drawing characters.
 
 use ratatui::buffer::Cell;
 
-/// The pieces of a row that can be painted as one: cells that look alike. Letters that a font may lack come from another
-/// one, with another width, so each is a piece of its own.
+/// Splits `row` into runs of cells that can be painted as one piece of text.
+///
+/// Each non-ASCII symbol is a run of its own, because it may come from a fallback font of another
+/// width.
 pub fn same_style_runs(row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
-    row.chunk_by(|one, other| {
-        let is_alike = (one.fg, one.bg, one.modifier) == (other.fg, other.bg, other.modifier);
-        let is_rule = one.symbol() == other.symbol() && matches!(one.symbol(), "─" | "━");
-        is_alike && (is_rule || one.symbol().is_ascii() && other.symbol().is_ascii())
+    row.chunk_by(|left, right| {
+        let has_same_style =
+            (left.fg, left.bg, left.modifier) == (right.fg, right.bg, right.modifier);
+        let is_rule = left.symbol() == right.symbol() && matches!(left.symbol(), "─" | "━");
+        has_same_style && (is_rule || left.symbol().is_ascii() && right.symbol().is_ascii())
     })
 }
 
-/// A side of a cell.
+/// An edge of a cell.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CellSide {
-    /// Its upper edge.
+    /// The top edge.
     Up,
-    /// Its lower edge.
+    /// The bottom edge.
     Down,
-    /// Its left edge.
+    /// The left edge.
     Left,
-    /// Its right edge.
+    /// The right edge.
     Right,
 }
 
-/// The sides to which lines lead from the middle of a cell, and whether they are thick; `None` if it holds a letter.
+/// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether its
+/// lines are heavy. Returns `None` for any other symbol.
 pub fn box_drawing_sides(symbol: &str) -> Option<(&'static [CellSide], bool)> {
     use CellSide::{Down, Left, Right, Up};
     let sides: &[CellSide] = match symbol {
         "─" | "━" => &[Left, Right],
         "│" | "┃" => &[Up, Down],
-        // Half a line a cell makes a dashed one.
-        "╌" | "╍" | "┈" | "┉" => &[Left],
-        "╎" | "╏" | "┊" | "┋" => &[Up],
+        // Half a line per cell makes a dashed line.
+        "╌" => &[Left],
+        "╎" => &[Up],
         "╭" | "┌" | "┏" => &[Right, Down],
         "╮" | "┐" | "┓" => &[Left, Down],
         "╰" | "└" | "┗" => &[Right, Up],
@@ -42,9 +46,9 @@ pub fn box_drawing_sides(symbol: &str) -> Option<(&'static [CellSide], bool)> {
         "├" => &[Up, Down, Right],
         "┤" => &[Up, Down, Left],
         "┬" | "┯" => &[Left, Right, Down],
-        "┴" | "┷" => &[Left, Right, Up],
+        "┴" => &[Left, Right, Up],
         "┼" => &[Up, Down, Left, Right],
         _ => return None,
     };
-    Some((sides, "━┃┏┓┗┛┯┷╍┉╏┋".contains(symbol)))
+    Some((sides, "━┃┏┓┗┛┯".contains(symbol)))
 }

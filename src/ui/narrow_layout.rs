@@ -1,172 +1,238 @@
-//! The screen in two parts, where 80 columns can't be read: the cluster, and the text, which may be as long as it likes.
+//! The screen as separate sections, for a phone and for screen readers.
+//!
+//! The cluster remains a picture. Everything else is text that the host lays out and scrolls.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
-use ratatui::style::Style;
 use ratatui::text::Line;
-use ratatui::widgets::{Paragraph, Widget};
 
-use crate::app::{App, ClickTarget, Layer, RunViewModel};
+use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen};
 use crate::narration::message_text;
-use crate::protocol::ProcessId;
-use crate::sim::Envelope;
 
-use super::style::{BOLD, DIM, SELECTED, highlight_commands_and_ballots};
+use super::display::DisplayOptions;
+use super::text::{buffer_to_string, draw_lines, highlight, highlight_prose};
+use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
-    ClickAreas, DisplayOptions, MIN_SCREEN_SIZE, RunScreenWidget, bottom_panel, cluster,
-    draw_without_cluster, picker, run_screen, topmost_run_layer, vote_table,
+    ClickAreas, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, home, menu, panel, status,
+    text_panel,
 };
 
-/// No picture and no text has more rows.
-const MOST_ROWS: u16 = 200;
+/// No section has more rows.
+const MAX_ROWS: u16 = 200;
+/// The width of a section whose lines the host wraps.
+const UNWRAPPED_WIDTH: u16 = 600;
+const PANEL_ROWS: u16 = 24;
 
-/// The columns of a paragraph that isn't broken yet.
-const LONGEST: u16 = 600;
-
-/// The cluster in a picture that is so wide: on a phone as high as it must be, and else no higher than this. `None` where a page
-/// takes its place.
-pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickAreas)> {
-    // A phone's keyboard leaves no room for both the picture and a list.
-    let has_picture = match app.top_layer() {
-        Layer::Lesson(_) | Layer::Run(_) => !bottom_panel::shows_sequence_diagram(app.top_layer()),
-        Layer::Search(_) | Layer::StudentTest(_) => true,
-        _ => false,
-    };
-    if app.is_screen_blank || !has_picture {
-        return None;
-    }
-    let picture = app.view_model()?;
-    let mut area = Rect::new(0, 0, columns, rows);
-    if cluster::is_on_phone(area) {
-        // Many boxes below each other can be higher than the screen: the page scrolls.
-        area.height = rows.max(MOST_ROWS);
-    }
-    let mut targets = Vec::new();
-    let mut buffer = Buffer::empty(area);
-    cluster::draw(&picture, area, &mut buffer, &mut targets);
-    // The text has the rest of the screen.
-    area.height = super::buffer_to_string(&buffer).lines().count() as u16;
-    buffer.resize(area);
-    DisplayOptions::default().apply(&mut buffer);
-    Some((buffer, targets))
-}
-
-/// A part of the text: the news, a page or the board.
+/// A part of the text.
 pub struct NarrowSection {
     /// Its rows.
     pub rows: Buffer,
-    /// What can be chosen in it.
+    /// Its clickable areas.
     pub targets: ClickAreas,
-    /// Whether its columns belong together. Otherwise each row is a paragraph, whose lines the page breaks.
+    /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
     pub has_columns: bool,
 }
 
-/// Everything else but the keys: where one is, the news, what the top layer says, and the board. Columns are at least so wide.
+/// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
+pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickAreas)> {
+    // A phone's keyboard leaves no room for both the cluster and a list.
+    let has_menu = matches!(
+        app.overlay(),
+        Some(Overlay::Help(_) | Overlay::Picker(_) | Overlay::Text { .. })
+    );
+    let model = app.view_model().filter(|_| !app.is_blank() && !has_menu)?;
+    let mut size = Size::new(columns, rows);
+    if !cluster::fits_as_boxes(&model, Rect::new(0, 0, columns, rows)) {
+        size.height = rows.max(cluster::folded_heights(&model)[0]);
+    }
+    let NarrowSection {
+        mut rows, targets, ..
+    } = section(size, true, |area, buf, clicks| {
+        cluster::draw(&model, area, buf, clicks)
+    });
+    let height = buffer_to_string(&rows).lines().count() as u16;
+    rows.resize(Rect::new(0, 0, columns, height));
+    Some((rows, targets))
+}
+
+/// Returns everything but the cluster and the keys. Aligned sections are `width` columns wide.
 pub fn text(app: &App, width: u16) -> Vec<NarrowSection> {
-    if app.is_screen_blank {
+    if app.is_blank() {
         return Vec::new();
     }
-    let picture = app.view_model();
-    let mut parts = vec![heading(app, picture.as_ref()), page(app, width)];
-    if let Some(picture) = &picture
-        && let Layer::Lesson(_) | Layer::Run(_) = app.top_layer()
-        && let Some(board) = picture.vote_table()
+    let model = app.view_model();
+    let mut sections = vec![heading(app, model.as_ref())];
+    sections.extend(body(app, model.as_ref(), width));
+    if let Some(model) = model.filter(|_| app.overlay().is_none())
+        && let Some(table) = model.vote_table()
     {
-        let columns = width.max(vote_table::width(picture, &board, MIN_SCREEN_SIZE.0));
-        let size = Size::new(columns, MIN_SCREEN_SIZE.1);
-        parts.push(part(size, true, |area, buffer, _| {
-            vote_table::draw(picture, &board, area, buffer);
+        let size = grids::vote_grid_size(&model, &table);
+        sections.push(section(size, true, |area, buf, _| {
+            draw_lines(grids::vote_grid(&model, &table, size), area, buf)
         }));
     }
-    parts
+    sections
 }
 
-/// Where one is, and the news.
-fn heading(app: &App, picture: Option<&RunViewModel<'_>>) -> NarrowSection {
-    let notice = app.notice.as_deref();
-    let mut lines = Vec::new();
-    if let Some(picture) = picture {
-        let screen = RunScreenWidget {
-            top: app.top_layer(),
-            run: topmost_run_layer(app),
-            picture,
-            notice,
-        };
-        lines.extend(screen.title());
-        lines.push(screen.state(LONGEST.into()));
-        lines.retain(|line| line.width() > 0);
-    }
-    if let Some(notice) = notice {
-        lines.push(Line::styled(notice.to_owned(), BOLD));
-    } else if let Some(picture) = picture {
-        lines.push(run_screen::news(picture, str::to_owned));
-    }
-    let size = Size::new(LONGEST, lines.len() as u16);
-    part(size, false, |area, buffer, _| {
-        Paragraph::new(lines).render(area, buffer);
-    })
+/// Returns the open menu, panel or lesson text as plain lines, for line mode.
+pub fn body_text(app: &App) -> String {
+    let sections = body(app, app.view_model().as_ref(), STANDARD_SCREEN_SIZE.0);
+    let texts: Vec<String> = sections
+        .iter()
+        .map(|section| buffer_to_string(&section.rows))
+        .collect();
+    let text = texts.join("\n");
+    let lines: Vec<&str> = text
+        .lines()
+        .map(|line| line.trim_end_matches(['─', ' ']))
+        .filter(|line| !line.is_empty())
+        .collect();
+    lines.join("\n")
 }
 
-/// What the top layer says.
-fn page(app: &App, width: u16) -> NarrowSection {
-    let has_columns = match app.top_layer() {
-        Layer::TextViewer(text) => text.lines.iter().any(|(bold, _)| !bold.is_empty()),
-        Layer::BuildPaxos(_) => true,
-        top => bottom_panel::shows_sequence_diagram(top),
-    };
-    let columns = if has_columns { width } else { LONGEST };
-    let size = Size::new(columns, MOST_ROWS);
-    part(size, has_columns, |area, buffer, targets| {
-        match app.top_layer() {
-            // A tap chooses at once: nobody would read what stands beside a line.
-            Layer::Picker(list) => picker::draw_picker_list(list, area, buffer, targets),
-            _ => draw_without_cluster(app, area, buffer, targets),
-        }
-    })
-}
-
-/// The messages that digits deliver, a row each, in the picture's words: `1 L0 → A0: accept Ann?`. One that has arrived leaves a
-/// gap, so that the next tap doesn't hit another one.
-pub fn messages(picture: &RunViewModel<'_>) -> NarrowSection {
-    let last = picture.digit_keys.iter().rposition(Option::is_some);
-    let count = last.map_or(0, |last| last + 1);
-    let size = Size::new(LONGEST, count as u16);
-    part(size, false, |area, buffer, targets| {
-        for (at, row) in area.rows().enumerate() {
-            let Some(envelope) = picture.digit_keys[at] else {
-                Line::styled("·", DIM).render(row, buffer);
-                continue;
-            };
-            let mut style = Style::new();
-            if picture.next_message == Some(envelope) {
-                style = SELECTED;
+/// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
+/// tap doesn't hit another one.
+pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
+    let last_digit = model
+        .messages
+        .iter()
+        .filter_map(|message| message.digit)
+        .max()
+        .unwrap_or(0);
+    section(
+        Size::new(UNWRAPPED_WIDTH, last_digit.into()),
+        false,
+        |area, buf, clicks| {
+            for (digit, row) in (1..).zip(area.rows()) {
+                let Some(message) = model
+                    .messages
+                    .iter()
+                    .find(|message| message.digit == Some(digit))
+                else {
+                    draw_lines([Line::styled("·", DIM)], row, buf);
+                    continue;
+                };
+                let envelope = &message.envelope;
+                let text = format!(
+                    "{digit} {} → {}: {}",
+                    envelope.from,
+                    envelope.to,
+                    message_text(&model.view, model.world(), envelope)
+                );
+                let style = if model.is_selected(message) {
+                    SELECTED
+                } else {
+                    PLAIN
+                };
+                draw_lines([highlight(model, &text, style)], row, buf);
+                clicks.push((row, ClickTarget::Message(envelope.clone())));
             }
-            let text = format!("{} {}", at + 1, words(picture, envelope));
-            highlight_commands_and_ballots(&text, &picture.view, style).render(row, buffer);
-            targets.push((row, ClickTarget::Message(envelope.clone())));
-        }
-    })
+        },
+    )
 }
 
-/// `L0 → A0: accept Ann?`
-fn words(picture: &RunViewModel<'_>, envelope: &Envelope) -> String {
-    let Envelope { from, to, .. } = envelope;
-    let said = message_text(&picture.view, picture.run.world(), envelope);
-    match from {
-        ProcessId::Client(_) => format!("→ {to}: {said}"),
-        _ => format!("{from} → {to}: {said}"),
+/// Returns the title, the position and the narration.
+fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
+    let heading = app.screen().heading();
+    let mut lines = vec![
+        Line::styled(heading.title, BOLD),
+        Line::from(heading.position),
+    ];
+    if let Some(model) = model {
+        lines.extend(
+            model
+                .chosen_headline()
+                .map(|text| highlight(model, &text, PLAIN)),
+        );
     }
+    for line in app.status_lines(model) {
+        let text = match line.kind.label() {
+            label @ ("Next" | "Note") => format!("{label}: {}", line.text),
+            _ => line.text,
+        };
+        lines.push(match model {
+            Some(model) => status::styled_text(model, line.kind, &text),
+            None => Line::styled(text, BOLD),
+        });
+    }
+    lines.retain(|line| line.width() > 0);
+    section(
+        Size::new(UNWRAPPED_WIDTH, lines.len() as u16),
+        false,
+        |area, buf, _| draw_lines(lines, area, buf),
+    )
 }
 
-fn part(
+fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSection> {
+    let (aligned, unwrapped) = (
+        Size::new(width, MAX_ROWS),
+        Size::new(UNWRAPPED_WIDTH, MAX_ROWS),
+    );
+    let mut sections = Vec::new();
+    match (app.overlay(), app.screen(), model) {
+        (Some(overlay @ (Overlay::Help(_) | Overlay::Text { .. })), ..) => {
+            // A width below that of the three key columns lists the keys one per line.
+            let size = Size::new(STANDARD_SCREEN_SIZE.0 - 5, MAX_ROWS);
+            sections.push(section(size, false, |area, buf, clicks| {
+                menu::draw(overlay, area, buf, clicks)
+            }));
+        }
+        (Some(overlay), ..) => {
+            let size = Size::new(width.max(STANDARD_SCREEN_SIZE.0), MAX_ROWS);
+            sections.push(section(size, false, |area, buf, clicks| {
+                menu::draw_without_details(overlay, area, buf, clicks)
+            }));
+        }
+        (None, Screen::Home(home), _) => {
+            sections.push(section(unwrapped, false, |area, buf, clicks| {
+                home::draw_list(home, area, buf, clicks)
+            }))
+        }
+        (None, Screen::BuildPaxos(exercise), _) => {
+            sections.push(section(aligned, true, |area, buf, clicks| {
+                build_paxos::draw_narrow(exercise, area, buf, clicks)
+            }));
+        }
+        (None, _, Some(model)) if app.panel_request().1 != PanelSize::Automatic => {
+            sections.push(section(
+                Size::new(width, PANEL_ROWS),
+                true,
+                |area, buf, clicks| panel::draw(app, model, area, buf, clicks),
+            ));
+        }
+        (None, screen, _) => {
+            if let Screen::Exam(exam) = screen {
+                let lines = exam
+                    .question()
+                    .lines
+                    .iter()
+                    .map(|line| Line::from(highlight_prose(line, PLAIN)));
+                sections.push(section(unwrapped, false, |area, buf, _| {
+                    draw_lines(lines, area, buf)
+                }));
+            }
+            sections.extend(screen.text_panel().map(|text| {
+                let size = Size::new(
+                    UNWRAPPED_WIDTH,
+                    text_panel::body_height(&text, UNWRAPPED_WIDTH),
+                );
+                section(size, false, |area, buf, clicks| {
+                    text_panel::draw_body(&text, area, buf, clicks)
+                })
+            }));
+        }
+    }
+    sections
+}
+
+fn section(
     size: Size,
     has_columns: bool,
     draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas),
 ) -> NarrowSection {
-    let area = Rect::new(0, 0, size.width, size.height);
-    let mut rows = Buffer::empty(area);
+    let mut rows = Buffer::empty(Rect::new(0, 0, size.width, size.height));
     let mut targets = Vec::new();
-    draw(area, &mut rows, &mut targets);
+    draw(rows.area, &mut rows, &mut targets);
     DisplayOptions::default().apply(&mut rows);
     NarrowSection {
         rows,

@@ -1,137 +1,133 @@
-//! The program as its user has it: keys go in, and a screen comes out.
+//! Drives the app as a user would: keys go in, and a screen comes out.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, ClickTarget, Effect, HomeScreen, Layer, LessonScreen, RunMode, RunScreen, Settings,
-    new_sandbox,
+    App, ClickTarget, Effect, LessonScreen, Library, Overlay, RunMode, RunScreen, Screen, Settings,
 };
 use paxoscope::lesson::{LessonFrame, Progress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
-use paxoscope::syntax::Lesson as File;
+use paxoscope::syntax::Lesson;
 use paxoscope::timeline::RunTree;
 use paxoscope::ui::{self, ClickAreas, DisplayOptions};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-/// The program on a screen of this size.
-pub(crate) struct Screen {
+/// The app on a screen of a given size.
+pub(crate) struct Session {
     pub(crate) app: App,
     pub(crate) size: (u16, u16),
-    /// What it has asked for: to save, to quit.
+    /// Every effect that the app has requested so far.
     pub(crate) effects: Vec<Effect>,
 }
 
-/// A lesson of the course.
-pub(crate) fn lesson(id: &str) -> Arc<File> {
-    built_in_lessons()
+/// Returns the built-in lesson `id`.
+pub(crate) fn lesson(id: &str) -> Arc<Lesson> {
+    let lesson = built_in_lessons()
         .iter()
-        .find(|lesson| lesson.id.text == id)
-        .unwrap()
-        .clone()
+        .find(|lesson| lesson.id.text == id);
+    Arc::clone(lesson.unwrap())
 }
 
-impl Screen {
-    /// The home screen of somebody who is so far.
+impl Session {
+    /// Starts on the home screen of a user who has made `progress`.
     pub(crate) fn home(progress: Vec<Progress>) -> Self {
         let settings = Settings {
             no_animation: true,
             ..Settings::default()
         };
         Self {
-            app: App::new(HomeScreen::new(Vec::new(), progress), settings),
-            size: (80, 24),
+            app: App::new(Library::new(Vec::new(), progress), settings),
+            size: ui::STANDARD_SCREEN_SIZE,
             effects: Vec::new(),
         }
     }
 
-    pub(crate) fn of(layer: Layer) -> Self {
-        let mut screen = Self::home(Vec::new());
-        screen.effects = screen.app.open_layer(layer);
-        screen.wait(1_000);
-        screen
+    pub(crate) fn of(screen: impl Into<Screen>) -> Self {
+        let mut session = Self::home(Vec::new());
+        session.effects = session.app.open(screen);
+        session.wait(0);
+        session
     }
 
-    pub(crate) fn lesson(file: &Arc<File>) -> Self {
-        Self::of(Layer::Lesson(LessonScreen::new(file).unwrap()))
+    pub(crate) fn lesson(lesson: &Arc<Lesson>) -> Self {
+        Self::of(LessonScreen::new(lesson).unwrap())
     }
 
-    /// A lesson with these pages.
+    /// Opens a lesson that consists of `pages`.
     pub(crate) fn pages(pages: &str) -> Self {
         let text = format!(
-            r#"Lesson(format: 1, id: "own", title: "Own", about: "Own.", pages: [{pages}])"#
+            r#"Lesson(format: 1, id: "test", title: "Test", about: "A test.", pages: [{pages}])"#
         );
-        Self::lesson(&Arc::new(File::parse("own.ron", &text).unwrap()))
+        Self::lesson(&Arc::new(Lesson::parse("test.ron", &text).unwrap()))
     }
 
-    /// A run that somebody has played.
     pub(crate) fn run(run: &RunTree) -> Self {
-        Self::of(Layer::Run(RunScreen::new(
+        Self::of(RunScreen::new(
             "Sandbox",
             run.clone(),
             ViewOptions::default(),
             RunMode::Sandbox,
-        )))
+        ))
     }
 
     pub(crate) fn sandbox(cluster: Cluster) -> Self {
-        Self::of(Layer::Run(new_sandbox(cluster).unwrap()))
+        Self::of(RunScreen::sandbox(cluster).unwrap())
     }
 
-    /// Presses keys, one after the other, as somebody who reads: `space page-down`.
+    /// Presses each of `keys`, which are separated by spaces: `c A 2 page-down`.
     pub(crate) fn press(&mut self, keys: &str) -> &mut Self {
         for key in keys.split_whitespace() {
-            let effects = self.app.handle_key(&key.replace("page-", "page "));
-            self.effects.extend(effects);
-            self.wait(1_000);
+            self.effects
+                .extend(self.app.handle_key(key.parse().unwrap()));
+            self.wait(0);
         }
         self
     }
 
-    /// The text that was saved last.
+    /// Returns the text that was saved last.
     pub(crate) fn saved(&self) -> String {
         let saved = self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::Save(kept) => Some(kept.to_ron()),
+            Effect::Save(data) => Some(data.to_ron()),
             _ => None,
         });
         saved.expect("nothing was saved")
     }
 
-    /// Opens a line to type with a key, and enters a text.
+    /// Presses `key` to open an input line, and enters `text`.
     pub(crate) fn enter(&mut self, key: &str, text: &str) -> &mut Self {
         self.press(key).app.paste(text);
         self.press("enter")
     }
 
     pub(crate) fn click(&mut self, target: &ClickTarget) -> &mut Self {
-        let effects = self.app.handle_click(target);
-        self.effects.extend(effects);
-        self.wait(1_000);
+        self.effects.extend(self.app.handle_click(target));
+        self.wait(0);
         self
     }
 
-    /// Marks the line of a list that has these words, and takes it.
-    pub(crate) fn choose(&mut self, words: &str) -> &mut Self {
-        let Layer::Picker(list) = self.app.top_layer() else {
-            panic!("no list:\n{}", self.text())
+    /// Picks the entry of the open list whose label contains `text`.
+    pub(crate) fn pick(&mut self, text: &str) -> &mut Self {
+        let Some(Overlay::Picker(picker)) = self.app.overlay() else {
+            panic!("no list is open:\n{}", self.text())
         };
-        let place = list
-            .entries
+        let row = picker
+            .visible_entries()
             .iter()
-            .position(|entry| entry.label.contains(words));
-        let place = place.unwrap_or_else(|| panic!("{words} isn't in the list:\n{}", self.text()));
-        self.press(&"down ".repeat(place)).press("enter")
+            .position(|entry| entry.label.contains(text));
+        let row = row.unwrap_or_else(|| panic!("{text:?} is not listed:\n{}", self.text()));
+        self.click(&ClickTarget::Row(row))
     }
 
-    /// Some time passes, and what was asked is answered. Whether a task can still be solved may take longer to find out.
+    /// Lets time pass. A search runs to its end, but a task's solver gets only a few slices.
     pub(crate) fn wait(&mut self, milliseconds: u64) {
         self.effects
             .extend(self.app.tick(Duration::from_millis(milliseconds)));
         for slice in 0..500 {
-            let is_asked = matches!(self.app.top_layer(), Layer::Search(_));
-            if !self.app.needs_frequent_ticks() || !is_asked && slice == 10 {
+            let is_searching = matches!(self.app.overlay(), Some(Overlay::Search(_)));
+            if !self.app.needs_frequent_ticks() || !is_searching && slice == 10 {
                 return;
             }
             self.effects.extend(self.app.tick(Duration::ZERO));
@@ -139,34 +135,13 @@ impl Screen {
     }
 
     pub(crate) fn draw(&self) -> (Buffer, ClickAreas) {
-        let mut buffer = Buffer::empty(Rect::new(0, 0, self.size.0, self.size.1));
-        let targets = ui::draw(
-            &self.app,
-            DisplayOptions::default(),
-            buffer.area,
-            &mut buffer,
-        );
-        (buffer, targets)
+        let mut buf = Buffer::empty(Rect::new(0, 0, self.size.0, self.size.1));
+        let clicks = ui::draw(&self.app, DisplayOptions::default(), buf.area, &mut buf);
+        (buf, clicks)
     }
 
     pub(crate) fn text(&self) -> String {
         ui::buffer_to_string(&self.draw().0)
-    }
-
-    /// All but the last line.
-    pub(crate) fn page(&self) -> String {
-        let text = self.text();
-        let (page, _) = text.rsplit_once('\n').unwrap();
-        page.to_owned()
-    }
-
-    /// What the last line says of a key.
-    pub(crate) fn says_of(&self, key: &str) -> Option<String> {
-        let text = self.text();
-        let keys = text.lines().last()?.split("   ");
-        keys.filter_map(|one| one.trim().strip_prefix(key)?.strip_prefix(' '))
-            .map(str::to_owned)
-            .next()
     }
 
     #[track_caller]
@@ -179,19 +154,19 @@ impl Screen {
         self
     }
 
-    /// What is shown of the lesson on top.
-    pub(crate) fn moment(&self) -> &LessonFrame {
-        let Layer::Lesson(lesson) = self.app.top_layer() else {
-            panic!("no lesson:\n{}", self.text())
+    /// Returns the frame of the lesson on top.
+    pub(crate) fn frame(&self) -> &LessonFrame {
+        let Screen::Lesson(lesson) = self.app.screen() else {
+            panic!("no lesson is on top:\n{}", self.text())
         };
         lesson.current_frame()
     }
 
-    /// The run that is played on top.
-    pub(crate) fn play(&self) -> &RunScreen {
-        let Layer::Run(play) = self.app.top_layer() else {
-            panic!("nothing is played:\n{}", self.text())
+    /// Returns the run screen on top.
+    pub(crate) fn run_screen(&self) -> &RunScreen {
+        let Screen::Run(run) = self.app.screen() else {
+            panic!("no run is on top:\n{}", self.text())
         };
-        play
+        run
     }
 }

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::app::{Layer, LessonScreen};
+use paxoscope::app::{App, LessonScreen, Screen};
 use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
 use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons, lesson_frames};
 use paxoscope::syntax::{Lesson as File, Track, parse_ron, strip_markdown};
 use paxoscope::ui::{self, DisplayOptions};
 
 use crate::checker::stateright_model;
-use crate::common::screen::{Screen, lesson};
+use crate::common::screen::{Session, lesson};
 use crate::rounds;
 
 const MAX_WORDS_PER_PAGE: usize = 35;
@@ -60,7 +60,7 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
             }
         }
         let screen = ui::buffer_to_string(&ui::render_screen(
-            &Layer::Lesson(lesson.clone()),
+            &App::showing(lesson.clone()),
             DisplayOptions::default(),
             (80, 24),
         ));
@@ -85,11 +85,11 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
 
 /// Returns `true` if pressing `keys` over and over solves the current task.
 fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
-    let mut screen = Screen::of(Layer::Lesson(lesson.clone()));
-    let is_solved = |screen: &Screen| matches!(screen.app.top_layer(), Layer::Lesson(_));
+    let mut screen = Session::of(lesson.clone());
+    let is_solved = |screen: &Session| matches!(screen.app.screen(), Screen::Lesson(_));
     (0..MAX_MINDLESS_PRESSES).any(|_| {
         for key in keys {
-            screen.app.handle_key(key);
+            screen.app.handle_key(key.parse().unwrap());
         }
         is_solved(&screen)
     })

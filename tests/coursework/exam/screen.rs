@@ -1,27 +1,27 @@
 //! Exam questions on the screen.
 
-use paxoscope::app::{ExamScreen, Layer};
+use paxoscope::app::{ExamScreen, Screen};
 use paxoscope::coursework::exam::{ExamChoice, PracticeHistory};
 
-use crate::common::screen::Screen;
+use crate::common::screen::Session;
 
-fn open(seed: u64) -> Screen {
-    Screen::of(Layer::Exam(
-        ExamScreen::new(PracticeHistory::new(seed)).unwrap(),
-    ))
+fn open(seed: u64) -> Session {
+    Session::of(Screen::Exam(Box::new(ExamScreen::new(
+        PracticeHistory::new(seed),
+    ))))
 }
 
-fn exam(screen: &Screen) -> &ExamScreen {
-    let Layer::Exam(exam) = screen.app.top_layer() else {
+fn exam(screen: &Session) -> &ExamScreen {
+    let Screen::Exam(exam) = screen.app.screen() else {
         panic!("no exam:\n{}", screen.text())
     };
     exam
 }
 
 /// Presses the digit of a right or a wrong answer.
-fn answer(screen: &mut Screen, is_right: bool) {
+fn answer(screen: &mut Session, is_right: bool) {
     let choice = exam(screen)
-        .question
+        .question()
         .choices
         .iter()
         .position(|choice| {
@@ -31,9 +31,9 @@ fn answer(screen: &mut Screen, is_right: bool) {
     screen.press(&(choice + 1).to_string());
 }
 
-/// Each word of a text stands on the screen, in its order.
+/// Asserts that the screen shows every word of `text`, in order.
 #[track_caller]
-fn shows_whole(screen: &Screen, text: &str) {
+fn shows_whole(screen: &Session, text: &str) {
     let words = |text: &str| {
         text.replace("**", "")
             .split_whitespace()
@@ -55,27 +55,27 @@ fn nothing_that_an_answer_needs_is_cut_off() {
         let mut screen = open(seed);
         screen.size = size;
         for _ in 0..12 {
-            shows_whole(&screen, &exam(&screen).text());
-            for choice in &exam(&screen).question.choices {
+            shows_whole(&screen, &screen.app.screen().text_panel().unwrap().markdown);
+            for choice in &exam(&screen).question().choices {
                 shows_whole(&screen, &choice.text);
             }
             let text = screen.text();
             assert!(!text.rsplit_once('\n').unwrap().0.contains('…'), "{text}");
             answer(&mut screen, false);
-            shows_whole(&screen, &exam(&screen).text());
+            shows_whole(&screen, &screen.app.screen().text_panel().unwrap().markdown);
             screen.press("space");
         }
     }
 }
 
-/// Some wrong answers come from no known mistake: they are there so that nobody can guess.
+/// Some wrong answers are only distractors, with no misconception behind them.
 #[test]
 fn every_wrong_answer_is_corrected() {
     let is_unexplained =
         |choice: &ExamChoice| !choice.is_correct && choice.misconceptions.is_empty();
     for seed in 0.. {
         let mut screen = open(seed);
-        let question = exam(&screen).question.clone();
+        let question = exam(&screen).question().clone();
         if let Some(choice) = question.choices.iter().position(is_unexplained) {
             screen.press(&(choice + 1).to_string());
             return shows_whole(&screen, &question.explanation);
@@ -86,33 +86,31 @@ fn every_wrong_answer_is_corrected() {
 #[test]
 fn a_clicker_shows_the_answer_and_then_the_next_question() {
     let mut screen = open(1);
-    let first = exam(&screen).question.clone();
+    let first = exam(&screen).question().clone();
     screen
         .press("page-down")
         .shows(&format!("✓ {}", first.correct_index() + 1));
-    assert_eq!(exam(&screen).practice.percent_mastered(), 0);
+    assert_eq!(exam(&screen).history().percent_mastered(), 0);
     screen.press("page-down");
-    assert_ne!(exam(&screen).question, first);
-    assert!(!exam(&screen).is_answered);
-    screen.press("page-up");
-    assert!(matches!(screen.app.top_layer(), Layer::Home(_)));
+    assert_ne!(*exam(&screen).question(), first);
+    screen.shows("show the answer");
 }
 
 #[test]
-fn a_paper_has_a_number_for_each_question_and_a_result() {
+fn a_mock_exam_numbers_its_questions_and_reports_the_score() {
     let mut screen = open(1);
-    while exam(&screen).mock_exam_question_number.is_none() {
+    while screen.app.screen().heading().title != "Mock exam" {
         answer(&mut screen, true);
         screen.press("space");
     }
     for number in 1..=8 {
-        screen.shows(&format!("paper, question {number} of 8"));
+        screen.shows(&format!("question {number} of 8"));
         answer(&mut screen, number != 8);
         screen.press("space");
     }
     screen
-        .shows("The paper: 7 of 8")
-        .shows("repeat this:")
+        .shows("Mock exam: 7 of 8")
+        .shows("To review:")
         .press("space")
-        .shows("ready for the paper");
+        .shows("mastered");
 }

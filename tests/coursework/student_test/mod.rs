@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::channel;
 
-use paxoscope::app::{Layer, StudentTestScreen};
+use paxoscope::app::StudentTestScreen;
 use paxoscope::coursework::student_test::{
     AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
     ReportLineKind, StudentCounterexample, StudentProgram, StudentRole, TestFailure, TestPlan,
@@ -12,7 +12,7 @@ use paxoscope::coursework::student_test::{
 };
 use paxoscope::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue};
 
-use crate::common::screen::Screen;
+use crate::common::screen::Session;
 
 /// The state of an acceptor happens to have the same two fields as its reply.
 type Acceptor = AcceptorReply;
@@ -225,8 +225,8 @@ fn an_acceptor_that_ignores_slot_2_makes_no_progress() {
 fn the_screen_opens_at_the_mistake_and_steps_to_the_violation() {
     let (sender, updates) = channel();
     sender.send(test(accepts_everything(), 1, 500)).unwrap();
-    let layer = StudentTestScreen::new("acceptor.py".to_owned(), false, updates);
-    let mut screen = Screen::of(Layer::StudentTest(layer));
+    let test_screen = StudentTestScreen::new("acceptor.py".to_owned(), false, updates);
+    let mut screen = Session::of(test_screen);
     screen.shows("Mistake:").shows("last returned");
     for _ in 0..30 {
         screen.press("right");

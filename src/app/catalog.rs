@@ -1,0 +1,100 @@
+//! The lists of lessons, saved runs, bugs and pseudocode lines.
+
+use std::sync::Arc;
+
+use crate::lesson::linked_pseudocode;
+use crate::protocol::{Bug, OptionChange, ProtocolConfig, SetChange};
+use crate::sim::Action;
+use crate::syntax::{Lesson, Track};
+use crate::timeline::RunTree;
+
+use super::injection::Injection;
+use super::library::Library;
+use super::overlay::{Picker, PickerEntry, Selection};
+
+/// Returns the lessons by track, with the suggested one selected.
+pub(super) fn lesson_picker(library: &Library) -> Picker {
+    let is_custom = |lesson: &Arc<Lesson>| {
+        library
+            .custom_lessons()
+            .iter()
+            .any(|custom| Arc::ptr_eq(custom, lesson))
+    };
+    let lessons = library
+        .listed_lessons()
+        .filter(|lesson| is_custom(lesson) || lesson.track != Some(Track::Lecture));
+    let lessons: Vec<&Arc<Lesson>> = lessons.collect();
+    let suggested = library.suggested_lesson();
+    let selected = lessons
+        .iter()
+        .position(|lesson| suggested.is_some_and(|suggested| Arc::ptr_eq(suggested, lesson)));
+    let entries = lessons.into_iter().map(|lesson| {
+        let status = match (library.resume_page(lesson), library.progress(lesson)) {
+            (Some(page), _) => format!("page {page} of {}", lesson.pages.len()),
+            (None, Some(_)) => "done".to_owned(),
+            (None, None) => format!("{} min", lesson.minutes),
+        };
+        let group = lesson
+            .track
+            .filter(|_| !is_custom(lesson))
+            .map_or("From your lecturer", track_title);
+        PickerEntry::new(&lesson.title.text, Selection::Lesson(Arc::clone(lesson)))
+            .group(group)
+            .status(status)
+            .detail(&lesson.about.text)
+    });
+    Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
+}
+
+const fn track_title(track: Track) -> &'static str {
+    match track {
+        Track::Lecture => "In class",
+        Track::Learn => "Paxos from the beginning",
+        Track::Write => "For implementers",
+        Track::Further => "Going further",
+    }
+}
+
+pub(super) fn saved_run_picker(library: &Library) -> Picker {
+    let entries = library.saved_runs.iter().map(|run| {
+        PickerEntry::new(&run.title, Selection::SavedRun(run.clone()))
+            .status(format!("step {}", run.step))
+    });
+    Picker::new("Saved runs, newest first", entries.collect())
+}
+
+/// Returns the injectable bugs. Picking one turns it on or off.
+pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
+    let entries = Bug::ALL.iter().map(|bug| {
+        let (change, status) = if config.has_bug(*bug) {
+            (SetChange::Remove(*bug), "ON")
+        } else {
+            (SetChange::Add(*bug), "off")
+        };
+        let injection = Injection::Actions(vec![Action::SetOption(OptionChange::Bugs(change))]);
+        PickerEntry::new(bug.name(), Selection::Inject(injection))
+            .status(status)
+            .detail(bug.help())
+            .keywords(bug.help())
+    });
+    Picker::new("Turn a bug on or off", entries.collect()).with_filter()
+}
+
+/// Returns the pseudocode. Each line leads to the lesson page that shows why it is needed.
+pub(super) fn pseudocode_picker(run: &RunTree) -> Picker {
+    let mut role = "";
+    let mut entries = Vec::new();
+    for line in linked_pseudocode(&run.world().context().config) {
+        let Some((lesson, page)) = line.linked_page() else {
+            role = line.text;
+            continue;
+        };
+        let entry = PickerEntry::new(line.text, Selection::Answer(Arc::clone(lesson), page));
+        let detail = format!(
+            "Enter shows what goes wrong without this line: {}, page {page}.",
+            lesson.title
+        );
+        entries.push(entry.group(role).detail(detail));
+    }
+    Picker::new("Pseudocode", entries)
+}

@@ -1,0 +1,295 @@
+//! Faults and other operations that the user injects into a run, and the actions they stand for.
+
+use std::collections::BTreeSet;
+
+use crate::protocol::{Bug, LeaderId, OptionChange, ProcessId, SetChange};
+use crate::sim::{
+    Action, CannotPreempt, Envelope, Machine, NotEnabled, Partition, World, plan_preemption,
+};
+
+/// An operation whose target is a node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeOperation {
+    /// Stop the node. It keeps only what is in stable storage.
+    Crash,
+    /// Start a crashed node again.
+    Restart,
+    /// Restart an acceptor with an empty disk.
+    WipeDisk,
+    /// Make the node send its unanswered requests again.
+    Resend,
+    /// Have a rival leader adopted with a higher ballot.
+    Preempt,
+    /// Make a leader start phase 1.
+    Elect,
+    /// Show all of the node's state. The run is not changed.
+    Inspect,
+}
+
+/// An operation whose target is a message in flight.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MessageOperation {
+    /// Remove the message from the network.
+    Drop,
+    /// Add a copy of the message to the network.
+    Duplicate,
+    /// Cut the link that the message travels on, or restore it if it is cut.
+    CutLink,
+}
+
+/// Something that the user does to a run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum Injection {
+    /// Applies the operation to a node.
+    OnNode(NodeOperation, Machine),
+    /// Applies the operation to a message.
+    OnMessage(MessageOperation, Envelope),
+    /// Cuts these machines off from all other machines except clients.
+    Isolate(BTreeSet<Machine>),
+    /// Applies these actions, which are undone together.
+    Actions(Vec<Action>),
+}
+
+/// The reason why an injection is not possible.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum InjectionError {
+    #[error("{0} is not a leader")]
+    NotALeader(Machine),
+    #[error("{0} is not an acceptor")]
+    NotAnAcceptor(Machine),
+    #[error("{0} is not down")]
+    NotDown(Machine),
+    #[error("{0} has nothing to resend")]
+    NothingToResend(Machine),
+    #[error("this message stays within one node, so it has no link to cut")]
+    NoLink,
+    #[error("a partition needs at least one node on each side")]
+    EmptySide,
+    #[error(transparent)]
+    CannotPreempt(#[from] CannotPreempt),
+    #[error(transparent)]
+    NotEnabled(#[from] NotEnabled),
+}
+
+/// The actions that an injection stands for.
+#[derive(Default)]
+pub(super) struct Plan {
+    /// Applied at once.
+    pub(super) immediate: Vec<Action>,
+    /// Applied afterward, one per step.
+    pub(super) queued: Vec<Action>,
+}
+
+impl Injection {
+    pub(super) fn plan(&self, world: &World) -> Result<Plan, InjectionError> {
+        let mut plan = Plan::default();
+        plan.immediate = match self {
+            Self::OnNode(NodeOperation::Preempt, machine) => {
+                plan.queued = plan_preemption(world, leader_on(*machine)?)?;
+                let first = plan.queued.len().min(1);
+                plan.queued.drain(..first).collect()
+            }
+            Self::OnNode(operation, machine) => node_actions(*operation, *machine, world)?,
+            Self::OnMessage(operation, envelope) => {
+                vec![message_action(*operation, envelope, world)?]
+            }
+            Self::Isolate(side) => vec![isolation(side, world)?],
+            Self::Actions(actions) => actions.clone(),
+        };
+        Ok(plan)
+    }
+}
+
+impl NodeOperation {
+    /// Returns the machines to which the operation applies, the most interesting first.
+    pub(super) fn targets(self, world: &World) -> Vec<Machine> {
+        let mut machines: Vec<Machine> = match self {
+            Self::Crash | Self::Restart | Self::WipeDisk => Machine::all(world.cluster()).collect(),
+            _ => world.cluster().processes().map(Machine::from).collect(),
+        };
+        machines.retain(|machine| self.applies_to(*machine, world));
+        machines.sort_by_key(|machine| {
+            let leader = leader_on(*machine).ok().and_then(|id| world.leader(id));
+            let rank = leader.map(|node| {
+                (
+                    node.state.active,
+                    node.state.is_scouting(),
+                    node.state.ballot_num,
+                )
+            });
+            // An election is most interesting for the leader that is least in charge.
+            let is_in_charge = rank.is_some_and(|(active, scouting, _)| active || scouting);
+            (
+                self == Self::Elect && is_in_charge,
+                std::cmp::Reverse(rank.filter(|_| is_in_charge)),
+                is_client(*machine),
+                leader.is_none(),
+            )
+        });
+        machines
+    }
+
+    fn applies_to(self, machine: Machine, world: &World) -> bool {
+        let is_up = world.is_machine_up(machine);
+        let leader = leader_on(machine).ok().and_then(|id| world.leader(id));
+        match self {
+            Self::Crash => is_up && !is_client(machine),
+            Self::Restart => !is_up,
+            Self::WipeDisk => has_acceptor(machine),
+            Self::Resend => {
+                is_up
+                    && machine
+                        .processes()
+                        .any(|process| is_waiting(process, world))
+            }
+            Self::Preempt => {
+                is_up && leader.is_some_and(|node| node.state.active || node.state.is_scouting())
+            }
+            Self::Elect => is_up && leader.is_some(),
+            Self::Inspect => true,
+        }
+    }
+
+    /// Returns the sentence for when [`Self::targets`] is empty.
+    pub(super) const fn why_no_target(self) -> &'static str {
+        match self {
+            Self::Crash => "Every node is already down.",
+            Self::Restart => "No node is down.",
+            Self::Resend => "No node is waiting for a reply.",
+            Self::Preempt => "No leader is active or scouting. Press e to start an election.",
+            Self::Elect => "No leader is up.",
+            Self::WipeDisk | Self::Inspect => "No such node is on screen.",
+        }
+    }
+}
+
+fn node_actions(
+    operation: NodeOperation,
+    machine: Machine,
+    world: &World,
+) -> Result<Vec<Action>, InjectionError> {
+    let action = match operation {
+        NodeOperation::Crash => Action::Crash(machine),
+        NodeOperation::Restart if world.is_machine_up(machine) => {
+            return Err(InjectionError::NotDown(machine));
+        }
+        NodeOperation::Restart => Action::Restart(machine),
+        NodeOperation::WipeDisk => return disk_wipe(machine, world),
+        NodeOperation::Resend => resend(machine, world)?,
+        NodeOperation::Elect => Action::StartElection(leader_on(machine)?),
+        NodeOperation::Preempt | NodeOperation::Inspect => return Ok(Vec::new()),
+    };
+    Ok(vec![action])
+}
+
+/// Returns a restart with the amnesia bug turned on for that step only.
+fn disk_wipe(machine: Machine, world: &World) -> Result<Vec<Action>, InjectionError> {
+    if !has_acceptor(machine) {
+        return Err(InjectionError::NotAnAcceptor(machine));
+    }
+    let restart = Action::Restart(machine);
+    if world.context().config.has_bug(Bug::Amnesia) {
+        return Ok(vec![restart]);
+    }
+    let [on, off] = [
+        SetChange::Add(Bug::Amnesia),
+        SetChange::Remove(Bug::Amnesia),
+    ]
+    .map(|change| Action::SetOption(OptionChange::Bugs(change)));
+    Ok(vec![on, restart, off])
+}
+
+fn resend(machine: Machine, world: &World) -> Result<Action, InjectionError> {
+    let waiting = machine
+        .processes()
+        .find(|process| is_waiting(*process, world));
+    match waiting.ok_or(InjectionError::NothingToResend(machine))? {
+        ProcessId::Leader(id)
+            if world
+                .leader(id)
+                .is_some_and(|node| node.state.preempted_by.is_some()) =>
+        {
+            Ok(Action::Ping(id))
+        }
+        process => Ok(Action::Resend(process)),
+    }
+}
+
+/// Returns `true` if `process` has sent a request that is still unanswered, or monitors a rival.
+fn is_waiting(process: ProcessId, world: &World) -> bool {
+    match process {
+        ProcessId::Client(id) => world
+            .client(id)
+            .is_some_and(|node| !node.state.pending.is_empty()),
+        ProcessId::Replica(id) => world.replica(id).is_some_and(|node| {
+            let replica = &node.state;
+            !replica.proposals.is_empty()
+                || replica.decisions.range(replica.slot_out..).next().is_some()
+        }),
+        ProcessId::Leader(id) => world.leader(id).is_some_and(|node| {
+            let leader = &node.state;
+            !leader.scouts.is_empty()
+                || !leader.commanders.is_empty()
+                || leader.preempted_by.is_some()
+        }),
+        ProcessId::Acceptor(_) => false,
+    }
+}
+
+fn message_action(
+    operation: MessageOperation,
+    envelope: &Envelope,
+    world: &World,
+) -> Result<Action, InjectionError> {
+    match operation {
+        MessageOperation::Drop => Ok(Action::Drop(envelope.clone())),
+        MessageOperation::Duplicate => Ok(Action::Duplicate(envelope.clone())),
+        MessageOperation::CutLink => link_toggle(envelope, world),
+    }
+}
+
+fn link_toggle(envelope: &Envelope, world: &World) -> Result<Action, InjectionError> {
+    let ends = [envelope.from, envelope.to]
+        .map(|end| BTreeSet::from([Machine::hosting(end, world.cluster())]));
+    let link = Partition::new(ends).ok_or(InjectionError::NoLink)?;
+    Ok(match world.partition() {
+        Some(cut) if cut.is_superset(&link) => cut
+            .difference(&link)
+            .map_or(Action::Heal, Action::Partition),
+        _ => cut_more(link, world),
+    })
+}
+
+fn isolation(side: &BTreeSet<Machine>, world: &World) -> Result<Action, InjectionError> {
+    let others = Machine::all(world.cluster())
+        .filter(|machine| !side.contains(machine) && !is_client(*machine));
+    let links =
+        Partition::new([side.clone(), others.collect()]).ok_or(InjectionError::EmptySide)?;
+    Ok(cut_more(links, world))
+}
+
+/// Returns the action that cuts `links` in addition to those that are already cut.
+fn cut_more(links: Partition, world: &World) -> Action {
+    Action::Partition(match world.partition() {
+        Some(cut) => links.union(cut),
+        None => links,
+    })
+}
+
+fn leader_on(machine: Machine) -> Result<LeaderId, InjectionError> {
+    let leader = machine.processes().find_map(|process| match process {
+        ProcessId::Leader(leader) => Some(leader),
+        _ => None,
+    });
+    leader.ok_or(InjectionError::NotALeader(machine))
+}
+
+fn has_acceptor(machine: Machine) -> bool {
+    machine
+        .processes()
+        .any(|process| matches!(process, ProcessId::Acceptor(_)))
+}
+
+pub(super) const fn is_client(machine: Machine) -> bool {
+    matches!(machine, Machine::Process(ProcessId::Client(_)))
+}

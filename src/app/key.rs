@@ -1,0 +1,100 @@
+//! Keys, independent of the terminal or browser that reports them.
+
+use std::fmt;
+use std::str::FromStr;
+
+/// A key press.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Key {
+    /// A printable character, including the space.
+    Char(char),
+    /// A lowercase letter pressed together with Ctrl.
+    Ctrl(char),
+    /// Enter or Return.
+    Enter,
+    /// Escape.
+    Esc,
+    /// Tab.
+    Tab,
+    /// Shift-Tab.
+    BackTab,
+    /// Backspace.
+    Backspace,
+    /// Forward delete.
+    Delete,
+    /// The up arrow.
+    Up,
+    /// The down arrow.
+    Down,
+    /// The left arrow.
+    Left,
+    /// The right arrow.
+    Right,
+    /// Home.
+    Home,
+    /// End.
+    End,
+    /// Page Up, which a presentation clicker sends to go back.
+    PageUp,
+    /// Page Down, which a presentation clicker sends to advance.
+    PageDown,
+}
+
+/// The error for a name that is not a key.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("unknown key `{0}`: expected a character or a name such as `space`, `left` or `ctrl-c`")]
+pub struct UnknownKey(String);
+
+/// Each named key with its spelled-out name and its label on screen.
+const NAMED_KEYS: [(Key, &str, &str); 15] = [
+    (Key::SPACE, "space", "Space"),
+    (Key::Enter, "enter", "Enter"),
+    (Key::Esc, "esc", "Esc"),
+    (Key::Tab, "tab", "Tab"),
+    (Key::BackTab, "shift-tab", "Shift-Tab"),
+    (Key::Backspace, "backspace", "Backspace"),
+    (Key::Delete, "delete", "Delete"),
+    (Key::Up, "up", "↑"),
+    (Key::Down, "down", "↓"),
+    (Key::Left, "left", "←"),
+    (Key::Right, "right", "→"),
+    (Key::Home, "home", "Home"),
+    (Key::End, "end", "End"),
+    (Key::PageUp, "page-up", "PgUp"),
+    (Key::PageDown, "page-down", "PgDn"),
+];
+
+impl Key {
+    /// The space bar.
+    pub const SPACE: Self = Self::Char(' ');
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let named = NAMED_KEYS.iter().find(|(key, ..)| key == self);
+        match (named, self) {
+            (Some((.., label)), _) => f.write_str(label),
+            (None, Self::Ctrl(letter)) => write!(f, "Ctrl-{}", letter.to_ascii_uppercase()),
+            (None, Self::Char(symbol)) => write!(f, "{symbol}"),
+            (None, other) => write!(f, "{other:?}"),
+        }
+    }
+}
+
+impl FromStr for Key {
+    type Err = UnknownKey;
+
+    /// Parses a character, a key's name or its label. Names and labels ignore case.
+    fn from_str(text: &str) -> Result<Self, UnknownKey> {
+        for (key, name, label) in NAMED_KEYS {
+            if text.eq_ignore_ascii_case(name) || text.eq_ignore_ascii_case(label) {
+                return Ok(key);
+            }
+        }
+        let key = match text.to_lowercase().strip_prefix("ctrl-") {
+            Some(letter) => letter.parse().map(Self::Ctrl),
+            None => text.parse().map(Self::Char),
+        };
+        key.map_err(|_| UnknownKey(text.to_owned()))
+    }
+}

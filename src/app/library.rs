@@ -1,0 +1,175 @@
+//! The lessons and saved runs that can be opened, and the user's progress in them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::coursework::exam::PracticeHistory;
+use crate::lesson::{Progress, built_in_lessons};
+use crate::syntax::{Lesson, Scenario, Track};
+
+use super::save_data::{DEFAULT_RUN_TITLE, SaveData};
+
+/// A run in the data directory.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SavedRun {
+    /// The name of its file, without directory or extension.
+    pub file_stem: String,
+    /// Its title.
+    pub title: String,
+    /// The step at which it was left.
+    pub step: u32,
+    /// The text of its file.
+    pub contents: String,
+}
+
+impl SavedRun {
+    /// Describes the file `file_stem`, which holds `contents` and parses as `scenario`.
+    pub fn new(file_stem: String, scenario: &Scenario, contents: String) -> Self {
+        let cluster = scenario.setup.cluster;
+        let title = match scenario.title.as_str() {
+            "" | DEFAULT_RUN_TITLE => format!(
+                "{} acceptors, {} leaders",
+                cluster.acceptors, cluster.leaders
+            ),
+            title => title.to_owned(),
+        };
+        Self {
+            file_stem,
+            title,
+            step: scenario.at.unwrap_or_default().step,
+            contents,
+        }
+    }
+}
+
+/// The lessons, the saved runs and the user's progress.
+#[derive(Clone, Debug, Default)]
+pub struct Library {
+    /// The saved runs, newest first.
+    pub saved_runs: Vec<SavedRun>,
+    /// The answers to exam questions so far.
+    pub exam_history: Option<PracticeHistory>,
+    /// Lessons loaded from files, in addition to the built-in ones.
+    custom_lessons: Vec<Arc<Lesson>>,
+    progress: BTreeMap<String, Progress>,
+    /// The id of the lesson that was read last.
+    latest_lesson: Option<String>,
+}
+
+impl Library {
+    /// Creates a library of the built-in lessons. Both arguments are ordered newest first.
+    pub fn new(saved_runs: Vec<SavedRun>, progress: Vec<Progress>) -> Self {
+        Self {
+            saved_runs,
+            latest_lesson: progress.first().map(|progress| progress.lesson.clone()),
+            progress: progress
+                .into_iter()
+                .map(|progress| (progress.lesson.clone(), progress))
+                .collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the lessons that were loaded from files.
+    pub fn custom_lessons(&self) -> &[Arc<Lesson>] {
+        &self.custom_lessons
+    }
+
+    /// Returns every lesson, including the FAQ.
+    pub fn all_lessons(&self) -> impl Iterator<Item = &Arc<Lesson>> {
+        self.custom_lessons.iter().chain(built_in_lessons())
+    }
+
+    /// Returns the lessons that menus list, in course order.
+    pub fn listed_lessons(&self) -> impl Iterator<Item = &Arc<Lesson>> {
+        let mut built_in: Vec<_> = built_in_lessons()
+            .iter()
+            .filter(|lesson| lesson.track.is_some())
+            .collect();
+        built_in.sort_by_key(|lesson| lesson.track);
+        self.custom_lessons.iter().chain(built_in)
+    }
+
+    /// Returns the lesson with the id `id`.
+    pub fn find_lesson(&self, id: &str) -> Option<&Arc<Lesson>> {
+        self.all_lessons().find(|lesson| lesson.id.text == id)
+    }
+
+    /// Adds `lesson`, replacing a custom lesson with the same id, and returns it.
+    ///
+    /// If a built-in lesson has that id, the new one gets another, so that their progress is separate.
+    pub fn add_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
+        if built_in_lessons()
+            .iter()
+            .any(|built_in| built_in.id == lesson.id)
+        {
+            lesson.id.text += "-2";
+        }
+        let lesson = Arc::new(lesson);
+        self.custom_lessons.retain(|other| other.id != lesson.id);
+        self.custom_lessons.insert(0, Arc::clone(&lesson));
+        lesson
+    }
+
+    /// Returns the user's progress in `lesson`, if it was ever opened.
+    pub fn progress(&self, lesson: &Lesson) -> Option<&Progress> {
+        self.progress.get(&lesson.id.text)
+    }
+
+    /// Returns the page, from 1, at which `lesson` resumes.
+    ///
+    /// Returns `None` if it starts over: it was never opened, or was left at its end. A lecture always
+    /// resumes.
+    pub fn resume_page(&self, lesson: &Lesson) -> Option<usize> {
+        let progress = self.progress(lesson)?;
+        let index = lesson
+            .pages
+            .iter()
+            .position(|page| page.title.text == progress.page)?;
+        let is_over = progress.is_finished && index + 1 == lesson.pages.len();
+        (lesson.track == Some(Track::Lecture) || !is_over).then_some(index + 1)
+    }
+
+    /// Returns the lesson to suggest: the one read last if it can be resumed, or else the next one
+    /// that is not finished.
+    pub fn suggested_lesson(&self) -> Option<&Arc<Lesson>> {
+        let lessons = self
+            .listed_lessons()
+            .filter(|lesson| lesson.track != Some(Track::Lecture));
+        let mut lessons: Vec<&Arc<Lesson>> = lessons.collect();
+        let latest = lessons
+            .iter()
+            .position(|lesson| Some(&lesson.id.text) == self.latest_lesson.as_ref());
+        lessons.rotate_left(latest.unwrap_or(0));
+        lessons
+            .into_iter()
+            .find(|lesson| self.progress(lesson).is_none() || self.resume_page(lesson).is_some())
+    }
+
+    /// Returns the newest saved run that has any steps to resume.
+    pub fn latest_run(&self) -> Option<&SavedRun> {
+        self.saved_runs.iter().find(|run| run.step > 0)
+    }
+
+    /// Records `data`, and merges into it the progress that was already known.
+    pub(super) fn record(&mut self, data: &mut SaveData) {
+        match data {
+            SaveData::Run(file_stem, scenario) => {
+                self.saved_runs.retain(|run| run.file_stem != *file_stem);
+                self.saved_runs.insert(
+                    0,
+                    SavedRun::new(file_stem.clone(), scenario, scenario.to_ron()),
+                );
+            }
+            SaveData::LessonProgress(progress) => {
+                if let Some(known) = self.progress.remove(&progress.lesson) {
+                    progress.supersede(known);
+                }
+                self.latest_lesson = Some(progress.lesson.clone());
+                self.progress
+                    .insert(progress.lesson.clone(), progress.clone());
+            }
+            SaveData::ExamPractice(history) => self.exam_history = Some(history.clone()),
+        }
+    }
+}

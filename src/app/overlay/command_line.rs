@@ -1,0 +1,106 @@
+//! The command line, for any action of the action language.
+
+use crate::app::injection::Injection;
+use crate::app::key::Key;
+use crate::sim::World;
+use crate::syntax::parse_actions;
+
+use super::text_input::TextInput;
+use super::{Response, Selection};
+
+/// A line for typed actions, with history.
+pub struct CommandLine {
+    input: TextInput,
+    /// The text that Enter takes if nothing is typed.
+    suggestion: Option<String>,
+    world: World,
+    /// Earlier lines, oldest first.
+    history: Vec<String>,
+    /// The index in `history` of the line on display, or its length for a new line.
+    history_index: usize,
+}
+
+impl CommandLine {
+    pub(in crate::app) fn new(
+        world: &World,
+        history: &[String],
+        suggestion: Option<String>,
+    ) -> Self {
+        Self {
+            input: TextInput::default(),
+            suggestion,
+            world: world.clone(),
+            history: history.to_vec(),
+            history_index: history.len(),
+        }
+    }
+
+    /// Returns the line that is being typed.
+    pub const fn input(&self) -> &TextInput {
+        &self.input
+    }
+
+    /// Returns the text that Enter takes while the line is empty.
+    pub fn suggestion(&self) -> Option<&str> {
+        self.suggestion.as_deref()
+    }
+
+    pub(super) const fn explanation(&self) -> &'static str {
+        match self.suggestion {
+            Some(_) => {
+                "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press Enter to take the suggestion."
+            }
+            None => {
+                "Type actions, separated by semicolons: put k1 v1; crash A2; elect L1; deliver all. To keep the run: save run.ron"
+            }
+        }
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+        match key {
+            Key::Enter => return Some(self.submit()),
+            Key::Up => self.recall(self.history_index.saturating_sub(1)),
+            Key::Down => self.recall(self.history_index + 1),
+            _ => return self.input.handle_key(key).then_some(Response::Stay),
+        }
+        Some(Response::Stay)
+    }
+
+    pub(super) fn edit_input(&mut self, text: &str, replaces: bool) {
+        self.input.edit(text, replaces);
+    }
+
+    fn recall(&mut self, index: usize) {
+        self.history_index = index.min(self.history.len());
+        let line = self.history.get(index).map_or("", String::as_str);
+        self.input.edit(line, true);
+    }
+
+    fn submit(&self) -> Response {
+        let line = match (self.input.text().trim(), &self.suggestion) {
+            ("", Some(suggestion)) => suggestion,
+            ("", None) => return Response::Close,
+            (typed, _) => typed,
+        };
+        let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
+        let argument = argument.trim().to_owned();
+        match verb.to_lowercase().as_str() {
+            "save" | "name" if argument.is_empty() => {
+                Response::Reject("Expected a name, as in: save run.ron, or: name My run".to_owned())
+            }
+            "save" => Response::Select(Selection::SaveAs(argument)),
+            "name" => Response::Select(Selection::Rename(argument)),
+            "preempt" => match argument.to_uppercase().parse() {
+                Ok(machine) => {
+                    let operation = crate::app::NodeOperation::Preempt;
+                    Response::Select(Selection::Inject(Injection::OnNode(operation, machine)))
+                }
+                Err(_) => Response::Reject("Expected a leader, as in: preempt L0".to_owned()),
+            },
+            _ => match parse_actions(line, &self.world) {
+                Ok(actions) => Response::Select(Selection::Inject(Injection::Actions(actions))),
+                Err(error) => Response::Reject(error.to_string()),
+            },
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! The pages of the help.
+
+use strum::VariantArray;
+
+use crate::app::key::Key;
+
+use super::Response;
+
+/// A page of the help.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
+pub enum HelpPage {
+    /// The binding table.
+    Keys,
+    /// The marks and colors of the cluster view.
+    Legend,
+    /// The terms of the protocol.
+    Glossary,
+    /// The action language.
+    Actions,
+}
+
+impl HelpPage {
+    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+        let offset = match key {
+            Key::Tab | Key::Right | Key::SPACE => 1,
+            Key::BackTab | Key::Left => Self::VARIANTS.len() - 1,
+            _ => return None,
+        };
+        *self = Self::VARIANTS[(*self as usize + offset) % Self::VARIANTS.len()];
+        Some(Response::Stay)
+    }
+}

@@ -1,0 +1,201 @@
+//! Menus and prompts. At most one is open at a time, it takes all keys, and Esc closes it.
+
+mod command_line;
+mod fault_menu;
+mod help;
+mod options;
+mod picker;
+mod prompt;
+mod search;
+mod search_summary;
+mod text_input;
+
+use std::sync::Arc;
+
+use crate::checker::Goal;
+use crate::protocol::ProcessId;
+use crate::syntax::Lesson;
+use crate::timeline::NodeId;
+
+use super::injection::Injection;
+use super::key::Key;
+use super::keymap::{Intent, KeyHint};
+use super::library::SavedRun;
+
+pub use command_line::CommandLine;
+pub use fault_menu::FaultMenu;
+pub(super) use fault_menu::why_unavailable;
+pub use help::HelpPage;
+pub use options::OptionsMenu;
+pub(super) use options::{Options, Preferences};
+pub use picker::{Picker, PickerEntry};
+pub use prompt::TargetPrompt;
+pub use search::Search;
+pub(super) use search::{STEPS_PER_SLICE, suggested_goals};
+pub use text_input::TextInput;
+
+/// A menu or prompt on top of a screen.
+pub enum Overlay {
+    /// The help.
+    Help(HelpPage),
+    /// A page of Markdown.
+    Text {
+        /// The heading.
+        title: String,
+        /// The text, which fits on one screen.
+        markdown: String,
+    },
+    /// The list of faults.
+    FaultMenu(FaultMenu),
+    /// The request for the target of an operation.
+    Prompt(TargetPrompt),
+    /// A list to pick from.
+    Picker(Picker),
+    /// The line for typed actions.
+    CommandLine(CommandLine),
+    /// The options.
+    Options(Box<OptionsMenu>),
+    /// A "Can it happen that…?" search.
+    Search(Box<Search>),
+}
+
+/// The result of a key press in an overlay.
+pub(super) enum Response {
+    /// The overlay stays open.
+    Stay,
+    /// The overlay stays open, and the user is told why.
+    Reject(String),
+    /// The overlay closes without a result.
+    Close,
+    /// The overlay closes because the clicker's back button was pressed.
+    Retreat,
+    /// The overlay closes with a result.
+    Select(Selection),
+}
+
+/// The result of an overlay.
+#[derive(Clone)]
+pub(super) enum Selection {
+    /// Act as if the key with this meaning had been pressed.
+    Intent(Intent),
+    /// Change the run.
+    Inject(Injection),
+    /// Show a node in the State tab.
+    Inspect(ProcessId),
+    /// Go to a step of the current branch.
+    Step(u32),
+    /// Go to a state on any branch.
+    Node(NodeId),
+    /// Go to a frame of the lesson, counted from 0.
+    Frame(usize),
+    /// Open a lesson where it was left.
+    Lesson(Arc<Lesson>),
+    /// Open a lesson at its first page.
+    FirstPage(Arc<Lesson>),
+    /// Open exam practice.
+    Exam,
+    /// List the pseudocode.
+    Pseudocode,
+    /// Open one page of a lesson, counted from 1, as the answer to a question.
+    Answer(Arc<Lesson>, usize),
+    /// Resume a saved run.
+    SavedRun(SavedRun),
+    /// Search for a run that reaches the goal, which the text describes.
+    Search(String, Goal),
+    /// Apply new options.
+    Options(Box<Options>),
+    /// Write the run to this file.
+    SaveAs(String),
+    /// Give the run this title.
+    Rename(String),
+    /// Show this sentence.
+    Notice(String),
+}
+
+impl Overlay {
+    /// Returns the line that the user is typing, if there is one.
+    pub fn input(&self) -> Option<&TextInput> {
+        match self {
+            Self::Picker(picker) => picker.input(),
+            Self::CommandLine(line) => Some(line.input()),
+            _ => None,
+        }
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Response {
+        let response = match self {
+            _ if key == Key::Esc => Some(Response::Close),
+            Self::Help(page) => page.handle_key(key),
+            Self::FaultMenu(menu) => menu.handle_key(key),
+            Self::Prompt(prompt) => prompt.handle_key(key),
+            Self::Picker(picker) => picker.handle_key(key),
+            Self::CommandLine(line) => line.handle_key(key),
+            Self::Options(menu) => menu.handle_key(key),
+            Self::Text { .. } | Self::Search(_) => {
+                matches!(key, Key::SPACE | Key::Enter).then_some(Response::Close)
+            }
+        };
+        // A presenter with only a clicker must be able to get out of anything.
+        response.unwrap_or_else(|| match key {
+            Key::PageDown => Response::Close,
+            Key::PageUp => Response::Retreat,
+            _ => Response::Reject("Press Esc to close this first.".to_owned()),
+        })
+    }
+
+    pub(super) fn click_row(&mut self, row: usize) -> Response {
+        match self {
+            Self::Picker(picker) => picker.pick(row),
+            Self::Options(menu) => menu.click_row(row),
+            _ => Response::Stay,
+        }
+    }
+
+    /// Inserts `text` into the line that is being typed, or replaces that line.
+    pub(super) fn edit_input(&mut self, text: &str, replaces: bool) {
+        match self {
+            Self::Picker(picker) => picker.edit_input(text, replaces),
+            Self::CommandLine(line) => line.edit_input(text, replaces),
+            _ => {}
+        }
+    }
+
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        let select = KeyHint::new(Intent::Up);
+        let confirm = |label| KeyHint::labeled(Intent::Confirm, label);
+        let (mut hints, close) = match self {
+            Self::Help(_) => (
+                vec![KeyHint::labeled(Intent::NextPanel, "next page")],
+                "close",
+            ),
+            Self::Text { .. } | Self::Search(_) => (Vec::new(), "close"),
+            Self::FaultMenu(_) | Self::Picker(_) => (vec![select, confirm("open")], "close"),
+            Self::Prompt(prompt) => (prompt.key_hints(), "cancel"),
+            Self::CommandLine(_) => (
+                vec![confirm("run"), KeyHint::labeled(Intent::Up, "history")],
+                "cancel",
+            ),
+            Self::Options(_) => {
+                let change = KeyHint {
+                    keys: "←→".to_owned(),
+                    ..KeyHint::labeled(Intent::Forward, "change")
+                };
+                (vec![select, change, confirm("apply")], "cancel")
+            }
+        };
+        hints.push(KeyHint::labeled(Intent::Cancel, close));
+        hints
+    }
+
+    /// Returns the sentences that take the place of the narration while the overlay is open.
+    pub(super) fn explanation(&self) -> Vec<String> {
+        match self {
+            Self::Help(_) | Self::Text { .. } | Self::Picker(_) => Vec::new(),
+            Self::FaultMenu(menu) => menu.explanation(),
+            Self::Prompt(prompt) => prompt.explanation(),
+            Self::CommandLine(line) => vec![line.explanation().to_owned()],
+            Self::Options(menu) => menu.explanation(),
+            Self::Search(search) => search.explanation(),
+        }
+    }
+}

@@ -1,0 +1,429 @@
+//! The options menu: cluster size, timing, display and protocol variants.
+
+use std::time::Duration;
+
+use crate::app::key::Key;
+use crate::app::keymap::{Intent, move_selection};
+use crate::narration::Wording;
+use crate::protocol::{Cluster, OptionChange, ProtocolConfig, SetChange, StableField};
+use crate::sim::format::pluralize;
+use crate::sim::{Machine, TimingSettings};
+use crate::syntax::ConfigOption;
+
+use super::{Response, Selection};
+
+/// The menu offers clusters that fit on the smallest screen. Flags allow larger ones.
+const MAX_ACCEPTORS: u8 = 9;
+const MAX_PER_OTHER_ROLE: u8 = 5;
+
+/// Display settings that apply to every screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(in crate::app) struct Preferences {
+    /// The wording that the user switched to. `None` leaves it to the lesson.
+    pub wording: Option<Wording>,
+    /// Whether the Next line reveals the outcome of the step.
+    pub shows_outcome: bool,
+    /// Whether messages that can no longer have an effect are drawn.
+    pub shows_stale_messages: bool,
+}
+
+/// Everything that the options menu can change.
+#[derive(Clone, PartialEq, Debug)]
+pub(in crate::app) struct Options {
+    /// The size of the cluster.
+    pub cluster: Cluster,
+    /// The protocol variants.
+    pub config: ProtocolConfig,
+    /// Whether the virtual clock picks the steps.
+    pub is_timed: bool,
+    /// The settings of timed mode, which are remembered while it is off.
+    pub timing: TimingSettings,
+    /// Whether a client submits a command that replaces an acceptor with a standby.
+    pub requests_reconfiguration: bool,
+    /// The display settings.
+    pub preferences: Preferences,
+}
+
+/// A line of the options menu.
+pub struct OptionRow {
+    /// The heading above it.
+    pub group: &'static str,
+    /// The name of the option.
+    pub label: String,
+    /// Its value.
+    pub value: String,
+}
+
+/// The options menu, with changes that have not been applied yet.
+pub struct OptionsMenu {
+    /// The index of the selected row.
+    pub selected: usize,
+    settings: Vec<Setting>,
+    original_cluster: Cluster,
+    draft: Options,
+}
+
+#[derive(Clone, Copy)]
+enum Setting {
+    Acceptors,
+    Leaders,
+    Replicas,
+    Clients,
+    Standby,
+    Colocated,
+    Reconfigure,
+    Timed,
+    Delay,
+    Jitter,
+    Loss,
+    SlowNode,
+    BackOff,
+    Timeout,
+    PingInterval,
+    Seed,
+    Outcome,
+    StaleMessages,
+    Window,
+    Variant(&'static ConfigOption),
+    Stable(StableField),
+}
+
+impl OptionsMenu {
+    pub(in crate::app) fn new(options: Options) -> Self {
+        use Setting as S;
+        #[rustfmt::skip]
+        let mut settings = vec![
+            S::Acceptors, S::Leaders, S::Replicas, S::Clients, S::Colocated, S::Standby, S::Reconfigure,
+            S::Timed, S::Delay, S::Jitter, S::Loss, S::SlowNode, S::BackOff, S::Timeout, S::PingInterval, S::Seed,
+            S::Outcome, S::StaleMessages, S::Window,
+        ];
+        settings.extend(
+            ConfigOption::ALL
+                .iter()
+                .filter(|option| is_variant(option))
+                .map(S::Variant),
+        );
+        settings.extend(StableField::ALL.map(S::Stable));
+        Self {
+            selected: 0,
+            settings,
+            original_cluster: options.cluster,
+            draft: options,
+        }
+    }
+
+    /// Returns the lines of the menu.
+    pub fn rows(&self) -> Vec<OptionRow> {
+        let row = |setting: &Setting| OptionRow {
+            group: setting.group(),
+            label: setting.label(),
+            value: setting.value(&self.draft),
+        };
+        self.settings.iter().map(row).collect()
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+        let setting = self.settings[self.selected];
+        match Intent::of(key)? {
+            intent @ (Intent::Up | Intent::Down) => {
+                self.selected = move_selection(Some(self.selected), self.settings.len(), intent)?;
+            }
+            Intent::Forward | Intent::Step | Intent::Faster => setting.adjust(&mut self.draft, 1),
+            Intent::Back | Intent::Slower => setting.adjust(&mut self.draft, -1),
+            Intent::Confirm => {
+                return Some(Response::Select(Selection::Options(Box::new(
+                    self.draft.clone(),
+                ))));
+            }
+            _ => return None,
+        }
+        Some(Response::Stay)
+    }
+
+    pub(super) fn click_row(&mut self, row: usize) -> Response {
+        self.selected = row.min(self.settings.len() - 1);
+        Response::Stay
+    }
+
+    pub(super) fn explanation(&self) -> Vec<String> {
+        let mut sentences = vec![self.settings[self.selected].explain(&self.draft)];
+        if self.draft.cluster != self.original_cluster {
+            sentences
+                .push("Enter starts a new run. The current one stays in the jump list.".to_owned());
+        }
+        sentences
+    }
+}
+
+impl Options {
+    /// Returns the changes that turn `config` into [`Self::config`].
+    pub(in crate::app) fn changes_from(&self, config: &ProtocolConfig) -> Vec<OptionChange> {
+        let listed = ConfigOption::ALL
+            .iter()
+            .flat_map(ConfigOption::possible_changes);
+        let changes = listed.chain([OptionChange::Window(self.config.window)]);
+        changes
+            .filter(|change| is_in_effect(*change, &self.config) && !is_in_effect(*change, config))
+            .collect()
+    }
+}
+
+impl Setting {
+    const fn group(self) -> &'static str {
+        match self {
+            Self::Acceptors | Self::Leaders | Self::Replicas | Self::Clients | Self::Colocated => {
+                "Cluster"
+            }
+            Self::Standby | Self::Reconfigure => "Reconfiguration",
+            Self::Outcome | Self::StaleMessages => "Display",
+            Self::Window | Self::Variant(_) => "Protocol",
+            Self::Stable(_) => "Stable storage",
+            _ => "Timed mode",
+        }
+    }
+
+    fn label(self) -> String {
+        let label = match self {
+            Self::Acceptors => "Acceptors",
+            Self::Leaders => "Leaders",
+            Self::Replicas => "Replicas",
+            Self::Clients => "Clients",
+            Self::Colocated => "Co-located roles",
+            Self::Standby => "Standby acceptors",
+            Self::Reconfigure => "Replace an acceptor",
+            Self::Timed => "Timed mode",
+            Self::Delay => "Delay",
+            Self::Jitter => "Jitter",
+            Self::Loss => "Loss",
+            Self::SlowNode => "Slow node",
+            Self::BackOff => "Back-off",
+            Self::Timeout => "Base timeout",
+            Self::PingInterval => "Ping every",
+            Self::Seed => "Seed",
+            Self::Outcome => "Outcome of next step",
+            Self::StaleMessages => "Stale messages",
+            Self::Window => "window",
+            Self::Variant(option) => option.name,
+            Self::Stable(field) => field.name(),
+        };
+        label.to_owned()
+    }
+
+    fn value(self, options: &Options) -> String {
+        let Options {
+            cluster,
+            config,
+            timing,
+            preferences,
+            ..
+        } = options;
+        let either = |condition, yes: &str, no: &str| if condition { yes } else { no }.to_owned();
+        let millis = |duration: Duration| format!("{} ms", duration.as_millis());
+        match self {
+            Self::Acceptors => cluster.acceptors.to_string(),
+            Self::Leaders => cluster.leaders.to_string(),
+            Self::Replicas => cluster.replicas.to_string(),
+            Self::Clients => cluster.clients.to_string(),
+            Self::Standby => cluster.standby.to_string(),
+            Self::Reconfigure => either(options.requests_reconfiguration, "yes", "no"),
+            Self::Colocated => either(cluster.is_colocated, "on", "off"),
+            Self::Timed => either(options.is_timed, "on", "off"),
+            Self::Delay => millis(timing.delay),
+            Self::Jitter => format!("± {}", millis(timing.jitter)),
+            Self::Loss => format!("{}%", timing.loss_percent),
+            Self::SlowNode => timing
+                .slow
+                .first()
+                .map_or("none".to_owned(), ToString::to_string),
+            Self::BackOff => timing.back_off.to_string(),
+            Self::Timeout => millis(timing.timeout),
+            Self::PingInterval => millis(timing.ping_interval),
+            Self::Seed => timing.seed.to_string(),
+            Self::Outcome => either(preferences.shows_outcome, "shown", "hidden"),
+            Self::StaleMessages => either(preferences.shows_stale_messages, "shown", "hidden"),
+            Self::Window => config.window.to_string(),
+            Self::Variant(option) => {
+                let mut changes = option.possible_changes().into_iter();
+                changes
+                    .find(|change| is_in_effect(*change, config))
+                    .map(OptionChange::value_text)
+                    .unwrap_or_default()
+            }
+            Self::Stable(field) => either(config.stable.contains(&field), "on disk", "lost"),
+        }
+    }
+
+    /// Moves the value one notch up (`direction` 1) or down (-1).
+    fn adjust(self, options: &mut Options, direction: i8) {
+        let Options {
+            cluster,
+            config,
+            timing,
+            preferences,
+            is_timed,
+            requests_reconfiguration,
+        } = options;
+        let count = |value: u8, min, max: u8| {
+            value
+                .saturating_add_signed(direction)
+                .clamp(min, max.max(value))
+        };
+        let millis = |value, notches| next_notch(value, notches, direction);
+        match self {
+            Self::Acceptors | Self::Leaders | Self::Replicas if cluster.is_colocated => {
+                *cluster = Cluster::colocated(
+                    count(cluster.acceptors, 1, MAX_PER_OTHER_ROLE),
+                    cluster.clients,
+                );
+            }
+            Self::Acceptors => cluster.acceptors = count(cluster.acceptors, 1, MAX_ACCEPTORS),
+            Self::Leaders => cluster.leaders = count(cluster.leaders, 1, MAX_PER_OTHER_ROLE),
+            Self::Replicas => cluster.replicas = count(cluster.replicas, 1, MAX_PER_OTHER_ROLE),
+            Self::Clients => cluster.clients = count(cluster.clients, 1, MAX_PER_OTHER_ROLE),
+            Self::Standby | Self::Reconfigure if cluster.is_colocated => {}
+            Self::Standby => cluster.standby = count(cluster.standby, 0, 3),
+            Self::Reconfigure => {
+                *requests_reconfiguration ^= true;
+                cluster.standby = cluster.standby.max(u8::from(*requests_reconfiguration));
+            }
+            Self::Colocated if cluster.is_colocated => cluster.is_colocated = false,
+            Self::Colocated => *cluster = Cluster::colocated(cluster.acceptors, cluster.clients),
+            Self::Timed => *is_timed ^= true,
+            Self::Delay => timing.delay = millis(timing.delay, &[10, 20, 50, 100, 200, 500, 1000]),
+            Self::Jitter => timing.jitter = millis(timing.jitter, &[0, 5, 10, 20, 50, 100, 200]),
+            Self::Loss => {
+                timing.loss_percent = timing
+                    .loss_percent
+                    .saturating_add_signed(5 * direction)
+                    .min(50)
+            }
+            Self::SlowNode => {
+                let machines: Vec<_> = [None]
+                    .into_iter()
+                    .chain(Machine::all(*cluster).map(Some))
+                    .collect();
+                let current = timing.slow.first().copied();
+                timing.slow = cycle(&machines, |machine| *machine == current, direction)
+                    .into_iter()
+                    .collect();
+            }
+            Self::BackOff if direction > 0 => timing.back_off = timing.back_off.next(),
+            Self::BackOff => timing.back_off = timing.back_off.next().next(),
+            Self::Timeout => {
+                timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000])
+            }
+            Self::PingInterval => {
+                timing.ping_interval =
+                    millis(timing.ping_interval, &[50, 100, 200, 500, 1000, 2000])
+            }
+            Self::Seed => timing.seed = timing.seed.saturating_add_signed(direction.into()),
+            Self::Outcome => preferences.shows_outcome ^= true,
+            Self::StaleMessages => preferences.shows_stale_messages ^= true,
+            Self::Window => {
+                config.window = config.window.saturating_add_signed(direction.into()).max(1)
+            }
+            Self::Variant(option) => {
+                let change = cycle(
+                    &option.possible_changes(),
+                    |change| is_in_effect(*change, config),
+                    direction,
+                );
+                config.apply(change);
+            }
+            Self::Stable(field) if config.stable.contains(&field) => {
+                config.apply(OptionChange::Stable(SetChange::Remove(field)))
+            }
+            Self::Stable(field) => config.apply(OptionChange::Stable(SetChange::Add(field))),
+        }
+        timing.jitter = timing.jitter.min(timing.delay);
+        timing.slow.retain(|machine| machine.exists_in(*cluster));
+    }
+
+    fn explain(self, options: &Options) -> String {
+        let sentence = match self {
+            Self::Acceptors => {
+                let acceptors = usize::from(options.cluster.acceptors);
+                let crashes = pluralize((acceptors - 1) / 2, "acceptor crash", "acceptor crashes");
+                return format!(
+                    "A quorum is {} of {acceptors}, so the cluster tolerates {crashes}.",
+                    acceptors / 2 + 1
+                );
+            }
+            Self::Stable(field) => {
+                return format!("In correct Paxos, {}.", field.durability_rule());
+            }
+            Self::Leaders => "One leader is enough for progress. Tolerating f crashes takes f + 1.",
+            Self::Replicas => "Each replica keeps a copy of the log and of the key-value state.",
+            Self::Clients => {
+                "Clients take turns submitting commands. In timed mode they run concurrently."
+            }
+            Self::Standby | Self::Reconfigure if options.cluster.is_colocated => {
+                "Reconfiguration is not available with co-located roles."
+            }
+            Self::Standby => "Spare acceptors that a reconfiguration can bring in.",
+            Self::Reconfigure => {
+                "Submits a command that swaps in a standby. Decided in slot s, it takes effect at slot s + window."
+            }
+            Self::Colocated => {
+                "Each server runs a replica, a leader and an acceptor, which crash together."
+            }
+            Self::Timed => {
+                "A virtual clock picks the steps: messages take time, and leaders time out."
+            }
+            Self::Delay => "The average time that a message takes.",
+            Self::Jitter => "Each message's delay varies at random by up to this much.",
+            Self::Loss => "The share of messages that the network drops.",
+            Self::SlowNode => "Messages to and from this node take ten times as long.",
+            Self::BackOff => {
+                "A preempted leader retries at once, after a fixed timeout, or after one that doubles with each preemption (AIMD)."
+            }
+            Self::Timeout => {
+                "A leader runs for office after this much silence. Too short, and it preempts a healthy leader. Too long, and a crash stalls every client."
+            }
+            Self::PingInterval => "The time between a passive leader's pings to its rival.",
+            Self::Seed => "The same seed gives the same delays and losses.",
+            Self::Outcome => "Hide the outcome to let a class predict it.",
+            Self::StaleMessages => {
+                "A stale message is one whose delivery can no longer change anything."
+            }
+            Self::Window => {
+                "A replica proposes at most this many slots beyond those it has performed."
+            }
+            Self::Variant(option) => option.help,
+        };
+        sentence.to_owned()
+    }
+}
+
+/// Returns `true` if `option` picks one of a few values and may change during a run.
+fn is_variant(option: &ConfigOption) -> bool {
+    let first = option.possible_changes().first().copied();
+    !option.is_fixed_at_start()
+        && !matches!(
+            first,
+            None | Some(OptionChange::Stable(_) | OptionChange::Bugs(_))
+        )
+}
+
+fn is_in_effect(change: OptionChange, config: &ProtocolConfig) -> bool {
+    let mut changed = config.clone();
+    changed.apply(change);
+    changed == *config
+}
+
+/// Returns the neighbor of the current item of `items`, wrapping around.
+fn cycle<T: Copy>(items: &[T], is_current: impl Fn(&T) -> bool, direction: i8) -> T {
+    let index = items.iter().position(is_current).unwrap_or(0) + items.len();
+    items[index.saturating_add_signed(direction.into()) % items.len()]
+}
+
+/// Returns the nearest of `notches`, in milliseconds, above or below `value`.
+fn next_notch(value: Duration, notches: &[u64], direction: i8) -> Duration {
+    let mut notches = notches.iter().map(|millis| Duration::from_millis(*millis));
+    let next = if direction > 0 {
+        notches.find(|notch| *notch > value)
+    } else {
+        notches.rfind(|notch| *notch < value)
+    };
+    next.unwrap_or(value)
+}

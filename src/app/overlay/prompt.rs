@@ -1,0 +1,353 @@
+//! The second half of "action first, then target": picking a node, a message or a side.
+
+use std::collections::BTreeSet;
+
+use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_client};
+use crate::app::key::Key;
+use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::view_model::RunViewModel;
+use crate::narration::{ViewOptions, describe_action, forecast_action, join_with_and};
+use crate::protocol::ProcessId;
+use crate::sim::{Action, Envelope, Machine, State};
+
+use super::{Response, Selection};
+
+/// An operation that is waiting for its target.
+pub struct TargetPrompt {
+    request: Request,
+    /// The index of the suggested target.
+    selected: usize,
+    /// The part of a node's name that has been typed.
+    typed: String,
+    state: State,
+    view: ViewOptions,
+}
+
+enum Request {
+    Node(NodeOperation, Vec<Machine>),
+    /// The targets are the messages with their digits.
+    Message(MessageOperation, Vec<(Envelope, Option<u8>)>),
+    Side {
+        candidates: Vec<Machine>,
+        members: BTreeSet<Machine>,
+    },
+}
+
+impl TargetPrompt {
+    /// Returns the prompt for `intent`, or `None` if it takes no target or has no legal one.
+    pub(in crate::app) fn new(intent: Intent, model: &RunViewModel<'_>) -> Option<Self> {
+        let visible_first = |mut machines: Vec<Machine>| {
+            machines.sort_by_key(|machine| !model.view.shows_machine(*machine));
+            machines
+        };
+        let mut selected = 0;
+        let request = match intent {
+            Intent::OnNode(operation) => {
+                Request::Node(operation, visible_first(operation.targets(model.world())))
+            }
+            Intent::OnMessage(operation) => {
+                let in_flight: Vec<_> = model
+                    .messages
+                    .iter()
+                    .filter(|message| message.is_in_flight())
+                    .collect();
+                selected = in_flight
+                    .iter()
+                    .position(|message| model.is_selected(message))
+                    .unwrap_or(0);
+                let targets = in_flight
+                    .iter()
+                    .map(|message| (message.envelope.clone(), message.digit));
+                Request::Message(operation, targets.collect())
+            }
+            Intent::Partition => {
+                let mut candidates = NodeOperation::Crash.targets(model.world());
+                candidates.extend(NodeOperation::Restart.targets(model.world()));
+                Request::Side {
+                    candidates: visible_first(candidates),
+                    members: BTreeSet::new(),
+                }
+            }
+            _ => return None,
+        };
+        let prompt = Self {
+            request,
+            selected,
+            typed: String::new(),
+            state: model.state().clone(),
+            view: model.view.clone(),
+        };
+        (prompt.target_count() > 0).then_some(prompt)
+    }
+
+    /// Marks the legal targets and the suggested one in `model`.
+    pub(in crate::app) fn mark_targets(&self, model: &mut RunViewModel<'_>) {
+        match &self.request {
+            Request::Node(_, targets) => {
+                model.targets.clone_from(targets);
+                model.selected_targets = vec![targets[self.selected]];
+            }
+            Request::Message(_, targets) => {
+                model.next_action = Some(Action::Deliver(targets[self.selected].0.clone()));
+                model.shows_digits = true;
+            }
+            Request::Side { candidates, .. } => {
+                model.targets.clone_from(candidates);
+                model.selected_targets = self.side().into_iter().collect();
+            }
+        }
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+        let response = match key {
+            Key::Up | Key::Down => {
+                self.selected =
+                    move_selection(Some(self.selected), self.target_count(), Intent::of(key)?)?;
+                Response::Stay
+            }
+            Key::Enter | Key::SPACE if self.typed.len() > 1 => self.take_typed_node(),
+            Key::SPACE | Key::Char(',') if matches!(self.request, Request::Side { .. }) => {
+                Response::Stay
+            }
+            Key::Enter => self.respond(self.suggestion()),
+            Key::SPACE => Response::Stay,
+            Key::Backspace => {
+                self.typed.pop();
+                Response::Stay
+            }
+            Key::Char('q') => return None,
+            Key::Char(symbol) => self.type_symbol(symbol),
+            _ => return None,
+        };
+        Some(response)
+    }
+
+    /// Takes `process`, or the server that hosts it, as the target.
+    pub(in crate::app) fn pick_process(&mut self, process: ProcessId) -> Response {
+        self.pick_node(process.into())
+    }
+
+    pub(in crate::app) fn pick_message(&self, envelope: &Envelope) -> Response {
+        match self.request {
+            Request::Message(operation, _) => {
+                self.respond(Injection::OnMessage(operation, envelope.clone()))
+            }
+            _ => Response::Stay,
+        }
+    }
+
+    fn target_count(&self) -> usize {
+        match &self.request {
+            Request::Node(_, machines)
+            | Request::Side {
+                candidates: machines,
+                ..
+            } => machines.len(),
+            Request::Message(_, messages) => messages.len(),
+        }
+    }
+
+    fn type_symbol(&mut self, symbol: char) -> Response {
+        if let Request::Message(_, targets) = &self.request {
+            let digit = symbol.to_digit(10).map(|digit| digit as u8);
+            return match targets
+                .iter()
+                .find(|(_, target)| digit.is_some() && *target == digit)
+            {
+                Some((envelope, _)) => self.pick_message(envelope),
+                None => Response::Reject(format!("No message has the digit {symbol}.")),
+            };
+        }
+        if "ACLRS".contains(symbol.to_ascii_uppercase()) {
+            self.typed = symbol.to_ascii_uppercase().to_string();
+            return Response::Stay;
+        }
+        if self.typed.is_empty() {
+            self.typed.extend(self.implied_role());
+        }
+        if self.typed.is_empty() || !symbol.is_ascii_digit() {
+            self.typed.clear();
+            return Response::Reject("Type the node's full name, such as A2 or L0.".to_owned());
+        }
+        self.typed.push(symbol);
+        // In a large cluster, A1 may be the beginning of A10.
+        let longer = format!("{}0", self.typed).parse::<Machine>();
+        if symbol != '0' && longer.is_ok_and(|longer| longer.exists_in(self.state.world.cluster()))
+        {
+            return Response::Stay;
+        }
+        self.take_typed_node()
+    }
+
+    /// Returns the letter of the only role to which the operation applies.
+    const fn implied_role(&self) -> Option<char> {
+        match self.request {
+            Request::Node(NodeOperation::Preempt | NodeOperation::Elect, _) => Some('L'),
+            Request::Node(NodeOperation::WipeDisk, _) => Some('A'),
+            _ => None,
+        }
+    }
+
+    fn take_typed_node(&mut self) -> Response {
+        let name = std::mem::take(&mut self.typed);
+        match name.parse::<Machine>() {
+            Ok(machine) if machine.exists_in(self.state.world.cluster()) => self.pick_node(machine),
+            _ => Response::Reject(format!("This cluster has no {name}.")),
+        }
+    }
+
+    fn pick_node(&mut self, named: Machine) -> Response {
+        let host = match named {
+            Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
+            Machine::Server(_) => named,
+        };
+        match &mut self.request {
+            Request::Node(
+                operation @ (NodeOperation::Crash
+                | NodeOperation::Restart
+                | NodeOperation::WipeDisk),
+                _,
+            ) => {
+                let injection = Injection::OnNode(*operation, host);
+                self.respond(injection)
+            }
+            Request::Node(operation, _) => {
+                let injection = Injection::OnNode(*operation, named);
+                self.respond(injection)
+            }
+            Request::Side { members, .. } => {
+                if !members.remove(&host) {
+                    members.insert(host);
+                }
+                Response::Stay
+            }
+            Request::Message(..) => Response::Stay,
+        }
+    }
+
+    /// Returns the typed side of the partition, or else the suggested node.
+    fn side(&self) -> BTreeSet<Machine> {
+        match &self.request {
+            Request::Side {
+                candidates,
+                members,
+            } if members.is_empty() => [candidates[self.selected]].into(),
+            Request::Side { members, .. } => members.clone(),
+            _ => BTreeSet::new(),
+        }
+    }
+
+    fn suggestion(&self) -> Injection {
+        match &self.request {
+            Request::Node(operation, targets) => {
+                Injection::OnNode(*operation, targets[self.selected])
+            }
+            Request::Message(operation, targets) => {
+                Injection::OnMessage(*operation, targets[self.selected].0.clone())
+            }
+            Request::Side { .. } => Injection::Isolate(self.side()),
+        }
+    }
+
+    fn respond(&self, injection: Injection) -> Response {
+        if let Injection::OnNode(NodeOperation::Inspect, machine) = injection {
+            let process = machine
+                .processes()
+                .find(|process| self.state.world.cluster().contains(*process));
+            return process.map_or(Response::Close, |process| {
+                Response::Select(Selection::Inspect(process))
+            });
+        }
+        Response::Select(Selection::Inject(injection))
+    }
+
+    const fn intent(&self) -> Intent {
+        match self.request {
+            Request::Node(operation, _) => Intent::OnNode(operation),
+            Request::Message(operation, _) => Intent::OnMessage(operation),
+            Request::Side { .. } => Intent::Partition,
+        }
+    }
+
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        let verb = self.intent().binding().label;
+        let label = match self.suggestion() {
+            Injection::OnNode(_, machine) => format!("{verb} {machine}"),
+            Injection::Isolate(side) => format!("isolate {}", join_with_and(side)),
+            _ => format!("{verb}: the selected message"),
+        };
+        vec![
+            KeyHint::labeled(Intent::Confirm, label),
+            KeyHint::new(Intent::Up),
+        ]
+    }
+
+    pub(super) fn explanation(&self) -> Vec<String> {
+        let question = match self.request {
+            Request::Node(NodeOperation::Crash, _) => {
+                "Crash which node? Type its name, such as A2."
+            }
+            Request::Node(NodeOperation::Restart, _) => "Restart which node? Type its name.",
+            Request::Node(NodeOperation::WipeDisk, _) => {
+                "Wipe which acceptor's disk? Type its name."
+            }
+            Request::Node(NodeOperation::Resend, _) => "Which node resends? Type its name.",
+            Request::Node(NodeOperation::Preempt, _) => "Preempt which leader? Type its name.",
+            Request::Node(NodeOperation::Elect, _) => {
+                "Which leader starts an election? Type its name."
+            }
+            Request::Node(NodeOperation::Inspect, _) => {
+                "Inspect which node? Type its name, such as A2."
+            }
+            Request::Message(MessageOperation::Drop, _) => "Drop which message? Type its digit.",
+            Request::Message(MessageOperation::Duplicate, _) => {
+                "Duplicate which message? Type its digit."
+            }
+            Request::Message(MessageOperation::CutLink, _) => {
+                "Cut or restore which message's link? Type its digit."
+            }
+            Request::Side { .. } => "Type the nodes on one side, such as L0 A0, then press Enter.",
+        };
+        vec![format!("{question} {}", self.typed), self.preview()]
+    }
+
+    /// Describes what Enter would do.
+    fn preview(&self) -> String {
+        let suggestion = self.suggestion();
+        let description = match &suggestion {
+            Injection::OnNode(NodeOperation::Preempt, leader) => {
+                format!("a rival of {leader} runs for office with a higher ballot.")
+            }
+            Injection::OnNode(NodeOperation::WipeDisk, acceptor) => {
+                format!("{acceptor} restarts with an empty disk.")
+            }
+            Injection::OnNode(NodeOperation::Inspect, node) => {
+                format!("the State panel shows {node}.")
+            }
+            Injection::Isolate(side) => {
+                let has_client = side.iter().any(|machine| is_client(*machine));
+                let clients = if has_client {
+                    ""
+                } else {
+                    " Clients reach both sides."
+                };
+                format!("cut {} off from the rest.{clients}", join_with_and(side))
+            }
+            _ => match suggestion
+                .plan(&self.state.world)
+                .map(|plan| plan.immediate)
+            {
+                Ok(actions) => actions.iter().map(|action| self.describe(action)).collect(),
+                Err(error) => error.to_string(),
+            },
+        };
+        format!("Enter: {description}")
+    }
+
+    fn describe(&self, action: &Action) -> String {
+        match action {
+            Action::Crash(_) => forecast_action(&self.view, &self.state, action),
+            _ => describe_action(&self.view, &self.state.world, action),
+        }
+    }
+}

@@ -1,0 +1,380 @@
+//! "Can it happen that…?": goals that fit the current state, and the search that answers them.
+
+use std::collections::BTreeSet;
+
+use crate::checker::{
+    BreadthFirstSearch, Budget, Goal, Query, RandomWalk, SearchLimits, SearchOutcome,
+};
+use crate::narration::{ViewOptions, join_with_and};
+use crate::protocol::{CommandId, LeaderId, MessageKind, ProcessId, Slot};
+use crate::sim::format::pluralize;
+use crate::sim::{
+    Action, ActionKind, ClientRequest, Pattern, Predicate, State, World, next_request,
+};
+use crate::timeline::RunTree;
+
+use super::search_summary::describe_unsuccessful_search;
+
+/// The units of work per slice of a search, which take a few milliseconds.
+pub(in crate::app) const STEPS_PER_SLICE: usize = 4_000;
+/// The number of states that a class can wait for.
+const MAX_STATES: usize = 40_000;
+/// Random walks start once the breadth-first search has visited this many states.
+const STATES_BEFORE_RANDOM_WALKS: usize = 10_000;
+const MAX_RANDOM_WALKS: usize = 2_400;
+const RANDOM_WALKS_PER_SLICE: usize = 40;
+/// Goals are suggested for this many of the newest commands.
+const MAX_SUGGESTED_COMMANDS: usize = 3;
+
+/// Messages that no election needs.
+const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
+    MessageKind::Request,
+    MessageKind::Response,
+    MessageKind::Propose,
+    MessageKind::Decision,
+    MessageKind::Learn,
+    MessageKind::Ping,
+    MessageKind::Pong,
+    MessageKind::P2a,
+    MessageKind::P2b,
+];
+
+/// A search from the current state for a run that reaches a goal.
+pub struct Search {
+    /// The goal as a clause, such as "L1 becomes active".
+    goal_text: String,
+    /// The final answer, unless it is a run.
+    answer: Option<String>,
+    run: RunTree,
+    view: ViewOptions,
+    breadth_first: BreadthFirstSearch,
+    /// The unrestricted search, which follows a search of elections alone.
+    fallback: Option<BreadthFirstSearch>,
+    random_walk: RandomWalk,
+    random_walks_left: usize,
+    /// The reason why the protocol rules the goal out, if it does.
+    unreachable_reason: Option<String>,
+    /// The beginning of a negative answer: "No", or "Not while A1 is down".
+    negative_verdict: String,
+}
+
+/// A run that reaches the goal. Its steps are recorded ahead of its current state.
+pub(in crate::app) struct Witness {
+    pub(in crate::app) title: String,
+    pub(in crate::app) run: RunTree,
+    pub(in crate::app) view: ViewOptions,
+    pub(in crate::app) conclusion: String,
+}
+
+impl Search {
+    pub(in crate::app) fn new(
+        goal_text: String,
+        goal: Goal,
+        run: RunTree,
+        view: ViewOptions,
+    ) -> Self {
+        let start = run
+            .state()
+            .clone()
+            .with_workload(search_workload(run.world()));
+        let unreachable_reason = why_unreachable(&goal, &run, &view);
+        let limits = SearchLimits {
+            max_states: Some(MAX_STATES),
+            ..SearchLimits::default()
+        };
+        let mut query = Query {
+            limits,
+            ..Query::new(&start, goal)
+        };
+        if unreachable_reason.is_some() {
+            // The search only illustrates the reason, so it should end quickly.
+            query.budget = Budget::default().with(ActionKind::Elect, Some(1));
+            query.limits.max_states = Some(MAX_STATES / 4);
+        }
+        let may_restart = query.budget.allows(ActionKind::Restart);
+        let negative_verdict = negative_verdict(run.world(), |_| !may_restart);
+        let random_walk = RandomWalk::new(&start, &query);
+        let mut breadth_first = BreadthFirstSearch::new(&start, query.clone());
+        let mut fallback = None;
+        if matches!(query.goal, Goal::Predicate(Predicate::Active(_))) {
+            query.budget = query.budget.with(ActionKind::Request, Some(0));
+            let elections_only = BreadthFirstSearch::new(&start, query)
+                .with_blocked_kinds(NON_ELECTION_MESSAGES.into());
+            fallback = Some(std::mem::replace(&mut breadth_first, elections_only));
+        }
+        Self {
+            goal_text,
+            answer: None,
+            run,
+            view,
+            breadth_first,
+            fallback,
+            random_walk,
+            random_walks_left: if unreachable_reason.is_some() {
+                0
+            } else {
+                MAX_RANDOM_WALKS
+            },
+            unreachable_reason,
+            negative_verdict,
+        }
+    }
+
+    /// Returns `true` until there is an answer.
+    pub const fn is_running(&self) -> bool {
+        self.answer.is_none()
+    }
+
+    pub(super) fn explanation(&self) -> Vec<String> {
+        let searching = || format!("Can it happen that {}? Searching…", self.goal_text);
+        vec![self.answer.clone().unwrap_or_else(searching)]
+    }
+
+    /// Searches for a few milliseconds. Returns a run as soon as one reaches the goal.
+    pub(in crate::app) fn run_slice(&mut self) -> Option<Witness> {
+        if !self.is_running() {
+            return None;
+        }
+        let outcome = self.breadth_first.advance(STEPS_PER_SLICE).cloned();
+        if let Some(SearchOutcome::Found { actions }) = outcome {
+            return self.witness(actions);
+        }
+        if outcome.is_some()
+            && let Some(fallback) = self.fallback.take()
+        {
+            self.breadth_first = fallback;
+            return None;
+        }
+        let is_inconclusive = matches!(outcome, Some(SearchOutcome::LimitReached(_)));
+        let is_deep =
+            is_inconclusive || self.breadth_first.state_count() > STATES_BEFORE_RANDOM_WALKS;
+        if is_deep && self.fallback.is_none() && self.random_walks_left > 0 {
+            self.random_walks_left -= RANDOM_WALKS_PER_SLICE;
+            let actions = (0..RANDOM_WALKS_PER_SLICE).find_map(|_| self.random_walk.run_once());
+            if actions.is_some() || is_inconclusive {
+                return self.witness(actions?);
+            }
+        }
+        self.answer = Some(self.describe_not_found(&outcome?));
+        None
+    }
+
+    fn witness(&mut self, actions: Vec<Action>) -> Option<Witness> {
+        if actions.is_empty() {
+            self.answer = Some("Yes: that is already the case.".to_owned());
+            return None;
+        }
+        let steps = pluralize(actions.len(), "step", "steps");
+        let mut run = self.run.clone();
+        if let Err(error) = run.queue_actions(actions) {
+            self.answer = Some(error.to_string());
+            return None;
+        }
+        Some(Witness {
+            title: format!("Yes, in {steps}: {}", self.goal_text),
+            run,
+            view: self.view.clone(),
+            conclusion: format!("So it can happen that {}.", self.goal_text),
+        })
+    }
+
+    fn describe_not_found(&self, outcome: &SearchOutcome) -> String {
+        let Some(reason) = &self.unreachable_reason else {
+            return describe_unsuccessful_search(
+                &self.breadth_first,
+                outcome,
+                &self.negative_verdict,
+            );
+        };
+        let states = pluralize(self.breadth_first.state_count(), "state", "states");
+        let extent = if *outcome == SearchOutcome::Exhausted {
+            "A"
+        } else {
+            "A partial"
+        };
+        format!("{reason} {extent} search of {states} found no such run.")
+    }
+}
+
+/// Returns the goals to offer in the current state of `run`, each with its description.
+pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<(String, Goal)> {
+    let world = run.world();
+    let command_count = world.context().commands.len();
+    let commands = || {
+        (command_count.saturating_sub(MAX_SUGGESTED_COMMANDS)..command_count)
+            .map(|id| CommandId(id as u16))
+    };
+    let mut predicates = Vec::new();
+    if let Some(vote) = run.deciding_votes().next() {
+        let rivals = commands().map(|command| command_is_chosen(view, vote.slot, command));
+        predicates.extend(rivals.map(|(text, predicate)| (format!("{text}, too"), predicate)));
+    }
+    let leaders = world
+        .cluster()
+        .leaders()
+        .filter(|leader| view.shows_process((*leader).into()));
+    predicates.extend(leaders.map(leader_is_active));
+    let next_slot = world.replicas()[0].state.slot_out;
+    if run.history().chosen(next_slot).next().is_none() {
+        predicates.extend(commands().map(|command| command_is_chosen(view, next_slot, command)));
+    }
+    predicates.retain(|(_, predicate)| !predicate.holds(run.state()));
+
+    let mut goals: Vec<_> = predicates
+        .into_iter()
+        .map(|(text, predicate)| (text, Goal::Predicate(predicate)))
+        .collect();
+    // The answer would make no sense while the lesson hides a bug.
+    if !view.conceals_bug(world.context()) {
+        goals.push((
+            "two commands are chosen for one slot".to_owned(),
+            Goal::AgreementViolated,
+        ));
+    }
+    goals
+}
+
+fn leader_is_active(leader: LeaderId) -> (String, Predicate) {
+    (
+        format!("{leader} becomes active"),
+        Predicate::Active(Pattern::Exact(leader)),
+    )
+}
+
+fn command_is_chosen(view: &ViewOptions, slot: Slot, command: CommandId) -> (String, Predicate) {
+    let text = format!("{} is chosen for slot {slot}", view.command_name(command));
+    (
+        text,
+        Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command)),
+    )
+}
+
+/// Returns the requests that the search may make: one, or two if it takes two to expose a bug.
+fn search_workload(world: &World) -> Vec<ClientRequest> {
+    let Some(first) = next_request(world) else {
+        return Vec::new();
+    };
+    let mut requests = vec![first.clone()];
+    if world.context().is_correct_paxos() || has_competing_proposals(world) {
+        return requests;
+    }
+    let mut later = world.clone();
+    if later
+        .apply(&Action::Request(first.client, first.op))
+        .is_ok()
+    {
+        requests.extend(next_request(&later));
+    }
+    requests
+}
+
+/// Returns `true` if two different commands are proposed for one slot.
+fn has_competing_proposals(world: &World) -> bool {
+    let of_leaders = world
+        .leaders()
+        .iter()
+        .flat_map(|node| node.state.proposals.iter());
+    let of_replicas = world
+        .replicas()
+        .iter()
+        .flat_map(|node| node.state.proposals.iter());
+    let proposals: BTreeSet<_> = of_leaders.chain(of_replicas).collect();
+    let slots: BTreeSet<_> = proposals.iter().map(|(slot, _)| slot).collect();
+    slots.len() < proposals.len()
+}
+
+/// Returns "No", or for example "Not while A1 is down", counting only the relevant crashed processes.
+fn negative_verdict(world: &World, is_relevant: impl Fn(&ProcessId) -> bool) -> String {
+    let mut down: Vec<_> = world.cluster().processes().collect();
+    down.retain(|process| !world.is_up(*process) && is_relevant(process));
+    let mut faults = Vec::new();
+    if !down.is_empty() {
+        let verb = if down.len() == 1 { "is" } else { "are" };
+        faults.push(format!("{} {verb} down", join_with_and(down)));
+    }
+    if world.partition().is_some() {
+        faults.push("the network is partitioned".to_owned());
+    }
+    if faults.is_empty() {
+        return "No".to_owned();
+    }
+    format!("Not while {}", join_with_and(faults))
+}
+
+/// Returns the reason why the protocol's guarantees rule `goal` out, if they apply to this run.
+fn why_unreachable(goal: &Goal, run: &RunTree, view: &ViewOptions) -> Option<String> {
+    let state = run.state();
+    if state.world.context().is_correct_paxos()
+        && let Some(reason) = why_no_quorum(goal, state)
+    {
+        return Some(reason);
+    }
+    if !run.is_chosen_final() {
+        return None;
+    }
+    match goal {
+        Goal::AgreementViolated => Some("No: correct Paxos guarantees agreement.".to_owned()),
+        Goal::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command))) => {
+            why_never_chosen(state, view, *slot, *command)
+        }
+        Goal::Predicate(_) => None,
+    }
+}
+
+fn why_no_quorum(goal: &Goal, state: &State) -> Option<String> {
+    let world = &state.world;
+    match goal {
+        Goal::Predicate(Predicate::Active(Pattern::Exact(leader)))
+            if !world.is_up((*leader).into()) =>
+        {
+            Some(format!("Not while {leader} is down."))
+        }
+        Goal::Predicate(Predicate::Active(Pattern::Exact(leader)))
+            if !state.may_become_active(*leader) =>
+        {
+            let verdict =
+                negative_verdict(world, |process| matches!(process, ProcessId::Acceptor(_)));
+            Some(format!("{verdict}: {leader} cannot reach a quorum."))
+        }
+        Goal::Predicate(Predicate::Chosen(Pattern::Exact(slot), _))
+            if state.history().chosen(*slot).next().is_none() && !state.may_choose_any(*slot) =>
+        {
+            let verdict = negative_verdict(world, |process| {
+                matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
+            });
+            Some(format!("{verdict}: no leader can reach a quorum."))
+        }
+        _ => None,
+    }
+}
+
+fn why_never_chosen(
+    state: &State,
+    view: &ViewOptions,
+    slot: Slot,
+    command: CommandId,
+) -> Option<String> {
+    if let Some((chosen, _)) = state.history().chosen(slot).next() {
+        return Some(format!(
+            "No: {} is chosen, and that is final.",
+            view.command_name(chosen)
+        ));
+    }
+    let world = &state.world;
+    let is_healthy = world.partition().is_none()
+        && world
+            .cluster()
+            .processes()
+            .all(|process| world.is_up(process));
+    if !is_healthy || state.may_choose(slot, command) {
+        return None;
+    }
+    let name = view.command_name(command);
+    Some(if state.is_result_cached_everywhere(command) {
+        format!(
+            "No: every replica has performed {name}, and answers a repeated request from its results."
+        )
+    } else {
+        format!("No, unless a client requests {name} again.")
+    })
+}

@@ -1,0 +1,62 @@
+//! A single line of editable text.
+
+use tui_input::{Input, InputRequest};
+
+use crate::app::key::Key;
+
+/// Limits the length in bytes, so that a huge paste cannot slow the program down.
+const MAX_INPUT_LEN: usize = 4_000;
+
+/// A line of text with a cursor.
+#[derive(Default)]
+pub struct TextInput(Input);
+
+impl TextInput {
+    /// Returns the text.
+    pub fn text(&self) -> &str {
+        self.0.value()
+    }
+
+    /// Returns the column of the cursor.
+    pub fn cursor(&self) -> usize {
+        self.0.visual_cursor()
+    }
+
+    /// Applies an editing key. Returns `false` if `key` is not one.
+    pub(super) fn handle_key(&mut self, key: Key) -> bool {
+        let request = match key {
+            Key::Char(_) if self.text().len() >= MAX_INPUT_LEN => return true,
+            Key::Char(symbol) => InputRequest::InsertChar(symbol),
+            Key::Backspace => InputRequest::DeletePrevChar,
+            Key::Delete => InputRequest::DeleteNextChar,
+            Key::Left => InputRequest::GoToPrevChar,
+            Key::Right => InputRequest::GoToNextChar,
+            Key::Home | Key::Ctrl('a') => InputRequest::GoToStart,
+            Key::End | Key::Ctrl('e') => InputRequest::GoToEnd,
+            Key::Ctrl('u') => InputRequest::DeleteLine,
+            Key::Ctrl('w') => InputRequest::DeletePrevWord,
+            _ => return false,
+        };
+        self.0.handle(request);
+        true
+    }
+
+    /// Inserts `text` at the cursor, or replaces the line with it. Line breaks become semicolons.
+    pub(super) fn edit(&mut self, text: &str, replaces: bool) {
+        if replaces {
+            self.0.reset();
+        }
+        let lines: Vec<&str> = text
+            .split(['\n', '\r'])
+            .filter(|line| !line.is_empty())
+            .collect();
+        let pasted = lines.join("; ");
+        for symbol in pasted
+            .chars()
+            .filter(|symbol| !symbol.is_control())
+            .take(MAX_INPUT_LEN)
+        {
+            self.handle_key(Key::Char(symbol));
+        }
+    }
+}

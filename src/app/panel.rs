@@ -1,0 +1,82 @@
+//! The state of the tabbed panel next to, or below, the cluster.
+
+use std::cell::Cell;
+
+use strum::VariantArray;
+
+use crate::protocol::ProcessId;
+
+/// A tab of the panel.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, VariantArray)]
+pub enum PanelTab {
+    /// One line per step.
+    #[default]
+    Events,
+    /// The steps on lifelines.
+    Sequence,
+    /// The pseudocode that the last step ran.
+    Code,
+    /// All fields of one node, and the invariants.
+    State,
+    /// Messages, message delays and, in timed mode, throughput.
+    Costs,
+    /// The log grid and the vote grids.
+    Log,
+}
+
+/// The amount of room that the panel asks for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum PanelSize {
+    /// Shown only in a run, and only where the cluster can spare the room.
+    #[default]
+    Automatic,
+    /// Shown even if the cluster has to fold into tables.
+    Open,
+    /// As large as possible.
+    Maximized,
+}
+
+/// The tab, size and scroll position of the panel.
+#[derive(Clone, Debug, Default)]
+pub struct Panel {
+    /// The selected tab.
+    pub tab: PanelTab,
+    /// The room that it asks for.
+    pub size: PanelSize,
+    /// The node in the State tab. `None` follows the node that acted last.
+    pub inspected: Option<ProcessId>,
+    /// Lines scrolled down from the tab's default position. Negative values scroll up.
+    ///
+    /// Only the widget knows how many lines there are, so it clamps the value when it draws.
+    pub scroll: Cell<isize>,
+}
+
+impl Panel {
+    pub(super) fn open(&mut self, tab: PanelTab) {
+        self.tab = tab;
+        self.scroll.set(0);
+        if self.size == PanelSize::Automatic {
+            self.size = PanelSize::Open;
+        }
+    }
+
+    /// Opens the tab that is `offset` positions to the right, wrapping around.
+    pub(super) fn cycle(&mut self, offset: isize) {
+        let tabs = PanelTab::VARIANTS;
+        let index = (self.tab as isize + offset).rem_euclid(tabs.len() as isize);
+        self.open(tabs[index as usize]);
+    }
+
+    pub(super) fn toggle_maximized(&mut self) {
+        self.scroll.set(0);
+        self.size = match self.size {
+            PanelSize::Maximized => PanelSize::Open,
+            _ => PanelSize::Maximized,
+        };
+    }
+
+    pub(super) fn close(&mut self) {
+        self.size = PanelSize::Automatic;
+        self.scroll.set(0);
+    }
+}

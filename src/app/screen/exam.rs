@@ -1,0 +1,327 @@
+//! Exam practice: one generated question after another, until every rule is mastered.
+
+use std::collections::BTreeSet;
+
+use crate::app::injection::NodeOperation;
+use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::overlay::Overlay;
+use crate::app::view_model::RunViewModel;
+use crate::coursework::exam::{ExamQuestion, Misconception, PracticeHistory, QuestionKind};
+use crate::narration::{SpoilerLevel, ViewOptions, Visibility};
+use crate::timeline::RunTree;
+
+use super::run::RunScreen;
+use super::{ChoiceRow, Exit, Heading, TextPanel, Transition};
+
+/// The key that inspects a node elsewhere inspects the learner's progress here.
+const SHOW_PROGRESS: Intent = Intent::OnNode(NodeOperation::Inspect);
+/// A box has room for this many entries of a list on the smallest screen.
+const MAX_DRAWN_ENTRIES: usize = 2;
+
+const READY: &str = "You can answer questions like these. Your exam may also ask why quorums must \
+    intersect, or why two leaders can livelock. Press **/** for those.";
+
+/// The current question, and the learner's answers so far.
+pub struct ExamScreen {
+    history: PracticeHistory,
+    question: ExamQuestion,
+    /// The run that leads to the state in question.
+    run: RunTree,
+    selected_choice: Option<usize>,
+    is_answered: bool,
+    /// The number of the question within a mock exam, from 1.
+    mock_exam_number: Option<usize>,
+}
+
+impl ExamScreen {
+    /// Asks the question that follows from `history`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the generated question cannot be replayed, which is a bug in the generator.
+    pub fn new(history: PracticeHistory) -> Self {
+        let question = history.next_question();
+        Self {
+            run: question
+                .run
+                .to_run_tree()
+                .expect("a question is built from enabled actions"),
+            mock_exam_number: history.mock_exam_position().map(|answered| answered + 1),
+            history,
+            question,
+            selected_choice: None,
+            is_answered: false,
+        }
+    }
+
+    /// Returns the learner's answers so far.
+    pub const fn history(&self) -> &PracticeHistory {
+        &self.history
+    }
+
+    /// Returns the question on screen.
+    pub const fn question(&self) -> &ExamQuestion {
+        &self.question
+    }
+
+    /// Returns `true` if the cluster view shows everything that the question depends on. Otherwise,
+    /// the screen shows the question's own description of the state.
+    pub fn is_fully_drawable(&self) -> bool {
+        let model = self.view_model();
+        let processes = model.visible_processes();
+        let mut fields = processes
+            .iter()
+            .flat_map(|process| model.fields(*process, MAX_DRAWN_ENTRIES));
+        let acceptors = self.run.world().cluster().acceptors;
+        let has_room =
+            acceptors <= 3 && model.messages.len() <= 3 && fields.all(|field| field.omitted == 0);
+        !processes.is_empty() && has_room
+    }
+
+    pub(super) fn view_model(&self) -> RunViewModel<'_> {
+        RunViewModel {
+            shows_last_step: false,
+            shows_votes: false,
+            spoiler_level: SpoilerLevel::Nothing,
+            ..RunViewModel::new(&self.run, &self.question.view, None)
+        }
+    }
+
+    pub(super) fn heading(&self) -> Heading {
+        let Some(number) = self.mock_exam_number else {
+            let number = self.history.answer_count() + usize::from(!self.is_answered);
+            return Heading {
+                title: format!("Exam practice, question {number}"),
+                position: format!("{}% mastered", self.history.percent_mastered()),
+            };
+        };
+        Heading {
+            title: "Mock exam".to_owned(),
+            position: format!("question {number} of {}", QuestionKind::ALL.len()),
+        }
+    }
+
+    pub(super) fn text_panel(&self) -> TextPanel {
+        if self.is_answered {
+            return TextPanel::of(self.feedback());
+        }
+        let choices = self
+            .question
+            .choices
+            .iter()
+            .enumerate()
+            .map(|(index, choice)| ChoiceRow {
+                text: choice.text.clone(),
+                is_selected: self.selected_choice == Some(index),
+                is_checked: false,
+            });
+        TextPanel {
+            markdown: self.question.text.clone(),
+            choices: choices.collect(),
+        }
+    }
+
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        let mut hints = if self.is_answered {
+            vec![
+                KeyHint::labeled(Intent::Step, "next"),
+                KeyHint::labeled(Intent::Forward, "counterexample")
+                    .relevant_if(self.misconception().is_some()),
+                KeyHint::labeled(Intent::Back, "replay").relevant_if(self.run.step_number() > 0),
+            ]
+        } else if self.selected_choice.is_some() {
+            vec![
+                KeyHint::labeled(Intent::Step, "answer"),
+                KeyHint::new(Intent::Up),
+            ]
+        } else {
+            vec![
+                KeyHint::digits(self.question.choices.len(), "answer"),
+                KeyHint::labeled(Intent::Advance, "show the answer"),
+            ]
+        };
+        hints.extend([
+            KeyHint::labeled(SHOW_PROGRESS, "progress"),
+            KeyHint::new(Intent::Faq),
+        ]);
+        hints
+    }
+
+    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+        let choices = self.question.choices.len();
+        match (intent, self.is_answered) {
+            (Intent::Quit, _) => Transition::Pop(Exit::Closed),
+            (SHOW_PROGRESS, _) => Transition::Open(self.progress_report()),
+            (Intent::Step | Intent::Confirm | Intent::Advance, true) => self.next_question(),
+            (Intent::Forward, true) => self.show_counterexample(),
+            (Intent::Back | Intent::Retreat, true) if self.run.step_number() > 0 => self.replay(),
+            (Intent::Step | Intent::Confirm, false) if self.selected_choice.is_none() => {
+                Transition::notify(
+                    "Type the number of your answer, or press PgDn to see the correct one.",
+                )
+            }
+            (Intent::Step | Intent::Confirm, false) => self.answer(self.selected_choice),
+            (Intent::Advance, false) => self.answer(None),
+            (Intent::Digit(digit), false) if usize::from(digit) <= choices => {
+                self.answer(Some(usize::from(digit) - 1))
+            }
+            (Intent::Up | Intent::Down, false) => {
+                self.selected_choice = move_selection(self.selected_choice, choices, intent);
+                Transition::Stay
+            }
+            _ => Transition::Unsupported,
+        }
+    }
+
+    /// Records `choice` as the answer. `None` skips the question and reveals the correct answer.
+    fn answer(&mut self, choice: Option<usize>) -> Transition {
+        match choice {
+            Some(index) => self.history.record_answer(&self.question, index),
+            None => self.history.skip(&self.question),
+        }
+        self.selected_choice = choice;
+        self.is_answered = true;
+        Transition::Stay
+    }
+
+    fn feedback(&self) -> String {
+        let ExamQuestion {
+            choices,
+            explanation,
+            ..
+        } = &self.question;
+        let correct_index = self.question.correct_index();
+        let correct = format!(
+            "**✓ {} {}**",
+            correct_index + 1,
+            choices[correct_index].text
+        );
+        let index = match self.selected_choice {
+            None => return format!("{correct}\n{explanation}"),
+            Some(index) if index == correct_index => {
+                return format!("{correct}\nCorrect. {explanation}");
+            }
+            Some(index) => index,
+        };
+        let choice = &choices[index];
+        let diagnosis = choice
+            .sole_misconception()
+            .map(Misconception::diagnosis)
+            .unwrap_or_default();
+        let consequence = choice
+            .misconceptions
+            .first()
+            .map(|likeliest| likeliest.consequence())
+            .unwrap_or_default();
+        format!(
+            "Your answer: {} {}\n{correct}\n{explanation} {diagnosis}\n{consequence}",
+            index + 1,
+            choice.text
+        )
+    }
+
+    fn next_question(&mut self) -> Transition {
+        let ends_mock_exam = self.mock_exam_number == Some(QuestionKind::ALL.len());
+        let score = self.history.mock_exam_score().filter(|_| ends_mock_exam);
+        *self = Self::new(self.history.clone());
+        match score {
+            Some(score) => Transition::Open(self.mock_exam_report(score)),
+            None if self.mock_exam_number == Some(1) => {
+                Transition::notify("You have mastered every rule. Now for a mock exam.")
+            }
+            None => Transition::Stay,
+        }
+    }
+
+    /// Returns the misconception behind the learner's wrong answer, or else behind another one.
+    fn misconception(&self) -> Option<Misconception> {
+        let choices = &self.question.choices;
+        let picked = self.selected_choice.map(|index| &choices[index]);
+        picked
+            .into_iter()
+            .chain(choices)
+            .find_map(|choice| choice.misconceptions.first().copied())
+    }
+
+    fn show_counterexample(&self) -> Transition {
+        let Some(misconception) = self.misconception() else {
+            return Transition::notify("This question has no counterexample.");
+        };
+        let run = misconception.counterexample();
+        Transition::Push(
+            RunScreen::demo(
+                "Counterexample",
+                run,
+                ViewOptions::default(),
+                misconception.consequence(),
+            )
+            .into(),
+        )
+    }
+
+    fn replay(&self) -> Transition {
+        let mut run = self.run.clone();
+        run.clear_redo();
+        run.jump_to_start();
+        let view = ViewOptions {
+            visible: Visibility::All,
+            hidden_messages: BTreeSet::new(),
+            ..self.question.view.clone()
+        };
+        let conclusion = "This is the state that the question shows.".to_owned();
+        Transition::Push(
+            RunScreen::demo("The run behind the question", run, view, conclusion).into(),
+        )
+    }
+
+    fn mock_exam_report(&self, score: usize) -> Overlay {
+        let verdict = if PracticeHistory::is_passing_score(score) {
+            READY
+        } else {
+            "That is not a pass yet."
+        };
+        let mut paragraphs = vec![verdict.to_owned()];
+        let to_review = Misconception::ALL
+            .iter()
+            .filter(|misconception| !self.history.is_mastered(**misconception));
+        paragraphs.extend(
+            to_review.map(|misconception| format!("- To review: {}", misconception.correct_rule())),
+        );
+        paragraphs.push("More practice questions follow, and then another mock exam.".to_owned());
+        Overlay::Text {
+            title: format!("Mock exam: {score} of {}", QuestionKind::ALL.len()),
+            markdown: paragraphs.join("\n"),
+        }
+    }
+
+    fn progress_report(&self) -> Overlay {
+        let mut lines = Vec::new();
+        for misconception in Misconception::ALL {
+            let mastery = self.history.mastery(*misconception);
+            let marks = match mastery.correct_needed {
+                0 => "✓✓",
+                1 => "✓·",
+                _ => "··",
+            };
+            let mistakes = if mastery.mistakes > 0 {
+                format!(" ({} wrong)", mastery.mistakes)
+            } else {
+                String::new()
+            };
+            lines.push(format!(
+                "**{marks}** {}{mistakes}",
+                misconception.correct_rule()
+            ));
+        }
+        let outlook = if self.history.has_passed_mock_exam() {
+            READY
+        } else {
+            "A mock exam follows once every rule has two check marks."
+        };
+        lines.push(outlook.to_owned());
+        Overlay::Text {
+            title: format!("Progress: {}% mastered", self.history.percent_mastered()),
+            markdown: lines.join("\n"),
+        }
+    }
+}

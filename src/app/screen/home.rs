@@ -1,0 +1,260 @@
+//! The home screen: the sandbox, the slides and the lessons, then everything else.
+
+use strum::VariantArray;
+
+use crate::app::catalog::{lesson_picker, saved_run_picker};
+use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::library::Library;
+use crate::app::overlay::{Overlay, Selection};
+use crate::app::view_model::RunViewModel;
+use crate::narration::{ViewItem, ViewOptions};
+use crate::protocol::Cluster;
+use crate::sim::{Action, Setup};
+use crate::syntax::{Lesson, parse_actions};
+use crate::timeline::RunTree;
+
+use super::build_paxos::BuildPaxosScreen;
+use super::run::RunScreen;
+use super::{Exit, Screen, Transition};
+
+const COMMAND_LINE_TOOLS: &str = "\
+Run these in a terminal. `paxoscope --help` lists everything.
+
+**For students**
+
+- `paxoscope test acceptor.py` tests your acceptor or leader each time you save.
+- `paxoscope check-log run.log` finds the first violation in your program's log.
+- `paxoscope simulate` measures throughput and latency in virtual time.
+
+**For lecturers**
+
+- `paxoscope lecture --notes` shows speaker notes in a second window.
+- `paxoscope handout slides` prints a lesson, with answers and notes.
+- `paxoscope exam 2027` prints an exam sheet. Another seed gives another sheet.
+- `paxoscope new-lesson mine.ron` writes a template for your own lesson.
+- `paxoscope export slides/31` draws a slide as an SVG figure.";
+
+/// An entry of the home screen. Its digit is its position.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
+pub enum HomeItem {
+    /// Free play.
+    Sandbox,
+    /// The lecture slides.
+    Slides,
+    /// The list of lessons.
+    Lessons,
+    /// The introductory lecture with class polls.
+    #[strum(to_string = "Interactive lecture")]
+    Lecture,
+    /// The Build Paxos exercise.
+    #[strum(to_string = "Build Paxos")]
+    BuildPaxos,
+    /// Exam questions.
+    #[strum(to_string = "Exam practice")]
+    Exam,
+    /// The list of saved runs.
+    #[strum(to_string = "Saved runs")]
+    SavedRuns,
+    /// A page about the subcommands.
+    #[strum(to_string = "Command-line tools")]
+    Tools,
+}
+
+impl HomeItem {
+    /// The number of entries that get a line of their own.
+    pub const FEATURED: usize = 3;
+
+    /// Returns a one-line description.
+    pub const fn summary(self) -> &'static str {
+        match self {
+            Self::Sandbox => "Step through elections and proposals; inject faults.",
+            Self::Slides => "The 39 PMMC lecture slides, on a live cluster.",
+            Self::Lessons => "Guided: dueling leaders, stable storage, costs and more.",
+            Self::Lecture => "An introduction for beginners, in which the class votes.",
+            Self::BuildPaxos => "Fix a broken protocol one rule at a time until it is Paxos.",
+            Self::Exam => "Generated questions. A wrong answer comes with a counterexample.",
+            Self::SavedRuns => "Every sandbox run is saved as you go.",
+            Self::Tools => "Test your own Paxos, check its logs, print handouts and exams.",
+        }
+    }
+
+    /// Returns the entry from which `lesson` is opened.
+    pub(in crate::app) fn of_lesson(lesson: &Lesson) -> Self {
+        let mut items = Self::VARIANTS.iter().copied();
+        items
+            .find(|item| item.lesson_id() == Some(&lesson.id.text))
+            .unwrap_or(Self::Lessons)
+    }
+
+    const fn lesson_id(self) -> Option<&'static str> {
+        match self {
+            Self::Slides => Some("slides"),
+            Self::Lecture => Some("lecture"),
+            _ => None,
+        }
+    }
+
+    /// Returns the actions and the visible fields of the picture that previews the entry.
+    const fn preview(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Slides | Self::Exam => (
+                "elect L1; phase1 L1 A0 A1; propose L1 1 A",
+                "ballots L1.active L1.ballot_num A0.ballot_num A0.accepted",
+            ),
+            Self::Lessons | Self::Lecture | Self::BuildPaxos => (
+                "elect L0; phase1 L0 A0 A1 A2; elect L1",
+                "ballots leaders.active leaders.ballot_num acceptors.ballot_num",
+            ),
+            Self::Sandbox | Self::SavedRuns | Self::Tools => (
+                "elect L1; phase1 L1 A0 A1 A2; put k1 v1; deliver C0>R0; deliver R0>L1",
+                "ballots L1.ballot_num L1.proposals acceptors.ballot_num",
+            ),
+        }
+    }
+}
+
+/// The main menu.
+pub struct HomeScreen {
+    selected: HomeItem,
+    preview: (RunTree, ViewOptions),
+}
+
+impl Default for HomeScreen {
+    fn default() -> Self {
+        Self::new(HomeItem::Sandbox)
+    }
+}
+
+impl HomeScreen {
+    pub(in crate::app) fn new(selected: HomeItem) -> Self {
+        let (script, fields) = selected.preview();
+        let mut run = RunTree::new(Setup::default()).expect("the default cluster is valid");
+        for action in parse_actions(script, run.world()).expect("the previews are valid scripts") {
+            run.apply(action).expect("parsed actions are enabled");
+        }
+        let fields = fields.split(' ').map(|field| {
+            field
+                .parse::<ViewItem>()
+                .expect("the previews name real fields")
+        });
+        let view = ViewOptions {
+            visible: fields.collect(),
+            ..ViewOptions::default()
+        };
+        Self {
+            selected,
+            preview: (run, view),
+        }
+    }
+
+    /// Returns the selected entry.
+    pub const fn selected(&self) -> HomeItem {
+        self.selected
+    }
+
+    /// Returns the picture that previews the selected entry.
+    pub fn preview(&self) -> RunViewModel<'_> {
+        let (run, view) = &self.preview;
+        let mut model = RunViewModel::new(run, view, None);
+        model
+            .messages
+            .retain(|message| message.sent_at_step == run.step_number());
+        model.next_action = model
+            .messages
+            .first()
+            .map(|message| Action::Deliver(message.envelope.clone()));
+        model
+    }
+
+    pub(super) fn key_hints(&self, library: &Library) -> Vec<KeyHint> {
+        let lesson = self
+            .selected
+            .lesson_id()
+            .and_then(|id| library.find_lesson(id));
+        let resume_page = lesson.and_then(|lesson| library.resume_page(lesson));
+        let (open, reset) = match (self.selected, library.latest_run(), resume_page) {
+            (HomeItem::Sandbox, Some(run), _) => {
+                (format!("resume at step {}", run.step), Some("new run"))
+            }
+            (.., Some(page @ 2..)) => (format!("resume at page {page}"), Some("page 1")),
+            _ => ("open".to_owned(), None),
+        };
+        let mut hints = vec![KeyHint::labeled(Intent::Confirm, open)];
+        hints.extend(reset.map(|label| KeyHint::labeled(Intent::Reset, label)));
+        hints.extend([Intent::Up, Intent::Faq].map(KeyHint::new));
+        hints
+    }
+
+    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> Transition {
+        let items = HomeItem::VARIANTS;
+        match intent {
+            Intent::Confirm | Intent::Step | Intent::Advance => self.open(library),
+            Intent::Digit(digit) if usize::from(digit) <= items.len() => {
+                *self = Self::new(items[usize::from(digit) - 1]);
+                self.open(library)
+            }
+            Intent::Up | Intent::Down | Intent::Back | Intent::Forward => {
+                let direction = if matches!(intent, Intent::Up | Intent::Back) {
+                    Intent::Up
+                } else {
+                    Intent::Down
+                };
+                let index = move_selection(Some(self.selected as usize), items.len(), direction);
+                *self = Self::new(items[index.unwrap_or(0)]);
+                Transition::Stay
+            }
+            Intent::Reset if self.selected == HomeItem::Sandbox => new_sandbox(),
+            Intent::Reset => match self
+                .selected
+                .lesson_id()
+                .and_then(|id| library.find_lesson(id))
+            {
+                Some(lesson) => Transition::Select(Selection::FirstPage(lesson.clone())),
+                None => Transition::Unsupported,
+            },
+            Intent::Quit => Transition::Pop(Exit::Closed),
+            _ => Transition::Unsupported,
+        }
+    }
+
+    fn open(&self, library: &Library) -> Transition {
+        match self.selected {
+            HomeItem::Sandbox => match library.latest_run() {
+                Some(run) => Transition::Select(Selection::SavedRun(run.clone())),
+                None => new_sandbox(),
+            },
+            HomeItem::Slides | HomeItem::Lecture => {
+                let lesson = self
+                    .selected
+                    .lesson_id()
+                    .and_then(|id| library.find_lesson(id));
+                Transition::Select(Selection::Lesson(lesson.expect("it is built in").clone()))
+            }
+            HomeItem::Lessons => Transition::Open(Overlay::Picker(lesson_picker(library))),
+            HomeItem::BuildPaxos => {
+                Transition::Push(Screen::BuildPaxos(BuildPaxosScreen::default()))
+            }
+            HomeItem::Exam => Transition::Select(Selection::Exam),
+            HomeItem::SavedRuns if library.saved_runs.is_empty() => {
+                Transition::notify("There are no saved runs yet.")
+            }
+            HomeItem::SavedRuns => Transition::Open(Overlay::Picker(saved_run_picker(library))),
+            HomeItem::Tools => Transition::Open(Overlay::Text {
+                title: self.selected.to_string(),
+                markdown: COMMAND_LINE_TOOLS.to_owned(),
+            }),
+        }
+    }
+}
+
+fn new_sandbox() -> Transition {
+    let cluster = Cluster {
+        clients: 2,
+        ..Cluster::default()
+    };
+    Transition::Push(
+        RunScreen::sandbox(cluster)
+            .expect("the default cluster is valid")
+            .into(),
+    )
+}

@@ -1,0 +1,572 @@
+//! An open lesson: the frame on screen, the quiz selection, and the learner's attempts.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::app::catalog::pseudocode_picker;
+use crate::app::injection::NodeOperation;
+use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::overlay::{Overlay, Picker, PickerEntry, Selection};
+use crate::app::view_model::RunViewModel;
+use crate::lesson::{
+    FrameKind, LessonFrame, Progress, QuizChoice, fixed_replay_frames, lesson_frames,
+};
+use crate::narration::Visibility;
+use crate::sim::Action;
+use crate::syntax::{FileError, Lesson, LinkedScreen};
+
+use super::build_paxos::BuildPaxosScreen;
+use super::run::{RunMode, RunScreen};
+use super::{ChoiceRow, Exit, Heading, Screen, TextPanel, Transition};
+
+/// The title of a page, and the number of frames into it. Unlike a frame's index, it survives
+/// most edits of the lesson.
+type Position = (String, usize);
+
+/// A lesson with one of its frames on screen.
+#[derive(Clone)]
+pub struct LessonScreen {
+    frames: Vec<LessonFrame>,
+    frame_index: usize,
+    selected_choice: Option<usize>,
+    /// Whether the text explains why the selected choice is wrong.
+    shows_feedback: bool,
+    /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
+    is_faq_answer: bool,
+    /// Whether the screen or menu on top was opened by the current frame, not by the user.
+    is_showing_linked_screen: bool,
+    /// The steps of unfinished tasks and scratch runs, to be replayed when their frame is shown.
+    attempts: BTreeMap<Position, Vec<String>>,
+    /// The frame to return to after a look at the first page.
+    bookmark: Option<usize>,
+    /// The steps that solved each task, by page title.
+    solutions: BTreeMap<String, Vec<String>>,
+}
+
+impl LessonScreen {
+    /// Opens `lesson` at its first frame.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn new(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
+        Ok(Self {
+            frames: lesson_frames(lesson)?,
+            frame_index: 0,
+            selected_choice: None,
+            shows_feedback: false,
+            is_faq_answer: false,
+            is_showing_linked_screen: false,
+            attempts: BTreeMap::new(),
+            bookmark: None,
+            solutions: BTreeMap::new(),
+        })
+    }
+
+    /// Opens `lesson` where `progress` left it. Progress that no longer fits the lesson is ignored.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn resume(lesson: &Arc<Lesson>, progress: Option<&Progress>) -> Result<Self, FileError> {
+        let mut screen = Self::new(lesson)?;
+        let Some(progress) = progress else {
+            return Ok(screen);
+        };
+        for (page, lines) in &progress.solutions {
+            screen.restore_solution(page, lines);
+        }
+        let first = screen
+            .frames
+            .iter()
+            .position(|frame| frame.page().title.text == progress.page);
+        let page = screen.page_frames(first.unwrap_or(0));
+        screen.frame_index = (page.end - 1).min(page.start + progress.frame_offset);
+        screen.attempts.clone_from(&progress.other_attempts);
+        screen.attempts.extend(
+            progress
+                .attempt
+                .clone()
+                .map(|lines| (progress.position(), lines)),
+        );
+        Ok(screen)
+    }
+
+    /// Opens only `page`, counted from 1, without the frame that poses its question.
+    pub(in crate::app) fn faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
+        let mut screen = Self::new(&Arc::new(lesson.pruned_to_page(page - 1)))?;
+        screen.frames.retain(|frame| {
+            frame.page == page && !(frame.page().is_faq_entry() && frame.text.is_empty())
+        });
+        screen.is_faq_answer = true;
+        Ok(screen)
+    }
+
+    /// Returns all frames.
+    pub fn frames(&self) -> &[LessonFrame] {
+        &self.frames
+    }
+
+    /// Returns the frame on screen.
+    pub fn current_frame(&self) -> &LessonFrame {
+        &self.frames[self.frame_index]
+    }
+
+    /// Returns the index of the frame on screen.
+    pub const fn frame_index(&self) -> usize {
+        self.frame_index
+    }
+
+    /// Shows frame `index`, or the last frame if there are fewer.
+    pub fn seek_to_frame(&mut self, index: usize) {
+        self.set_frame(index.min(self.frames.len() - 1));
+    }
+
+    /// Shows `page`, counted from 1. Returns `false` if there is no such page.
+    pub fn go_to_page(&mut self, page: usize) -> bool {
+        let index = self.frames.iter().position(|frame| frame.page == page);
+        self.frame_index = index.unwrap_or(self.frame_index);
+        index.is_some()
+    }
+
+    /// Shows the first page, and remembers the current frame until the user leaves that page.
+    pub fn show_first_page(&mut self) {
+        if self.current_frame().page > 1 {
+            self.bookmark = Some(self.frame_index);
+            self.set_frame(0);
+        }
+    }
+
+    /// Returns `true` if the frame poses a question that has not been answered.
+    pub(in crate::app) fn is_awaiting_answer(&self) -> bool {
+        matches!(self.current_frame().kind, FrameKind::Question(_))
+    }
+
+    /// Returns the run of the current frame.
+    pub fn view_model(&self) -> RunViewModel<'_> {
+        let frame = self.current_frame();
+        let mut model = RunViewModel::new(&frame.run, &frame.view, self.next_action().cloned());
+        model.shows_last_step = frame.narrates_last_step;
+        model.shows_votes = frame.shows_vote_table;
+        model.spoiler_level = frame.spoiler_level;
+        model.add_removed_messages();
+        model
+    }
+
+    /// Returns the text of the current frame, with its choices.
+    pub fn text_panel(&self) -> TextPanel {
+        let frame = self.current_frame();
+        let (markdown, selected) = match &frame.kind {
+            FrameKind::Question(choices) => match self.selected_choice {
+                Some(index) if self.shows_feedback => (&choices[index].feedback, Some(index)),
+                selected => (&frame.text, selected),
+            },
+            FrameKind::Answer(choices) => {
+                let index = self.explained_choice(choices);
+                (&choices[index].feedback, Some(index))
+            }
+            FrameKind::Alternative(shown) => (&frame.text, *shown),
+            _ => (&frame.text, None),
+        };
+        let reveals_answer = matches!(frame.kind, FrameKind::Answer(_)) && !frame.page().opinion;
+        let texts: Vec<(&str, bool)> = match &frame.kind {
+            FrameKind::Question(choices) | FrameKind::Answer(choices) => choices
+                .iter()
+                .map(|choice| (choice.text.as_str(), choice.is_correct))
+                .collect(),
+            FrameKind::Alternative(_) => frame
+                .page()
+                .alternatives
+                .iter()
+                .map(|alternative| (alternative.name.text.as_str(), false))
+                .collect(),
+            _ => Vec::new(),
+        };
+        let choices = texts
+            .into_iter()
+            .enumerate()
+            .map(|(index, (text, is_correct))| ChoiceRow {
+                text: text.to_owned(),
+                is_selected: selected == Some(index),
+                is_checked: reveals_answer && is_correct,
+            });
+        TextPanel {
+            markdown: markdown.clone(),
+            choices: choices.collect(),
+        }
+    }
+
+    pub(super) fn heading(&self) -> Heading {
+        let frame = self.current_frame();
+        let lesson = &frame.lesson;
+        Heading {
+            title: frame.page().title.text.clone(),
+            position: if self.is_faq_answer {
+                lesson.title.text.clone()
+            } else {
+                format!("{}  {} of {}", lesson.title, frame.page, lesson.pages.len())
+            },
+        }
+    }
+
+    pub(super) const fn quit_label(&self) -> &'static str {
+        if self.is_faq_answer { "return" } else { "home" }
+    }
+
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        let frame = self.current_frame();
+        let step = |label: &str| KeyHint::labeled(Intent::Step, label);
+        let mut hints = match &frame.kind {
+            FrameKind::Question(choices) => match self.selected_choice {
+                Some(_) if self.shows_feedback => vec![
+                    step("show the answer"),
+                    KeyHint::digits(choices.len(), "try again"),
+                ],
+                Some(_) => vec![step("answer"), KeyHint::new(Intent::Up)],
+                None => vec![
+                    KeyHint::digits(choices.len(), "answer"),
+                    KeyHint::labeled(Intent::Advance, "show the answer"),
+                ],
+            },
+            FrameKind::Answer(choices) => vec![
+                step("next"),
+                KeyHint::digits(choices.len(), "other answers"),
+            ],
+            FrameKind::Alternative(_) => vec![
+                step("next"),
+                KeyHint::digits(frame.page().alternatives.len(), "compare"),
+            ],
+            FrameKind::Task(_) => vec![
+                step("skip"),
+                KeyHint::labeled(Intent::Forward, "do the task"),
+            ],
+            _ if self.frame_index + 1 == self.frames.len() => {
+                vec![step("done").available_if(self.is_faq_answer)]
+            }
+            _ => vec![step(frame.next_label.as_deref().unwrap_or(
+                match self.next_action() {
+                    Some(Action::Deliver(_)) => "deliver",
+                    _ => "next",
+                },
+            ))],
+        };
+        if let Some(index) = self.bookmark {
+            hints.push(KeyHint::labeled(
+                Intent::Reset,
+                format!("resume at page {}", self.frames[index].page),
+            ));
+        }
+        let others = [
+            Intent::Back,
+            Intent::FaultMenu,
+            Intent::Faq,
+            Intent::Jump,
+            Intent::NextPanel,
+        ];
+        hints.extend(others.map(KeyHint::new));
+        hints.extend(
+            [NodeOperation::Crash, NodeOperation::Preempt]
+                .map(|operation| KeyHint::new(Intent::OnNode(operation))),
+        );
+        hints.push(KeyHint::new(Intent::Wording));
+        hints
+    }
+
+    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+        let kind = &self.current_frame().kind;
+        match (intent, kind) {
+            (Intent::Step | Intent::Confirm, FrameKind::Question(_)) if !self.shows_feedback => {
+                match self.selected_choice {
+                    Some(choice) => self.pick_choice(choice),
+                    None => Transition::notify(
+                        "Type the number of your answer, or press PgDn to see the correct one.",
+                    ),
+                }
+            }
+            (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
+                self.enter_frame(self.page_frames(self.frame_index).end)
+            }
+            (Intent::Forward, FrameKind::Task(_)) => self.open_linked_screen(),
+            (Intent::Step | Intent::Confirm | Intent::Advance | Intent::Forward, _) => {
+                self.enter_frame(self.frame_index + 1)
+            }
+            (Intent::Back | Intent::Retreat, _) => self.back(),
+            (Intent::Digit(digit), _) => self.pick_choice(usize::from(digit) - 1),
+            (Intent::Up | Intent::Down, _) => self.select_choice(intent),
+            (Intent::Reset, _) if self.bookmark.is_some() => {
+                self.enter_frame(self.bookmark.unwrap_or(0))
+            }
+            (Intent::Reset | Intent::First, _) => {
+                self.show_first_page();
+                Transition::Stay
+            }
+            (Intent::Last, _) => self.enter_frame(self.page_frames(self.frames.len() - 1).start),
+            (Intent::Jump, _) => Transition::Open(Overlay::Picker(self.page_list())),
+            (Intent::Autoplay, _) => Transition::Push(self.scratch_run().with_autoplay().into()),
+            (Intent::Timed, _) => Transition::Push(self.scratch_run().with_timed_autoplay().into()),
+            (Intent::Quit, _) => Transition::Pop(Exit::Closed),
+            _ => Transition::Unsupported,
+        }
+    }
+
+    /// Returns a copy of the frame's run to experiment with. Outside the story, it shows everything.
+    pub(super) fn scratch_run(&self) -> RunScreen {
+        let frame = self.current_frame();
+        let mut view = frame.view.clone();
+        if !view.has_command_labels() {
+            view.visible = Visibility::All;
+            view.hidden_messages.clear();
+        }
+        RunScreen::scratch(&frame.run, view)
+    }
+
+    /// Opens what belongs on top of the current frame: its task, its linked screen, or the scratch
+    /// run that was open when the lesson was left.
+    pub(in crate::app) fn open_linked_screen(&mut self) -> Transition {
+        let attempt = match self.bookmark {
+            Some(_) => Vec::new(),
+            None => self
+                .attempts
+                .remove(&self.position(self.frame_index))
+                .unwrap_or_default(),
+        };
+        let frame = &self.frames[self.frame_index];
+        self.is_showing_linked_screen =
+            matches!(frame.kind, FrameKind::Task(_) | FrameKind::OpenScreen(_));
+        let mut run = match &frame.kind {
+            FrameKind::Task(task) => RunScreen::task(task.clone(), frame),
+            FrameKind::OpenScreen(LinkedScreen::Program) => {
+                return Transition::Open(Overlay::Picker(pseudocode_picker(&frame.run)));
+            }
+            FrameKind::OpenScreen(LinkedScreen::Build) => {
+                return Transition::Push(Screen::BuildPaxos(BuildPaxosScreen::default()));
+            }
+            FrameKind::OpenScreen(LinkedScreen::Costs) => {
+                // The panel is part of this frame, not something that closes.
+                self.is_showing_linked_screen = false;
+                return Transition::Stay;
+            }
+            _ if attempt.is_empty() => return Transition::Stay,
+            _ => self.scratch_run(),
+        };
+        run.replay(&attempt);
+        Transition::Push(run.into())
+    }
+
+    /// Keeps the state of a task that was left. A scratch run is forgotten.
+    pub(in crate::app) fn on_run_closed(&mut self, screen: &RunScreen) {
+        let is_task = matches!(screen.mode(), RunMode::Task(_));
+        if let Some(lines) = screen.attempted_lines() {
+            self.attempts.insert(
+                self.position(self.frame_index),
+                if is_task { lines } else { Vec::new() },
+            );
+        }
+        if is_task {
+            self.frames[self.frame_index].run = screen.run().clone();
+        }
+    }
+
+    /// Continues after the screen or menu on top was left.
+    pub(in crate::app) fn on_return(&mut self, exit: Exit) -> Transition {
+        let was_linked = std::mem::take(&mut self.is_showing_linked_screen);
+        match (exit, &self.current_frame().kind) {
+            (Exit::Solved, _) => {
+                self.record_solution(self.frame_index);
+                self.enter_frame(self.frame_index + 1)
+            }
+            (Exit::WentBack, _) if was_linked => self.back(),
+            (Exit::Closed, FrameKind::OpenScreen(_)) if was_linked => {
+                self.enter_frame(self.frame_index + 1)
+            }
+            _ => Transition::Stay,
+        }
+    }
+
+    /// Returns the progress to save, including the steps of `run_on_top`.
+    pub(in crate::app) fn progress(&self, run_on_top: Option<&RunScreen>) -> Option<Progress> {
+        if self.is_faq_answer {
+            return None;
+        }
+        let index = self.bookmark.unwrap_or(self.frame_index);
+        let position = self.position(index);
+        let mut other_attempts = self.attempts.clone();
+        let earlier_attempt = other_attempts.remove(&position);
+        let attempt = run_on_top
+            .filter(|_| self.bookmark.is_none())
+            .and_then(RunScreen::attempted_lines);
+        Some(Progress {
+            lesson: self.frames[index].lesson.id.text.clone(),
+            page: position.0,
+            page_number: self.frames[index].page,
+            frame_offset: position.1,
+            is_finished: index + 1 == self.frames.len(),
+            solutions: self.solutions.clone(),
+            attempt: attempt.or(earlier_attempt),
+            other_attempts,
+            ..Progress::default()
+        })
+    }
+
+    pub(in crate::app) fn enter_frame(&mut self, index: usize) -> Transition {
+        if index >= self.frames.len() && self.is_faq_answer {
+            return Transition::Pop(Exit::Closed);
+        }
+        if index >= self.frames.len() {
+            return Transition::notify("This is the last page. Press q to return to the menu.");
+        }
+        self.set_frame(index);
+        if self.is_at_solved_task() {
+            let first_step = self.current_frame().first_step();
+            self.frames[index].run.jump_to_step(first_step);
+        }
+        self.open_linked_screen()
+    }
+
+    fn set_frame(&mut self, index: usize) {
+        self.frame_index = index;
+        self.selected_choice = None;
+        self.shows_feedback = false;
+        if self.current_frame().page > 1 {
+            self.bookmark = None;
+        }
+    }
+
+    fn back(&mut self) -> Transition {
+        let is_page_frame = |frame: &LessonFrame| !matches!(frame.kind, FrameKind::OpenScreen(_));
+        let Some(previous) = self.frames[..self.frame_index]
+            .iter()
+            .rposition(is_page_frame)
+        else {
+            if self.is_faq_answer {
+                return Transition::Pop(Exit::WentBack);
+            }
+            return Transition::notify("This is the first page.");
+        };
+        self.set_frame(previous);
+        if !self.is_at_solved_task() {
+            return Transition::Stay;
+        }
+        // A solved task is undone move by move.
+        self.frames[previous].run.undo();
+        self.open_linked_screen()
+    }
+
+    fn is_at_solved_task(&self) -> bool {
+        let frame = self.current_frame();
+        matches!(&frame.kind, FrameKind::Task(task) if task.is_solved(&frame.run))
+    }
+
+    /// Returns the indices of all frames on the same page as frame `index`.
+    fn page_frames(&self, index: usize) -> std::ops::Range<usize> {
+        let page = self.frames[index].page;
+        self.frames.partition_point(|frame| frame.page < page)
+            ..self.frames.partition_point(|frame| frame.page <= page)
+    }
+
+    fn position(&self, index: usize) -> Position {
+        (
+            self.frames[index].page().title.text.clone(),
+            index - self.page_frames(index).start,
+        )
+    }
+
+    /// Returns the action that leads to the next frame, unless the class is to predict it.
+    fn next_action(&self) -> Option<&Action> {
+        let frame = self.current_frame();
+        if matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_)) {
+            return None;
+        }
+        frame.first_action_toward(self.frames.get(self.frame_index + 1)?)
+    }
+
+    fn explained_choice(&self, choices: &[QuizChoice]) -> usize {
+        let correct = choices.iter().position(|choice| choice.is_correct);
+        self.selected_choice.or(correct).unwrap_or(0)
+    }
+
+    fn select_choice(&mut self, intent: Intent) -> Transition {
+        let choices = self.text_panel().choices;
+        let selected = choices.iter().position(|choice| choice.is_selected);
+        let Some(index) = move_selection(selected, choices.len(), intent) else {
+            return Transition::Unsupported;
+        };
+        if !self.is_awaiting_answer() {
+            return self.pick_choice(index);
+        }
+        self.selected_choice = Some(index);
+        self.shows_feedback = false;
+        Transition::Stay
+    }
+
+    /// Answers the question, shows the feedback on another answer, or shows an alternative.
+    fn pick_choice(&mut self, index: usize) -> Transition {
+        if index >= self.text_panel().choices.len() {
+            return Transition::Unsupported;
+        }
+        let frame = self.current_frame();
+        let transition = match &frame.kind {
+            FrameKind::Question(choices) if choices[index].is_correct || frame.page().opinion => {
+                self.enter_frame(self.frame_index + 1)
+            }
+            FrameKind::Alternative(_) => {
+                let is_picked = |frame: &usize| matches!(self.frames[*frame].kind, FrameKind::Alternative(Some(shown)) if shown == index);
+                let picked = self.page_frames(self.frame_index).find(is_picked);
+                return self.enter_frame(picked.unwrap_or(self.frame_index));
+            }
+            _ => Transition::Stay,
+        };
+        self.selected_choice = Some(index);
+        self.shows_feedback = true;
+        transition
+    }
+
+    fn restore_solution(&mut self, page: &str, lines: &[String]) {
+        let is_task = |frame: &LessonFrame| {
+            matches!(frame.kind, FrameKind::Task(_)) && frame.page().title.text == page
+        };
+        let Some(index) = self.frames.iter().position(is_task) else {
+            return;
+        };
+        let mut run = self.frames[index].run.clone();
+        if lines.iter().all(|line| run.apply_line(line).is_ok()) {
+            self.frames[index].run = run;
+            self.record_solution(index);
+        }
+    }
+
+    /// Makes the frames after task `index` show the learner's solution instead of the author's.
+    fn record_solution(&mut self, index: usize) {
+        self.attempts.remove(&self.position(index));
+        let task = &self.frames[index];
+        let run = task.run.clone();
+        self.solutions.insert(
+            task.page().title.text.clone(),
+            run.lines_since(task.first_step()),
+        );
+        let solved = index + 1;
+        self.frames[solved].run = run;
+        if self.frames[solved].page().puts_rule_back {
+            let replay = fixed_replay_frames(&self.frames[solved]);
+            self.frames
+                .splice(solved + 1..self.page_frames(solved).end, replay);
+        }
+    }
+
+    fn page_list(&self) -> Picker {
+        let first_frames =
+            (0..self.frames.len()).filter(|index| self.page_frames(*index).start == *index);
+        let first_frames: Vec<usize> = first_frames.collect();
+        let selected = first_frames.partition_point(|index| *index <= self.frame_index) - 1;
+        let entries = first_frames.into_iter().map(|index| {
+            let frame = &self.frames[index];
+            PickerEntry::new(
+                format!("{} {}", frame.page, frame.page().title),
+                Selection::Frame(index),
+            )
+        });
+        Picker::new("Jump to a page", entries.collect())
+            .with_filter()
+            .with_selected(selected)
+    }
+}

@@ -1,0 +1,217 @@
+//! The screens. Each is a state machine that handles [`Intent`]s and describes what to draw.
+
+mod build_paxos;
+mod exam;
+mod home;
+mod lesson;
+mod run;
+mod student_test;
+
+use super::injection::Injection;
+use super::keymap::{Intent, KeyHint};
+use super::library::Library;
+use super::overlay::{Overlay, Selection};
+use super::view_model::RunViewModel;
+
+pub use build_paxos::{BuildPaxosScreen, BuildStage, RULE_COUNT, RULE_VARIANTS, votes_by_ballot};
+pub use exam::ExamScreen;
+pub use home::{HomeItem, HomeScreen};
+pub use lesson::LessonScreen;
+pub use run::{RunMode, RunScreen};
+pub use student_test::StudentTestScreen;
+
+/// A full-screen view. Screens are stacked, and `q` returns to the one below.
+pub enum Screen {
+    /// The main menu, at the bottom of the stack.
+    Home(HomeScreen),
+    /// A lesson, the slides, or an answer from the FAQ.
+    Lesson(Box<LessonScreen>),
+    /// A run that the user drives: the sandbox, a task or a demonstration.
+    Run(Box<RunScreen>),
+    /// The Build Paxos exercise.
+    BuildPaxos(BuildPaxosScreen),
+    /// Exam practice.
+    Exam(Box<ExamScreen>),
+    /// The result of testing a student's program.
+    StudentTest(Box<StudentTestScreen>),
+}
+
+/// The result of handling an [`Intent`].
+pub(super) enum Transition {
+    /// The screen has handled it.
+    Stay,
+    /// The screen has no use for it.
+    Unsupported,
+    /// Tell the user this.
+    Notify(String),
+    /// Open a screen on top.
+    Push(Screen),
+    /// Return to the screen below.
+    Pop(Exit),
+    /// Open a menu.
+    Open(Overlay),
+    /// Act as if a menu had returned this.
+    Select(Selection),
+}
+
+/// The way in which a screen or an overlay was left.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Exit {
+    /// The user left it, or it reached its end.
+    Closed,
+    /// The user stepped back past its beginning.
+    WentBack,
+    /// The user solved its task.
+    Solved,
+}
+
+/// The two ends of the header line.
+#[derive(Default)]
+pub struct Heading {
+    /// The title, at the left.
+    pub title: String,
+    /// The position within the lesson or exam, at the right.
+    pub position: String,
+}
+
+/// The text below the cluster, and the answers to pick from.
+#[derive(Default)]
+pub struct TextPanel {
+    /// The text, in the Markdown subset of lessons.
+    pub markdown: String,
+    /// The numbered choices.
+    pub choices: Vec<ChoiceRow>,
+}
+
+/// A choice of a quiz, or an alternative of a lesson page.
+pub struct ChoiceRow {
+    /// The text, in Markdown.
+    pub text: String,
+    /// Whether it is highlighted.
+    pub is_selected: bool,
+    /// Whether it is marked as the correct answer.
+    pub is_checked: bool,
+}
+
+impl From<LessonScreen> for Screen {
+    fn from(lesson: LessonScreen) -> Self {
+        Self::Lesson(Box::new(lesson))
+    }
+}
+
+impl From<RunScreen> for Screen {
+    fn from(run: RunScreen) -> Self {
+        Self::Run(Box::new(run))
+    }
+}
+
+impl From<StudentTestScreen> for Screen {
+    fn from(test: StudentTestScreen) -> Self {
+        Self::StudentTest(Box::new(test))
+    }
+}
+
+impl Transition {
+    pub(super) fn notify(sentence: &str) -> Self {
+        Self::Notify(sentence.to_owned())
+    }
+
+    /// Shows `error` as a sentence.
+    pub(super) fn error(error: &impl ToString) -> Self {
+        let text = error.to_string();
+        let mut symbols = text.chars();
+        let first = symbols.next().map(|first| first.to_ascii_uppercase());
+        let sentence: String = first.into_iter().chain(symbols).collect();
+        Self::Notify(format!("{}.", sentence.trim_end_matches('.')))
+    }
+}
+
+impl TextPanel {
+    fn of(markdown: impl Into<String>) -> Self {
+        Self {
+            markdown: markdown.into(),
+            choices: Vec::new(),
+        }
+    }
+}
+
+impl Screen {
+    /// Returns the run that the screen shows, if it shows one.
+    pub fn view_model(&self) -> Option<RunViewModel<'_>> {
+        match self {
+            Self::Lesson(lesson) => Some(lesson.view_model()),
+            Self::Run(run) => Some(run.view_model()),
+            Self::Exam(exam) => Some(exam.view_model()),
+            Self::StudentTest(test) => Some(test.view_model()),
+            Self::Home(_) | Self::BuildPaxos(_) => None,
+        }
+    }
+
+    /// Returns the text of the header line.
+    pub fn heading(&self) -> Heading {
+        let titled = |title: &str| Heading {
+            title: title.to_owned(),
+            ..Heading::default()
+        };
+        match self {
+            Self::Home(_) => titled("Paxoscope"),
+            Self::Lesson(lesson) => lesson.heading(),
+            Self::Run(run) => run.heading(),
+            Self::BuildPaxos(_) => titled("Build Paxos"),
+            Self::Exam(exam) => exam.heading(),
+            Self::StudentTest(test) => titled(&test.title()),
+        }
+    }
+
+    /// Returns the text below the cluster, or `None` if the screen has no such panel.
+    pub fn text_panel(&self) -> Option<TextPanel> {
+        match self {
+            Self::Lesson(lesson) => Some(lesson.text_panel()),
+            Self::Run(run) => run.text_panel(),
+            Self::Exam(exam) => Some(exam.text_panel()),
+            Self::StudentTest(test) => Some(TextPanel::of(test.text().join("\n\n"))),
+            Self::Home(_) | Self::BuildPaxos(_) => None,
+        }
+    }
+
+    /// Returns `true` if faults can be injected, into the run itself or into a copy of it.
+    pub const fn accepts_injections(&self) -> bool {
+        matches!(self, Self::Lesson(_) | Self::Run(_))
+    }
+
+    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> Transition {
+        match self {
+            Self::Home(home) => home.handle(intent, library),
+            Self::Lesson(lesson) => lesson.handle(intent),
+            Self::Run(run) => run.handle(intent, library),
+            Self::BuildPaxos(exercise) => exercise.handle(intent),
+            Self::Exam(exam) => exam.handle(intent),
+            Self::StudentTest(test) => test.handle(intent),
+        }
+    }
+
+    pub(super) fn inject(&mut self, injection: &Injection) -> Transition {
+        match self {
+            Self::Lesson(lesson) => lesson.scratch_run().open_with(injection),
+            Self::Run(run) => run.inject(injection),
+            _ => Transition::Stay,
+        }
+    }
+
+    /// Returns the rows of the key bar, each with its most important keys first.
+    pub(super) fn key_hints(&self, library: &Library) -> Vec<Vec<KeyHint>> {
+        let (mut hints, quit) = match self {
+            Self::Run(run) => return run.key_hints(),
+            Self::Home(home) => (home.key_hints(library), "quit"),
+            Self::Lesson(lesson) => (lesson.key_hints(), lesson.quit_label()),
+            Self::BuildPaxos(exercise) => (exercise.key_hints(), "leave"),
+            Self::Exam(exam) => (exam.key_hints(), "leave"),
+            Self::StudentTest(test) => (test.key_hints(), "leave"),
+        };
+        hints.extend([
+            KeyHint::new(Intent::Help),
+            KeyHint::labeled(Intent::Quit, quit),
+        ]);
+        vec![hints]
+    }
+}

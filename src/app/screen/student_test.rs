@@ -1,0 +1,191 @@
+//! The screen of `paxoscope test`: the status of the latest test, and its counterexample.
+
+use std::sync::mpsc::Receiver;
+
+use crate::coursework::student_test::{StudentCounterexample, StudentRole, TestStatus};
+use crate::narration::{Concept, ProcessGroup, ViewItem, ViewOptions};
+use crate::sim::Setup;
+use crate::timeline::RunTree;
+
+use crate::app::keymap::{Intent, KeyHint};
+use crate::app::view_model::RunViewModel;
+
+use super::{Exit, Transition};
+
+/// Shows the statuses that a background test sends, and steps through a counterexample.
+pub struct StudentTestScreen {
+    file_name: String,
+    is_template: bool,
+    updates: Receiver<TestStatus>,
+    status: TestStatus,
+    /// Number of versions of the file whose test has started.
+    versions: u32,
+    /// The counterexample at the step being viewed, or else an idle cluster.
+    run: RunTree,
+}
+
+impl StudentTestScreen {
+    /// Creates the screen. `is_template` says that the file was just created. Each version of the
+    /// file is announced on `updates` with `TestStatus::Running(None)`.
+    pub fn new(file_name: String, is_template: bool, updates: Receiver<TestStatus>) -> Self {
+        let mut screen = Self {
+            file_name,
+            is_template,
+            updates,
+            status: TestStatus::Running(None),
+            versions: 0,
+            run: idle_cluster(),
+        };
+        screen.receive_updates();
+        screen
+    }
+
+    /// Applies the pending updates. A new counterexample opens at its first mistake.
+    ///
+    /// Returns `true` if there were any.
+    pub(in crate::app) fn receive_updates(&mut self) -> bool {
+        let mut has_changed = false;
+        while let Ok(status) = self.updates.try_recv() {
+            match &status {
+                TestStatus::Running(None) => {
+                    self.versions += 1;
+                    self.run = idle_cluster();
+                }
+                TestStatus::Failed(counterexample) => {
+                    self.run = counterexample.run().clone();
+                    let mistake = counterexample.mistake_steps().next().unwrap_or(u32::MAX);
+                    while self.run.step_number() > mistake && self.run.back() {}
+                }
+                _ => {}
+            }
+            self.status = status;
+            has_changed = true;
+        }
+        has_changed
+    }
+
+    /// Returns `true` while there is no verdict.
+    pub fn is_running(&self) -> bool {
+        matches!(self.status, TestStatus::Running(_))
+    }
+
+    /// Returns the counterexample, if the test has failed.
+    pub fn counterexample(&self) -> Option<&StudentCounterexample> {
+        match &self.status {
+            TestStatus::Failed(counterexample) => Some(counterexample),
+            _ => None,
+        }
+    }
+
+    /// Returns the file's name, and which version of it this is.
+    pub fn title(&self) -> String {
+        let name = &self.file_name;
+        let file = match self.versions {
+            0 | 1 if self.is_template => format!("Created {name}. Edit it and save"),
+            0 | 1 => format!("{name}, tested on every save"),
+            version => format!("{name}, version {version}"),
+        };
+        match self.counterexample().map(StudentCounterexample::role) {
+            Some(StudentRole::Acceptor) => format!("{file} · acceptor boxes: last returned"),
+            _ => file,
+        }
+    }
+
+    /// Returns the status in one sentence.
+    pub fn headline(&self) -> String {
+        self.status.headline()
+    }
+
+    /// Returns the paragraphs below the cluster.
+    pub fn text(&self) -> Vec<String> {
+        let mut text = self.status.details();
+        match &self.status {
+            TestStatus::Failed(counterexample) => return self.step_text(counterexample),
+            TestStatus::Passed(pass) => text.push(pass.next_step().to_owned()),
+            TestStatus::Running(_) | TestStatus::Error(_) => {}
+        }
+        text
+    }
+
+    fn step_text(&self, counterexample: &StudentCounterexample) -> Vec<String> {
+        let (step, last) = (self.run.step_number(), counterexample.step_count());
+        let lines = counterexample.lines(step).into_iter();
+        let mut text: Vec<_> = lines
+            .map(|line| match line.kind.label() {
+                Some(label) => format!("**{label}** {}", line.text),
+                None => format!("**Step {step} of {last}:** {}", line.text),
+            })
+            .collect();
+        if step == 0 || step == last {
+            text.push(counterexample.conclusion());
+        }
+        text
+    }
+
+    /// Returns the cluster to draw. Replicas play no part in a test.
+    pub(super) fn view_model(&self) -> RunViewModel<'_> {
+        let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
+        let fields = groups.into_iter().flat_map(ProcessGroup::items);
+        let view = ViewOptions {
+            visible: fields.chain(Concept::ALL.map(ViewItem::Concept)).collect(),
+            ..ViewOptions::default()
+        };
+        let is_students = |process: &_| {
+            self.counterexample()
+                .is_some_and(|run| run.box_label(*process).is_some())
+        };
+        RunViewModel {
+            shows_last_step: false,
+            student_processes: self
+                .run
+                .world()
+                .cluster()
+                .processes()
+                .filter(is_students)
+                .collect(),
+            ..RunViewModel::new(&self.run, &view, None)
+        }
+    }
+
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        if self.counterexample().is_none() {
+            return Vec::new();
+        }
+        vec![
+            KeyHint::new(Intent::Step),
+            KeyHint::new(Intent::Back),
+            KeyHint::labeled(Intent::Jump, "next mistake"),
+        ]
+    }
+
+    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+        match intent {
+            Intent::Quit => return Transition::Pop(Exit::Closed),
+            _ if self.counterexample().is_none() => return Transition::Unsupported,
+            Intent::Step | Intent::Advance | Intent::Forward => _ = self.run.forward(),
+            Intent::Back | Intent::Retreat => _ = self.run.back(),
+            Intent::First | Intent::Reset => self.run.jump_to_start(),
+            Intent::Last => self.run.jump_to_end(),
+            Intent::Jump => self.next_mistake(),
+            _ => return Transition::Unsupported,
+        }
+        Transition::Stay
+    }
+
+    /// Moves to the next mistake, or from the last one to the first.
+    fn next_mistake(&mut self) {
+        let steps = self.counterexample().into_iter();
+        let steps: Vec<_> = steps
+            .flat_map(StudentCounterexample::mistake_steps)
+            .collect();
+        let next = steps.iter().find(|step| **step > self.run.step_number());
+        if let Some(&target) = next.or(steps.first()) {
+            self.run.jump_to_start();
+            while self.run.step_number() < target && self.run.forward() {}
+        }
+    }
+}
+
+fn idle_cluster() -> RunTree {
+    RunTree::new(Setup::default()).expect("the default cluster is valid")
+}

@@ -1,0 +1,124 @@
+//! The lines of narration below the cluster.
+
+use crate::narration::{
+    SpoilerLevel, describe_action, forecast_action, stale_leader_remark, stuck_hint,
+};
+use crate::protocol::CommandId;
+
+use super::view_model::RunViewModel;
+
+/// A sentence below the cluster.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StatusLine {
+    /// The source of the sentence, which determines its label and style.
+    pub kind: StatusKind,
+    /// The sentence.
+    pub text: String,
+}
+
+/// The source of a [`StatusLine`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StatusKind {
+    /// The last step.
+    Last,
+    /// The last step, which made this command chosen.
+    Chosen(CommandId),
+    /// The invariant that the last step violated.
+    Violation,
+    /// The step that Space takes.
+    Next,
+    /// A remark on the state, such as the lack of a quorum.
+    Note,
+    /// A note that has been on screen before, and is shown only if there is room.
+    Reminder,
+    /// The explanation of an open menu or prompt.
+    Explanation,
+    /// The answer to the last key press.
+    Notice,
+}
+
+impl StatusKind {
+    /// Returns the word in front of the sentence, or an empty string.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Last | Self::Chosen(_) | Self::Violation => "Last",
+            Self::Next => "Next",
+            Self::Note | Self::Reminder => "Note",
+            Self::Explanation | Self::Notice => "",
+        }
+    }
+}
+
+impl StatusLine {
+    pub(super) fn new(kind: StatusKind, text: impl Into<String>) -> Self {
+        Self {
+            kind,
+            text: text.into(),
+        }
+    }
+}
+
+/// Returns the Last line and, in an interactive run, the Next line and a note.
+pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> Vec<StatusLine> {
+    let mut lines = Vec::from_iter(last_line(model));
+    if !model.is_interactive {
+        return lines;
+    }
+    let (view, world) = (&model.view, model.world());
+    if let Some(action) = &model.next_action {
+        let text = match action.message().map(|envelope| world.can_deliver(envelope)) {
+            Some(Err(obstacle)) if matches!(action, crate::sim::Action::Deliver(_)) => {
+                obstacle.to_string()
+            }
+            _ if shows_outcome && model.spoiler_level == SpoilerLevel::All => {
+                forecast_action(view, model.state(), action)
+            }
+            _ => describe_action(view, world, action),
+        };
+        lines.push(StatusLine::new(StatusKind::Next, text));
+    }
+    if model.spoiler_level == SpoilerLevel::All && view.shows_everything() {
+        lines.extend(note(model));
+    }
+    lines
+}
+
+fn note(model: &RunViewModel<'_>) -> Option<StatusLine> {
+    if let Some(hint) = stuck_hint(&model.view, model.world()) {
+        return Some(StatusLine::new(StatusKind::Note, hint));
+    }
+    let remark = stale_leader_remark(&model.view, model.world())?;
+    let earlier = model
+        .run
+        .last_step()
+        .and_then(|step| stale_leader_remark(&model.view, &step.before.world));
+    let is_news = earlier.is_none()
+        || model
+            .run
+            .last_step()
+            .is_some_and(|step| step.sent().next().is_none());
+    Some(StatusLine::new(
+        if is_news {
+            StatusKind::Note
+        } else {
+            StatusKind::Reminder
+        },
+        remark,
+    ))
+}
+
+fn last_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
+    if let Some(violation) = model.new_violation() {
+        return Some(StatusLine::new(StatusKind::Violation, violation));
+    }
+    if model.is_interactive && model.run.step_number() == 0 && model.view.shows_everything() {
+        return Some(StatusLine::new(
+            StatusKind::Last,
+            "The cluster has just started. Press Space to take a step.",
+        ));
+    }
+    let kind = model
+        .newly_chosen()
+        .map_or(StatusKind::Last, StatusKind::Chosen);
+    Some(StatusLine::new(kind, model.narration()?))
+}

@@ -1,0 +1,137 @@
+//! The fields of a process in the slides' notation, fitted to the room they have.
+
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+use crate::app::RunViewModel;
+use crate::narration::VisibleField;
+use crate::ui::text::{columns, first_fitting, highlight};
+use crate::ui::theme::{BOLD, DIM, PLAIN};
+
+/// Returns `name: value` in at most `max_rows` lines of `width` columns.
+///
+/// A list that doesn't fit keeps its newest entries and counts the rest. No tuple is split.
+pub(super) fn field_lines(
+    model: &RunViewModel<'_>,
+    field: &VisibleField,
+    width: u16,
+    max_rows: u16,
+) -> Vec<Line<'static>> {
+    let name = field.field.name();
+    if !field.field.is_scalar() {
+        return list_lines(model, &format!("{name}: "), field, width, max_rows);
+    }
+    let (value, is_new) = field.values.first().cloned().unwrap_or_default();
+    let text = first_fitting(
+        [": ", ":"].map(|colon| format!("{name}{colon}{value}")),
+        width,
+    );
+    vec![highlight(model, &text, emphasis(is_new))]
+}
+
+/// Returns the value of `field`, without its name, in one line of `width` columns.
+pub(super) fn value_line(
+    model: &RunViewModel<'_>,
+    field: &VisibleField,
+    width: u16,
+) -> Line<'static> {
+    if field.field.is_scalar() {
+        let (value, is_new) = field.values.first().cloned().unwrap_or_default();
+        return highlight(model, &value, emphasis(is_new));
+    }
+    list_lines(model, "", field, width, 1).swap_remove(0)
+}
+
+const fn emphasis(is_new: bool) -> Style {
+    if is_new { BOLD } else { PLAIN }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Spacing {
+    /// `⟨0.1, 1, A⟩`, as on the slides.
+    Normal,
+    /// `⟨0.1,1,A⟩`.
+    Compact,
+}
+
+fn list_lines(
+    model: &RunViewModel<'_>,
+    label: &str,
+    field: &VisibleField,
+    width: u16,
+    max_rows: u16,
+) -> Vec<Line<'static>> {
+    for skipped in 0..=field.values.len() {
+        for spacing in [Spacing::Normal, Spacing::Compact] {
+            let entries = entries(model, field, skipped, spacing);
+            let lines = pack(label, entries, spacing, width);
+            let fits = lines.iter().all(|line| line.width() <= width.into());
+            if fits && lines.len() <= max_rows.into() {
+                return lines;
+            }
+        }
+    }
+    let count = field.omitted + field.values.len();
+    vec![Line::from(format!("{}[+{count}]", label.trim_end()))]
+}
+
+/// Returns the entries of a list without the oldest `skipped`, and with a count of those left out.
+fn entries(
+    model: &RunViewModel<'_>,
+    field: &VisibleField,
+    skipped: usize,
+    spacing: Spacing,
+) -> Vec<Line<'static>> {
+    let mut entries = Vec::new();
+    match (field.omitted + skipped, spacing) {
+        (0, _) => {}
+        (count, Spacing::Normal) => {
+            entries.push(Span::styled(format!("+{count} older"), DIM).into())
+        }
+        (count, Spacing::Compact) => entries.push(Span::styled(format!("+{count}"), DIM).into()),
+    }
+    for (value, is_new) in &field.values[skipped..] {
+        let text = match spacing {
+            Spacing::Normal => value.clone(),
+            Spacing::Compact => value.split(", ").collect::<Vec<_>>().join(","),
+        };
+        entries.push(highlight(model, &text, emphasis(*is_new)));
+    }
+    entries
+}
+
+/// Fills lines with `label[entry, entry, …]`, aligning continuation lines if there is room.
+fn pack(
+    label: &str,
+    entries: Vec<Line<'static>>,
+    spacing: Spacing,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let opening = format!("{label}[");
+    if entries.is_empty() {
+        return vec![Line::from(opening + "]")];
+    }
+    let widest = entries.iter().map(Line::width).max().unwrap_or(0) as u16 + 1;
+    let can_align = columns(&opening) + widest <= width || spacing == Spacing::Normal;
+    let indent = " ".repeat(if can_align {
+        columns(&opening).into()
+    } else {
+        1
+    });
+    let last = entries.len() - 1;
+    let mut lines = Vec::new();
+    let mut line = Line::from(opening);
+    for (index, entry) in entries.into_iter().enumerate() {
+        let gap = usize::from(index > 0 && spacing == Spacing::Normal);
+        let overflows = line.width() + gap + entry.width() + 1 > width.into();
+        if overflows && (index > 0 || !can_align) {
+            lines.push(std::mem::replace(&mut line, Line::from(indent.clone())));
+        } else if gap > 0 {
+            line.push_span(" ");
+        }
+        line.extend(entry);
+        line.push_span(if index == last { "]" } else { "," });
+    }
+    lines.push(line);
+    lines
+}

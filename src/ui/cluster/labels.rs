@@ -1,0 +1,94 @@
+//! The label of a message in flight, at the longest length that fits.
+
+use ratatui::style::Style;
+use ratatui::text::Line;
+
+use crate::app::{MessageState, MessageView, RunViewModel};
+use crate::narration::{LabelLength, message_label, message_text};
+use crate::protocol::ProcessId;
+use crate::sim::Envelope;
+use crate::ui::text::{first_fitting, highlight};
+use crate::ui::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
+
+/// Arrowheads for one direction.
+pub(super) struct Arrows {
+    pub(super) deliverable: char,
+    pub(super) selected: char,
+    pub(super) held: char,
+}
+
+/// Returns a label such as `2▾ L1→A0 p2a(⟨0.1, 1, A⟩)` of at most `width` columns.
+///
+/// `anchor` is the end of the message that the label is drawn at. Short labels name only the
+/// other end.
+pub(super) fn label(
+    model: &RunViewModel<'_>,
+    message: &MessageView,
+    anchor: ProcessId,
+    arrows: &Arrows,
+    width: u16,
+) -> Line<'static> {
+    let is_selected = model.is_selected(message);
+    let (mark, style) = mark_and_style(message.state, is_selected, arrows);
+    let digit = match message.digit {
+        Some(digit) if model.shows_digits => digit.to_string(),
+        _ => " ".to_owned(),
+    };
+    let Envelope { from, to, .. } = message.envelope;
+    let both_ends = format!("{from}→{to}");
+    let other_end = if anchor == to {
+        from.to_string()
+    } else {
+        format!("→{to}")
+    };
+    let copies = match message.copies {
+        1 => String::new(),
+        copies => format!(" ×{copies}"),
+    };
+    let note = note(model, message);
+    let mut candidates = Vec::new();
+    for text in texts(model, &message.envelope) {
+        for (ends, note) in [(&both_ends, note), (&other_end, note), (&other_end, "")] {
+            candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
+        }
+    }
+    highlight(model, &first_fitting(candidates, width), style)
+}
+
+fn mark_and_style(state: MessageState, is_selected: bool, arrows: &Arrows) -> (char, Style) {
+    match state {
+        MessageState::Held if is_selected => (arrows.held, SELECTED),
+        _ if is_selected => (arrows.selected, SELECTED.patch(BOLD)),
+        MessageState::Deliverable => (arrows.deliverable, PLAIN),
+        MessageState::Stale => (arrows.deliverable, DIM),
+        MessageState::Held => (arrows.held, DIM),
+        MessageState::JustDelivered => ('✓', DIM),
+        MessageState::JustDropped => ('⊘', FAULT),
+    }
+}
+
+/// Returns the ways to write the message, the longest first.
+fn texts(model: &RunViewModel<'_>, envelope: &Envelope) -> Vec<String> {
+    let mut texts = Vec::new();
+    if model.view.is_plain_english() {
+        texts.push(message_text(&model.view, model.world(), envelope));
+    } else {
+        let lengths = [
+            LabelLength::Full,
+            LabelLength::Compact,
+            LabelLength::Minimal,
+        ];
+        texts.extend(lengths.map(|length| message_label(&model.view, &envelope.message, length)));
+    }
+    texts
+}
+
+fn note(model: &RunViewModel<'_>, message: &MessageView) -> &'static str {
+    if message.state == MessageState::JustDropped {
+        " dropped"
+    } else if model.is_marked_as_rejection(&message.envelope) {
+        " rejects"
+    } else {
+        ""
+    }
+}

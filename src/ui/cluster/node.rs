@@ -1,0 +1,263 @@
+//! The box of one process: its name, its fields as on the slides, and what it is waiting for.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::symbols::border;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Block, Padding, Widget};
+
+use crate::app::{NodeBadge, RunViewModel};
+use crate::narration::{ProcessField, VisibleField};
+use crate::protocol::ProcessId;
+use crate::sim::Machine;
+use crate::ui::text::{columns, draw_lines, first_fitting, highlight, pad_to, truncate};
+use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
+
+use super::fields::field_lines;
+
+/// From this width on, a box has room for a margin inside its border.
+const MIN_PADDED_WIDTH: u16 = 22;
+/// From this width on, fields in stable storage are tagged.
+const MIN_TAGGED_WIDTH: u16 = 34;
+const DISK_TAG: &str = " disk";
+
+const DASHED: border::Set<'_> = border::Set {
+    horizontal_top: "╌",
+    horizontal_bottom: "╌",
+    vertical_left: "╎",
+    vertical_right: "╎",
+    ..border::ROUNDED
+};
+
+pub(super) struct NodeBox<'a> {
+    pub(super) model: &'a RunViewModel<'a>,
+    pub(super) process: ProcessId,
+    /// The number of messages that don't fit in the lane above the box.
+    pub(super) overflow: usize,
+}
+
+/// The text of a box.
+#[derive(Default)]
+struct Contents {
+    lines: Vec<Line<'static>>,
+    /// Text that found no line of its own and goes on the bottom border.
+    footer: Option<String>,
+}
+
+impl Widget for NodeBox<'_> {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        let badge = self.model.badge(self.process);
+        let (border_set, border_style) = self.border(badge);
+        let padding = Padding::horizontal(u16::from(area.width >= MIN_PADDED_WIDTH));
+        let block = Block::bordered().padding(padding);
+        let inner = block.inner(area);
+        let contents = match badge {
+            Some(NodeBadge::Crashed) => self.crashed_contents(inner),
+            _ => self.running_contents(inner),
+        };
+        block
+            .border_set(border_set)
+            .border_style(border_style)
+            .render(area, buf);
+        self.draw_title(badge, area, buf);
+        draw_lines(contents.lines, inner, buf);
+        if let Some(footer) = contents.footer {
+            let footer = format!(" {} ", shorten_status(&footer, area.width - 4));
+            let line = highlight(self.model, &footer, Style::reset());
+            let row = Rect::new(area.x + 1, area.bottom() - 1, area.width - 2, 1);
+            line.right_aligned().render(row, buf);
+        }
+        if matches!(badge, Some(NodeBadge::Standby | NodeBadge::Retired)) {
+            buf.set_style(inner, DIM);
+        }
+    }
+}
+
+impl NodeBox<'_> {
+    fn border(&self, badge: Option<NodeBadge>) -> (border::Set<'static>, Style) {
+        match badge {
+            Some(NodeBadge::Crashed) => (DASHED, FAULT),
+            Some(NodeBadge::Active) => (border::THICK, name_style(self.process)),
+            Some(NodeBadge::Scouting) => (border::ROUNDED, name_style(self.process)),
+            _ if self.model.just_acted(self.process) => (border::ROUNDED, PLAIN),
+            _ => (border::ROUNDED, DIM),
+        }
+    }
+
+    fn draw_title(&self, badge: Option<NodeBadge>, area: Rect, buf: &mut Buffer) {
+        let row = Rect::new(area.x + 1, area.y, area.width - 2, 1);
+        let name = name_span(self.model, self.process);
+        let mut right = Line::default().style(Style::reset());
+        if let Some(badge) = badge {
+            right.push_span(" ");
+            right.push_span(badge_span(badge, self.process));
+        }
+        let overflow = format!(" +{}▾", self.overflow);
+        let room = usize::from(row.width).saturating_sub(name.width() + right.width() + 2);
+        if self.overflow > 0 && usize::from(columns(&overflow)) <= room {
+            right.spans.insert(0, Span::raw(overflow));
+        }
+        let role = format!(" {} ", role_name(self.process));
+        let has_room = role.len() + name.width() + right.width() + 2 <= row.width.into();
+        let role = if has_room { role } else { " ".to_owned() };
+        if right.width() > 0 {
+            right.push_span(" ");
+        }
+        let left = Line::from_iter([Span::styled(role, BOLD), name, Span::raw(" ")]);
+        Block::new()
+            .title(right.right_aligned())
+            .title(left.style(Style::reset()))
+            .render(row, buf);
+    }
+
+    fn running_contents(&self, area: Rect) -> Contents {
+        let mut fields = self.fields(area);
+        let mut spare_rows = area.height.saturating_sub(fields.len() as u16);
+        if fields.len() > area.height.into() {
+            fields.retain(|field| field.field != ProcessField::Decisions);
+        }
+        let mut details = self.model.details(self.process);
+        let mut status = self.model.status(self.process);
+        details.truncate(spare_rows.into());
+        spare_rows -= details.len() as u16;
+        let hidden_status = status.split_off(status.len().min(spare_rows.into()));
+        spare_rows -= status.len() as u16;
+
+        let mut lines = self.field_lines(&fields, area.width, spare_rows);
+        lines.extend(
+            details
+                .iter()
+                .map(|text| highlight(self.model, &truncate(text, area.width), PLAIN)),
+        );
+        lines.extend(
+            status
+                .iter()
+                .map(|text| highlight(self.model, &shorten_status(text, area.width), PLAIN)),
+        );
+        let footer = match hidden_status.as_slice() {
+            [] => None,
+            [only] => Some(only.clone()),
+            [first, ..] if status.is_empty() => Some(first.clone()),
+            rest => Some(format!("+{} more", rest.len())),
+        };
+        Contents { lines, footer }
+    }
+
+    /// Shows what is in stable storage, and only the names of the fields that were lost.
+    fn crashed_contents(&self, area: Rect) -> Contents {
+        let fields = self.fields(area).into_iter();
+        let (on_disk, lost): (Vec<_>, Vec<_>) =
+            fields.partition(|field| self.model.is_on_disk(self.process, field.field));
+        let lost: Vec<&str> = lost.iter().map(|field| field.field.name()).collect();
+        let needed_rows = on_disk.len() as u16 + u16::from(!lost.is_empty());
+        let mut spare_rows = area.height.saturating_sub(needed_rows);
+
+        let mut contents = Contents::default();
+        if spare_rows > 0 && !on_disk.is_empty() {
+            contents.lines.push(Line::styled("on disk", DIM));
+            spare_rows -= 1;
+        } else if !on_disk.is_empty() {
+            contents.footer = Some("on disk".to_owned());
+        }
+        let lines = self.field_lines(&on_disk, area.width, spare_rows);
+        contents.lines.extend(lines);
+        if lost.is_empty() {
+            return contents;
+        }
+        let lost = [", ", ","].map(|comma| format!("lost: {}", lost.join(comma)));
+        let lost = first_fitting(lost, area.width);
+        if contents.lines.len() < area.height.into() {
+            contents.lines.push(Line::styled(lost, FAULT));
+        } else {
+            contents.footer = Some(lost);
+        }
+        contents
+    }
+
+    fn fields(&self, area: Rect) -> Vec<VisibleField> {
+        // No entry is shorter than "A,".
+        let max_entries = usize::from(area.width / 2).min(12) * usize::from(area.height.min(4));
+        self.model.fields(self.process, max_entries)
+    }
+
+    /// Gives each field one line, and `spare_rows` more to the first lists that need them.
+    fn field_lines(
+        &self,
+        fields: &[VisibleField],
+        width: u16,
+        mut spare_rows: u16,
+    ) -> Vec<Line<'static>> {
+        let shows_tags = width >= MIN_TAGGED_WIDTH - 4 && self.model.shows_disk_tags();
+        let mut all_lines = Vec::new();
+        for field in fields {
+            let mut lines = field_lines(self.model, field, width, 1 + spare_rows);
+            spare_rows -= lines.len() as u16 - 1;
+            let text_width = width.saturating_sub(columns(DISK_TAG));
+            if shows_tags
+                && self.model.is_on_disk(self.process, field.field)
+                && lines[0].width() <= text_width.into()
+            {
+                pad_to(&mut lines[0], text_width);
+                lines[0].push_span(Span::styled(DISK_TAG, DIM));
+            }
+            all_lines.extend(lines);
+        }
+        all_lines
+    }
+}
+
+/// Drops leading words of `text` until it fits, because a status ends with its count.
+fn shorten_status(text: &str, width: u16) -> String {
+    let suffixes = text.match_indices(' ').map(|(space, _)| &text[space + 1..]);
+    first_fitting([text].into_iter().chain(suffixes).map(str::to_owned), width)
+}
+
+/// Returns the name of `process`: bracketed if it is a target of the pending action, and
+/// highlighted if it is the suggested target or the receiver of the selected message.
+pub(super) fn name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'static> {
+    let machine = Machine::hosting(process, model.world().cluster());
+    let is_meant = |target: &Machine| [machine, process.into()].contains(target);
+    let is_selected = if model.targets.is_empty() {
+        model
+            .selected_message()
+            .is_some_and(|message| message.to == process)
+    } else {
+        model.selected_targets.iter().any(is_meant)
+    };
+    let style = if is_selected {
+        SELECTED.patch(BOLD)
+    } else {
+        name_style(process).patch(BOLD)
+    };
+    if model.targets.iter().any(is_meant) {
+        Span::styled(format!("[{process}]"), style)
+    } else {
+        Span::styled(process.to_string(), style)
+    }
+}
+
+pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
+    let style = match badge {
+        NodeBadge::Crashed => FAULT.patch(BOLD),
+        NodeBadge::Active | NodeBadge::Scouting => name_style(process).patch(BOLD),
+        NodeBadge::Standby | NodeBadge::Retired | NodeBadge::Student => DIM,
+    };
+    Span::styled(badge.label(), style)
+}
+
+fn name_style(process: ProcessId) -> Style {
+    match process {
+        ProcessId::Leader(leader) => theme::leader(leader),
+        _ => PLAIN,
+    }
+}
+
+pub(super) const fn role_name(process: ProcessId) -> &'static str {
+    match process {
+        ProcessId::Client(_) => "Client",
+        ProcessId::Replica(_) => "Replica",
+        ProcessId::Leader(_) => "Leader",
+        ProcessId::Acceptor(_) => "Acceptor",
+    }
+}

@@ -1,0 +1,84 @@
+//! Parts of the screen as stand-alone figures, for export and handouts.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+
+use crate::app::{App, RunViewModel};
+
+use super::display::DisplayOptions;
+use super::text::draw_lines;
+use super::{cluster, grids, sequence_diagram};
+
+/// A sequence diagram shows at most this many steps, the newest.
+const MAX_DIAGRAM_STEPS: u32 = 200;
+
+/// Returns the whole screen at `size`, in columns and rows.
+pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
+    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+    super::draw(app, display, buf.area, &mut buf);
+    buf
+}
+
+/// Returns the cluster, laid out for `size` and then cropped.
+pub fn render_cluster(
+    model: &RunViewModel<'_>,
+    display: DisplayOptions,
+    size: (u16, u16),
+) -> Buffer {
+    render_cropped(display, size, |area, buf| {
+        cluster::draw(model, area, buf, &mut Vec::new())
+    })
+}
+
+/// Returns the vote grid, or `None` if [`RunViewModel::vote_table`] has none.
+pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
+    let table = model.vote_table()?;
+    let size = grids::vote_grid_size(model, &table);
+    let lines = grids::vote_grid(model, &table, size);
+    Some(render_cropped(
+        display,
+        (size.width, size.height),
+        |area, buf| draw_lines(lines, area, buf),
+    ))
+}
+
+/// Returns the sequence diagram of the steps so far, at most `width` columns wide.
+pub fn render_sequence_diagram(
+    model: &RunViewModel<'_>,
+    display: DisplayOptions,
+    width: u16,
+) -> Buffer {
+    let last = model.run.step_number();
+    let lines = sequence_diagram::panel_lines(
+        model,
+        last.saturating_sub(MAX_DIAGRAM_STEPS) + 1..=last,
+        width,
+    );
+    render_cropped(display, (width, lines.len() as u16), |area, buf| {
+        draw_lines(lines, area, buf)
+    })
+}
+
+/// Calls `draw` on a buffer of `size`, and removes the blank rows and columns around the result.
+fn render_cropped(
+    display: DisplayOptions,
+    (width, height): (u16, u16),
+    draw: impl FnOnce(Rect, &mut Buffer),
+) -> Buffer {
+    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+    draw(buf.area, &mut buf);
+    display.apply(&mut buf);
+    let drawn = buf
+        .area
+        .positions()
+        .filter(|position| buf[*position].symbol() != " ");
+    let bounds = drawn
+        .map(|Position { x, y }| Rect::new(x, y, 1, 1))
+        .reduce(Rect::union)
+        .unwrap_or_default();
+    let mut figure = Buffer::empty(Rect::new(0, 0, bounds.width, bounds.height));
+    for position in figure.area.positions() {
+        figure[position] = buf[(position.x + bounds.x, position.y + bounds.y)].clone();
+    }
+    figure
+}

@@ -1,0 +1,264 @@
+//! The pages of the help. Each fits on an 80x24 screen.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+use strum::VariantArray;
+
+use crate::app::{BINDINGS, HelpPage, KeyGroup};
+
+use super::text::{draw_lines, heading, highlight_prose};
+use super::theme::{BOLD, DIM, PLAIN};
+
+const KEY_COLUMNS: [&[KeyGroup]; 3] = [
+    &[KeyGroup::Step, KeyGroup::Play],
+    &[
+        KeyGroup::Nodes,
+        KeyGroup::Leaders,
+        KeyGroup::Messages,
+        KeyGroup::Network,
+        KeyGroup::Protocol,
+    ],
+    &[KeyGroup::View, KeyGroup::General],
+];
+/// The narrowest area that has room for all three columns of keys.
+const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
+
+const KEYS_FOOTER: &str =
+    "Action first, then its target: c A2 crashes A2, and d 3 drops message 3.";
+
+const LEGEND: &[(&str, &str)] = &[
+    ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
+    (
+        "0.1",
+        "A ballot: round 0 of leader L1, drawn in L1's color.",
+    ),
+    (
+        "2▾ L1→A0 p2a",
+        "A message entering the box below it. Its digit delivers it.",
+    ),
+    ("3▴ A0→L1 p2b", "A message leaving the box below it."),
+    ("▼ ▲", "The selected message, which Space delivers."),
+    (
+        "▿ ▵",
+        "A held message: its receiver is down or its link is cut.",
+    ),
+    ("⊘", "A message that the network has dropped."),
+    ("+2▾", "Two more messages that have no room here."),
+    (
+        "ACTIVE",
+        "The leader believes its ballot is adopted (heavy border).",
+    ),
+    ("PHASE 1", "The leader is collecting promises."),
+    (
+        "✗ CRASHED",
+        "The node is down. Its box shows what is on disk.",
+    ),
+    ("║", "A partition."),
+    ("bold text", "A value that the last step changed."),
+    (
+        "A  (A)  A?",
+        "In the log: performed, decided behind a gap, only proposed.",
+    ),
+    ("✓ ·", "In the vote grid: has accepted, has not accepted."),
+    (
+        "─0.1──A──✗─●",
+        "The timeline: an election, a command chosen, a crash, now.",
+    ),
+    (
+        "──!",
+        "In the sequence diagram: a request that is rejected.",
+    ),
+    ("● ? ✗", "In a narrow table: active, in phase 1, crashed."),
+];
+
+const GLOSSARY: &[(&str, &str)] = &[
+    (
+        "replica",
+        "Keeps the log, performs its commands and answers clients.",
+    ),
+    (
+        "leader",
+        "Gets a ballot adopted, then gets commands accepted.",
+    ),
+    (
+        "acceptor",
+        "Adopts ballots and accepts pvalues: the protocol's memory.",
+    ),
+    ("slot", "A position in the replicated log."),
+    (
+        "ballot",
+        "A round and a leader's id. Higher ballots preempt lower ones.",
+    ),
+    (
+        "quorum",
+        "Enough acceptors, usually a majority. Any two quorums overlap.",
+    ),
+    ("scout", "Runs phase 1, the election, for one ballot."),
+    ("commander", "Runs phase 2 for one pvalue."),
+    (
+        "p1a, p1b",
+        "A request to adopt a ballot, and the promise or rejection.",
+    ),
+    (
+        "p2a, p2b",
+        "A request to accept a pvalue, and the vote or rejection.",
+    ),
+    (
+        "ballot_num",
+        "The highest ballot an acceptor has adopted, or a leader's own.",
+    ),
+    ("accepted", "The pvalues that an acceptor has accepted."),
+    (
+        "proposals",
+        "The command that a replica or leader wants in each slot.",
+    ),
+    (
+        "pmax",
+        "For each slot, the reported pvalue with the highest ballot.",
+    ),
+    (
+        "chosen",
+        "Accepted by a quorum in one ballot. Nobody need know it yet.",
+    ),
+    (
+        "decided",
+        "Known to be chosen, and announced to the replicas.",
+    ),
+    (
+        "preempted",
+        "Stopped by a reply that carries a higher ballot.",
+    ),
+    (
+        "agreement",
+        "The safety property: at most one command is chosen per slot.",
+    ),
+    (
+        "stale",
+        "A message whose delivery can no longer change anything.",
+    ),
+];
+
+const ACTIONS: &[(&str, &str)] = &[
+    ("put k1 v1", "Submit a command. Also: get k1, append k1 v2."),
+    ("request C1 get k1", "Submit a command from a given client."),
+    (
+        "elect L1",
+        "Start an election. elect L1 5.1 picks the ballot.",
+    ),
+    ("preempt L0", "Have a rival adopted, one message per Space."),
+    (
+        "deliver L0>A1",
+        "Deliver a message. deliver all empties the network.",
+    ),
+    (
+        "phase1 L1 A0 A1",
+        "Deliver the p1a to these acceptors, and their replies.",
+    ),
+    (
+        "phase2 L1 A0 A1",
+        "Deliver the p2a to these acceptors, and their replies.",
+    ),
+    ("drop L0>A1", "Drop a message."),
+    ("duplicate L0>A1", "Duplicate a message."),
+    ("crash A2", "Crash a node. restart A2 starts it again."),
+    (
+        "partition L0 A0 | L1 A1",
+        "Cut the links between groups. heal restores them.",
+    ),
+    ("resend L0", "Send unanswered requests again."),
+    ("ping L1", "Ping the rival. timeout L1 gives up on it."),
+    (
+        "reconfigure A0 A1 A3",
+        "Change the acceptors. Needs a standby: see [o].",
+    ),
+    ("save run.ron", "Write the run to a file."),
+    ("name My run", "Give the run a title."),
+];
+const ACTIONS_FOOTER: &str =
+    "Press : to type these. `paxoscope help formats` lists the whole language.";
+
+pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
+    let [tabs, body] = Layout::vertical([Constraint::Length(2), Constraint::Fill(1)]).areas(area);
+    let mut titles = Line::from(Span::styled("Help   ", BOLD));
+    for other in HelpPage::VARIANTS {
+        titles.push_span(Span::styled(
+            other.to_string(),
+            if *other == page {
+                BOLD.underlined()
+            } else {
+                DIM
+            },
+        ));
+        titles.push_span("  ");
+    }
+    draw_lines([titles], tabs, buf);
+    match page {
+        HelpPage::Keys => draw_keys(body, buf),
+        HelpPage::Legend => draw_lines(definitions(LEGEND), body, buf),
+        HelpPage::Glossary => draw_lines(definitions(GLOSSARY), body, buf),
+        HelpPage::Actions => draw_lines(
+            definitions(ACTIONS).chain([Line::default(), ACTIONS_FOOTER.into()]),
+            body,
+            buf,
+        ),
+    }
+}
+
+fn draw_keys(area: Rect, buf: &mut Buffer) {
+    if area.width < MIN_WIDTH_FOR_COLUMNS {
+        let lines = key_lines(&KEY_COLUMNS.concat(), area.width).into_iter();
+        draw_lines(lines.chain([Line::from(KEYS_FOOTER)]), area, buf);
+        return;
+    }
+    let [keys, footer] = Layout::vertical([Constraint::Max(20), Constraint::Length(1)]).areas(area);
+    let columns: [Rect; 3] = Layout::horizontal([Constraint::Fill(1); 3])
+        .spacing(1)
+        .areas(keys);
+    for (groups, column) in KEY_COLUMNS.into_iter().zip(columns) {
+        draw_lines(key_lines(groups, column.width), column, buf);
+    }
+    draw_lines([Line::from(KEYS_FOOTER)], footer, buf);
+}
+
+fn key_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
+    let listed = || {
+        BINDINGS
+            .iter()
+            .filter(|binding| groups.contains(&binding.group) && !binding.help.is_empty())
+    };
+    let key_width = listed()
+        .map(|binding| binding.key_text().chars().count())
+        .max()
+        .unwrap_or(0)
+        + 1;
+    let mut lines = Vec::new();
+    for group in groups {
+        lines.push(heading(&group.to_string(), width));
+        lines.extend(
+            listed()
+                .filter(|binding| binding.group == *group)
+                .map(|binding| {
+                    Line::from_iter([
+                        Span::styled(format!("{:<key_width$}", binding.key_text()), BOLD),
+                        Span::raw(binding.help),
+                    ])
+                }),
+        );
+    }
+    lines
+}
+
+fn definitions(entries: &'static [(&str, &str)]) -> impl Iterator<Item = Line<'static>> {
+    let width = entries
+        .iter()
+        .map(|(term, _)| term.chars().count())
+        .max()
+        .unwrap_or(0)
+        + 1;
+    entries.iter().map(move |(term, meaning)| {
+        let mut line = Line::from(highlight_prose(&format!("{term:<width$}"), BOLD));
+        line.extend(highlight_prose(meaning, PLAIN));
+        line
+    })
+}

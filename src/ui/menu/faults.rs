@@ -1,0 +1,66 @@
+//! The fault menu, as a list for the side column or as a grid for the bottom lines.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Margin, Rect};
+use ratatui::widgets::Widget;
+
+use crate::app::{Availability, ClickTarget, FaultMenu, Intent, KeyHint};
+use crate::ui::ClickAreas;
+use crate::ui::key_bar::hint_line;
+use crate::ui::text::{heading, nth_row};
+use crate::ui::theme::SELECTED;
+
+use super::list::{GroupedList, ListRow};
+
+const GRID_COLUMNS: usize = 5;
+
+pub(super) fn list(menu: &FaultMenu) -> GroupedList {
+    let rows = menu.rows.iter().map(|(binding, obstacle)| ListRow {
+        group: binding.group.to_string(),
+        label: format!("[{}] {}", binding.key, binding.help),
+        value: String::new(),
+        is_dimmed: obstacle.is_some(),
+        click: ClickTarget::Key(binding.key),
+    });
+    GroupedList {
+        title: "Faults".to_owned(),
+        rows: rows.collect(),
+        selected: menu.selected,
+    }
+}
+
+/// Draws the menu in four lines, in place of the narration and the key bar.
+pub(in crate::ui) fn draw_compact_fault_menu(
+    menu: &FaultMenu,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let area = area.inner(Margin::new(1, 0));
+    heading("Faults: type the key, then the target", area.width).render(nth_row(area, 0), buf);
+    let hints = menu.rows.iter().map(|(binding, obstacle)| KeyHint {
+        availability: if obstacle.is_some() {
+            Availability::Unavailable
+        } else {
+            Availability::Available
+        },
+        ..KeyHint::new(binding.intent)
+    });
+    let columns = Layout::horizontal([Constraint::Max(20); GRID_COLUMNS]).split(area);
+    for (index, hint) in hints.chain([KeyHint::new(Intent::Cancel)]).enumerate() {
+        let cell = nth_row(
+            columns[index % GRID_COLUMNS],
+            1 + (index / GRID_COLUMNS) as u16,
+        );
+        let line = hint_line(&hint);
+        let cell = Rect {
+            width: cell.width.min(line.width() as u16),
+            ..cell
+        };
+        line.render(cell, buf);
+        if index == menu.selected {
+            buf.set_style(cell, SELECTED);
+        }
+        clicks.extend(hint.key().map(|key| (cell, ClickTarget::Key(key))));
+    }
+}

@@ -1,0 +1,111 @@
+//! A scrolling list with group headings and a value at the right of each row.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
+
+use crate::app::ClickTarget;
+use crate::ui::ClickAreas;
+use crate::ui::text::{columns, heading, nth_row, truncate};
+use crate::ui::theme::{BOLD, DIM, PLAIN, SELECTED};
+
+pub(super) struct GroupedList {
+    pub(super) title: String,
+    pub(super) rows: Vec<ListRow>,
+    pub(super) selected: usize,
+}
+
+pub(super) struct ListRow {
+    /// The heading above the row, unless the previous row has the same one.
+    pub(super) group: String,
+    pub(super) label: String,
+    pub(super) value: String,
+    pub(super) is_dimmed: bool,
+    pub(super) click: ClickTarget,
+}
+
+/// A line on screen.
+enum Item<'a> {
+    Heading(&'a str),
+    Row(usize, &'a ListRow),
+}
+
+impl ListRow {
+    pub(super) const fn new(index: usize, label: String, value: String) -> Self {
+        Self {
+            group: String::new(),
+            label,
+            value,
+            is_dimmed: false,
+            click: ClickTarget::Row(index),
+        }
+    }
+}
+
+impl GroupedList {
+    /// Draws the list, scrolled so that the selected row is near the middle.
+    pub(super) fn draw(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let items = self.items();
+        let height = usize::from(area.height.saturating_sub(1));
+        let selected = items
+            .iter()
+            .position(|item| matches!(item, Item::Row(index, _) if *index == self.selected));
+        let offset = selected
+            .unwrap_or(0)
+            .saturating_sub(height / 2)
+            .min(items.len().saturating_sub(height));
+
+        let title_row = nth_row(area, 0);
+        heading(&self.title, area.width).render(title_row, buf);
+        if items.len() > height {
+            let position = Span::styled(
+                format!(" {} of {}", self.selected + 1, self.rows.len()),
+                DIM,
+            );
+            Line::from(position).right_aligned().render(title_row, buf);
+        }
+        for (item, row_area) in items.iter().skip(offset).zip(area.rows().skip(1)) {
+            match item {
+                Item::Heading(group) => {
+                    Line::styled(truncate(group, area.width), BOLD).render(row_area, buf)
+                }
+                Item::Row(index, row) => {
+                    draw_row(row, *index == self.selected, row_area, buf);
+                    clicks.push((row_area, row.click.clone()));
+                }
+            }
+        }
+    }
+
+    fn items(&self) -> Vec<Item<'_>> {
+        let mut items = Vec::new();
+        let mut group = "";
+        for (index, row) in self.rows.iter().enumerate() {
+            if row.group != group {
+                group = &row.group;
+                items.push(Item::Heading(group));
+            }
+            items.push(Item::Row(index, row));
+        }
+        items
+    }
+}
+
+fn draw_row(row: &ListRow, is_selected: bool, area: Rect, buf: &mut Buffer) {
+    let style = match (is_selected, row.is_dimmed) {
+        (true, _) => SELECTED,
+        (false, true) => DIM,
+        (false, false) => PLAIN,
+    };
+    let value_width = if row.value.is_empty() {
+        0
+    } else {
+        columns(&row.value) + 1
+    };
+    let label = truncate(&row.label, area.width.saturating_sub(value_width + 1));
+    Line::styled(format!(" {label}"), style).render(area, buf);
+    Line::from(row.value.as_str())
+        .right_aligned()
+        .render(area, buf);
+}

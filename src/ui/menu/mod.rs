@@ -1,0 +1,141 @@
+//! Menus: the pickers, the options and the fault menu.
+
+mod faults;
+mod list;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::Line;
+use ratatui::widgets::{Block, Borders, Padding, Widget};
+
+use crate::app::{OptionsMenu, Overlay, Picker};
+
+use super::text::{columns, heading, markdown_lines, wrapped};
+use super::theme::DIM;
+use super::{ClickAreas, help};
+use list::{GroupedList, ListRow};
+
+pub(super) use faults::draw_compact_fault_menu;
+
+/// A side column has room for labels up to this width.
+const MAX_SIDE_COLUMN_LABEL_WIDTH: u16 = 36;
+/// From this width on, the selected entry's details go beside the list instead of below it.
+const MIN_WIDTH_FOR_DETAILS_BESIDE: u16 = 76;
+const DETAIL_ROWS: u16 = 4;
+const MAX_OPTIONS_WIDTH: u16 = 48;
+
+pub(super) fn draw(overlay: &Overlay, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    match overlay {
+        Overlay::Help(page) => help::draw(*page, area, buf),
+        Overlay::Text { title, markdown } => {
+            let mut lines = vec![heading(title, area.width), Line::default()];
+            lines.extend(markdown_lines(markdown));
+            wrapped(lines).render(area, buf);
+        }
+        Overlay::FaultMenu(menu) => faults::list(menu).draw(area, buf, clicks),
+        Overlay::Picker(picker) => draw_picker(picker, area, buf, clicks),
+        Overlay::Options(menu) => {
+            let area = Rect {
+                width: area.width.min(MAX_OPTIONS_WIDTH),
+                ..area
+            };
+            options_list(menu).draw(area, buf, clicks);
+        }
+        Overlay::Prompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
+    }
+}
+
+/// Returns `true` if the entries of `picker` are too long for the side column.
+pub(super) fn needs_full_width(picker: &Picker) -> bool {
+    let mut entries = picker
+        .entries()
+        .iter()
+        .filter(|entry| !entry.detail.is_empty());
+    entries.any(|entry| columns(&entry.label) > MAX_SIDE_COLUMN_LABEL_WIDTH)
+}
+
+fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let list = picker_list(picker);
+    let detail = picker.selected_entry().map_or("", |entry| &entry.detail);
+    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
+        list.draw(area, buf, clicks);
+        return;
+    }
+    let (layout, block) = if area.width >= MIN_WIDTH_FOR_DETAILS_BESIDE {
+        let widths = [Constraint::Fill(3), Constraint::Fill(2)];
+        (
+            Layout::horizontal(widths).spacing(1),
+            Block::new()
+                .borders(Borders::LEFT)
+                .padding(Padding::left(1)),
+        )
+    } else {
+        let heights = [Constraint::Fill(1), Constraint::Length(DETAIL_ROWS)];
+        (
+            Layout::vertical(heights),
+            Block::new().borders(Borders::TOP),
+        )
+    };
+    let [list_area, detail_area] = layout.areas(area);
+    list.draw(list_area, buf, clicks);
+    wrapped(markdown_lines(detail))
+        .block(block.border_style(DIM))
+        .render(detail_area, buf);
+}
+
+/// Draws the list alone, for a touch screen, where a tap picks at once.
+pub(super) fn draw_without_details(
+    overlay: &Overlay,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    match overlay {
+        Overlay::Picker(picker) => picker_list(picker).draw(area, buf, clicks),
+        other => draw(other, area, buf, clicks),
+    }
+}
+
+fn picker_list(picker: &Picker) -> GroupedList {
+    let rows = picker
+        .visible_entries()
+        .into_iter()
+        .enumerate()
+        .map(|(index, entry)| ListRow {
+            group: if picker.is_filtered() {
+                String::new()
+            } else {
+                entry.group.clone()
+            },
+            ..ListRow::new(index, entry.label.clone(), entry.status.clone())
+        });
+    let title = if picker.has_no_match() {
+        "No match. Try one keyword, or browse"
+    } else {
+        &picker.title
+    };
+    GroupedList {
+        title: title.to_owned(),
+        rows: rows.collect(),
+        selected: picker.selected,
+    }
+}
+
+fn options_list(menu: &OptionsMenu) -> GroupedList {
+    let rows = menu.rows().into_iter().enumerate().map(|(index, row)| {
+        let value = if index == menu.selected {
+            format!("◂ {} ▸", row.value)
+        } else {
+            format!("{}  ", row.value)
+        };
+        ListRow {
+            group: row.group.to_owned(),
+            ..ListRow::new(index, row.label, value)
+        }
+    });
+    GroupedList {
+        title: "Options".to_owned(),
+        rows: rows.collect(),
+        selected: menu.selected,
+    }
+}

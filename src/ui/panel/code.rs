@@ -1,0 +1,82 @@
+//! The Code tab: the pseudocode that the last step ran, with the values that it saw.
+
+use ratatui::text::{Line, Span};
+
+use crate::app::RunViewModel;
+use crate::lesson::linked_pseudocode;
+use crate::narration::{ExecutedLine, executed_lines, timer_lines};
+use crate::sim::{Action, Step};
+use crate::ui::text::{columns, heading, highlight, pad_to, truncate};
+use crate::ui::theme::{BOLD, DIM, PLAIN};
+
+/// The column of the values, where there is room for them beside the code.
+const VALUE_COLUMN: u16 = 44;
+const MIN_VALUE_WIDTH: u16 = 14;
+
+pub(super) fn lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+    let code = model.run.last_step().map(executed_code).unwrap_or_default();
+    if code.is_empty() {
+        return vec![Line::styled("This step ran no protocol code.", DIM)];
+    }
+    code.iter()
+        .flat_map(|line| format_line(model, line, width))
+        .collect()
+}
+
+/// Returns the lines that just ran, followed by the pseudocode of every role.
+pub(super) fn with_full_listing(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+    let mut lines = lines(model, width);
+    for line in linked_pseudocode(&model.world().context().config) {
+        match line.linked_page() {
+            Some(_) => lines.push(Line::from(line.text)),
+            None => lines.extend([Line::default(), heading(line.text, width)]),
+        }
+    }
+    lines
+}
+
+fn executed_code(step: &Step) -> Vec<ExecutedLine> {
+    let mut code = timer_lines(step);
+    // A resend's own listing says it all.
+    if !matches!(step.action, Action::Resend(_)) {
+        code.extend(executed_lines(step));
+    }
+    code
+}
+
+/// Returns the line with its values beside it, or below it if there is no room.
+fn format_line(model: &RunViewModel<'_>, line: &ExecutedLine, width: u16) -> Vec<Line<'static>> {
+    let style = if line.text.starts_with(' ') {
+        PLAIN
+    } else {
+        BOLD
+    };
+    let options = textwrap::Options::new(width.max(8).into()).subsequent_indent("      ");
+    let rows = textwrap::wrap(line.text, options).into_iter();
+    let mut rows: Vec<Line<'static>> = rows
+        .map(|row| Span::styled(row.into_owned(), style).into())
+        .collect();
+    let values: Vec<String> = line
+        .annotations
+        .iter()
+        .take(8)
+        .map(ToString::to_string)
+        .collect();
+    if values.is_empty() {
+        return rows;
+    }
+    let mut column = VALUE_COLUMN.max(columns(line.text) + 1);
+    if column + MIN_VALUE_WIDTH > width {
+        column = 6;
+        rows.push(Line::default());
+    }
+    let values = truncate(
+        &model.view.substitute_labels(&values.join("; ")),
+        width.saturating_sub(column),
+    );
+    if let Some(row) = rows.last_mut() {
+        pad_to(row, column);
+        row.extend(highlight(model, &values, DIM));
+    }
+    rows
+}

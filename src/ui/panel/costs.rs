@@ -1,0 +1,225 @@
+//! The Costs tab: messages and message delays, or in timed mode throughput and latency.
+
+use std::time::Duration;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Sparkline, Widget};
+
+use crate::app::{RunViewModel, format_seconds};
+use crate::sim::{Clock, Cost, TimeMark};
+use crate::ui::text::{draw_lines, highlight, nth_row, pad_to};
+use crate::ui::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
+
+/// The virtual time that the plot covers.
+const PLOT_SPAN: Duration = Duration::from_secs(10);
+/// A command takes six message delays at best.
+const MESSAGE_DELAYS_PER_COMMAND: f64 = 6.0;
+/// From this width on, the figures go beside the plot.
+const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
+const FIGURES_WIDTH: u16 = 34;
+
+/// Returns the costs of the newest commands and elections, at most `max_rows` of each.
+pub(super) fn lines(model: &RunViewModel<'_>, max_rows: u16) -> Vec<Line<'static>> {
+    let costs = model.run.costs();
+    let row = |name: String, cost: &Cost| {
+        let delays = cost
+            .message_delays
+            .map_or("-".to_owned(), |delays| delays.to_string());
+        let mut line = highlight(model, &name, PLAIN);
+        pad_to(&mut line, 12);
+        line.push_span(format!("{:>9}{delays:>15}", cost.messages));
+        line
+    };
+    let header = |name: &str| Line::styled(format!("{name:<12} messages message delays"), BOLD);
+    let mut lines = vec![header("Command")];
+    let commands = costs.commands.iter().rev().take((max_rows / 5).into());
+    lines.extend(commands.map(|(command, cost)| row(model.view.command_name(*command), cost)));
+    lines.push(header("Election"));
+    let elections = costs.elections.iter().rev().take((max_rows / 5).into());
+    lines.extend(elections.map(|(ballot, cost)| row(ballot.to_string(), cost)));
+    lines.push(Line::styled("Newest first. [t] plots throughput.", DIM));
+    lines
+}
+
+pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    let (Some(clock), Some(now)) = (model.run.clock(), model.now) else {
+        return;
+    };
+    let figures = figures(clock, now);
+    let [plot, table] = if area.width >= MIN_WIDTH_FOR_TWO_COLUMNS {
+        Layout::horizontal([Constraint::Fill(1), Constraint::Length(FIGURES_WIDTH)])
+            .spacing(2)
+            .areas(area)
+    } else {
+        let plot_rows = area
+            .height
+            .saturating_sub(figures.len() as u16)
+            .clamp(5, 10);
+        Layout::vertical([Constraint::Length(plot_rows), Constraint::Fill(1)]).areas(area)
+    };
+    draw_plot(
+        model,
+        clock,
+        now,
+        Rect {
+            height: plot.height.min(12),
+            ..plot
+        },
+        buf,
+    );
+    for ((name, value), row) in figures.into_iter().zip(table.rows()) {
+        Line::from(name).render(row, buf);
+        Line::from(value).right_aligned().render(row, buf);
+    }
+}
+
+/// Draws the plot and one line of figures, for the room next to the leaders.
+pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    let (Some(clock), Some(now)) = (model.run.clock(), model.now) else {
+        return;
+    };
+    let [plot, figures] =
+        Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
+    draw_plot(model, clock, now, plot, buf);
+    let metrics = clock.metrics();
+    let line = if metrics.is_stalled(now) {
+        Line::styled(
+            format!(
+                "no response for {}",
+                format_seconds(metrics.time_since_last_response(now))
+            ),
+            FAULT,
+        )
+    } else {
+        let cost = metrics
+            .messages_per_command()
+            .map_or("-".to_owned(), |count| format!("{count:.0}"));
+        Line::from(format!(
+            "{}, {cost} msgs/cmd",
+            format_millis(metrics.median_latency())
+        ))
+    };
+    line.render(figures, buf);
+}
+
+/// Draws commands per second over time, on a fixed scale, with faults and elections on the axis.
+fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
+    let legend_rows = u16::from(area.height >= 6);
+    let heights = [
+        Constraint::Length(1),
+        Constraint::Fill(1),
+        Constraint::Length(1),
+        Constraint::Length(legend_rows),
+    ];
+    let [title, bars, axis, legend] = Layout::vertical(heights).areas(area);
+    let samples = clock
+        .metrics()
+        .throughput(now, PLOT_SPAN, area.width.into());
+    let best_latency = MESSAGE_DELAYS_PER_COMMAND * clock.settings().delay.as_secs_f64().max(0.001);
+    let full_scale = 1.25 * f64::from(model.world().cluster().clients) / best_latency;
+    let to_bar = |rate: f64| (rate * 100.0) as u64;
+
+    let name = if area.width >= 30 {
+        "Commands per second"
+    } else {
+        "Commands/s"
+    };
+    Line::styled(name, BOLD).render(title, buf);
+    Line::from(format!("now {:.1}", samples.last().unwrap_or(&0.0)))
+        .right_aligned()
+        .render(title, buf);
+    Sparkline::default()
+        .data(samples.into_iter().map(to_bar))
+        .max(to_bar(full_scale))
+        .style(HEALTHY)
+        .render(bars, buf);
+    draw_axis(clock, now, axis, buf);
+    draw_lines(
+        [Line::styled(
+            format!("-{} s  ▴ election ✗ crash", PLOT_SPAN.as_secs()),
+            DIM,
+        )],
+        legend,
+        buf,
+    );
+    Line::from(Span::styled("now", DIM))
+        .right_aligned()
+        .render(nth_row(legend, 0), buf);
+}
+
+fn draw_axis(clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
+    if area.is_empty() {
+        return;
+    }
+    buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
+    let mut marks: Vec<_> = clock.metrics().marks(now, PLOT_SPAN).collect();
+    // Faults are drawn last, over the elections.
+    marks.sort_by_key(|(_, mark)| !matches!(mark, TimeMark::Election(_)));
+    for (time, mark) in marks {
+        let age = now
+            .saturating_sub(time)
+            .div_duration_f64(PLOT_SPAN)
+            .min(1.0);
+        let x = area.right() - 1 - (age * f64::from(area.width - 1)) as u16;
+        let (symbol, style) = match mark {
+            TimeMark::Election(ballot) => ("▴", theme::leader(ballot.leader)),
+            TimeMark::Crash(_) => ("✗", FAULT),
+            TimeMark::Partition => ("║", FAULT),
+            TimeMark::Restart(_) | TimeMark::Heal => ("+", HEALTHY),
+        };
+        buf.set_string(
+            x,
+            area.y,
+            symbol,
+            ratatui::style::Style::reset().patch(style),
+        );
+    }
+}
+
+fn figures(clock: &Clock, now: Duration) -> Vec<(&'static str, Span<'static>)> {
+    let (metrics, settings) = (clock.metrics(), clock.settings());
+    let silence_style = if metrics.is_stalled(now) {
+        FAULT.patch(BOLD)
+    } else {
+        PLAIN
+    };
+    let cost = metrics
+        .messages_per_command()
+        .map_or("-".to_owned(), |count| format!("{count:.0}"));
+    let network = format!(
+        "{} ± {} ms, {}%",
+        settings.delay.as_millis(),
+        settings.jitter.as_millis(),
+        settings.loss_percent
+    );
+    vec![
+        (
+            "No response for",
+            Span::styled(
+                format_seconds(metrics.time_since_last_response(now)),
+                silence_style,
+            ),
+        ),
+        (
+            "Longest gap",
+            format_seconds(metrics.longest_gap(now)).into(),
+        ),
+        (
+            "Median latency",
+            format_millis(metrics.median_latency()).into(),
+        ),
+        ("Messages per command", cost.into()),
+        ("Elections", metrics.elections().to_string().into()),
+        ("Back-off [k]", settings.back_off.to_string().into()),
+        ("Base timeout [o]", format_seconds(settings.timeout).into()),
+        ("Delay, loss", network.into()),
+    ]
+}
+
+fn format_millis(duration: Option<Duration>) -> String {
+    duration.map_or("-".to_owned(), |duration| {
+        format!("{} ms", duration.as_millis())
+    })
+}

@@ -1,0 +1,37 @@
+//! The Events tab: one line per step.
+
+use std::ops::RangeInclusive;
+
+use ratatui::text::{Line, Span};
+
+use crate::app::RunViewModel;
+use crate::narration::summarize;
+use crate::ui::sequence_diagram::step_number_span;
+use crate::ui::text::{highlight, truncate};
+use crate::ui::theme::{BOLD, DIM, PLAIN};
+
+pub(super) fn lines(
+    model: &RunViewModel<'_>,
+    numbers: RangeInclusive<u32>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    if numbers.is_empty() {
+        return vec![Line::styled("No steps yet. Press Space.", DIM)];
+    }
+    let current = model.run.step_number();
+    let steps = numbers.filter_map(|number| Some((number, model.run.step_at(number)?)));
+    let lines = steps.map(|(number, step)| {
+        let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
+        let summary = truncate(
+            &summarize(&model.view, step),
+            width.saturating_sub(line.width() as u16),
+        );
+        match number.cmp(&current) {
+            std::cmp::Ordering::Less => line.extend(highlight(model, &summary, PLAIN)),
+            std::cmp::Ordering::Equal => line.extend(highlight(model, &summary, BOLD)),
+            std::cmp::Ordering::Greater => line.push_span(Span::styled(summary, DIM)),
+        }
+        line
+    });
+    lines.collect()
+}

@@ -1,0 +1,197 @@
+//! The tabbed panel, and the grids above it in the side column.
+
+mod code;
+mod costs;
+mod events;
+mod state;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Rect, Size};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
+use strum::VariantArray;
+
+use crate::app::{App, ClickTarget, PanelSize, PanelTab, RunViewModel};
+use crate::narration::VoteTable;
+use crate::protocol::Slot;
+
+use super::text::{columns, draw_lines, heading, nth_row};
+use super::theme::{BOLD, DIM};
+use super::{ClickAreas, grids, sequence_diagram};
+
+pub(super) use costs::draw_compact_metrics;
+
+/// From this width on, the log grid and the vote grid are side by side.
+const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
+/// The vote grid has room for three ballots.
+const VOTE_GRID_ROWS: u16 = 5;
+/// A panel this high keeps the code open below the other tabs.
+const MIN_HEIGHT_FOR_CODE: u16 = 28;
+const CODE_ROWS: u16 = 12;
+/// The number of slots whose votes the Log tab lists.
+const LISTED_SLOTS: u32 = 8;
+
+pub(super) fn draw(
+    app: &App,
+    model: &RunViewModel<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let (tab, size) = app.panel_request();
+    let shows_code =
+        area.height >= MIN_HEIGHT_FOR_CODE && tab != PanelTab::Code && size != PanelSize::Maximized;
+    let heights = [
+        Constraint::Length(1),
+        Constraint::Fill(1),
+        Constraint::Length(if shows_code { CODE_ROWS } else { 0 }),
+    ];
+    let [tabs, body, code_area] = Layout::vertical(heights).areas(area);
+    draw_tabs(tab, tabs, buf, clicks);
+    let scroll = &app.panel().scroll;
+    let lines = match tab {
+        PanelTab::Events => {
+            events::lines(model, step_window(model, scroll, body.height), body.width)
+        }
+        PanelTab::Sequence => sequence_diagram::panel_lines(
+            model,
+            step_window(model, scroll, body.height.saturating_sub(1)),
+            body.width,
+        ),
+        PanelTab::Costs if model.run.clock().is_some() => {
+            return costs::draw_metrics(model, body, buf);
+        }
+        PanelTab::Costs => scrolled(
+            costs::lines(model, body.height.max(40)),
+            scroll,
+            body.height,
+        ),
+        PanelTab::Code if size == PanelSize::Maximized => scrolled(
+            code::with_full_listing(model, body.width),
+            scroll,
+            body.height,
+        ),
+        PanelTab::Code => scrolled(code::lines(model, body.width), scroll, body.height),
+        PanelTab::State => scrolled(
+            state::lines(model, app.panel().inspected, body.width),
+            scroll,
+            body.height,
+        ),
+        PanelTab::Log => scrolled(log_lines(model, body.width), scroll, body.height),
+    };
+    draw_lines(lines, body, buf);
+    let code = scrolled(code::lines(model, area.width), &0.into(), CODE_ROWS - 1);
+    draw_lines(
+        [heading("Code", area.width)].into_iter().chain(code),
+        code_area,
+        buf,
+    );
+}
+
+/// Returns the rows that [`draw_grids`] takes at the top of the side column `area`.
+pub(super) fn grids_height(model: &RunViewModel<'_>, area: Rect) -> u16 {
+    let log_rows = grids::log_grid_height(model);
+    if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        log_rows.max(VOTE_GRID_ROWS + 1) + 1
+    } else {
+        log_rows + VOTE_GRID_ROWS + 1
+    }
+}
+
+pub(super) fn draw_grids(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    let area = Rect {
+        height: area.height.saturating_sub(1),
+        ..area
+    };
+    let [log, votes] = if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        Layout::horizontal([Constraint::Fill(1); 2])
+            .spacing(2)
+            .areas(area)
+    } else {
+        Layout::vertical([
+            Constraint::Length(grids::log_grid_height(model)),
+            Constraint::Fill(1),
+        ])
+        .areas(area)
+    };
+    draw_lines(grids::log_grid(model, log.as_size()), log, buf);
+    let lines = match model.vote_table() {
+        Some(table) => grids::vote_grid(model, &table, votes.as_size()),
+        None => vec![
+            heading("Accepted by", votes.width),
+            Line::styled("Phase 2 has not begun.", DIM),
+        ],
+    };
+    draw_lines(lines, votes, buf);
+}
+
+fn draw_tabs(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let gap = if area.width >= 42 { 2 } else { 1 };
+    let mut x = area.x;
+    for tab in PanelTab::VARIANTS {
+        let title = tab.to_string();
+        let tab_area = Rect {
+            x,
+            width: columns(&title),
+            ..nth_row(area, 0)
+        }
+        .intersection(area);
+        let style = if *tab == selected {
+            BOLD.underlined()
+        } else {
+            DIM
+        };
+        Span::styled(title, style).render(tab_area, buf);
+        clicks.push((tab_area, ClickTarget::Tab(*tab)));
+        x += tab_area.width + gap;
+    }
+}
+
+/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
+fn step_window(
+    model: &RunViewModel<'_>,
+    scroll: &std::cell::Cell<isize>,
+    rows: u16,
+) -> std::ops::RangeInclusive<u32> {
+    let (rows, length) = (i64::from(rows), i64::from(model.run.branch_length()));
+    let clamp = |last: i64| last.clamp(rows.min(length), length);
+    let default_last = clamp(i64::from(model.run.step_number()) + rows / 4);
+    let last = clamp(default_last + scroll.get() as i64);
+    scroll.set((last - default_last) as isize);
+    (last - rows + 1).max(1) as u32..=last as u32
+}
+
+/// Returns the `rows` lines at the scroll position. The last one counts those below it.
+fn scrolled(
+    mut lines: Vec<Line<'static>>,
+    scroll: &std::cell::Cell<isize>,
+    rows: u16,
+) -> Vec<Line<'static>> {
+    let rows = usize::from(rows);
+    let offset = (scroll.get().max(0) as usize).min(lines.len().saturating_sub(rows));
+    scroll.set(offset as isize);
+    lines.drain(..offset);
+    if lines.len() > rows && rows > 1 {
+        let hidden = lines.len() - rows + 1;
+        lines.truncate(rows - 1);
+        lines.push(Line::styled(
+            format!("+{hidden} lines: [m] maximize, then ↑↓"),
+            DIM,
+        ));
+    }
+    lines
+}
+
+/// Returns the log grid, then the vote grids of the newest slots.
+fn log_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+    let size = Size::new(width, u16::MAX);
+    let mut lines = grids::log_grid(model, size);
+    let last = model.run.history().last_slot().map_or(0, |slot| slot.0);
+    for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
+        let table = VoteTable::new(model.state(), Slot(slot));
+        if !table.rows.is_empty() && model.shows_votes {
+            lines.extend(grids::vote_grid(model, &table, size));
+        }
+    }
+    lines
+}

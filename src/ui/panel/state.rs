@@ -1,0 +1,95 @@
+//! The State tab: every variable of one node, then the invariants.
+
+use ratatui::text::{Line, Span};
+
+use crate::app::RunViewModel;
+use crate::protocol::{LeaderId, ProcessId, StableField};
+use crate::sim::{FieldValue, Invariant, process_fields};
+use crate::ui::text::{heading, highlight};
+use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
+
+/// Longer lists show only their newest entries.
+const MAX_LIST_ENTRIES: usize = 24;
+
+pub(super) fn lines(
+    model: &RunViewModel<'_>,
+    inspected: Option<ProcessId>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let world = model.world();
+    let actor = model
+        .run
+        .last_action()
+        .and_then(|action| action.involved_processes().next());
+    let inspected = inspected.filter(|process| world.cluster().contains(*process));
+    let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
+    let wrap = |text: &str| {
+        let options = textwrap::Options::new(width.max(8).into()).subsequent_indent("  ");
+        textwrap::wrap(text, options)
+            .into_iter()
+            .map(String::from)
+            .collect::<Vec<_>>()
+    };
+
+    let mut lines = vec![heading(&format!("{process} ([i] inspects another)"), width)];
+    for (name, value) in process_fields(world, process) {
+        let value = model.view.substitute_labels(&abbreviate(value));
+        let tag = if is_on_disk(model, process, name) {
+            " (disk)"
+        } else {
+            ""
+        };
+        lines.extend(
+            wrap(&format!("{name}{tag}: {value}"))
+                .iter()
+                .map(|row| highlight(model, row, PLAIN)),
+        );
+    }
+    lines.push(heading("Invariants", width));
+    let violated = model.state().monitor.ever_violated();
+    for invariant in Invariant::ALL {
+        let (mark, style) = if violated.contains(&invariant) {
+            ("violated", FAULT.patch(BOLD))
+        } else {
+            ("✓", HEALTHY)
+        };
+        lines.push(Line::from_iter([
+            Span::styled(mark, style),
+            Span::styled(format!(" {}", invariant.code()), BOLD),
+        ]));
+        lines.extend(
+            wrap(&format!("  {}", invariant.meaning()))
+                .into_iter()
+                .map(|row| Line::styled(row, DIM)),
+        );
+    }
+    lines
+}
+
+fn abbreviate(value: FieldValue) -> String {
+    match value {
+        FieldValue::List(mut entries) if entries.len() > MAX_LIST_ENTRIES => {
+            let newest = entries.split_off(entries.len() - MAX_LIST_ENTRIES);
+            format!(
+                "{} older, then {:#}",
+                entries.len(),
+                FieldValue::List(newest)
+            )
+        }
+        value => format!("{value:#}"),
+    }
+}
+
+fn is_on_disk(model: &RunViewModel<'_>, process: ProcessId, name: &str) -> bool {
+    let role = match process {
+        ProcessId::Client(_) => "client",
+        ProcessId::Replica(_) => "replica",
+        ProcessId::Leader(_) => "leader",
+        ProcessId::Acceptor(_) => "acceptor",
+    };
+    let qualified = format!("{role}.{name}");
+    let field = StableField::ALL
+        .into_iter()
+        .find(|field| field.name() == qualified);
+    field.is_some_and(|field| model.world().context().config.is_stable(field))
+}

@@ -1,0 +1,172 @@
+//! The text of a lesson, task or exam question, with its choices and the vote grid beside it.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Rect, Size};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Paragraph, Widget};
+
+use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel};
+use crate::syntax::strip_markdown;
+
+use super::text::{columns, draw_lines, heading, markdown_lines, nth_row, wrapped, wrapped_height};
+use super::theme::{BOLD, PLAIN, SELECTED};
+use super::{ClickAreas, grids};
+
+/// The rule and four lines. Most pages fit in that, so the boxes stay put from page to page.
+const MIN_HEIGHT: u16 = 5;
+/// The vote grid stays beside the text as long as the panel need not be higher than this.
+const MAX_HEIGHT_WITH_GRID: u16 = 8;
+const MAX_HEIGHT: u16 = 10;
+/// Longer lines are hard to read.
+const MAX_PAGE_WIDTH: u16 = 76;
+const MAX_TEXT_WIDTH: u16 = 110;
+/// The rows that a title page puts above its text.
+const TITLE_ROWS: u16 = 4;
+
+pub(super) struct TextPanelLayout {
+    pub(super) height: u16,
+    /// Whether all of the text fits in that height.
+    pub(super) is_complete: bool,
+}
+
+impl TextPanelLayout {
+    /// Returns the height of the panel on a screen of `size`.
+    pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
+        let extra_rows = size.height.saturating_sub(28) / 3;
+        let grid = model
+            .vote_table()
+            .map(|table| grids::vote_grid_size(model, &table));
+        let with_grid = grid.map(|grid| {
+            needed_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
+        });
+        let needed = with_grid
+            .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + extra_rows)
+            .unwrap_or_else(|| needed_height(text, size.width));
+        let height = needed.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + extra_rows);
+        Self {
+            height,
+            is_complete: needed <= height,
+        }
+    }
+}
+
+/// Draws the panel. The vote grid is drawn whole or not at all.
+pub(super) fn draw(
+    model: &RunViewModel<'_>,
+    text: &TextPanel,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    if area.is_empty() {
+        return;
+    }
+    let mut text_area = area;
+    if let Some(table) = model.vote_table() {
+        let size = grids::vote_grid_size(model, &table);
+        let text_width = area.width.saturating_sub(size.width + 1);
+        if needed_height(text, text_width).max(size.height) <= area.height {
+            text_area.width = text_width;
+            let grid_area = Rect {
+                x: text_area.right() + 1,
+                width: size.width,
+                ..area
+            };
+            draw_lines(
+                grids::vote_grid(model, &table, grid_area.as_size()),
+                grid_area,
+                buf,
+            );
+        }
+    }
+    heading("", text_area.width).render(nth_row(text_area, 0), buf);
+    let body = Rect::new(
+        area.x + 1,
+        area.y + 1,
+        body_width(text_area.width),
+        area.height - 1,
+    );
+    draw_body(text, body, buf, clicks);
+}
+
+/// Draws a page that has no cluster: a question in the middle, or else a title page.
+pub(super) fn draw_page(
+    title: &str,
+    text: &TextPanel,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let width = area.width.min(MAX_PAGE_WIDTH);
+    let height = body_height(text, width)
+        + if text.choices.is_empty() {
+            TITLE_ROWS
+        } else {
+            1
+        };
+    let area = area.centered(Constraint::Length(width), Constraint::Length(height));
+    if !text.choices.is_empty() {
+        draw_body(text, area, buf, clicks);
+        return;
+    }
+    let rule = Line::from("━".repeat(columns(title).into()));
+    let title_lines = [Line::styled(title.to_owned(), BOLD), Line::default(), rule];
+    draw_lines(title_lines.map(Line::centered), area, buf);
+    let [_, body] =
+        Layout::vertical([Constraint::Length(TITLE_ROWS), Constraint::Fill(1)]).areas(area);
+    // A list is centered as a block, so that its items stay aligned.
+    let lines = markdown_lines(&text.markdown);
+    let widest = lines.iter().map(Line::width).max().unwrap_or(0) as u16;
+    wrapped(lines).render(body.centered_horizontally(Constraint::Length(widest)), buf);
+}
+
+pub(super) fn page_fits(text: &TextPanel, size: Size) -> bool {
+    body_height(text, size.width.min(MAX_PAGE_WIDTH)) + TITLE_ROWS <= size.height
+}
+
+/// Draws the text, and the choices at the bottom of `area`.
+pub(super) fn draw_body(text: &TextPanel, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let choices: Vec<Paragraph<'_>> = text.choices.iter().zip(1..).map(choice_paragraph).collect();
+    let heights = choices
+        .iter()
+        .map(|choice| Constraint::Length(wrapped_height(choice, area.width)));
+    let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
+    let prose = wrapped(markdown_lines(&text.markdown));
+    let is_cut_off = wrapped_height(&prose, area.width) > areas[0].height;
+    prose.render(areas[0], buf);
+    if is_cut_off {
+        Line::from(" …")
+            .right_aligned()
+            .render(nth_row(areas[0], areas[0].height.saturating_sub(1)), buf);
+    }
+    for ((choice, choice_area), digit) in choices.into_iter().zip(&areas[1..]).zip('1'..='9') {
+        choice.render(*choice_area, buf);
+        clicks.push((*choice_area, ClickTarget::Key(Key::Char(digit))));
+    }
+}
+
+fn choice_paragraph((choice, number): (&ChoiceRow, u8)) -> Paragraph<'static> {
+    let check = if choice.is_checked { "\u{a0}✓" } else { "" };
+    let style = if choice.is_selected { SELECTED } else { PLAIN };
+    wrapped(Line::from_iter([
+        Span::styled(format!("[{number}] "), BOLD),
+        Span::styled(format!("{}{check}", strip_markdown(&choice.text)), style),
+    ]))
+}
+
+fn body_width(panel_width: u16) -> u16 {
+    panel_width.saturating_sub(2).clamp(1, MAX_TEXT_WIDTH)
+}
+
+/// Returns the height of a panel of `width` columns, including its rule.
+fn needed_height(text: &TextPanel, width: u16) -> u16 {
+    body_height(text, body_width(width)).saturating_add(1)
+}
+
+pub(super) fn body_height(text: &TextPanel, width: u16) -> u16 {
+    let choices = text.choices.iter().zip(1..).map(choice_paragraph);
+    let paragraphs = choices.chain([wrapped(markdown_lines(&text.markdown))]);
+    paragraphs.fold(0, |total, paragraph| {
+        total.saturating_add(wrapped_height(&paragraph, width))
+    })
+}
