@@ -48,9 +48,9 @@ fn statuses(run: &Run) -> Vec<AcceptorStatus> {
 
 /// Returns the indexes of the acceptors that have ever voted in `slot`.
 fn voters(run: &Run, slot: u32) -> Vec<u8> {
-    let votes = run.state.history().votes_in_slot(Slot(slot));
-    let voters: BTreeSet<AcceptorId> = votes.flat_map(|(_, voters)| voters.iter()).collect();
-    voters.into_iter().map(|id| id.0).collect()
+    let rows = run.state.history().votes_in_slot(Slot(slot));
+    let ids: BTreeSet<AcceptorId> = rows.flat_map(|(_, voters)| voters.iter()).collect();
+    ids.into_iter().map(|id| id.0).collect()
 }
 
 /// Follows the default schedule until it has nothing left to do.
