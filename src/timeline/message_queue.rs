@@ -2,13 +2,14 @@
 //!
 //! The network is an unordered multiset, so a message's age and digit are tracked here. The queue
 //! of a state is derived from that of the previous state, and shares most of its memory. An
-//! ordinary step looks only at the messages that it sent and at the front of the queue, however
+//! ordinary step looks only at the messages that it sent and at the ends of the queue, however
 //! many are in flight.
 
 use std::sync::Arc;
 
 use imbl::OrdMap;
 
+use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Relevance, Step, World};
 
 use super::in_flight::{InFlightMessage, sort_for_display};
@@ -19,8 +20,10 @@ pub(super) const DIGIT_COUNT: usize = 9;
 /// A section of the queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Lane {
-    /// Deliverable, and not stale when it was last examined.
-    Pending,
+    /// Deliverable, and live when it was last examined. It may have become stale since.
+    Live,
+    /// Deliverable, but its receiver is not ready for it.
+    Early,
     /// Deliverable, but stale when it was last examined.
     Stale,
     /// Not deliverable.
@@ -30,11 +33,12 @@ enum Lane {
 impl Lane {
     fn of(envelope: &Envelope, world: &World) -> Self {
         if world.can_deliver(envelope).is_err() {
-            Self::Held
-        } else if world.relevance_of(envelope) == Relevance::Stale {
-            Self::Stale
-        } else {
-            Self::Pending
+            return Self::Held;
+        }
+        match world.relevance_of(envelope) {
+            Relevance::Live => Self::Live,
+            Relevance::Early => Self::Early,
+            Relevance::Stale => Self::Stale,
         }
     }
 }
@@ -95,8 +99,15 @@ impl MessageQueue {
                 next.reexamine(envelope, world);
             }
         }
+        if let Some(receiver) = receiver_that_may_be_ready(step) {
+            let early = self.lane(Lane::Early);
+            for envelope in early.filter(|envelope| envelope.to == receiver) {
+                next.reexamine(envelope, world);
+            }
+        }
         let sent = step.sent().filter(|envelope| is_shown(envelope));
         next.enqueue(sent, number, world);
+        next.trim_live_lane(world);
         next.assign_digits(world);
         next
     }
@@ -124,20 +135,20 @@ impl MessageQueue {
     /// are up.
     pub(super) fn newest_live(&self, world: &World) -> Option<&Envelope> {
         let newest_from = |is_up: bool| {
-            let mut pending = self.queue.range(..Position::first(Lane::Stale, 0));
-            pending.rfind(|(_, it)| world.is_up(it.from) == is_up && is_live(it, world))
+            let mut live_lane = self.queue.range(..Position::first(Lane::Early, 0));
+            live_lane.rfind(|(_, it)| world.is_up(it.from) == is_up && is_live(it, world))
         };
         let (newest, _) = newest_from(true).or_else(|| newest_from(false))?;
         self.oldest_live_since(newest.sent_at_step, world)
     }
 
     fn oldest_live_since(&self, step: u32, world: &World) -> Option<&Envelope> {
-        let positions = Position::first(Lane::Pending, step)..Position::first(Lane::Stale, 0);
-        let mut pending = self
+        let positions = Position::first(Lane::Live, step)..Position::first(Lane::Early, 0);
+        let mut live_lane = self
             .queue
             .range(positions)
             .map(|(_, envelope)| envelope.as_ref());
-        pending.find(|envelope| is_live(envelope, world))
+        live_lane.find(|envelope| is_live(envelope, world))
     }
 
     /// Describes `envelope`, which must be in the queue.
@@ -165,6 +176,10 @@ impl MessageQueue {
 
     fn lane_of(&self, envelope: &Envelope) -> Option<Lane> {
         self.positions.get(envelope).map(|position| position.lane)
+    }
+
+    fn is_pending(&self, envelope: &Envelope) -> bool {
+        matches!(self.lane_of(envelope), Some(Lane::Live | Lane::Early))
     }
 
     fn enqueue<'a>(
@@ -206,6 +221,29 @@ impl MessageQueue {
         }
     }
 
+    /// Moves messages that are no longer live away from the two places where
+    /// [`Self::newest_live`] starts to search, so that it doesn't pass them again and again.
+    fn trim_live_lane(&mut self, world: &World) {
+        let end = Position::first(Lane::Early, 0);
+        let queue = self.queue.clone();
+        let mut stays_live = |envelope: &Envelope| {
+            self.reexamine(envelope, world);
+            self.lane_of(envelope) == Some(Lane::Live)
+        };
+        let Some((newest, _)) = queue
+            .range(..end)
+            .rfind(|(_, envelope)| stays_live(envelope))
+        else {
+            return;
+        };
+        for (_, envelope) in queue.range(Position::first(Lane::Live, newest.sent_at_step)..*newest)
+        {
+            if stays_live(envelope) {
+                break;
+            }
+        }
+    }
+
     fn assign_digits(&mut self, world: &World) {
         self.release_undeliverable_digits(world);
         let mut newcomers = self.oldest_pending_without_digit(world);
@@ -235,14 +273,15 @@ impl MessageQueue {
         }
     }
 
-    /// Returns as many pending messages as could get a digit, oldest first. Those that turn out to
-    /// be stale change lanes, so that later steps don't examine them again.
+    /// Returns as many live or early messages as could get a digit, in queue order. Those that turn
+    /// out to be stale change lanes, so that later steps don't examine them again.
     fn oldest_pending_without_digit(&mut self, world: &World) -> Vec<Arc<Envelope>> {
         let holders = self.digits.iter().flatten();
-        let kept = holders.filter(|holder| self.lane_of(holder) == Some(Lane::Pending));
+        let kept = holders.filter(|holder| self.is_pending(holder));
         let available = DIGIT_COUNT - kept.count();
         let mut oldest = Vec::new();
-        for envelope in self.clone().lane(Lane::Pending) {
+        let snapshot = self.clone();
+        for envelope in snapshot.lane(Lane::Live).chain(snapshot.lane(Lane::Early)) {
             if oldest.len() == available {
                 break;
             }
@@ -250,7 +289,7 @@ impl MessageQueue {
                 continue;
             }
             self.reexamine(envelope, world);
-            if self.lane_of(envelope) == Some(Lane::Pending) {
+            if self.is_pending(envelope) {
                 oldest.push(Arc::clone(envelope));
             }
         }
@@ -276,6 +315,20 @@ impl MessageQueue {
 
 fn is_live(envelope: &Envelope, world: &World) -> bool {
     world.relevance_of(envelope) == Relevance::Live
+}
+
+/// Returns the process for which `step` may have turned early messages into live ones.
+fn receiver_that_may_be_ready(step: &Step) -> Option<ProcessId> {
+    let receiver = step.action.message()?.to;
+    let ballot_num = |world: &World, id| world.acceptor(id).map(|found| found.state.ballot_num);
+    let may_be_ready = match receiver {
+        ProcessId::Acceptor(id) => {
+            ballot_num(&step.before.world, id) != ballot_num(&step.after.world, id)
+        }
+        ProcessId::Replica(_) => true,
+        ProcessId::Client(_) | ProcessId::Leader(_) => false,
+    };
+    may_be_ready.then_some(receiver)
 }
 
 /// Returns `true` if `action` can hold, release, discard or revive messages that it doesn't name.

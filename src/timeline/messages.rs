@@ -12,8 +12,8 @@ use super::tree::RunTree;
 pub type MessageDigits<'a> = [Option<&'a Envelope>; DIGIT_COUNT];
 
 impl RunTree {
-    /// Returns the messages in flight: the deliverable ones, then those already found to be stale,
-    /// then the held ones, each group oldest first.
+    /// Returns the messages in flight: live, early, stale and then held ones, each group oldest
+    /// first. A message that has just become stale may still be listed among the live ones.
     ///
     /// Up to nine deliverable messages have a digit. A message keeps its digit while it is
     /// deliverable, and new ones get the lowest free digits. A stale message gets a digit only if

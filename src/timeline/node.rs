@@ -41,7 +41,8 @@ pub(super) struct Node {
     pub(super) undo_position: UndoGroupPosition,
     /// Number of events since the root.
     pub(super) event_count: usize,
-    pub(super) costs: Arc<Costs>,
+    /// The costs since the root. Only some nodes store them, to save memory.
+    pub(super) costs_checkpoint: Option<Arc<Costs>>,
     /// The clock after `step`, or `None` if the step is untimed.
     pub(super) clock: Option<Arc<Clock>>,
     /// The clock for new steps from here. It is `clock`, unless the timing was changed here.
@@ -60,7 +61,7 @@ impl Node {
             line: Arc::default(),
             undo_position: UndoGroupPosition::Ungrouped,
             event_count: 0,
-            costs: Arc::default(),
+            costs_checkpoint: Some(Arc::default()),
             clock: None,
             next_clock: None,
             message_queue: OnceLock::new(),
@@ -75,8 +76,6 @@ impl Node {
             clock.observe(time, &step.action, &step.events, &step.after.world);
             line = format!("{} {line}", self.timestamp_of_child(clock));
         }
-        let mut costs = Costs::clone(&self.costs);
-        costs.observe(&step);
         Self {
             parent: id,
             children: Vec::new(),
@@ -85,7 +84,7 @@ impl Node {
             line: Arc::new(SourceLine::from(line)),
             undo_position: UndoGroupPosition::Ungrouped,
             event_count: self.event_count + step.events.len(),
-            costs: Arc::new(costs),
+            costs_checkpoint: None,
             next_clock: clock.clone(),
             clock,
             message_queue: OnceLock::new(),

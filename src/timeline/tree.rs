@@ -16,6 +16,9 @@ use super::node::{Node, NodeId, ROOT};
 /// Number of steps on either side of the current one in [`RunTree::nearby_steps`].
 const NEARBY_STEPS: u32 = 100;
 
+/// The number of steps between two nodes that store their costs.
+const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
+
 /// The limit on the steps of one run, which keeps it within about 300 MB.
 const MAX_STEPS: u32 = 25_000;
 
@@ -55,6 +58,8 @@ pub struct RunTree {
     marks: Vec<Mark>,
     /// The result of [`Self::in_flight`] for the current state.
     pub(super) in_flight_cache: OnceLock<Vec<InFlightMessage>>,
+    /// The result of [`Self::costs`] for the current state.
+    costs_cache: OnceLock<Costs>,
     /// The first node of the undo group that was undone last.
     pub(super) last_undone_group: Option<NodeId>,
     /// Keyed by the first node of the branch.
@@ -78,6 +83,7 @@ impl RunTree {
             current_branch: vec![ROOT],
             marks: Vec::new(),
             in_flight_cache: OnceLock::new(),
+            costs_cache: OnceLock::new(),
             last_undone_group: None,
             branch_names: BTreeMap::new(),
         })
@@ -181,6 +187,12 @@ impl RunTree {
         let node = self.node(self.current).child(self.current, time, step);
         self.nodes.push(node);
         self.node_mut(self.current).children.push(id);
+        if self
+            .step_number_of(id)
+            .is_multiple_of(COSTS_CHECKPOINT_INTERVAL)
+        {
+            self.node_mut(id).costs_checkpoint = Some(Arc::new(self.costs_at(id)));
+        }
         self.jump(id);
     }
 }
@@ -214,7 +226,21 @@ impl RunTree {
 
     /// Returns the messages and message delays spent up to the current state.
     pub fn costs(&self) -> &Costs {
-        &self.node(self.current).costs
+        self.costs_cache.get_or_init(|| self.costs_at(self.current))
+    }
+
+    fn costs_at(&self, node: NodeId) -> Costs {
+        let mut checkpoint = node;
+        let mut costs = loop {
+            match &self.node(checkpoint).costs_checkpoint {
+                Some(costs) => break Costs::clone(costs),
+                None => checkpoint = self.node(checkpoint).parent,
+            }
+        };
+        for (_, step) in self.steps_between(checkpoint, node) {
+            costs.observe(step);
+        }
+        costs
     }
 
     /// Returns the number of steps that led to the current state.
@@ -394,6 +420,7 @@ impl RunTree {
         }
         self.current = target;
         self.in_flight_cache.take();
+        self.costs_cache.take();
     }
 
     /// Ends the current branch at the current state, so that [`Self::forward`] does nothing. The

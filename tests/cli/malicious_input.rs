@@ -325,7 +325,7 @@ fn malicious_scenario_produces_one_short_error() {
 fn oversized_run_is_exported_up_to_the_limit() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("large.ron");
-    let actions = "\n\"request C0 put k v\",".repeat(25_001);
+    let actions = "\n\"resend C0\",".repeat(25_001);
     fs::write(&file, format!("(format: 1, actions: [{actions}])")).unwrap();
     let result = paxoscope(dir.path(), &["export".as_ref(), file.as_os_str()], b"");
     assert_eq!(result.code, Some(2), "{}", result.err);

@@ -38,7 +38,7 @@ fn display_order_groups_messages_by_receiver() {
 
 #[test]
 fn p2a_is_early_and_listed_after_an_undelivered_p1a() {
-    let run = run_after(
+    let mut run = run_after(
         "request C0 put k Ann, deliver C0>R0, deliver R0>L0, elect L0, deliver L0>A0, \
          deliver L0>A1, deliver A0>L0, deliver A1>L0",
     );
@@ -51,6 +51,13 @@ fn p2a_is_early_and_listed_after_an_undelivered_p1a() {
     );
     assert_eq!((p1a.sent_at_step, p1a.relevance), (4, Relevance::Live));
     assert_eq!((p2a.sent_at_step, p2a.relevance), (8, Relevance::Early));
+
+    let p2a = p2a.envelope.clone();
+    apply_all(
+        &mut run,
+        "drop C0>R1, drop R0>L1, drop L0>A0, drop L0>A1, deliver L0>A2 p1a",
+    );
+    assert_eq!(run.next_message(), Some(&p2a), "the p1a has made it live");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use paxoscope::protocol::{Bug, ClientId, LeaderId, Op, ProtocolConfig};
+use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolConfig};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, Costs, NotEnabled, Setup, State};
 use paxoscope::timeline::{MarkKind, NodeId, RunTree};
@@ -35,9 +35,9 @@ fn action_that_is_not_enabled_changes_nothing() {
 #[test]
 fn full_run_keeps_its_steps_and_can_still_branch() {
     let mut run = run_after("");
-    let request = Action::Request(ClientId(0), Op::Noop);
+    let cheap_action = Action::Resend(ClientId(0).into());
     let error = loop {
-        if let Err(error) = run.apply(request.clone()) {
+        if let Err(error) = run.apply(cheap_action.clone()) {
             break error;
         }
     };
