@@ -12,7 +12,7 @@ fi
 picture=assets/sold-twice.svg
 new=$(mktemp -d)
 trap 'rm -r "$new"' EXIT
-"$PAXOSCOPE" export one-seat --step 0 --end-step 2 --view screen --size 80x22 >"$new/picture.svg"
+"$PAXOSCOPE" export why-consensus --step 0 --end-step 2 --view screen --size 80x22 >"$new/picture.svg"
 
 if [[ ${1:-} != --check ]]; then
     cp "$new/picture.svg" "$picture"

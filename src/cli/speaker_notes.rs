@@ -94,6 +94,6 @@ mod tests {
 
     #[test]
     fn self_study_lessons_have_no_notes() {
-        assert_eq!(notes_for(&progress("past", "Nobody knows")), None);
+        assert_eq!(notes_for(&progress("chosen-is-final", "Nobody knows")), None);
     }
 }

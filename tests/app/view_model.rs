@@ -87,7 +87,7 @@ fn is_shown(
 fn others() -> impl Iterator<Item = &'static Arc<File>> {
     built_in_lessons()
         .iter()
-        .filter(|file| file.id.text != "what-if")
+        .filter(|file| file.id.text != "faq")
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn each_message_stands_in_full_at_its_receiver() {
 #[test]
 #[ignore = "a minute"]
 fn so_it_does_for_each_question() {
-    let faults = faults(&lesson("what-if"), (100, 30));
+    let faults = faults(&lesson("faq"), (100, 30));
     assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
 

@@ -24,7 +24,7 @@ fn check_accepts_every_built_in_lesson() {
             .unwrap();
         // The slides and the FAQ have no questions or tasks of their own.
         let is_interactive =
-            ["slides", "what-if"].contains(&lesson.id) || !line.contains(" 0 questions, 0 tasks");
+            ["slides", "faq"].contains(&lesson.id) || !line.contains(" 0 questions, 0 tasks");
         assert!(line.contains(": ok, ") && is_interactive, "{line}");
     }
 }
@@ -46,7 +46,7 @@ fn page_suffix_works_for_lesson_ids_and_files() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("my-lesson.ron");
     std::fs::write(&file, TEMPLATE).unwrap();
-    for name in ["past", file.to_str().unwrap()] {
+    for name in ["chosen-is-final", file.to_str().unwrap()] {
         let page = format!("{name}/3");
         let screen = paxoscope(&["export", &page, "--format=text", "--view", "screen"]).1;
         assert!(screen.contains("3 of "), "{page}: {screen}");
@@ -78,7 +78,7 @@ fn export_honors_step_view_and_end_step() {
         ("sequence", "promise 0.0?"),
         ("screen", "go on"),
     ] {
-        let figure = paxoscope(&["export", "past", "--format=text", "--view", view]).1;
+        let figure = paxoscope(&["export", "chosen-is-final", "--format=text", "--view", view]).1;
         assert!(figure.contains(expected), "{view}: {figure}");
     }
 

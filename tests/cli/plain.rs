@@ -81,7 +81,7 @@ fn autoplay_finishes_before_the_next_prompt() {
 #[test]
 fn lesson_opens_at_the_requested_page() {
     assert_in_order(
-        &run_plain(&["lesson", "past/5"], ""),
+        &run_plain(&["lesson", "chosen-is-final/5"], ""),
         &["Get the seat for Bob"],
     );
 }

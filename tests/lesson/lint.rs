@@ -215,7 +215,7 @@ const RULED_OUT: [(&str, usize, &str, &str); 12] = [
 /// By default the longest searches are cut short; `ROUNDS=100` completes them.
 #[test]
 fn outcomes_that_the_faq_rules_out_are_not_reached() {
-    let all = lesson_frames(&lesson("what-if")).unwrap();
+    let all = lesson_frames(&lesson("faq")).unwrap();
     for (title, steps, goal, allowed) in RULED_OUT {
         let mut page = all.iter().filter(|one| one.page().title.text == title);
         let first = page.next().unwrap().run.step_number();

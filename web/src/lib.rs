@@ -242,7 +242,7 @@ impl Page {
         Ok(self.app.open_layer(layer))
     }
 
-    /// `past/5` is a page, `past` the lesson where it was left.
+    /// `chosen-is-final/5` is a page, `chosen-is-final` the lesson where it was left.
     fn lesson(&mut self, name: &str) -> Result<LessonScreen, String> {
         let (id, page) = split_page_suffix(name);
         let home = self.app.home();

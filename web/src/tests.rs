@@ -180,7 +180,7 @@ fn what_is_shared_opens_as_it_was() {
 
 #[test]
 fn a_phone_answers_and_delivers_with_one_tap() {
-    let mut phone = Browser::with_link(PHONE, "#one-seat/3");
+    let mut phone = Browser::with_link(PHONE, "#why-consensus/3");
     phone.tap("2 Three computers decide");
     assert!(
         phone.text("text").contains("One may fail"),
@@ -199,7 +199,7 @@ fn a_phone_answers_and_delivers_with_one_tap() {
 
 #[test]
 fn a_phone_types_and_comes_back() {
-    let mut phone = Browser::with_link(PHONE, "#one-seat");
+    let mut phone = Browser::with_link(PHONE, "#why-consensus");
     let lesson = phone.text("text");
     phone.tap("what if…?");
     phone.tell("type wait for all");

@@ -77,15 +77,15 @@ impl LogRule {
     /// Returns the id of the built-in lesson that explains the rule.
     pub const fn lesson_id(self) -> &'static str {
         match self {
-            Self::PromiseNotBelowBallot | Self::ReportsHighestVotes => "acceptor-disks",
-            Self::VoteNotBelowBallot | Self::QuorumOfPromises => "past",
-            Self::HighestReportedCommand => "two-pasts",
+            Self::PromiseNotBelowBallot | Self::ReportsHighestVotes => "stable-storage",
+            Self::VoteNotBelowBallot | Self::QuorumOfPromises => "chosen-is-final",
+            Self::HighestReportedCommand => "highest-ballot",
             Self::OneLeaderPerBallot
             | Self::OneCommandPerBallot
             | Self::QuorumOfVotes
-            | Self::ApplyOnce => "twelve-bugs",
+            | Self::ApplyOnce => "common-bugs",
             Self::ReportsOnlyOwnVotes | Self::VoteWasProposed => "roles",
-            Self::ApplyChosen | Self::ApplyInOrder => "hole",
+            Self::ApplyChosen | Self::ApplyInOrder => "log-gaps",
         }
     }
 }

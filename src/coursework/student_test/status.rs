@@ -90,7 +90,7 @@ impl TestPass {
     /// Returns a suggestion for what the student could do next.
     pub fn next_step(&self) -> &'static str {
         if self.roles.contains(&StudentRole::Leader) {
-            "Next, see what else a full implementation needs: `paxoscope lesson whole-program`."
+            "Next, see what else a full implementation needs: `paxoscope lesson pseudocode-tour`."
         } else {
             "Next, write the leader: `paxoscope test leader.py`."
         }

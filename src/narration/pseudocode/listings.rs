@@ -6,7 +6,7 @@ use super::annotations::{self as annotate, caches_results, p2a_adopts_higher_bal
 use super::{Listing, line};
 
 /// Id of the lesson that demonstrates the common bugs.
-const BUGS_LESSON: &str = "twelve-bugs";
+const BUGS_LESSON: &str = "common-bugs";
 
 /// All listings, in display order.
 pub static LISTINGS: [&Listing; 15] = [
@@ -33,10 +33,10 @@ static ACCEPTOR: Listing = Listing {
         line("on p1a(b):", &["acceptor.p1a."])
             .explained_in("roles", "Get A2 to promise L0's ballot"),
         line("  if b > ballot_num: ballot_num := b", &["acceptor.p1a."])
-            .explained_in("acceptor-disks", "Forget a promise, sell seat 1 twice")
+            .explained_in("stable-storage", "Forget a promise, sell seat 1 twice")
             .annotated(annotate::p1a_ballot),
         line("  send p1b(ballot_num, accepted, to b)", &["acceptor.p1a."])
-            .explained_in("past", "Get the seat for Bob"),
+            .explained_in("chosen-is-final", "Get the seat for Bob"),
         line("on p2a(b, s, c):", &["acceptor.p2a."])
             .explained_in("roles", "Get A2 to accept A with 5 messages"),
         line(
@@ -80,7 +80,7 @@ static LEADER: Listing = Listing {
             "    if active: start commander(ballot_num, s, c)",
             &["leader.propose.new"],
         )
-        .explained_in("every-seat", "Sell seat 2 with 3 messages")
+        .explained_in("multi-paxos", "Sell seat 2 with 3 messages")
         .annotated(annotate::is_active),
         line(
             "on adopted(b, pvalues):",
@@ -96,13 +96,13 @@ static LEADER: Listing = Listing {
             "    proposals := proposals <| pmax(pvalues)",
             &["leader.adopted", "leader.pmax"],
         )
-        .explained_in("two-pasts", "Why must L0 ask for him?")
+        .explained_in("highest-ballot", "Why must L0 ask for him?")
         .annotated(annotate::pmax),
         line(
             "    start a commander for every proposal",
             &["leader.adopted"],
         )
-        .explained_in("past", "Get the seat for Bob"),
+        .explained_in("chosen-is-final", "Get the seat for Bob"),
         line("    active := true", &["leader.adopted"]).explained_in("roles", "Make L0 the leader"),
         line(
             "on preempted(b):",
@@ -123,10 +123,10 @@ static LEADER: Listing = Listing {
             |config| config.on_preempted == OnPreempted::Rescout,
             "    start an election at once",
         )])
-        .explained_in("duel", "What would you change?")
+        .explained_in("dueling-leaders", "What would you change?")
         .annotated(annotate::rival),
         line("on ping(b):", &["leader.ping.answer", "leader.ping.ignore"])
-            .explained_in("duel", "Are you there?"),
+            .explained_in("dueling-leaders", "Are you there?"),
         line("  unless idle: reply with pong(b)", &["leader.ping.answer"]),
     ],
 };
@@ -141,12 +141,12 @@ static SCOUT: Listing = Listing {
             .explained_in(BUGS_LESSON, "Make L0 ask for A, though B is chosen")
             .annotated(annotate::p1b_matches),
         line("    pvalues += r; waitfor -= a", &["scout.p1b.count"])
-            .explained_in("past", "Get the seat for Bob"),
+            .explained_in("chosen-is-final", "Get the seat for Bob"),
         line(
             "    if |waitfor| < n/2:",
             &["scout.p1b.count", "scout.p1b.majority"],
         )
-        .explained_in("one-seat", "Sell seat 1 twice with A1's help")
+        .explained_in("why-consensus", "Sell seat 1 twice with A1's help")
         .annotated(annotate::scout_quorum),
         line(
             "      send adopted(b, pvalues) to leader; exit",
@@ -235,7 +235,7 @@ static REPLICA: Listing = Listing {
             "  if c not in requests: requests += c; propose()",
         )]),
         line("on decision(s, c):", &["replica.decision."])
-            .explained_in("hole", "Slot 2 comes first"),
+            .explained_in("log-gaps", "Slot 2 comes first"),
         line(
             "  if s not in decisions: decisions[s] := c",
             &["replica.decision."],
@@ -250,7 +250,7 @@ static REPLICA: Listing = Listing {
             "    if proposals[slot_out] is another command:",
             &["replica.displaced"],
         )
-        .explained_in("hole", "Two slots for Ann?")
+        .explained_in("log-gaps", "Two slots for Ann?")
         .annotated(annotate::displaced_proposal),
         line("      requests += that command", &["replica.displaced"])
             .explained_in(BUGS_LESSON, "Make all replicas forget B"),
@@ -258,7 +258,7 @@ static REPLICA: Listing = Listing {
             "    perform(decisions[slot_out])",
             &["replica.perform", "replica.skip"],
         )
-        .explained_in("hole", "Why does R0 wait?"),
+        .explained_in("log-gaps", "Why does R0 wait?"),
         line("  propose()", &["replica.decision."]),
         line("perform(c):", &["replica.perform", "replica.skip"]),
         line("  if an earlier slot has c: skip it", &["replica.skip"])
@@ -268,7 +268,7 @@ static REPLICA: Listing = Listing {
             "  else: result[c] := apply(c); send it to client",
             &["replica.perform"],
         )
-        .explained_in("hole", "Why does R0 wait?"),
+        .explained_in("log-gaps", "Why does R0 wait?"),
         line("  slot_out += 1", &["replica.perform", "replica.skip"]),
         line("propose():", &["replica.propose", "replica.request.new"])
             .explained_in("roles", "Which message comes next?"),
@@ -276,7 +276,7 @@ static REPLICA: Listing = Listing {
             "  while requests and slot_in < slot_out + WINDOW:",
             &["replica.propose", "replica.request.new"],
         )
-        .explained_in("hole", "Dan comes, too")
+        .explained_in("log-gaps", "Dan comes, too")
         .annotated(annotate::window),
         line("    if slot_in not in decisions:", &["replica.propose"])
             .annotated(annotate::slot_is_undecided),
@@ -294,7 +294,7 @@ static REPLICA: Listing = Listing {
             "on learn(s): if s in decisions: reply with decision",
             &["replica.learn"],
         )
-        .explained_in("hole", "Close R0's hole")
+        .explained_in("log-gaps", "Close R0's hole")
         .annotated(annotate::known_decision),
     ],
 };
@@ -308,10 +308,10 @@ static DEFINITIONS: Listing = Listing {
         line("leader: ballot_num = (0, leader id)", &[])
             .explained_in("roles", "Make L0 the leader"),
         line("scout(b), commander(b, s, c): waitfor = acceptors", &[])
-            .explained_in("whole-program", "Why waitfor?"),
-        line("replica: slot_in = slot_out = 1", &[]).explained_in("hole", "Why does R0 wait?"),
+            .explained_in("pseudocode-tour", "Why waitfor?"),
+        line("replica: slot_in = slot_out = 1", &[]).explained_in("log-gaps", "Why does R0 wait?"),
         line("pmax(r): per slot, the highest ballot's command", &[])
-            .explained_in("two-pasts", "Let L0 hear of both, Ann and Bob"),
+            .explained_in("highest-ballot", "Let L0 hear of both, Ann and Bob"),
         line("x <| y: all of y, and x for slots that y lacks", &[]),
         line("to b: only b's scout or commander gets this reply", &[])
             .explained_in(BUGS_LESSON, "Get slot 1 decided with an old refusal"),
@@ -323,10 +323,10 @@ static STABLE_STORAGE: Listing = Listing {
     title: "Stable storage (the paper leaves the details open)",
     lines: &[
         line("acceptor, before it replies:", &[])
-            .explained_in("acceptor-disks", "Answer first, write later?"),
+            .explained_in("stable-storage", "Answer first, write later?"),
         line("  write ballot_num and accepted to disk", &[]),
         line("leader, before it sends p1a:", &[])
-            .explained_in("acceptor-disks", "Sell seat 1 twice, in one ballot"),
+            .explained_in("stable-storage", "Sell seat 1 twice, in one ballot"),
         line("  write ballot_num to disk", &[]),
         line("leader, after a restart:", &[]),
         line("  use a ballot higher than the one on disk", &[]),
@@ -390,7 +390,7 @@ static STALL_RECOVERY: Listing = Listing {
 pub(in crate::narration) static ELECTION_TIMEOUT: Listing = Listing {
     title: "Failure detection (the paper describes it in prose)",
     lines: &[
-        line("leader, while neither active nor scouting:", &[]).explained_in("duel", "No pong"),
+        line("leader, while neither active nor scouting:", &[]).explained_in("dueling-leaders", "No pong"),
         line("  ping the rival, or all other leaders if none", &[]),
         line("  if no pong before the timeout: start an election", &[]),
         line("  with back-off, each preemption extends the timeout", &[]),
