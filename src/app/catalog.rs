@@ -49,8 +49,9 @@ pub(super) fn lesson_picker(library: &Library) -> Picker {
 const fn track_title(track: Track) -> &'static str {
     match track {
         Track::Lecture => "In class",
-        Track::Learn => "Paxos from the beginning",
-        Track::Write => "For implementers",
+        Track::Course => "Main course",
+        Track::Story => "For complete beginners",
+        Track::Implement => "For implementers",
         Track::Further => "Going further",
     }
 }

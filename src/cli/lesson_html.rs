@@ -114,7 +114,7 @@ impl HtmlWriter {
     }
 
     fn add_diagram(&mut self, lesson: &LessonScreen) {
-        let diagram = if lesson.current_frame().page().opens == Some(LinkedScreen::Program) {
+        let diagram = if lesson.current_frame().page().opens == Some(LinkedScreen::Pseudocode) {
             pseudocode_listing(lesson.current_frame().run.world())
         } else {
             diagram_text(lesson)

@@ -46,21 +46,25 @@ pub fn built_in_sources() -> &'static [BuiltInLesson] {
     lessons![
         "lecture",
         "slides",
+        // The main course.
+        "roles",
+        "log-gaps",
+        "dueling-leaders",
+        "stable-storage",
+        "costs",
+        // The story for beginners.
         "why-consensus",
         "chosen-is-final",
         "highest-ballot",
         "multi-paxos",
-        "dueling-leaders",
-        "log-gaps",
-        "stable-storage",
-        "costs",
+        // For implementers.
         "write-in-python",
-        "roles",
         "pseudocode-tour",
         "lost-message",
         "debug-from-logs",
         "colocated-roles",
         "common-bugs",
+        // Going further.
         "raft",
         "lost-disk",
         "faq",

@@ -85,10 +85,12 @@ pub fn is_valid_lesson_id(id: &str) -> bool {
 pub enum Track {
     /// Presentations for a class.
     Lecture,
-    /// The main course.
-    Learn,
+    /// The main course, in the notation of the slides.
+    Course,
+    /// The introduction for beginners, told as a story about theater seats.
+    Story,
     /// Lessons for implementers.
-    Write,
+    Implement,
     /// Topics beyond the lecture.
     Further,
 }

@@ -139,7 +139,9 @@ pub enum LinkedScreen {
     /// The message counts and delays of the run.
     Costs,
     /// The complete pseudocode.
-    Program,
+    Pseudocode,
+    /// The page's run, playing in timed mode.
+    Timed,
 }
 
 /// The start of a new run in the middle of a lesson.

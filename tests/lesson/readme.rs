@@ -30,14 +30,14 @@ fn group(track: Track) -> impl Iterator<Item = &'static Lesson> {
 #[test]
 fn readme_lists_every_track() {
     let readme = std::fs::read_to_string("lessons/README.md").unwrap();
-    for track in [Track::Learn, Track::Write, Track::Further] {
+    for track in [Track::Course, Track::Story, Track::Implement, Track::Further] {
         let table: String = group(track).map(row).collect();
         assert!(
             readme.contains(&table),
             "lessons/README.md should have this table:\n\n{table}"
         );
     }
-    let minutes: u16 = group(Track::Learn).map(|lesson| lesson.minutes).sum();
+    let minutes: u16 = group(Track::Course).map(|lesson| lesson.minutes).sum();
     assert!(
         minutes <= 110
             && readme.contains(&format!("{minutes} minutes, for whoever is new to Paxos"))

@@ -335,11 +335,14 @@ impl LessonScreen {
             matches!(frame.kind, FrameKind::Task(_) | FrameKind::OpenScreen(_));
         let mut run = match &frame.kind {
             FrameKind::Task(task) => RunScreen::task(task.clone(), frame),
-            FrameKind::OpenScreen(LinkedScreen::Program) => {
+            FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
                 return Transition::Open(Overlay::Picker(pseudocode_picker(&frame.run)));
             }
             FrameKind::OpenScreen(LinkedScreen::Build) => {
                 return Transition::Push(Screen::BuildPaxos(BuildPaxosScreen::default()));
+            }
+            FrameKind::OpenScreen(LinkedScreen::Timed) => {
+                return Transition::Push(self.scratch_run().with_timed_autoplay().into());
             }
             FrameKind::OpenScreen(LinkedScreen::Costs) => {
                 // The panel is part of this frame, not something that closes.
