@@ -94,6 +94,9 @@ mod tests {
 
     #[test]
     fn self_study_lessons_have_no_notes() {
-        assert_eq!(notes_for(&progress("chosen-is-final", "Nobody knows")), None);
+        assert_eq!(
+            notes_for(&progress("chosen-is-final", "Nobody knows")),
+            None
+        );
     }
 }

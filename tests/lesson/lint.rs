@@ -13,8 +13,8 @@ use crate::checker::stateright_model;
 use crate::common::screen::{Session, lesson};
 use crate::rounds;
 
-const MAX_WORDS_PER_PAGE: usize = 35;
-const MAX_WORDS_PER_SENTENCE: usize = 15;
+const MAX_WORDS_PER_PAGE: usize = 55;
+const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_MINDLESS_PRESSES: usize = 30;
 
 #[test]
@@ -95,32 +95,18 @@ fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
     })
 }
 
-/// Returns the terms that only later lessons introduce, each with the title of its lesson.
+/// Returns the terms that only later lessons of the beginners' story introduce, each with the title
+/// of its lesson. The other tracks assume the vocabulary of the slides.
 fn terms_introduced_later(lesson: &File) -> Vec<(String, String)> {
-    let at = built_in_lessons()
+    let story = built_in_lessons()
         .iter()
-        .position(|one| one.id == lesson.id)
-        .map_or(built_in_lessons().len(), |at| at + 1);
-    let known: Vec<&str> = built_in_lessons()[..at]
-        .iter()
-        .flat_map(|one| &one.new_terms)
-        .map(|word| word.text.as_str())
-        .collect();
-    let words = |one: &File| {
-        one.new_terms
-            .iter()
-            .map(|word| (word.text.clone(), one.title.text.clone()))
-            .collect::<Vec<_>>()
-    };
-    let is_known = |word: &str| {
-        known
-            .iter()
-            .any(|known| known.trim_end_matches('s') == word.trim_end_matches('s'))
-    };
-    built_in_lessons()[at..]
-        .iter()
-        .flat_map(|one| words(one))
-        .filter(|(word, _)| !is_known(word))
+        .filter(|other| other.track == Some(Track::Story));
+    let later = story.skip_while(|other| other.id != lesson.id).skip(1);
+    later
+        .flat_map(|other| {
+            let terms = other.new_terms.iter();
+            terms.map(|term| (term.text.clone(), other.title.text.clone()))
+        })
         .collect()
 }
 

@@ -30,7 +30,12 @@ fn group(track: Track) -> impl Iterator<Item = &'static Lesson> {
 #[test]
 fn readme_lists_every_track() {
     let readme = std::fs::read_to_string("lessons/README.md").unwrap();
-    for track in [Track::Course, Track::Story, Track::Implement, Track::Further] {
+    for track in [
+        Track::Course,
+        Track::Story,
+        Track::Implement,
+        Track::Further,
+    ] {
         let table: String = group(track).map(row).collect();
         assert!(
             readme.contains(&table),

@@ -390,7 +390,8 @@ static STALL_RECOVERY: Listing = Listing {
 pub(in crate::narration) static ELECTION_TIMEOUT: Listing = Listing {
     title: "Failure detection (the paper describes it in prose)",
     lines: &[
-        line("leader, while neither active nor scouting:", &[]).explained_in("dueling-leaders", "No pong"),
+        line("leader, while neither active nor scouting:", &[])
+            .explained_in("dueling-leaders", "No pong"),
         line("  ping the rival, or all other leaders if none", &[]),
         line("  if no pong before the timeout: start an election", &[]),
         line("  with back-off, each preemption extends the timeout", &[]),
