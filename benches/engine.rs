@@ -1,7 +1,7 @@
 //! The speed of the simulator, the model checker and the run tree.
 //!
 //! The `long_run` benchmarks take the length of the run as their argument. Except for saving, their
-//! times should not depend on it.
+//! times should grow at most with its logarithm.
 
 #![allow(clippy::unwrap_used)]
 
@@ -165,7 +165,11 @@ mod long_run {
         bencher
             .counter(ItemsCount::new(STEPS_PER_SAMPLE))
             .with_inputs(fresh_copy)
-            .bench_local_refs(|run| (0..STEPS_PER_SAMPLE).for_each(|_| take_step(run)));
+            .bench_local_refs(|run| {
+                for _ in 0..STEPS_PER_SAMPLE {
+                    take_step(run);
+                }
+            });
     }
 
     #[divan::bench(args = LENGTHS)]

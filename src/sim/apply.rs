@@ -344,16 +344,16 @@ impl World {
         let mut effects = Effects::default();
         match process {
             ProcessId::Client(_) => {
-                handle_input(&mut self.clients[index], ctx, input, &mut effects)
+                handle_input(&mut self.clients[index], ctx, input, &mut effects);
             }
             ProcessId::Replica(_) => {
-                handle_input(&mut self.replicas[index], ctx, input, &mut effects)
+                handle_input(&mut self.replicas[index], ctx, input, &mut effects);
             }
             ProcessId::Leader(_) => {
-                handle_input(&mut self.leaders[index], ctx, input, &mut effects)
+                handle_input(&mut self.leaders[index], ctx, input, &mut effects);
             }
             ProcessId::Acceptor(_) => {
-                handle_input(&mut self.acceptors[index], ctx, input, &mut effects)
+                handle_input(&mut self.acceptors[index], ctx, input, &mut effects);
             }
         }
         let events = collect_events(process, input, effects);

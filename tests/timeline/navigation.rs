@@ -127,7 +127,7 @@ fn steps_are_found_by_number_and_by_node() {
     run.jump_to_step(120);
     let middle = run.current();
     let nearby: Vec<_> = run.nearby_steps().map(|(number, _)| number).collect();
-    assert_eq!(nearby, Vec::from_iter(21..=220));
+    assert_eq!(nearby, (21..=220).collect::<Vec<_>>());
     assert_eq!(run.step_at(250).map(|step| &step.action), actions.last());
     assert!(run.step_at(0).is_none() && run.step_at(251).is_none());
     assert!(run.steps_since(end).is_none());
@@ -172,8 +172,16 @@ fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedul
             let nodes: Vec<_> = paths.keys().copied().collect();
             run.jump(*rng.pick(&nodes).unwrap());
         }
-        1 => (0..distance).for_each(|_| _ = run.back()),
-        2 => (0..distance).for_each(|_| _ = run.forward()),
+        1 => {
+            for _ in 0..distance {
+                run.back();
+            }
+        }
+        2 => {
+            for _ in 0..distance {
+                run.forward();
+            }
+        }
         3 => run.jump_to_end(),
         _ => {
             let mut path = paths[&run.current()].clone();
