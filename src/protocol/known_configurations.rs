@@ -38,13 +38,13 @@ impl KnownConfigurations {
     }
 
     /// Returns the latest known configuration.
-    pub(super) fn latest(&self) -> Configuration {
+    pub fn latest(&self) -> Configuration {
         self.latest_first().next().unwrap_or_default()
     }
 
     /// Returns the configuration in which an active leader may run phase 2 for `slot`, or `None`
     /// if that configuration is unknown or has not adopted the leader's ballot.
-    pub(super) fn ready_for(&self, ctx: &Context, slot: Slot) -> Option<Configuration> {
+    pub fn ready_for(&self, ctx: &Context, slot: Slot) -> Option<Configuration> {
         if !ctx.cluster.is_reconfigurable() {
             return Some(Configuration::Initial);
         }

@@ -90,9 +90,11 @@ impl Leader {
         self.scouts.contains_key(&self.ballot_num)
     }
 
-    /// Returns `true` if the leader is active or scouting.
+    /// Returns `true` if the leader is active, or is scouting and has not been preempted.
+    ///
+    /// A scout can outlive a preemption forever if its acceptors have been retired.
     pub fn is_leading(&self) -> bool {
-        self.active || self.is_scouting()
+        self.active || (self.is_scouting() && self.preempted_by.is_none())
     }
 
     /// Returns `true` if the leader neither leads nor knows a rival, because it has not run for

@@ -9,7 +9,7 @@ use super::apply::{ApplyResult, NotEnabled};
 use super::{InitialCommand, InitialProposal, ProcessInput, World};
 
 /// The highest round that can be picked. It leaves room for all later elections of a run.
-const MAX_ROUND: u32 = 1_000_000;
+pub(super) const MAX_ROUND: u32 = 1_000_000;
 
 /// How many more slots than commands a run may use. Replicas ask about every gap in the log.
 const MAX_SLOT_GAP: u32 = 100;

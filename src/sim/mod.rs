@@ -5,6 +5,8 @@
 //! [`World::enabled`] lists the possible [`Action`]s, and [`State::step`] applies one and returns a
 //! [`Step`] that describes what happened.
 //!
+//! In timed mode a [`Clock`] picks the actions, in virtual time.
+//!
 //! The simulation is deterministic: it does no I/O and reads no real clock, and its only randomness
 //! is the seeded [`rng::Rng`].
 

@@ -5,6 +5,7 @@
 
 use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
 
+use super::directed::MAX_ROUND;
 use super::{Action, World};
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
@@ -19,8 +20,9 @@ pub enum CannotPreempt {
     /// All other leaders have crashed, or there are none.
     #[error("no other leader is up to preempt {0}")]
     NoRival(LeaderId),
-    /// Crashes or a partition keep every other leader from completing phase 1.
-    #[error("no rival of {0} can reach a quorum of acceptors")]
+    /// Crashes or a partition keep every other leader from completing phase 1 in the latest
+    /// configuration that it knows.
+    #[error("no rival of {0} can reach a quorum of its acceptors")]
     NoQuorum(LeaderId),
     /// An injected bug keeps the rival from winning. This never happens in correct Paxos.
     #[error("with a protocol rule turned off, no rival gets a ballot above {0} adopted")]
@@ -38,9 +40,9 @@ pub enum CannotPreempt {
 ///
 /// Returns the reason if `target` is not leading, or if no rival can complete phase 1.
 pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, CannotPreempt> {
-    let leader = world.leader(target).filter(|node| node.state.is_leading());
-    let leader = leader.ok_or(CannotPreempt::NotLeading(target))?;
-    let ballot = leader.state.ballot_num;
+    let leader = world.leader(target).map(|node| &node.state);
+    let leader = leader.filter(|leader| leader.active || leader.is_scouting());
+    let ballot = leader.ok_or(CannotPreempt::NotLeading(target))?.ballot_num;
     let takeover = Takeover {
         target,
         ballot,
@@ -64,7 +66,10 @@ fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderI
     if rivals.is_empty() {
         return Err(CannotPreempt::NoRival(target));
     }
-    rivals.retain(|&rival| world.can_reach_quorum(rival, Phase::One));
+    rivals.retain(|&rival| {
+        let configuration = world.leader_state(rival).configurations.latest();
+        world.can_reach_quorum_of(rival, configuration, Phase::One)
+    });
     let ahead = rivals
         .iter()
         .map(|&rival| world.leader_state(rival))
@@ -89,24 +94,41 @@ impl Takeover {
             return self.next_rejection_step(world);
         }
         let step = local_delivery(world, self.rival).or_else(|| self.next_scout_step(world));
-        Some(step.unwrap_or(Action::StartElection(self.rival)))
+        Some(step.unwrap_or_else(|| self.election(rival)))
+    }
+
+    /// Returns the rival's next election. If it is far behind and no acceptor can tell it so, it
+    /// skips to the target's round instead of counting up to it.
+    fn election(&self, rival: &Leader) -> Action {
+        let seqnum = self.ballot.seqnum.min(MAX_ROUND);
+        let is_unopposed = rival.is_scouting() && rival.preempted_by.is_none();
+        if is_unopposed && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
+            let leader = rival.id;
+            return Action::StartElectionWith(Ballot { seqnum, leader });
+        }
+        Action::StartElection(rival.id)
     }
 
     /// Advances the rival's scout, or returns `None` if the rival needs a new election.
     fn next_scout_step(&self, world: &World) -> Option<Action> {
         let rival = world.leader_state(self.rival);
         let ballot = rival.ballot_num;
-        let scout = rival.scouts.get(&ballot)?;
+        // A preempted leader ignores its adoption if another configuration has adopted it before.
+        let scout = rival.scouts.get(&ballot).filter(|_| rival.is_leading())?;
         let (higher, willing): (Vec<_>, Vec<_>) = world
             .reachable_acceptors(self.rival)
             .filter(|acceptor| scout.waitfor.contains(acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
-        let promises = usize::from(world.cluster().acceptors) - scout.waitfor.len();
+        let replies = usize::from(world.cluster().acceptors) - scout.waitfor.len();
         let quorum = world.context().effective_quorum_size(Phase::One);
-        let acceptor = if ballot > self.ballot && promises + willing.len() >= quorum {
+        let acceptor = if ballot > self.ballot && replies + willing.len() >= quorum {
             // Acceptors that the target waits for come first, so that one of them can reject it.
+            // Then come those that its next command would go to.
             let is_awaited = |acceptor| self.request_to(world, acceptor).is_some();
-            willing.into_iter().min_by_key(|&id| !is_awaited(id))?
+            let members = world.current_acceptors();
+            willing
+                .into_iter()
+                .min_by_key(|&id| (!is_awaited(id), !members.contains(&id)))?
         } else {
             // The rejection tells the rival which ballot it has to beat.
             let promised = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
@@ -151,9 +173,10 @@ impl Takeover {
 
 fn unanswered_request(leader: &Leader, acceptor: AcceptorId) -> Option<Message> {
     let ballot = leader.ballot_num;
-    if let Some(scout) = leader.scouts.get(&ballot) {
-        let is_waiting = scout.waitfor.contains(&acceptor);
-        return is_waiting.then_some(Message::P1a { ballot });
+    if let Some(scout) = leader.scouts.get(&ballot)
+        && scout.waitfor.contains(&acceptor)
+    {
+        return Some(Message::P1a { ballot });
     }
     let mut commanders = leader.commanders.iter();
     let (&pvalue, _) = commanders.find(|(_, commander)| commander.waitfor.contains(&acceptor))?;
@@ -196,7 +219,7 @@ fn delivery(
     to: ProcessId,
     matches: impl Fn(&Message) -> bool,
 ) -> Option<Action> {
-    let mut sent = world.network().sent_by(from).map(|(envelope, _)| envelope);
-    let envelope = sent.find(|envelope| envelope.to == to && matches(&envelope.message))?;
+    let mut sent = world.network().on_link(from, to);
+    let (envelope, _) = sent.find(|(envelope, _)| matches(&envelope.message))?;
     Some(Action::Deliver(envelope.clone()))
 }

@@ -4,7 +4,7 @@
 //! only fire a timer that helps. They never restart a node or heal the network.
 
 use crate::protocol::{
-    ClientId, CommandId, Leader, LeaderId, Message, P2aRule, Phase, Replica, ReplicaId,
+    ClientId, CommandId, Leader, LeaderId, Message, P2aRule, Phase, Replica, ReplicaId, Slot,
 };
 
 use super::workload::{clients_in_turn, command_to_retry, next_op};
@@ -103,10 +103,11 @@ fn election_step(
     if pinger != Some(candidate) {
         return Some(Action::Ping(candidate));
     }
-    let mut sent = world.network().sent_by(candidate.into());
-    let ping = sent.find(|(envelope, _)| {
-        matches!(envelope.message, Message::Ping { .. }) && world.can_deliver(envelope).is_ok()
-    });
+    let peers = world.cluster().leaders();
+    let ping = peers
+        .filter(|&peer| world.can_reach(candidate, peer))
+        .flat_map(|peer| world.network().on_link(candidate.into(), peer.into()))
+        .find(|(envelope, _)| matches!(envelope.message, Message::Ping { .. }));
     Some(match ping {
         Some((envelope, _)) => Action::Deliver(envelope.clone()),
         None => Action::Timeout(candidate),
@@ -121,17 +122,20 @@ fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
     !monitored.is_empty() && !monitored.iter().any(|ballot| answers(ballot.leader))
 }
 
-/// Returns the retry for the scout or commanders of `leader`'s current ballot, if any are waiting.
+/// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
+/// Those of a retired configuration may never do so.
 pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
     let ballot = leader.ballot_num;
-    // The scout of a retired configuration may never finish.
+    let resend = Action::Resend(leader.id.into());
     if let Some(scout) = leader.scouts.get(&ballot)
         && world.can_reach_quorum_of(leader.id, scout.configuration, Phase::One)
     {
-        return Some(Action::Resend(leader.id.into()));
+        return Some(resend);
     }
-    let mut commanders = leader.commanders.iter();
-    let (_, commander) = commanders.find(|(pvalue, _)| pvalue.ballot == ballot)?;
+    let (_, commander) = leader
+        .commanders
+        .iter()
+        .find(|(pvalue, _)| pvalue.ballot == ballot && can_choose_in(world, leader, pvalue.slot))?;
     // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.
     let accepts_higher = world.context().config.p2a == P2aRule::AtLeast;
     let can_get_reply = world
@@ -139,13 +143,20 @@ pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
         .filter(|acceptor| commander.waitfor.contains(acceptor))
         .any(|acceptor| accepts_higher || world.promised_ballot(acceptor) >= Some(ballot));
     Some(if can_get_reply {
-        Action::Resend(leader.id.into())
+        resend
     } else {
         Action::StartElection(leader.id)
     })
 }
 
-/// Returns the retry that moves `command` forward while the active `leader` has nothing to do.
+/// Returns `true` if the configuration of `slot` has adopted `leader`'s ballot, and a quorum of its
+/// acceptors is reachable.
+fn can_choose_in(world: &World, leader: &Leader, slot: Slot) -> bool {
+    let configuration = leader.configurations.ready_for(world.context(), slot);
+    configuration.is_some_and(|it| world.can_reach_quorum_of(leader.id, it, Phase::Two))
+}
+
+/// Returns the retry that moves `command` forward while `leader` has nothing to do.
 fn command_retry(
     world: &World,
     leader: &Leader,
@@ -159,11 +170,14 @@ fn command_retry(
     if !is_proposing || replica.results.contains_key(&command) {
         return Some(Action::RetryRequest(client, command));
     }
-    Some(if is_decision_lost(world, leader, replica) {
-        Action::StartElection(leader.id)
-    } else {
-        Action::Resend(replica.id.into())
-    })
+    if is_decision_lost(world, leader, replica) {
+        return Some(Action::StartElection(leader.id));
+    }
+    // A replica that lags behind a reconfiguration may be waiting for acceptors that are gone.
+    let configuration = replica.configuration_of(world.context(), replica.slot_out)?;
+    let can_decide = world.can_reach_quorum_of(leader.id, configuration, Phase::Two);
+    (can_decide || can_learn_next_decision(world, replica))
+        .then_some(Action::Resend(replica.id.into()))
 }
 
 /// Returns `true` if `leader` is done with the slot that `replica` waits for, and no replica within
@@ -174,6 +188,7 @@ pub(super) fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica
     let mut pvalues = leader.commanders.keys();
     leader.active
         && leader.proposals.contains_key(&slot)
+        && can_choose_in(world, leader, slot)
         && !pvalues.any(|pvalue| pvalue.slot == slot && pvalue.ballot == leader.ballot_num)
         && !can_learn_next_decision(world, replica)
 }

@@ -119,7 +119,7 @@ impl RunTree {
         self.apply_at(Duration::ZERO, action)
     }
 
-    /// Like [`Self::apply`], but in timed mode first advances the clock to `time`, if that is later.
+    /// Like [`Self::apply`], but in timed mode first advances the clock to `time` if it is later.
     ///
     /// # Errors
     ///

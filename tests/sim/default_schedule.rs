@@ -1,11 +1,11 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
 use paxoscope::protocol::{Cluster, OnDuplicateRequest, ProcessId};
-use paxoscope::sim::{ActionKind, Setup, Workload, World};
+use paxoscope::sim::{AcceptorStatus, Action, ActionKind, Machine, Setup, Workload, World};
 use paxoscope::syntax::format_action;
 use paxoscope::timeline::RunTree;
 
-use super::preemption::{random_setup, reaches_majority};
+use super::preemption::{random_setup, reaches_majority, reconfigurable_setup, reconfiguration};
 use crate::common::random_run::Schedule;
 
 fn sandbox(leaders: u8) -> RunTree {
@@ -37,7 +37,8 @@ fn follow(run: &mut RunTree, workload: Workload, is_done: impl Fn(&World) -> boo
             ActionKind::Restart | ActionKind::Heal
         ));
         lines.push(format_action(&action, run.world()));
-        assert!(lines.len() < 1_500, "no end: {:#?}", &lines[1_450..]);
+        // Leaders that retry at once can duel for thousands of steps.
+        assert!(lines.len() < 15_000, "no end: {:#?}", &lines[14_950..]);
         run.apply(action).unwrap();
     }
     lines
@@ -152,4 +153,39 @@ fn after_random_faults_commands_complete_if_and_only_if_the_cluster_is_available
         }
     }
     assert!(available > rounds / 3 && available < rounds, "{available}");
+}
+
+#[test]
+fn after_random_faults_and_reconfigurations_the_retired_acceptors_are_not_needed() {
+    use ActionKind::{Crash, Drop, Duplicate, Resend};
+    let mut retired = 0;
+    for seed in 0..crate::rounds(15) {
+        println!("seed {seed}");
+        let mut run = RunTree::new(reconfigurable_setup(seed)).unwrap();
+        let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Resend]);
+        for step in 0..150 {
+            let action = reconfiguration(run.world()).filter(|_| step % 60 == 0);
+            if let Some(action) = action.or_else(|| schedule.next(run.world())) {
+                run.apply(action).unwrap();
+            }
+        }
+        for machine in Machine::all(run.world().cluster()) {
+            if !run.world().is_machine_up(machine) {
+                run.apply(Action::Restart(machine)).unwrap();
+            }
+        }
+        complete(&mut run, 3);
+        for acceptor in run.world().cluster().acceptors() {
+            if run.world().acceptor_status(acceptor) == AcceptorStatus::Retired {
+                retired += 1;
+                run.apply(Action::Crash(acceptor.into())).unwrap();
+            }
+        }
+        // Restarted leaders have forgotten the new configuration.
+        for leader in run.world().cluster().leaders() {
+            run.apply(Action::Restart(leader.into())).unwrap();
+        }
+        complete(&mut run, 1);
+    }
+    assert!(retired > 5, "{retired}");
 }

@@ -1,9 +1,11 @@
 //! `plan_preemption` succeeds, or gives a reason that is true.
 
 use paxoscope::protocol::{
-    Ballot, Cluster, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolConfig,
+    Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolConfig,
 };
-use paxoscope::sim::{Action, ActionKind, CannotPreempt, Setup, Workload, World, plan_preemption};
+use paxoscope::sim::{
+    Action, ActionKind, CannotPreempt, Setup, Workload, World, next_request, plan_preemption,
+};
 use paxoscope::timeline::RunTree;
 
 use crate::common::random_run::Schedule;
@@ -32,10 +34,12 @@ fn assert_takeover(world: &World, target: LeaderId, plan: &[Action]) -> World {
 }
 
 pub(super) fn reaches_majority(world: &World, leader: LeaderId) -> bool {
-    let reachable = world.cluster().acceptors().filter(|&acceptor| {
+    let configuration = world.leader(leader).unwrap().state.configurations.latest();
+    let acceptors = world.context().acceptors_of(configuration);
+    let reachable = acceptors.iter().filter(|&&acceptor| {
         world.is_up(acceptor.into()) && world.are_connected(leader.into(), acceptor.into())
     });
-    2 * reachable.count() > world.acceptors().len()
+    2 * reachable.count() > acceptors.len()
 }
 
 fn run_of(lines: &[&str]) -> RunTree {
@@ -79,6 +83,14 @@ fn rival_learns_a_high_ballot_from_one_rejection() {
 }
 
 #[test]
+fn rival_skips_to_a_high_ballot_that_no_acceptor_has_seen() {
+    let run = run_of(&["elect L0 5000.0"]);
+    let plan = plan_preemption(run.world(), L0).unwrap();
+    assert!(plan.len() < 10, "{plan:#?}");
+    assert_takeover(run.world(), L0, &plan);
+}
+
+#[test]
 fn higher_ballot_in_flight_is_reused() {
     let run = run_of(&["elect L0", "elect L1"]);
     let plan = plan_preemption(run.world(), L0).unwrap();
@@ -87,6 +99,20 @@ fn higher_ballot_in_flight_is_reused() {
             .all(|action| action.kind() == ActionKind::Deliver)
     );
     assert_eq!(plan.len(), 6, "two promises and one rejection");
+}
+
+/// Returns a setup with two standby acceptors, and a short window so that they soon take over.
+pub(super) fn reconfigurable_setup(seed: u64) -> Setup {
+    let mut setup = random_setup(seed * 3);
+    setup.cluster.standby = 2;
+    setup.config.window = 1 + (seed % 3) as u32;
+    setup
+}
+
+/// Returns a request to replace an acceptor, if one can be replaced and a client is up.
+pub(super) fn reconfiguration(world: &World) -> Option<Action> {
+    let client = next_request(world)?.client;
+    Some(Action::Request(client, world.suggested_reconfiguration()?))
 }
 
 pub(super) fn random_setup(seed: u64) -> Setup {
@@ -131,6 +157,22 @@ fn in_random_states_preemption_succeeds_or_its_reason_is_true() {
         }
     }
     assert!(outcomes.iter().all(|&count| count > 0), "{outcomes:?}");
+}
+
+#[test]
+fn preemption_succeeds_at_every_step_of_a_reconfiguration() {
+    for seed in [2, 3, 4] {
+        let mut run = RunTree::new(reconfigurable_setup(seed)).unwrap();
+        let mut plans = 0;
+        for step in 0..200 {
+            let scheduled = run.suggested_action(Workload::Continuous);
+            let action = reconfiguration(run.world()).filter(|_| step % 80 == 0);
+            run.apply(action.or(scheduled).unwrap()).unwrap();
+            plans += usize::from(check_outcome(run.world(), L0) == 0);
+        }
+        assert!(plans > 180, "{plans}");
+        assert_ne!(run.world().current_configuration(), Configuration::Initial);
+    }
 }
 
 /// Checks the plan or the refusal, and returns which of the four outcomes it was.

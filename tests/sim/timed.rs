@@ -10,10 +10,10 @@ use paxoscope::sim::{
     Action, BackOff, Machine, Metrics, Partition, Setup, Simulation, State, TimeMark,
     TimingSettings, World,
 };
-use paxoscope::syntax::Scenario;
+use paxoscope::syntax::{Scenario, parse_action};
 use paxoscope::timeline::RunTree;
 
-use super::preemption::random_setup;
+use super::preemption::{random_setup, reconfigurable_setup, reconfiguration};
 
 const L0: LeaderId = LeaderId(0);
 const L1: LeaderId = LeaderId(1);
@@ -168,6 +168,26 @@ fn restarted_leader_does_not_disturb_an_active_one() {
 }
 
 #[test]
+fn leader_is_replaced_after_the_retired_acceptors_are_shut_down() {
+    let mut setup = setup(3, 2);
+    setup.cluster.standby = 3;
+    let mut simulation = simulate(&setup, TimingSettings::default(), ms(0));
+    let mut apply_at = |time, line| {
+        simulation.run_until(time).unwrap();
+        let action = parse_action(line, &simulation.state().world).unwrap();
+        simulation.apply_at(time, &action).unwrap();
+    };
+    apply_at(ms(500), "reconfigure A3 A4 A5");
+    for line in ["crash A0", "crash A1", "crash A2", "restart L0", "crash L1"] {
+        apply_at(ms(6_000), line);
+    }
+    apply_at(ms(10_000), "restart L1");
+    apply_at(ms(12_000), "crash L0");
+    simulation.run_until(ms(18_000)).unwrap();
+    assert!(!simulation.clock().metrics().is_stalled(ms(18_000)));
+}
+
+#[test]
 fn back_off_ends_the_duel_of_three_leaders() {
     let measure = |back_off, timeout| measure(&setup(3, 3), policy(back_off, timeout), ms(10_000));
     let at_once = measure(BackOff::AtOnce, ms(1_000));
@@ -292,6 +312,9 @@ fn malformed_timestamp_is_rejected_and_changes_nothing() {
 fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
     let machine = *rng.pick(&machines)?;
+    if world.cluster().is_reconfigurable() && rng.below(3) == 0 {
+        return reconfiguration(world);
+    }
     Some(match rng.below(5) {
         0 => {
             let (left, right) = machines.iter().partition(|_| rng.below(2) == 0);
@@ -309,11 +332,15 @@ fn repairs(world: &World, cluster: Cluster) -> Vec<Action> {
     crashed.map(Action::Restart).chain(heal).collect()
 }
 
-/// Injects faults for 8 s and repairs everything. Then every client must be answered again.
+/// Injects faults and reconfigurations for 8 s and repairs everything. Then every client must be
+/// answered again.
 fn check_faulty_run(seed: u64) {
     let mut rng = Rng::new(seed);
-    let mut setup = random_setup(seed);
-    if seed % 4 != 0 {
+    let mut setup = match seed % 7 {
+        0..3 => reconfigurable_setup(seed),
+        _ => random_setup(seed),
+    };
+    if !seed.is_multiple_of(4) {
         setup.config.duplicate_request = OnDuplicateRequest::Answer;
     }
     let calm = TimingSettings {
@@ -360,11 +387,15 @@ fn has_answered_all_clients_since(world: &World, first_command: usize) -> bool {
 
 #[test]
 fn faulty_runs_stay_safe_and_recover() {
-    (0..crate::rounds(30)).for_each(check_faulty_run);
+    for seed in 0..crate::rounds(30) {
+        check_faulty_run(seed);
+    }
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "takes minutes without --release"]
 fn a_thousand_faulty_runs_stay_safe_and_recover() {
-    (0..1_000).for_each(check_faulty_run);
+    for seed in 0..1_000 {
+        check_faulty_run(seed);
+    }
 }

@@ -111,7 +111,7 @@ impl Clock {
         self.arrivals.time_of(envelope)
     }
 
-    /// Returns the failure detector of `leader`, or `None` if it is active, scouting or crashed.
+    /// Returns the failure detector of `leader`, or `None` if it is leading or has crashed.
     pub fn failure_detector(&self, leader: LeaderId) -> Option<FailureDetector> {
         self.detectors.get(leader, &self.settings)
     }
@@ -158,7 +158,7 @@ impl Clock {
         self.now.max(whole_millis(time))
     }
 
-    /// Advances to `time` and takes in a step, in which `action` caused `events` and led to `world`.
+    /// Advances to `time` and records a step in which `action` caused `events` and led to `world`.
     pub fn observe(&mut self, time: Duration, action: &Action, events: &[Event], world: &World) {
         self.now = self.step_time(time);
         self.metrics.observe(self.now, action, events, world);

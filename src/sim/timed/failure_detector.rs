@@ -47,7 +47,7 @@ struct Watch {
 /// The failure detectors of all leaders.
 #[derive(Clone, Debug, Default)]
 pub(super) struct FailureDetectors {
-    /// Has an entry for each leader that is up and neither active nor scouting.
+    /// Has an entry for each leader that is up and not leading.
     watches: OrdMap<LeaderId, Watch>,
     /// The timeouts that AIMD has changed.
     timeouts: OrdMap<LeaderId, Duration>,

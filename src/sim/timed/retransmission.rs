@@ -74,11 +74,11 @@ fn awaited_by(world: &World, process: ProcessId) -> Option<Awaited> {
         }
         ProcessId::Leader(leader) => {
             let leader = world.leader_state(leader);
+            if !leader.is_leading() {
+                return None;
+            }
             if leader.is_scouting() {
                 return Some(Awaited::Promises(leader.ballot_num));
-            }
-            if !leader.active {
-                return None;
             }
             let mut pvalues = leader.commanders.keys().copied();
             let oldest = pvalues.find(|pvalue| pvalue.ballot == leader.ballot_num);
@@ -125,7 +125,8 @@ fn leader_of_lost_decision(world: &World, replica: ReplicaId) -> Option<LeaderId
     leaders.retain(|&id| world.can_reach(replica, id) && can_complete_both_phases(world, id));
     let leader = current_leader(world, &leaders)?;
     let replica = world.replica_state(replica);
-    let is_on_its_way = world.network().sent_by(leader.id.into()).any(|(envelope, _)| {
+    let mut sent = world.network().on_link(leader.id.into(), replica.id.into());
+    let is_on_its_way = sent.any(|(envelope, _)| {
         matches!(envelope.message, Message::Decision { slot, .. } if slot == replica.slot_out)
     });
     (is_decision_lost(world, leader, replica) && !is_on_its_way).then_some(leader.id)
