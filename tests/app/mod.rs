@@ -1,14 +1,1 @@
-//! What happens when somebody uses the program: keys go in, and the screen says what it promised.
-
-mod any_keys;
-mod build_paxos;
-mod certain;
-mod coming_back;
-mod faq;
-mod lessons;
-mod marks;
-mod playing;
-mod shortcuts;
-mod slides;
-mod tasks;
-mod view_model;
+//! The user interface, driven as a user would: keys go in, and a screen comes out.

@@ -1,5 +1,7 @@
 //! Line mode (`--plain`): every input terminates, and the output omits nothing that happened.
 
+use paxoscope::lesson::built_in_lessons;
+
 use crate::common::binary::with_stdin;
 
 /// Runs a subcommand in line mode with `lines` as its input, and returns its output.
@@ -32,7 +34,7 @@ fn assert_in_order(output: &str, sentences: &[&str]) {
 
 #[test]
 fn every_step_of_a_page_is_narrated() {
-    let result = run_plain(&["lesson", "x.ron"], "page down\n");
+    let result = run_plain(&["lesson", "x.ron"], "page-down\n");
     assert_in_order(
         &result,
         &[
@@ -48,8 +50,8 @@ fn every_step_of_a_page_is_narrated() {
 #[test]
 fn search_finishes_before_the_next_prompt() {
     assert_in_order(
-        &run_plain(&["sandbox"], "space\nf\ndown\nenter\nspace\n"),
-        &["Yes, after ", "L0 starts an election"],
+        &run_plain(&["sandbox"], "/\nL0 becomes active\nspace\n"),
+        &["Yes, in ", "L0 starts an election"],
     );
 }
 
@@ -73,15 +75,25 @@ fn invariant_violation_is_reported() {
 #[test]
 fn autoplay_finishes_before_the_next_prompt() {
     assert_in_order(
-        &run_plain(&["build-paxos"], "g\n"),
-        &["starts an election", "L1 had heard only from A2"],
+        &run_plain(&["sandbox"], "/\nL0 becomes active\ng\n"),
+        &[
+            "L0 starts an election",
+            "So it can happen that L0 becomes active.",
+        ],
+    );
+}
+
+#[test]
+fn key_and_target_can_share_a_line() {
+    assert_in_order(
+        &run_plain(&["sandbox"], "c A2\ne\nL1\nd 1\n"),
+        &["A2 crashes", "L1 starts an election", "drop"],
     );
 }
 
 #[test]
 fn lesson_opens_at_the_requested_page() {
-    assert_in_order(
-        &run_plain(&["lesson", "chosen-is-final/5"], ""),
-        &["Get the seat for Bob"],
-    );
+    let lesson = &built_in_lessons()[0];
+    let output = run_plain(&["lesson", &format!("{}/3", lesson.id)], "");
+    assert!(output.starts_with(&lesson.pages[2].title.text), "{output}");
 }

@@ -14,6 +14,9 @@ use paxoscope::syntax::Scenario;
 use portable_pty::CommandBuilder;
 use tempfile::{TempDir, tempdir};
 
+/// Text that appears once the sandbox is ready for keys.
+const SANDBOX_KEY_BAR: &str = "[Space] step";
+
 /// Starts a sandbox and crashes A2, so that there is something to save.
 fn start_sandbox() -> (TempDir, Terminal) {
     with_environment(&[])
@@ -27,7 +30,7 @@ fn with_environment(environment: &[(&str, &str)]) -> (TempDir, Terminal) {
         command.env(name, value);
     }
     let mut terminal = Terminal::run(data.path(), command);
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     assert!(!terminal.is_restored());
     if environment.is_empty() {
         crash(&mut terminal);
@@ -37,7 +40,7 @@ fn with_environment(environment: &[(&str, &str)]) -> (TempDir, Terminal) {
 
 fn crash(terminal: &mut Terminal) {
     terminal.type_keys(":crash A2\r");
-    terminal.wait_for("A2 failed");
+    terminal.wait_for("A2 crashes");
 }
 
 /// Returns each saved run with its file name. Panics if one doesn't parse.
@@ -117,7 +120,7 @@ fn closed_terminal_is_detected_without_sighup() {
     command.arg("sandbox");
     command.set_controlling_tty(false);
     let mut terminal = Terminal::run(data.path(), command);
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     crash(&mut terminal);
     assert_eq!(terminal.close(), 129);
     assert_run_saved(&data);
@@ -184,12 +187,12 @@ fn ctrl_z_suspends_and_fg_resumes() {
     let data = tempdir().unwrap();
     let line = "set -m; \"$0\" --mouse sandbox; echo stopped; read line; fg; echo code $?";
     let mut terminal = Terminal::shell(data.path(), line);
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("\x1a");
     terminal.wait_for("stopped");
     terminal.wait_until("the terminal is restored", Terminal::is_restored);
     terminal.type_keys("\r");
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("\x03");
     terminal.wait_for("code 0");
     terminal.ends(0);
@@ -204,7 +207,7 @@ fn suspended_process_can_be_terminated() {
                 while wait %1; code=$?; [ $code = 147 ]; do sleep 0.1; done; echo code $code";
     for _ in 0..10 {
         let mut terminal = Terminal::shell(data.path(), line);
-        terminal.wait_for("C0 asks for A");
+        terminal.wait_for(SANDBOX_KEY_BAR);
         terminal.type_keys("\x1a");
         terminal.wait_for("code 143");
         terminal.ends(0);
@@ -218,7 +221,7 @@ fn work_is_saved_before_suspending() {
         data.path(),
         "set -m; \"$0\" sandbox; kill -s KILL %1; echo killed",
     );
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys(":crash A2\r\x1a");
     terminal.wait_for("killed");
     assert_run_saved(&data);
@@ -252,7 +255,7 @@ fn screen_is_repainted_after_sigcont() {
     terminal.wait_until("the screen is repainted", |terminal| {
         !terminal.contents().contains("scribble")
     });
-    terminal.wait_for("is down");
+    terminal.wait_for("CRASHED");
     terminal.type_keys("\x03");
     assert_eq!(terminal.ends(0), "");
 }
@@ -273,7 +276,7 @@ fn extreme_window_sizes_do_not_crash() {
         terminal.resize(columns, rows);
         thread::sleep(Duration::from_millis(60));
     }
-    terminal.wait_for("is down");
+    terminal.wait_for("CRASHED");
     terminal.type_keys("\x03");
     assert_eq!(terminal.wait_for_end(), 0);
     terminal.wait_until("the terminal is restored", Terminal::is_restored);
@@ -290,7 +293,7 @@ fn large_paste_is_treated_as_text_not_keys() {
     // Terminals without bracketed paste send each character as a key.
     terminal.type_keys(&"crash A1 ".repeat(1_000));
     terminal.type_keys("\x1b");
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("\x03");
     assert_eq!(terminal.ends(0), "");
 }
@@ -322,7 +325,7 @@ fn line_mode_works_without_a_full_terminal() {
         output.status.success()
             && String::from_utf8(output.stdout)
                 .unwrap()
-                .contains("A2 is down")
+                .contains("A2 crashes")
     );
     assert_run_saved(&data);
 
@@ -350,7 +353,7 @@ fn save_is_retried_after_a_full_disk() {
         data.path(),
         "trap '' XFSZ; ulimit -S -f 0; exec \"$0\" sandbox",
     );
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys(":crash A2\r");
     terminal.wait_for("Can't save");
     // The notice goes away, but the status stays.
@@ -397,15 +400,17 @@ fn named_runs_stay_listed_among_many_unnamed_ones() {
     for number in 0..30 {
         fs::write(runs_dir.join(format!("{number}.ron")), &unnamed).unwrap();
     }
+    // File times may be as coarse as a clock tick.
+    thread::sleep(Duration::from_millis(20));
     fs::write(runs_dir.join("broken.ron"), &unnamed[..50]).unwrap();
     let mut terminal = Terminal::start(data.path(), &[]);
-    // Open the list of saved runs and move to its last entry.
-    terminal.type_keys("\x1b[B\x1b[B\x1b[C");
     terminal.wait_for("Saved runs");
-    terminal.type_keys(&"\x1b[A".repeat(7));
-    terminal.wait_for("─ Two leaders");
-    terminal.type_keys(&"\x1b[B".repeat(6));
-    terminal.wait_for("Can't be read: broken");
+    terminal.type_keys("7");
+    // The broken file is the newest, and the named run the oldest.
+    terminal.wait_for("broken");
+    terminal.type_keys("\x1b[F");
+    terminal.wait_for("Two leaders");
+    terminal.type_keys("\x1b[H");
     terminal.type_keys("\r");
     terminal.wait_for("broken:");
     terminal.type_keys("\x03");
@@ -417,7 +422,7 @@ fn signal_during_startup(tries: u32) {
     let data = tempdir().unwrap();
     let start = Instant::now();
     let terminal = Terminal::start(data.path(), &["sandbox"]);
-    terminal.wait_for("C0 asks for A");
+    terminal.wait_for(SANDBOX_KEY_BAR);
     let longest = start.elapsed() * 3 / 2;
     terminal.kill();
     for signal in ["TERM", "HUP", "INT"] {

@@ -4,8 +4,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
-use std::thread;
-use std::time::Duration;
 
 use paxoscope::coursework::exam::PracticeHistory;
 use paxoscope::lesson::Progress;
@@ -19,14 +17,8 @@ const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", se
     Try(title: "Second", say: "Words.", goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"]),
 ])"#;
 
-/// Types `key` after a pause, so that it isn't ignored as a double press.
-fn press(terminal: &mut Terminal, key: &str) {
-    thread::sleep(Duration::from_millis(350));
-    terminal.type_keys(key);
-}
-
 fn page_down(terminal: &mut Terminal) {
-    press(terminal, "\x1b[6~");
+    terminal.type_keys("\x1b[6~");
 }
 
 /// Opens [`TASKS`] in a new terminal.
@@ -102,22 +94,31 @@ fn tasks_solved_in_two_windows_are_merged() {
     let mut windows = [open_lesson(data.path()), open_lesson(data.path())];
     page_down(&mut windows[0]);
     windows[0].wait_for("Solved.");
-    windows[1].type_keys("qJ2\r");
+    windows[1].type_keys("qj2\r");
     windows[1].wait_for("Second");
     page_down(&mut windows[1]);
     windows[1].wait_for("Solved.");
     assert_eq!(solved_tasks(data.path()), ["First", "Second"]);
 }
 
+/// Writes a lesson of five pages, which [`open_lesson`] then opens instead of [`TASKS`].
+fn write_five_page_lesson(data: &Path) {
+    let pages = (1..=5).map(|number| format!(r#"Say(title: "Page {number}", say: "Words."),"#));
+    let pages: String = pages.collect();
+    let lesson =
+        format!(r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [{pages}])"#);
+    fs::write(data.join("own.ron"), lesson).unwrap();
+}
+
 #[test]
-fn two_windows_on_the_slides_advance_independently() {
+fn two_windows_on_one_lesson_advance_independently() {
     let data = tempdir().unwrap();
-    let mut windows = [0, 1].map(|_| Terminal::start(data.path(), &["lesson", "slides"]));
-    for page in ["2 of 39", "3 of 39"] {
+    write_five_page_lesson(data.path());
+    let mut windows = [open_lesson(data.path()), open_lesson(data.path())];
+    for page in ["Page 2", "Page 3"] {
         for window in &mut windows {
-            while !window.contents().contains(page) {
-                page_down(window);
-            }
+            page_down(window);
+            window.wait_for(page);
         }
     }
 }
@@ -125,11 +126,7 @@ fn two_windows_on_the_slides_advance_independently() {
 #[test]
 fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
     let data = tempdir().unwrap();
-    let pages = (1..=5).map(|number| format!(r#"Say(title: "Page {number}", say: "Words."),"#));
-    let pages: String = pages.collect();
-    let lesson =
-        format!(r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [{pages}])"#);
-    fs::write(data.path().join("own.ron"), lesson).unwrap();
+    write_five_page_lesson(data.path());
     let saved_page = || {
         let text = saved_files(data.path()).remove("lesson-own.ron");
         Progress::parse("own", &text.unwrap()).unwrap().page
@@ -144,7 +141,7 @@ fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
     assert_eq!(saved_page(), "Page 4");
 
     // Going back in the active window is deliberate, so it is saved.
-    press(&mut active, "\x1b[5~");
+    active.type_keys("\x1b[5~");
     active.wait_for("Page 3");
     assert_eq!(saved_page(), "Page 3");
 }
@@ -161,8 +158,8 @@ fn idle_window_does_not_overwrite_progress() {
     page_down(&mut other);
     other.wait_for("Solved.");
     idle.type_keys("?");
-    idle.wait_for("All keys");
-    idle.type_keys("q\x03");
+    idle.wait_for("Glossary");
+    idle.type_keys("\x03");
     idle.ends(0);
     assert_ne!(before, saved_files(data.path()));
     assert_eq!(solved_tasks(data.path()), ["First"]);
@@ -179,8 +176,8 @@ fn branches_from_two_windows_are_merged() {
     let mut windows = [0, 1].map(|_| {
         let mut window = Terminal::start(data.path(), &[]);
         window.wait_for("quit");
-        window.type_keys("3");
-        window.wait_for("step 1");
+        window.type_keys("1");
+        window.wait_for("A2 crashes");
         window
     });
     for (window, steps) in [
@@ -208,8 +205,8 @@ fn exam_answers_from_two_windows_are_merged() {
     let answer = |window: &mut Terminal, number: usize| {
         window.wait_for(&format!("question {number} "));
         window.type_keys("1");
-        window.wait_for("next question");
-        press(window, " ");
+        window.wait_for("[Space] next");
+        window.type_keys(" ");
     };
     let mut first = Terminal::start(data.path(), &["exam"]);
     answer(&mut first, 1);
@@ -228,10 +225,9 @@ fn exam_answers_from_two_windows_are_merged() {
 fn reopening_the_lecture_keeps_its_saved_page() {
     let data = tempdir().unwrap();
     let mut lecture = Terminal::start(data.path(), &["lecture"]);
-    lecture.wait_for("1 of");
-    while !lecture.contents().contains("3 of") {
-        page_down(&mut lecture);
-    }
+    lecture.wait_for(" 1 of ");
+    lecture.type_keys("j3\r");
+    lecture.wait_for(" 3 of ");
     lecture.kill();
     let before = saved_files(data.path());
     let mut again = Terminal::start(data.path(), &["lecture"]);
