@@ -48,6 +48,10 @@ pub fn built_in_sources() -> &'static [BuiltInLesson] {
         "slides",
         // The main course.
         "roles",
+        "acceptors",
+        "leader-election",
+        "proposals",
+        "preemption",
         "log-gaps",
         "dueling-leaders",
         "stable-storage",
