@@ -467,6 +467,12 @@ impl<'a> RunViewModel<'a> {
         })
     }
 
+    /// Returns the virtual time until `message` arrives, or `None` outside timed mode.
+    pub fn time_to_arrival(&self, message: &MessageView) -> Option<Duration> {
+        let arrival = self.run.clock()?.arrival_time(&message.envelope)?;
+        Some(arrival.saturating_sub(self.now?))
+    }
+
     /// Returns the latest command of `client`.
     pub fn client_activity(&self, client: ProcessId) -> Option<ClientActivity> {
         let ProcessId::Client(id) = client else {

@@ -14,6 +14,8 @@ use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 const LOG_LABEL_WIDTH: u16 = 7;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
 const VERDICT_WIDTH: u16 = " chosen".len() as u16;
+/// Precedes the first slot of a new configuration.
+const RECONFIGURATION_MARK: char = '▸';
 /// The heading and the row of acceptor names.
 const VOTE_HEADER_ROWS: u16 = 2;
 
@@ -24,11 +26,14 @@ pub(super) fn log_grid(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static
     let cell = |text: String, style| centered(&text, cell_width, style);
 
     let mut header = row_label("Log", BOLD);
-    header.extend(
-        grid.slots
-            .iter()
-            .flat_map(|slot| cell(slot.to_string(), PLAIN)),
-    );
+    let reconfigurations = model.world().reconfiguration_slots();
+    for slot in &grid.slots {
+        header.extend(if reconfigurations.contains(slot) {
+            cell(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
+        } else {
+            cell(slot.to_string(), PLAIN)
+        });
+    }
     let mut chosen = row_label("chosen", DIM);
     for commands in &grid.chosen {
         chosen.extend(match commands.as_slice() {
@@ -87,6 +92,9 @@ fn visible_log(model: &RunViewModel<'_>, width: u16) -> LogGrid {
 /// Explains the first cell of a log grid of `width` columns whose meaning isn't obvious.
 pub(super) fn log_legend(model: &RunViewModel<'_>, width: u16) -> Option<Line<'static>> {
     let grid = visible_log(model, width);
+    if let Some(legend) = reconfiguration_legend(model, &grid) {
+        return Some(legend);
+    }
     grid.rows
         .iter()
         .flat_map(|row| &row.cells)
@@ -99,6 +107,18 @@ pub(super) fn log_legend(model: &RunViewModel<'_>, width: u16) -> Option<Line<'s
             let (text, _) = log_cell_text(model, *cell);
             Some(Line::styled(format!("{text} = {meaning}"), DIM))
         })
+}
+
+/// Names the acceptors of the first configuration that starts within or after `grid`.
+fn reconfiguration_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Line<'static>> {
+    let first_visible = *grid.slots.first()?;
+    let mut installed = model.world().installed_configurations().into_iter();
+    let configuration = installed.find(|next| next.first_slot() >= first_visible)?;
+    let mut legend = format!("{RECONFIGURATION_MARK}{} onward:", configuration.first_slot());
+    for acceptor in model.world().context().acceptors_of(configuration) {
+        legend += &format!(" {acceptor}");
+    }
+    Some(Line::styled(legend, BOLD))
 }
 
 fn row_label(text: &str, style: Style) -> Line<'static> {

@@ -7,7 +7,7 @@ use crate::app::RunViewModel;
 use super::cluster::{self, COMFORTABLE_BOX_WIDTH};
 
 const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
-const MIN_SIDE_COLUMN_WIDTH: u16 = 38;
+const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 const MAX_SIDE_COLUMN_WIDTH: u16 = 63;
 /// The cluster gets this many columns before the side column grows.
 const PREFERRED_CLUSTER_WIDTH: u16 = 107;

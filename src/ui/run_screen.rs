@@ -16,7 +16,7 @@ use super::{ClickAreas, cluster, grids, header, key_bar, menu, panel, status, te
 /// From this height on, the narration has a third line.
 const MIN_HEIGHT_FOR_NOTE: u16 = 30;
 /// The width of the grids next to the boxes, for up to three acceptors.
-const INSET_GRID_WIDTH: u16 = 24;
+const INSET_GRID_WIDTH: u16 = 25;
 
 pub(super) fn draw(
     app: &App,
@@ -140,7 +140,7 @@ fn draw_cluster(
 
 /// Draws the log grid next to the replicas, and the vote grid or the metrics next to the leaders.
 fn draw_inset_grids(model: &RunViewModel<'_>, upper: Rect, lower: Rect, buf: &mut Buffer) {
-    let padded = Block::new().padding(Padding::left(1));
+    let padded = Block::new().padding(Padding::horizontal(1));
     let (upper, lower) = (padded.inner(upper), padded.inner(lower));
     let mut lines = vec![highlight(
         model,
@@ -188,7 +188,7 @@ fn draw_dock(
             let rule = Block::new()
                 .borders(Borders::LEFT)
                 .border_style(DIM)
-                .padding(Padding::left(1));
+                .padding(Padding::horizontal(1));
             let inner = rule.inner(column);
             rule.render(column, buf);
             inner

@@ -36,7 +36,10 @@ fn highlight_words(
     let mut rest = text;
     while !rest.is_empty() {
         let (token, after) = rest.split_at(token_len(rest));
-        let token_style = match (find_command(token), find_leader(token)) {
+        // "1.0 s" is a duration, not a ballot.
+        let is_duration = after.starts_with(" s") && token_len(&after[1..]) == 1;
+        let leader = find_leader(token).filter(|_| !is_duration);
+        let token_style = match (find_command(token), leader) {
             (Some(command), _) => theme::command(command),
             (_, Some(leader)) if !is_reversed => style.patch(theme::leader(leader)),
             _ => style,

@@ -48,7 +48,7 @@ pub(super) fn label(
     let note = note(model, message);
     let mut candidates = Vec::new();
     for text in texts(model, &message.envelope) {
-        for (ends, note) in [(&both_ends, note), (&other_end, note), (&other_end, "")] {
+        for (ends, note) in [(&both_ends, &*note), (&other_end, &*note), (&other_end, "")] {
             candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
         }
     }
@@ -83,12 +83,15 @@ fn texts(model: &RunViewModel<'_>, envelope: &Envelope) -> Vec<String> {
     texts
 }
 
-fn note(model: &RunViewModel<'_>, message: &MessageView) -> &'static str {
+fn note(model: &RunViewModel<'_>, message: &MessageView) -> String {
     if message.state == MessageState::JustDropped {
-        " dropped"
-    } else if model.is_marked_as_rejection(&message.envelope) {
-        " rejects"
-    } else {
-        ""
+        return " dropped".to_owned();
+    }
+    if model.is_marked_as_rejection(&message.envelope) {
+        return " rejects".to_owned();
+    }
+    match model.time_to_arrival(message) {
+        Some(time) if !model.shows_digits => format!(" {} ms", time.as_millis()),
+        _ => String::new(),
     }
 }

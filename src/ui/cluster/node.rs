@@ -154,7 +154,8 @@ impl NodeBox<'_> {
         let mut spare_rows = area.height.saturating_sub(needed_rows);
 
         let mut contents = Contents::default();
-        if spare_rows > 0 && !on_disk.is_empty() {
+        // The first spare row goes to the fields themselves.
+        if spare_rows > 1 && !on_disk.is_empty() {
             contents.lines.push(Line::styled("on disk", DIM));
             spare_rows -= 1;
         } else if !on_disk.is_empty() {

@@ -229,7 +229,12 @@ impl RoleTable {
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
     ) {
-        let [name_area, first_area, second_area, message_area] = self.split_cell(cell);
+        let [name_area, first_area, mut second_area, message_area] = self.split_cell(cell);
+        let mut messages: Vec<&MessageView> = model.messages.iter().collect();
+        messages.retain(|message| anchor(model, &message.envelope) == process);
+        if messages.is_empty() && cell.width < MIN_WIDE_CELL_WIDTH {
+            second_area = second_area.union(message_area);
+        }
         let badge = model.badge(process);
         let mut name = Line::from(name_span(model, process));
         if let Some(badge) = badge {
@@ -255,20 +260,19 @@ impl RoleTable {
                 value_line(model, field, area.width).render(area, buf);
             }
         }
-        draw_message(model, process, message_area, buf, clicks);
+        draw_message(model, process, messages, message_area, buf, clicks);
     }
 }
 
-/// Draws the most relevant message of `process`, and counts the others.
+/// Draws the most relevant of the `messages` of `process`, and counts the others.
 fn draw_message(
     model: &RunViewModel<'_>,
     process: ProcessId,
+    mut messages: Vec<&MessageView>,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    let mut messages: Vec<&MessageView> = model.messages.iter().collect();
-    messages.retain(|message| anchor(model, &message.envelope) == process);
     let more = match model.keep_most_relevant(&mut messages, 1) {
         0 => String::new(),
         count => format!(" +{count}"),

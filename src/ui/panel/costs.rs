@@ -92,14 +92,12 @@ pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, 
             ),
             FAULT,
         )
+    } else if let (Some(latency), Some(cost)) =
+        (metrics.median_latency(), metrics.messages_per_command())
+    {
+        Line::from(format!("{} ms, {cost:.0} msgs/cmd", latency.as_millis()))
     } else {
-        let cost = metrics
-            .messages_per_command()
-            .map_or("-".to_owned(), |count| format!("{count:.0}"));
-        Line::from(format!(
-            "{}, {cost} msgs/cmd",
-            format_millis(metrics.median_latency())
-        ))
+        Line::styled("no response yet", DIM)
     };
     line.render(figures, buf);
 }
