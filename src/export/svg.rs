@@ -113,7 +113,8 @@ fn write_screen(out: &mut String, buffer: &Buffer, theme: SvgTheme) {
             x += cells.len() as u32;
         }
     }
-    for ((foreground, is_thick), path) in borders {
+    for ((foreground, is_thick), segments) in borders {
+        let path = path_data(segments);
         let thickness = if is_thick { 3 } else { 1 };
         let _ = writeln!(
             out,
@@ -122,9 +123,19 @@ fn write_screen(out: &mut String, buffer: &Buffer, theme: SvgTheme) {
     }
 }
 
-/// SVG path data for box borders, keyed by color and whether the line is thick. Sharing one path
+/// The segments of box borders, keyed by color and whether the line is thick. Sharing one path
 /// avoids painting joints twice.
-type BorderPaths = BTreeMap<(String, bool), String>;
+type BorderPaths = BTreeMap<(String, bool), Vec<Segment>>;
+
+/// A horizontal or vertical line, in pixels. Segments of one line sort next to each other.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Segment {
+    is_horizontal: bool,
+    /// The y coordinate of a horizontal segment, or the x coordinate of a vertical one.
+    position: u32,
+    start: u32,
+    end: u32,
+}
 
 /// The position of adjacent cells in one row, in pixels.
 #[derive(Clone, Copy)]
@@ -135,17 +146,37 @@ struct PixelSpan {
 }
 
 /// Adds a box-drawing character as path segments, because fonts leave gaps between such glyphs.
-fn add_border_segments(path: &mut String, sides: &[CellSide], area: PixelSpan) {
-    let x = f64::from(area.left) + f64::from(area.width) / 2.0;
-    let y = f64::from(area.top) + f64::from(CELL_HEIGHT) / 2.0;
+fn add_border_segments(segments: &mut Vec<Segment>, sides: &[CellSide], area: PixelSpan) {
+    let x = area.left + area.width / 2;
+    let y = area.top + CELL_HEIGHT / 2;
     for side in sides {
-        let _ = match side {
-            CellSide::Up => write!(path, "M{x} {y}V{}", area.top),
-            CellSide::Down => write!(path, "M{x} {y}V{}", area.top + CELL_HEIGHT),
-            CellSide::Left => write!(path, "M{x} {y}H{}", area.left),
-            CellSide::Right => write!(path, "M{x} {y}H{}", area.left + area.width),
+        let (is_horizontal, position, start, end) = match side {
+            CellSide::Up => (false, x, area.top, y),
+            CellSide::Down => (false, x, y, area.top + CELL_HEIGHT),
+            CellSide::Left => (true, y, area.left, x),
+            CellSide::Right => (true, y, x, area.left + area.width),
+        };
+        segments.push(Segment { is_horizontal, position, start, end });
+    }
+}
+
+/// Returns SVG path data for `segments`, joining those that continue each other.
+fn path_data(mut segments: Vec<Segment>) -> String {
+    segments.sort_unstable();
+    let continues = |a: &Segment, b: &Segment| {
+        (a.is_horizontal, a.position, a.end) == (b.is_horizontal, b.position, b.start)
+    };
+    let mut path = String::new();
+    for line in segments.chunk_by(continues) {
+        let Segment { position, start, .. } = line[0];
+        let end = line[line.len() - 1].end;
+        let _ = if line[0].is_horizontal {
+            write!(path, "M{start} {position}H{end}")
+        } else {
+            write!(path, "M{position} {start}V{end}")
         };
     }
+    path
 }
 
 /// Returns the foreground and background colors of `cell`.
@@ -178,8 +209,8 @@ fn write_span(
         );
     }
     if let Some((sides, is_thick)) = box_drawing_sides(first.symbol()) {
-        let path = borders.entry((foreground, is_thick)).or_default();
-        add_border_segments(path, sides, area);
+        let segments = borders.entry((foreground, is_thick)).or_default();
+        add_border_segments(segments, sides, area);
         return;
     }
     let text: String = cells.iter().map(Cell::symbol).collect();
