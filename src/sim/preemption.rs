@@ -131,8 +131,8 @@ impl Takeover {
                 .min_by_key(|&id| (!is_awaited(id), !members.contains(&id)))?
         } else {
             // The rejection tells the rival which ballot it has to beat.
-            let promised = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
-            higher.into_iter().rev().max_by_key(promised)?
+            let ballot_num = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
+            higher.into_iter().rev().max_by_key(ballot_num)?
         };
         let request = Message::P1a { ballot };
         Some(next_exchange_step(world, self.rival, acceptor, &request))

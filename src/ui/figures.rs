@@ -26,7 +26,7 @@ pub fn render_cluster(
     size: (u16, u16),
 ) -> Buffer {
     render_cropped(display, size, |area, buf| {
-        cluster::draw(model, area, buf, &mut Vec::new())
+        cluster::draw(model, area, buf, &mut Vec::new());
     })
 }
 
@@ -55,7 +55,7 @@ pub fn render_sequence_diagram(
         width,
     );
     render_cropped(display, (width, lines.len() as u16), |area, buf| {
-        draw_lines(lines, area, buf)
+        draw_lines(lines, area, buf);
     })
 }
 

@@ -165,7 +165,8 @@ fn draw_timeline(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
         );
     }
     candidates.sort_by_key(|((rank, ..), _)| *rank);
-    let mut taken = vec![current_column..current_column + 1];
+    let current = current_column..current_column + 1;
+    let mut taken = vec![current];
     for ((_, text, style), column) in candidates {
         let span = column..column + columns(&text);
         if span.end <= area.width

@@ -48,7 +48,7 @@ pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickA
     let NarrowSection {
         mut rows, targets, ..
     } = section(size, true, |area, buf, clicks| {
-        cluster::draw(&model, area, buf, clicks)
+        cluster::draw(&model, area, buf, clicks);
     });
     let height = buffer_to_string(&rows).lines().count() as u16;
     rows.resize(Rect::new(0, 0, columns, height));
@@ -68,7 +68,7 @@ pub fn text(app: &App, width: u16) -> Vec<NarrowSection> {
     {
         let size = grids::vote_grid_size(&model, &table);
         sections.push(section(size, true, |area, buf, _| {
-            draw_lines(grids::vote_grid(&model, &table, size), area, buf)
+            draw_lines(grids::vote_grid(&model, &table, size), area, buf);
         }));
     }
     sections
@@ -174,23 +174,23 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
             // A width below that of the three key columns lists the keys one per line.
             let size = Size::new(STANDARD_SCREEN_SIZE.0 - 5, MAX_ROWS);
             sections.push(section(size, false, |area, buf, clicks| {
-                menu::draw(overlay, area, buf, clicks)
+                menu::draw(overlay, area, buf, clicks);
             }));
         }
         (Some(overlay), ..) => {
             let size = Size::new(width.max(STANDARD_SCREEN_SIZE.0), MAX_ROWS);
             sections.push(section(size, false, |area, buf, clicks| {
-                menu::draw_without_details(overlay, area, buf, clicks)
+                menu::draw_without_details(overlay, area, buf, clicks);
             }));
         }
         (None, Screen::Home(home), _) => {
             sections.push(section(unwrapped, false, |area, buf, clicks| {
-                home::draw_list(home, area, buf, clicks)
-            }))
+                home::draw_list(home, area, buf, clicks);
+            }));
         }
         (None, Screen::BuildPaxos(exercise), _) => {
             sections.push(section(aligned, true, |area, buf, clicks| {
-                build_paxos::draw_narrow(exercise, area, buf, clicks)
+                build_paxos::draw_narrow(exercise, area, buf, clicks);
             }));
         }
         (None, _, Some(model)) if app.panel_request().1 != PanelSize::Automatic => {
@@ -208,7 +208,7 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
                     .iter()
                     .map(|line| Line::from(highlight_prose(line, PLAIN)));
                 sections.push(section(unwrapped, false, |area, buf, _| {
-                    draw_lines(lines, area, buf)
+                    draw_lines(lines, area, buf);
                 }));
             }
             sections.extend(screen.text_panel().map(|text| {
@@ -217,7 +217,7 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
                     text_panel::body_height(&text, UNWRAPPED_WIDTH),
                 );
                 section(size, false, |area, buf, clicks| {
-                    text_panel::draw_body(&text, area, buf, clicks)
+                    text_panel::draw_body(&text, area, buf, clicks);
                 })
             }));
         }

@@ -198,10 +198,10 @@ fn draw_dock(
     };
     match app.overlay() {
         Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
-            menu::draw(overlay, area, buf, clicks)
+            menu::draw(overlay, area, buf, clicks);
         }
         Some(overlay @ Overlay::FaultMenu(_)) if layout.side_column.is_some() => {
-            menu::draw(overlay, area, buf, clicks)
+            menu::draw(overlay, area, buf, clicks);
         }
         _ if layout.side_column.is_some() => {
             let grid_rows = panel::grids_height(model, area).min(area.height / 2);

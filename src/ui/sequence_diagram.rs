@@ -124,7 +124,7 @@ impl<'a> SequenceDiagram<'a> {
                         .iter()
                         .all(|earlier| self.can_share_row(earlier, step)) =>
                 {
-                    group.push(step)
+                    group.push(step);
                 }
                 _ => groups.push(vec![step]),
             }

@@ -295,7 +295,7 @@ impl Setting {
                 timing.loss_percent = timing
                     .loss_percent
                     .saturating_add_signed(5 * direction)
-                    .min(50)
+                    .min(50);
             }
             Self::SlowNode => {
                 let machines: Vec<_> = [None]
@@ -310,17 +310,17 @@ impl Setting {
             Self::BackOff if direction > 0 => timing.back_off = timing.back_off.next(),
             Self::BackOff => timing.back_off = timing.back_off.next().next(),
             Self::Timeout => {
-                timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000])
+                timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000]);
             }
             Self::PingInterval => {
                 timing.ping_interval =
-                    millis(timing.ping_interval, &[50, 100, 200, 500, 1000, 2000])
+                    millis(timing.ping_interval, &[50, 100, 200, 500, 1000, 2000]);
             }
             Self::Seed => timing.seed = timing.seed.saturating_add_signed(direction.into()),
             Self::Outcome => preferences.shows_outcome ^= true,
             Self::StaleMessages => preferences.shows_stale_messages ^= true,
             Self::Window => {
-                config.window = config.window.saturating_add_signed(direction.into()).max(1)
+                config.window = config.window.saturating_add_signed(direction.into()).max(1);
             }
             Self::Variant(option) => {
                 let change = cycle(
@@ -331,7 +331,7 @@ impl Setting {
                 config.apply(change);
             }
             Self::Stable(field) if config.stable.contains(&field) => {
-                config.apply(OptionChange::Stable(SetChange::Remove(field)))
+                config.apply(OptionChange::Stable(SetChange::Remove(field)));
             }
             Self::Stable(field) => config.apply(OptionChange::Stable(SetChange::Add(field))),
         }

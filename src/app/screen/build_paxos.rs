@@ -314,10 +314,10 @@ impl BuildPaxosScreen {
     pub(super) fn advance(&mut self) {
         match self.stage {
             BuildStage::PredictOutcome if self.faulty_rule.is_some() => {
-                self.stage = BuildStage::SpotMistake
+                self.stage = BuildStage::SpotMistake;
             }
             BuildStage::PredictOutcome | BuildStage::SpotMistake => {
-                self.stage = BuildStage::Revealed
+                self.stage = BuildStage::Revealed;
             }
             BuildStage::Revealed => {
                 self.select_row(self.selected_row + 1);
@@ -344,7 +344,7 @@ impl BuildPaxosScreen {
         match self.stage {
             BuildStage::SpotMistake => self.stage = BuildStage::PredictOutcome,
             BuildStage::Revealed if self.faulty_rule.is_some() => {
-                self.stage = BuildStage::SpotMistake
+                self.stage = BuildStage::SpotMistake;
             }
             BuildStage::PredictOutcome | BuildStage::Revealed | BuildStage::Finished => {
                 self.stage = BuildStage::Revealed;
@@ -509,13 +509,13 @@ impl BuildPaxosScreen {
             Intent::Step | Intent::Confirm | Intent::Advance => self.advance(),
             Intent::Retreat => self.go_back(),
             Intent::Digit(digit) if usize::from(digit) <= RULE_COUNT + 1 => {
-                self.activate_row(usize::from(digit) - 1)
+                self.activate_row(usize::from(digit) - 1);
             }
             Intent::Up | Intent::Down => {
-                self.select_row(move_selection(Some(self.selected_row), rows, intent).unwrap_or(0))
+                self.select_row(move_selection(Some(self.selected_row), rows, intent).unwrap_or(0));
             }
             Intent::Back | Intent::Forward if self.can_change_selected_rule() => {
-                self.cycle_variant(intent == Intent::Forward)
+                self.cycle_variant(intent == Intent::Forward);
             }
             _ => return Transition::Unsupported,
         }

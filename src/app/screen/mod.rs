@@ -23,7 +23,7 @@ pub use student_test::StudentTestScreen;
 /// A full-screen view. Screens are stacked, and `q` returns to the one below.
 pub enum Screen {
     /// The main menu, at the bottom of the stack.
-    Home(HomeScreen),
+    Home(Box<HomeScreen>),
     /// A lesson, the slides, or an answer from the FAQ.
     Lesson(Box<LessonScreen>),
     /// A run that the user drives: the sandbox, a task or a demonstration.

@@ -19,7 +19,7 @@ use super::library::Library;
 use super::overlay::{Overlay, Preferences};
 use super::panel::{Panel, PanelSize, PanelTab};
 use super::save_data::SaveData;
-use super::screen::{HomeScreen, RunMode, Screen, Transition};
+use super::screen::{RunMode, Screen, Transition};
 use super::status::{StatusKind, StatusLine, narration_lines};
 use super::view_model::RunViewModel;
 
@@ -113,7 +113,7 @@ impl App {
             settings,
             notice: None,
             save_error: None,
-            screens: vec![Screen::Home(HomeScreen::default())],
+            screens: vec![Screen::Home(Box::default())],
             overlay: None,
             panel: Panel::default(),
             preferences: Preferences::default(),
@@ -131,6 +131,7 @@ impl App {
     pub fn showing(screen: impl Into<Screen>) -> Self {
         let mut app = Self::new(Library::default(), Settings::default());
         app.screens.push(screen.into());
+        app.show_costs_in_timed_mode();
         app
     }
 

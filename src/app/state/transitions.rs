@@ -143,7 +143,7 @@ impl App {
             Screen::Run(_) => HomeItem::Sandbox,
             _ => return,
         };
-        self.screens[0] = Screen::Home(HomeScreen::new(item));
+        self.screens[0] = Screen::Home(Box::new(HomeScreen::new(item)));
     }
 
     fn select(&mut self, selection: Selection, effects: &mut Vec<Effect>) -> Transition {

@@ -86,7 +86,7 @@ fn entries(
     match (field.omitted + skipped, spacing) {
         (0, _) => {}
         (count, Spacing::Normal) => {
-            entries.push(Span::styled(format!("+{count} older"), DIM).into())
+            entries.push(Span::styled(format!("+{count} older"), DIM).into());
         }
         (count, Spacing::Compact) => entries.push(Span::styled(format!("+{count}"), DIM).into()),
     }

@@ -68,7 +68,7 @@ impl GroupedList {
         for (item, row_area) in items.iter().skip(offset).zip(area.rows().skip(1)) {
             match item {
                 Item::Heading(group) => {
-                    Line::styled(truncate(group, area.width), BOLD).render(row_area, buf)
+                    Line::styled(truncate(group, area.width), BOLD).render(row_area, buf);
                 }
                 Item::Row(index, row) => {
                     draw_row(row, *index == self.selected, row_area, buf);

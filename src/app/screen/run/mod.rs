@@ -326,7 +326,7 @@ impl RunScreen {
         let result = plan
             .immediate
             .into_iter()
-            .try_for_each(|action| self.apply(action));
+            .try_for_each(|action| self.apply(&action));
         if !is_single_step {
             self.run.group_steps_since(before);
         }
@@ -560,14 +560,14 @@ impl RunScreen {
         let result = if is_due {
             self.run.step_timed().map(|_| ())
         } else {
-            self.apply(action)
+            self.apply(&action)
         };
         self.queued = rest_of_queue.unwrap_or_default();
         self.finish(result)
     }
 
-    fn apply(&mut self, action: Action) -> Result<(), NotEnabled> {
-        let is_recorded = self.run.next_action() == Some(&action);
+    fn apply(&mut self, action: &Action) -> Result<(), NotEnabled> {
+        let is_recorded = self.run.next_action() == Some(action);
         let starts_branch = !is_recorded && self.run.steps_ahead() > 0;
         match self.now().filter(|_| !is_recorded) {
             Some(now) => self.run.apply_at(now, action.clone())?,
@@ -590,7 +590,7 @@ impl RunScreen {
             self.view.reveal(Concept::Ballots);
         }
         if matches!(self.mode, RunMode::Scratch) {
-            self.reveal(&action);
+            self.reveal(action);
         }
         Ok(())
     }
