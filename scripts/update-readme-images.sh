@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes README's picture with the program. With `--check` it only says whether that is out of date. $PAXOSCOPE can name a
-# program that is built already.
+# Regenerates the README's images. With --check, it only verifies that they are up to date.
+# Set PAXOSCOPE to use an executable that is already built.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -9,14 +9,26 @@ if [[ -z ${PAXOSCOPE:-} ]]; then
     PAXOSCOPE=${CARGO_TARGET_DIR:-target}/release/paxoscope
 fi
 
-picture=assets/sold-twice.svg
 new=$(mktemp -d)
 trap 'rm -r "$new"' EXIT
-"$PAXOSCOPE" export why-consensus --step 0 --end-step 2 --view screen --size 80x22 >"$new/picture.svg"
 
-if [[ ${1:-} != --check ]]; then
-    cp "$new/picture.svg" "$picture"
-elif ! cmp -s "$new/picture.svg" "$picture"; then
-    echo "$picture is out of date: scripts/update-readme-images.sh makes it anew" >&2
-    exit 1
-fi
+export_screen() {
+    local name=$1
+    shift
+    "$PAXOSCOPE" export --view screen "$@" >"$new/$name.svg"
+}
+
+export_screen sandbox assets/images/sandbox.ron --size 120x34 --step 7 --end-step 26
+export_screen slides slides/24 --size 100x28 --step 2
+"$PAXOSCOPE" simulate --seconds 9 --crash-leader-at 5 --save "$new/timed.ron" >/dev/null
+export_screen timed "$new/timed.ron" --size 120x36
+
+for image in "$new"/*.svg; do
+    tracked=assets/images/$(basename "$image")
+    if [[ ${1:-} != --check ]]; then
+        cp "$image" "$tracked"
+    elif ! cmp -s "$image" "$tracked"; then
+        echo "$tracked is out of date: run scripts/update-readme-images.sh" >&2
+        exit 1
+    fi
+done
