@@ -156,7 +156,12 @@ fn add_border_segments(segments: &mut Vec<Segment>, sides: &[CellSide], area: Pi
             CellSide::Left => (true, y, area.left, x),
             CellSide::Right => (true, y, x, area.left + area.width),
         };
-        segments.push(Segment { is_horizontal, position, start, end });
+        segments.push(Segment {
+            is_horizontal,
+            position,
+            start,
+            end,
+        });
     }
 }
 
@@ -168,7 +173,9 @@ fn path_data(mut segments: Vec<Segment>) -> String {
     };
     let mut path = String::new();
     for line in segments.chunk_by(continues) {
-        let Segment { position, start, .. } = line[0];
+        let Segment {
+            position, start, ..
+        } = line[0];
         let end = line[line.len() - 1].end;
         let _ = if line[0].is_horizontal {
             write!(path, "M{start} {position}H{end}")

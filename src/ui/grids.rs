@@ -114,7 +114,10 @@ fn reconfiguration_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Li
     let first_visible = *grid.slots.first()?;
     let mut installed = model.world().installed_configurations().into_iter();
     let configuration = installed.find(|next| next.first_slot() >= first_visible)?;
-    let mut legend = format!("{RECONFIGURATION_MARK}{} onward:", configuration.first_slot());
+    let mut legend = format!(
+        "{RECONFIGURATION_MARK}{} onward:",
+        configuration.first_slot()
+    );
     for acceptor in model.world().context().acceptors_of(configuration) {
         legend += &format!(" {acceptor}");
     }
