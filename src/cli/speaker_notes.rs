@@ -82,11 +82,11 @@ mod tests {
 
     #[test]
     fn notes_include_the_answer_and_the_next_title() {
-        let shown = notes_for(&progress("lecture", "How many of five?")).unwrap();
+        let shown = notes_for(&progress("lecture", "How many votes out of five?")).unwrap();
         for part in [
-            "Fingers up",
-            "Answer: Three. That's a majority",
-            "Next: Two leaders",
+            "hold up the number",
+            "Answer: Three. A majority forms a quorum",
+            "Next: Ballots",
         ] {
             assert!(shown.contains(part), "{part:?} isn't in {shown}");
         }
@@ -95,7 +95,7 @@ mod tests {
     #[test]
     fn self_study_lessons_have_no_notes() {
         assert_eq!(
-            notes_for(&progress("chosen-is-final", "Nobody knows")),
+            notes_for(&progress("chosen-is-final", "Chosen before anyone knows")),
             None
         );
     }
