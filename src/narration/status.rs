@@ -166,7 +166,7 @@ fn commander_name(view: &ViewOptions, leader: &Leader, pvalue: PValue) -> String
 
 /// Returns `1 of 2 needed`, counting only the replies that have reached the leader.
 fn tally(view: &ViewOptions, world: &World, phase: Phase, waitfor_len: usize) -> String {
-    let received = world.acceptors().len() - waitfor_len;
+    let received = usize::from(world.cluster().acceptors) - waitfor_len;
     let context = world.context();
     let needed = context.effective_quorum_size(phase);
     // A wrong quorum size would give away the bug that the learner is looking for.
