@@ -56,6 +56,7 @@ pub fn built_in_sources() -> &'static [BuiltInLesson] {
         "dueling-leaders",
         "stable-storage",
         "costs",
+        "reconfiguration",
         // The story for beginners.
         "why-consensus",
         "chosen-is-final",
