@@ -25,6 +25,8 @@ pub(super) struct CompiledPage {
     pub(super) ends: Vec<RunTree>,
     /// Index of the end that the lesson continues from.
     pub(super) continue_from: usize,
+    /// The run after each of the page's stages.
+    pub(super) stages: Vec<RunTree>,
     /// The choices of the page's question, in display order; empty if it has none.
     pub(super) choices: Vec<QuizChoice>,
     pub(super) task_rules: Option<TaskRules>,
@@ -41,7 +43,7 @@ impl CompiledPage {
     fn next_page_start(&self) -> &RunTree {
         match &self.task_rules {
             Some(rules) if rules.continues_from_start => &self.start,
-            _ => &self.ends[self.continue_from],
+            _ => self.stages.last().unwrap_or(&self.ends[self.continue_from]),
         }
     }
 }
@@ -63,7 +65,7 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FileE
             run = start_run(&context, &page.title, start.run_setup(), &start.setup)?;
         }
         let compiled = compile_page(&context, page, &run)?;
-        for end in &compiled.ends {
+        for end in compiled.ends.iter().chain(&compiled.stages) {
             total_steps += end.step_number() as usize;
         }
         if total_steps > MAX_STEPS_PER_LESSON {
@@ -118,11 +120,21 @@ fn compile_page(
         Some(name) if task_rules.is_none() => resolve_alternative(context, page, name)?,
         _ => 0,
     };
+    let mut stages = Vec::new();
+    for stage in &page.stages {
+        let previous = stages.last().unwrap_or(&ends[continue_from]);
+        stages.push(apply_lines(
+            &context.field("stages"),
+            previous,
+            &stage.actions,
+        )?);
+    }
     Ok(CompiledPage {
         start,
         inherited_steps: inherited.step_number(),
         ends,
         continue_from,
+        stages,
         choices: QuizChoice::from_page(context, page)?,
         task_rules,
     })

@@ -159,20 +159,32 @@ impl PageFrames<'_> {
         if !self.compiled.choices.is_empty() {
             self.add_question(&mut frames);
         }
-        if let Some(screen) = page.opens {
-            let kind = FrameKind::OpenScreen(screen);
-            frames.push(self.frame(
-                kind,
-                self.run_at_end(self.compiled.continue_from),
-                &page.say.text,
-            ));
-        }
+        self.add_stages(&mut frames);
+        frames.extend(page.opens.map(|screen| self.linked_screen_frame(screen)));
         if page.puts_rule_back
             && let Some(faulty) = frames.last()
         {
             frames.extend(fixed_replay_frames(faulty));
         }
         frames
+    }
+
+    fn add_stages(&self, frames: &mut Vec<LessonFrame>) {
+        for (stage, run) in self.page().stages.iter().zip(&self.compiled.stages) {
+            let mut frame = self.frame(FrameKind::Read, run.clone(), &stage.say.text);
+            frame.narrates_last_step &= !stage.actions.is_empty();
+            frames.push(frame);
+        }
+    }
+
+    /// Returns the frame that opens `screen` on the state in which the page ends.
+    fn linked_screen_frame(&self, screen: LinkedScreen) -> LessonFrame {
+        let (page, kind) = (self.page(), FrameKind::OpenScreen(screen));
+        if let Some((stage, run)) = page.stages.last().zip(self.compiled.stages.last()) {
+            return self.frame(kind, run.clone(), &stage.say.text);
+        }
+        let run = self.run_at_end(self.compiled.continue_from);
+        self.frame(kind, run, &page.say.text)
     }
 
     /// Returns the page's `after` text, or its `say` text if it has none.

@@ -80,6 +80,9 @@ impl Validator {
         for (alternative, end) in page.alternatives.iter().zip(&compiled.ends) {
             self.check_assertions(&context.alternative(alternative), &alternative.expect, end);
         }
+        for (stage, end) in page.stages.iter().zip(&compiled.stages) {
+            self.check_assertions(context, &stage.expect, end);
+        }
         for title in &page.asked {
             if !is_faq_title(title) {
                 let message = "`asked`: expected the title of an FAQ entry";

@@ -35,7 +35,7 @@ pub(crate) use error::{escape_unprintable, is_unprintable, suggestion};
 pub use lesson::{Lesson, Track, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
 pub use message::format_message;
-pub use page::{Alternative, DeadEnd, LinkedScreen, Page, PageChoice, RunStart};
+pub use page::{Alternative, DeadEnd, LinkedScreen, Page, PageChoice, RunStart, Stage};
 pub use position::Position;
 pub use predicate::{SourcePredicate, format_predicate};
 pub use ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};

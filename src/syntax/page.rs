@@ -42,7 +42,7 @@ pub struct Page {
     /// Switches between plain English and notation, from this page on.
     pub messages: Option<Wording>,
     /// Assertions about the state after `actions`, such as `A0.ballot_num: 0.1`. If the page has
-    /// alternatives, they apply to the one that the lesson continues from.
+    /// alternatives, they apply to the one that the lesson continues from. Stages have their own.
     pub expect: Vec<SourceLine>,
 
     /// The actions to demonstrate, or the solution of a task. If the page asks a question, they
@@ -54,6 +54,8 @@ pub struct Page {
     pub press: Option<SourceLine>,
     /// Text shown after the last action.
     pub after: SourceLine,
+    /// Further text and actions under the same title, one key press each.
+    pub stages: Vec<Stage>,
     /// Whether to end by replaying the first faulty step with the injected bug disabled.
     pub puts_rule_back: bool,
     /// Two or more ways in which the run can continue.
@@ -106,7 +108,8 @@ impl Page {
         alternatives.position(|alternative| alternative.name == *name)
     }
 
-    /// Returns an error message if the page has a field that requires another, missing field.
+    /// Returns an error message if the page has a field that requires another, missing field, or
+    /// one that excludes another.
     pub(super) fn missing_field_error(&self) -> Option<&'static str> {
         let has_question = !self.ask.text.is_empty();
         let has_choices = !self.choices.is_empty();
@@ -116,6 +119,9 @@ impl Page {
             Some("the `choices` need a question: add `ask`")
         } else if has_question && !has_choices {
             Some("a question needs `choices`")
+        } else if !self.stages.is_empty() && (self.goal.is_some() || !self.alternatives.is_empty())
+        {
+            Some("a page with `stages` cannot have a `goal` or `alternatives`")
         } else {
             None
         }
@@ -167,6 +173,20 @@ impl RunStart {
             ..Setup::default()
         }
     }
+}
+
+/// A continuation of a page, like the next build of a slide. It starts where the previous one ended.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Stage {
+    /// The text, which replaces the previous text.
+    pub say: SourceLine,
+    /// The actions, all applied before the text is shown.
+    #[serde(default)]
+    pub actions: Vec<SourceLine>,
+    /// Assertions about the state after `actions`.
+    #[serde(default)]
+    pub expect: Vec<SourceLine>,
 }
 
 /// One of several ways in which a page's run can continue.

@@ -1,0 +1,53 @@
+//! Pages with `stages`.
+
+use std::sync::Arc;
+
+use paxoscope::lesson::{lesson_frames, parse_and_validate};
+
+use super::lesson;
+
+const PAGES: &str = r#"pages: [
+    Do(title: "One", say: "a", actions: ["elect L0"], stages: [
+        (say: "b", actions: ["phase1 L0 A0"], expect: ["L0.active: false"]),
+        (say: "c"),
+        (say: "d", actions: ["phase1 L0 A1"], expect: ["L0.active: true"]),
+    ]),
+    Say(title: "Two", say: "e"),
+]"#;
+
+fn first_error(pages: &str) -> String {
+    let errors = parse_and_validate("x.ron", &lesson(pages)).unwrap_err();
+    errors[0].to_string()
+}
+
+#[test]
+fn each_stage_is_one_frame_that_continues_the_run() {
+    let (file, _) = parse_and_validate("x.ron", &lesson(PAGES)).unwrap();
+    let frames = lesson_frames(&Arc::new(file)).unwrap();
+    let frames: Vec<_> = frames
+        .iter()
+        .map(|frame| (frame.page, frame.text.as_str(), frame.run.step_number()))
+        .collect();
+    assert_eq!(
+        frames,
+        [
+            (1, "a", 1),
+            (1, "b", 3),
+            (1, "c", 3),
+            (1, "d", 5),
+            (2, "e", 5)
+        ]
+    );
+}
+
+#[test]
+fn false_assertion_in_a_stage_is_reported() {
+    let error = first_error(&PAGES.replace("active: false", "active: true"));
+    assert!(error.contains("L0.active"), "{error}");
+}
+
+#[test]
+fn stages_on_a_task_are_rejected() {
+    let error = first_error(&PAGES.replace("stages:", r#"goal: Active("L0"), stages:"#));
+    assert!(error.contains("a page with `stages` cannot"), "{error}");
+}
