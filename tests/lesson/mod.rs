@@ -2,6 +2,8 @@
 
 mod lint;
 mod readme;
+mod slides;
+mod stages;
 mod validate;
 
 const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
