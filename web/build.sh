@@ -1,37 +1,62 @@
 #!/usr/bin/env bash
-# Builds target/web/paxoscope.html: the whole program in one file.
-# Needs `rustup target add wasm32-unknown-unknown`.
+# Builds target/web/paxoscope.html, a single file that holds the whole program.
 #
-# Usage: web/build.sh [--site URL]
-# With --site, the page carries link-preview tags for URL and URL/preview.png.
+# Usage: web/build.sh [--dev] [--site URL]
+#   --dev       Skip optimization. The build is faster, and the page is larger and slower.
+#   --site URL  Add link-preview tags for a page at URL, with its image at URL/preview.png.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+profile=web
+profile_dir=web
 site=
-if [[ ${1:-} == --site ]]; then
-    site=${2%/}/
+while (($#)); do
+    case $1 in
+    --dev) profile=dev profile_dir=debug ;;
+    --site)
+        site=${2:?--site needs a URL}
+        shift
+        ;;
+    *)
+        echo "unknown argument $1; usage: web/build.sh [--dev] [--site URL]" >&2
+        exit 2
+        ;;
+    esac
+    shift
+done
+
+triple=wasm32-unknown-unknown
+if [[ ! -d $(rustc --print target-libdir --target $triple) ]]; then
+    rustup target add $triple
 fi
 
-# Keep local paths out of the published file.
+# Panic messages contain source paths. Keep this machine's directories out of them.
+cargo fetch --locked --target $triple
 export RUSTFLAGS="${RUSTFLAGS:-} --remap-path-prefix=$HOME=. --remap-path-prefix=$PWD=paxoscope"
 for crates in "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*; do
     RUSTFLAGS+=" --remap-path-prefix=$crates=crates"
 done
-# No wasm-opt: it shrinks the module, but the compressed page grows.
-cargo build --package paxoscope-web --profile web --locked --target wasm32-unknown-unknown
+# wasm-opt is left out on purpose: it shrinks the module, but the compressed page grows.
+cargo build --package paxoscope-web --profile $profile --locked --target $triple
 
 target=${CARGO_TARGET_DIR:-target}
-module=$target/wasm32-unknown-unknown/web/paxoscope_web.wasm
+module=$target/$triple/$profile_dir/paxoscope_web.wasm
 page=$target/web/paxoscope.html
+
+preview_tags() {
+    [[ -n $site ]] || return 0
+    echo "<meta property=\"og:url\" content=\"${site%/}/\">"
+    echo "<meta property=\"og:image\" content=\"${site%/}/preview.png\">"
+}
+
 mkdir -p "$target/web"
-{
-    if [[ -n $site ]]; then
-        sed "s|^<meta property=\"og:title\"|<meta property=\"og:url\" content=\"$site\">\n<meta property=\"og:image\" content=\"${site}preview.png\">\n&|" web/page.html
-    else
-        cat web/page.html
-    fi
-    printf '<script>\nconst PROGRAM = "%s"\n' "$(gzip -9 <"$module" | base64 | tr -d '\n')"
-    cat web/page.js
-    echo '</script>'
-} >"$page"
-echo "$page: $(wc -c <"$page") bytes, $(gzip -9 <"$page" | wc -c) compressed"
+while IFS= read -r line; do
+    case $line in
+    '{{preview}}') preview_tags ;;
+    '{{style}}') cat web/page.css ;;
+    '{{module}}') gzip -9 <"$module" | base64 ;;
+    '{{script}}') cat web/page.js ;;
+    *) printf '%s\n' "$line" ;;
+    esac
+done <web/page.html >"$page"
+echo "$page: $(wc -c <"$page") bytes"

@@ -1,188 +1,394 @@
-// Shows the program's answers, passes on keys, clicks and files, and keeps what was saved in the browser.
+// The browser's side of Paxoscope: sends events to the WebAssembly module and carries out its
+// responses. src/event.rs and src/session.rs define both formats.
+"use strict"
 
-const SAVED = "paxoscope 1 " // the format of what is saved
-const LEAST_CELL = 6 // pixels: narrower letters can't be read
-const [main, picture, screen, typed, text, bar, keys] =
-  ["main", "#picture", "#screen", "#typed", "#text", "#bar", "#keys"].map(name => document.querySelector(name))
-const TITLE = document.title
-const isTouched = matchMedia("(pointer: coarse)")
-const NAMES = {
-  " ": "space", Enter: "enter", Escape: "esc", Tab: "tab", Backspace: "backspace", Delete: "delete", Home: "home", End: "end",
-  ArrowUp: "up", ArrowDown: "down", ArrowLeft: "left", ArrowRight: "right", PageUp: "page up", PageDown: "page down",
+const STORAGE_PREFIX = "paxoscope/1/"
+const OPEN_WORK_KEY = "paxoscope/open-work"
+// A longer pause means that the tab was hidden, and autoplay shouldn't race to catch up.
+const MAX_ELAPSED_MS = 1000
+const WHEEL_PIXELS_PER_STEP = 40
+const FINGER_TOLERANCE_PIXELS = 8
+
+// Cell widths are in CSS pixels, and screen sizes in cells.
+const MIN_CELL_WIDTH = 6
+const COMFORTABLE_CELL_WIDTH = 9
+const CELL_ASPECT_RATIO = 2.1
+const MIN_SCREEN = { columns: 80, rows: 24 }
+const PREFERRED_COLUMNS = 132
+const MAX_SCREEN = { columns: 240, rows: 50 }
+const COMPACT_CLUSTER = { columns: 52, minRows: 14, maxRows: 40 }
+const COMPACT_TEXT = { columns: 42, paddingPixels: 26 }
+
+const KEY_NAMES = {
+  Enter: "enter", Escape: "esc", Tab: "tab", Backspace: "backspace", Delete: "delete",
+  ArrowUp: "up", ArrowDown: "down", ArrowLeft: "left", ArrowRight: "right",
+  Home: "home", End: "end", PageUp: "page-up", PageDown: "page-down",
 }
-let program, room, timer, saved, tab, last = performance.now(), mayLeave = false
-try {
-  [saved, tab] = [localStorage, sessionStorage]
-} catch {
-  // A frame of a course system, or a browser that keeps nothing.
-}
+// These go to the app even while the text field has the focus.
+const NON_EDITING_KEYS = ["enter", "esc", "up", "down"]
 
-// Tells the program what happened, and how many milliseconds after the last time.
-function tell(line = "") {
-  const now = performance.now()
-  const bytes = new TextEncoder().encode(`${Math.round(now - last)} ${line}`)
-  last = now
-  const place = program.room(bytes.length)
-  new Uint8Array(program.memory.buffer, place, bytes.length).set(bytes)
-  const start = program.hear()
-  const memory = new Uint8Array(program.memory.buffer)
-  show(JSON.parse(new TextDecoder().decode(memory.subarray(start, memory.indexOf(0, start)))))
-}
+const ui = Object.fromEntries([...document.querySelectorAll("[id]")].map(node => [node.id, node]))
+const main = document.querySelector("main")
+const coarsePointer = matchMedia("(pointer: coarse)")
+const hasClass = name => document.body.classList.contains(name)
+const clamp = (value, min, max) => Math.max(min, Math.min(max, Math.floor(value)))
 
-const say = words => setTimeout(() => tell(`notice ${words}`))
+// ---- The WebAssembly module ----
 
-function show(answer) {
-  const [columns, rows] = answer.size
-  if (screen.dataset.size !== `${answer.size}`) {
-    screen.dataset.size = answer.size
-    picture.className = columns ? "" : "empty"
-    if (columns) setLetters(picture, Math.max(room.wide / columns, LEAST_CELL), room.high / rows)
-  }
-  for (const [id, pieces] of Object.entries(answer.parts)) fill(document.getElementById(id), pieces)
-  document.title = [answer.title, TITLE].filter(Boolean).join(" – ")
-  typed.hidden = answer.typed === null
-  if (typed.value !== (answer.typed ?? "")) typed.value = answer.typed
-  if (!typed.hidden) typed.focus()
-  keep(answer)
-  if (answer.file) download(...answer.file)
-  if (answer.link) share(answer.link)
-  clearTimeout(timer)
-  // A search that takes longer than a frame goes on at once.
-  if (answer.is_moving) timer = setTimeout(tell, 16 - (performance.now() - last))
-  // Another tab may have saved more.
-  for (const name of answer.wants) tell(`saved ${name}\n${saved?.getItem(SAVED + name) ?? ""}`)
+let wasm, channel
+let lastEventTime = 0
+let frameRequest
+
+async function loadModule() {
+  const gzipped = Uint8Array.from(atob(ui.module.textContent), char => char.charCodeAt(0))
+  const stream = new Blob([gzipped]).stream().pipeThrough(new DecompressionStream("gzip"))
+  const { instance } = await WebAssembly.instantiate(await new Response(stream).arrayBuffer())
+  wasm = instance.exports
+  channel = wasm.open_channel()
 }
 
-// Only what has changed is replaced: a screen reader reads that aloud.
-function fill(place, pieces) {
-  while (place.children.length > pieces.length) place.lastChild.remove()
-  while (place.children.length < pieces.length) place.append(document.createElement("div"))
-  for (const [at, html] of pieces.entries()) {
-    const piece = place.children[at]
-    if (piece.html === html) continue
-    piece.innerHTML = piece.html = html
-    if (place === text) text.scrollTop = 0
-  }
+function callModule(event) {
+  const now = Math.round(performance.now())
+  const elapsed = clamp(now - lastEventTime, 0, MAX_ELAPSED_MS)
+  lastEventTime = now
+  const request = new TextEncoder().encode(JSON.stringify(event))
+  const requestAddress = wasm.event_buffer(channel, request.length)
+  new Uint8Array(wasm.memory.buffer).set(request, requestAddress)
+  const responseAddress = wasm.handle_event(channel, elapsed)
+  // Handling the event may have grown the memory, which invalidates earlier views of it.
+  const memory = new Uint8Array(wasm.memory.buffer, responseAddress)
+  return JSON.parse(new TextDecoder().decode(memory.subarray(0, memory.indexOf(0))))
 }
 
-// All tabs save in the same place, and each one knows what is open in it.
-function keep({ save, open }) {
+function send(event) {
+  if (!wasm) return
+  cancelAnimationFrame(frameRequest)
+  let response
   try {
-    for (const [name, text] of Object.entries(save)) saved?.setItem(SAVED + name, text)
-    tab?.setItem("open", open)
+    response = callModule(event)
+  } catch (error) {
+    reportCrash()
+    throw error
+  }
+  draw(response.frame, response.isAnimating)
+  if (response.isAnimating) frameRequest = requestAnimationFrame(() => send("tick"))
+  if (response.download) download(response.download)
+  if (response.link) share(response.link)
+  save(response)
+}
+
+// Shows a sentence once the current response has been carried out.
+const notify = notice => queueMicrotask(() => send({ notice }))
+
+function reportCrash() {
+  wasm = undefined
+  main.hidden = ui.bar.hidden = true
+  ui.splash.hidden = false
+  document.body.className = ""
+  ui.status.textContent = "Paxoscope crashed because of a bug. Reload the page to continue."
+}
+
+// ---- Storage ----
+
+let hasSaveError = false
+
+// Any use of storage throws if the browser blocks it, as it may in a course site's iframe.
+function tryStorage(action) {
+  try {
+    return action()
   } catch {
-    say("This can't be saved: the browser has no room for it.")
+    return undefined
   }
-  // What is saved now is newer than the link that was opened.
-  if (location.hash && Object.keys(save).length) history.replaceState(history.state, "", location.pathname + location.search)
 }
 
-// Sets letters of a size at which a cell is so wide, in whole pixels of the screen: so the lines meet.
-function setLetters(element, wide, high = Infinity) {
-  const whole = size => Math.floor(size * devicePixelRatio) / devicePixelRatio
-  const set = (name, value) => element.style.setProperty(name, `${value}px`)
-  const width = whole(Math.min(wide, high / 2))
-  set("--size", width / 0.58)
-  set("--height", whole(Math.min(width * 2.1, high)))
-  set("--width", width)
-  set("--spacing", 0)
-  const ruler = document.createElement("span")
-  ruler.className = "columns"
-  ruler.textContent = "m".repeat(100)
-  element.append(ruler)
-  set("--spacing", width - ruler.getBoundingClientRect().width / 100)
-  ruler.remove()
-  return width
+function storedKeys() {
+  const keys = tryStorage(() => Object.keys(localStorage)) ?? []
+  return keys.filter(key => key.startsWith(STORAGE_PREFIX)).map(key => key.slice(STORAGE_PREFIX.length))
 }
 
-function resize() {
-  const between = (least, most, number) => Math.max(least, Math.min(most, Math.floor(number)))
-  const isSmall = isTouched.matches || innerWidth < 80 * LEAST_CELL
-  document.body.className = isSmall ? "small" : ""
-  main.role = isSmall ? "main" : "application"
-  screen.dataset.size = ""
-  if (!isSmall) {
-    // Letters as large as the smallest screen allows: a hall must read them.
-    room = { wide: innerWidth, high: innerHeight - bar.offsetHeight }
-    const width = Math.min(room.wide / 80, room.high / 24 / 2.1)
-    return tell(`size ${between(80, 132, room.wide / width)} ${between(24, 40, room.high / width / 2.1)}`)
-  }
-  // A turned phone has the same picture, in its left half.
-  const isUpright = innerHeight > innerWidth
-  room = isUpright ? { wide: innerWidth, high: innerHeight * 0.55 } : { wide: innerWidth / 2, high: innerHeight - 70 }
-  const width = setLetters(text, Math.min(9, (room.wide - 26) / 42))
-  tell(`size 52 ${between(18, 40, room.high / (room.wide / 52 * 2.1))} ${Math.floor((room.wide - 26) / width)}`)
+function readEntries(keys) {
+  const entries = keys.map(key => [key, tryStorage(() => localStorage.getItem(STORAGE_PREFIX + key))])
+  return Object.fromEntries(entries.filter(([, text]) => text))
 }
 
-// Leaves a file among the downloads.
-function download(name, text) {
+function writeEntries(entries) {
+  const isSaved = tryStorage(() => {
+    for (const [key, text] of entries) localStorage.setItem(STORAGE_PREFIX + key, text)
+    return true
+  })
+  // A reload should now resume the saved work rather than go back to the link.
+  if (isSaved && location.hash) history.replaceState(history.state, "", location.pathname + location.search)
+  if (hasSaveError === !isSaved) return
+  hasSaveError = !isSaved
+  const saveError = isSaved ? null : "the browser's storage is full or blocked"
+  queueMicrotask(() => send({ saveError }))
+  if (saveError) notify(`Your work can't be saved: ${saveError}.`)
+}
+
+function save({ openWork, reads, writes }) {
+  tryStorage(() => sessionStorage.setItem(OPEN_WORK_KEY, openWork ?? ""))
+  const entries = Object.entries(writes)
+  if (entries.length > 0) writeEntries(entries)
+  if (reads.length > 0) send({ stored: readEntries(reads) })
+}
+
+function download({ name, text }) {
   const link = document.createElement("a")
   link.href = URL.createObjectURL(new Blob([text]))
   link.download = name
   link.click()
 }
 
-// A phone has a menu for this; elsewhere the address is in the browser's own line.
-function share(link) {
-  if (location.protocol === "file:") return say("This page is a file on your computer. Only on the web it has an address for others.")
-  history.replaceState(history.state, "", link)
-  if (isTouched.matches && navigator.share) return navigator.share({ title: document.title, url: location.href }).catch(() => {})
-  navigator.clipboard?.writeText(location.href).catch(() => {})
-  say("The address of this page leads here now. Copy it, and send it to somebody.")
+async function share(fragment) {
+  if (location.protocol === "file:") return notify("Links work only when this page is on a web server.")
+  history.replaceState(history.state, "", fragment)
+  const url = location.href
+  try {
+    if (coarsePointer.matches && navigator.share) return await navigator.share({ title: document.title, url })
+    await navigator.clipboard.writeText(url)
+    notify("Copied a link to this step.")
+  } catch {
+    notify("The address bar now has a link to this step.")
+  }
 }
 
-async function start() {
-  const packed = Uint8Array.from(atob(PROGRAM), letter => letter.charCodeAt(0))
-  const bytes = new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip")))
-  program = (await WebAssembly.instantiate(await bytes.arrayBuffer())).instance.exports
-  const texts = Object.keys(saved ?? {}).filter(name => name.startsWith(SAVED)).map(name => [name.slice(SAVED.length), saved.getItem(name)])
-  const open = location.hash || tab?.getItem("open") || ""
-  document.querySelector("#first").remove()
-  bar.hidden = false
-  resize()
-  const is_calm = matchMedia("(prefers-reduced-motion: reduce)").matches
-  tell(`start ${JSON.stringify({ seed: Date.now(), is_calm, saved: Object.fromEntries(texts), open })}`)
-  if (!saved) say("What you do here can't be saved. In a tab of its own the page saves it.")
+// ---- Drawing ----
+
+let canvasPixels // The width and height that the grid may fill.
+let gridSize // The columns and rows for which the cell size was chosen.
+let cell
+let clickAreas = []
+const shownHtml = new WeakMap()
+
+function draw(frame, isAnimating) {
+  const [columns, rows] = frame.size
+  if (gridSize !== `${frame.size}` && columns > 0) {
+    const maxHeight = hasClass("compact") ? Infinity : canvasPixels.height / rows
+    cell = setCellSize(ui.canvas, Math.max(canvasPixels.width / columns, MIN_CELL_WIDTH), maxHeight)
+  }
+  gridSize = `${frame.size}`
+  clickAreas = frame.areas
+  ui.canvas.classList.toggle("empty", columns === 0)
+  document.body.classList.toggle("animating", isAnimating)
+  // Screen readers can't keep up with autoplay.
+  ui.text.setAttribute("aria-live", isAnimating ? "off" : "polite")
+  for (const part of ["grid", "messages", "toolbar", "menu"]) updateChildren(ui[part], frame[part])
+  const textLength = ui.text.children.length
+  const isNewText = updateChildren(ui.text, frame.text)
+  // The options keep their rows when a value changes, and should keep their scroll position too.
+  const isSameList = textLength === frame.text.length && ui.text.querySelector(".selected")
+  if (isNewText && !isSameList && !isAnimating) ui.text.scrollTop = 0
+  if (isNewText) updateScrollHint()
+  drawInput(frame.input)
+  document.title = frame.title ? `${frame.title} – Paxoscope` : "Paxoscope"
+}
+
+function drawInput(text) {
+  const wasHidden = ui.input.hidden
+  ui.input.hidden = text === null
+  if (ui.input.value !== (text ?? "")) ui.input.value = text ?? ""
+  if (wasHidden !== ui.input.hidden) (ui.input.hidden ? main : ui.input).focus({ preventScroll: true })
+}
+
+// Replaces only the children that differ, which are also the ones that a screen reader announces.
+// Returns whether there were any.
+function updateChildren(parent, items) {
+  let hasChanged = parent.children.length !== items.length
+  while (parent.children.length > items.length) parent.lastChild.remove()
+  while (parent.children.length < items.length) parent.append(document.createElement("div"))
+  for (const [index, html] of items.entries()) {
+    const child = parent.children[index]
+    if (shownHtml.get(child) === html) continue
+    child.innerHTML = html
+    shownHtml.set(child, html)
+    hasChanged = true
+  }
+  return hasChanged
+}
+
+function updateScrollHint() {
+  if (!hasClass("compact")) return
+  const { scrollHeight, scrollTop, clientHeight } = ui.text
+  ui.text.classList.toggle("has-more", scrollHeight - scrollTop - clientHeight > 8)
+}
+
+// Sizes the cells in `element` in whole device pixels, so that lines meet. Returns their size.
+function setCellSize(element, maxWidth, maxHeight = Infinity) {
+  const snap = pixels => Math.floor(pixels * devicePixelRatio) / devicePixelRatio
+  const set = (name, pixels) => element.style.setProperty(name, `${pixels}px`)
+  const width = snap(Math.min(maxWidth, maxHeight / 2))
+  const height = snap(Math.min(width * CELL_ASPECT_RATIO, maxHeight))
+  set("--cell-width", width)
+  set("--cell-height", height)
+  // Monospace glyphs are about 0.6 em wide. Letter spacing makes up the difference.
+  set("--font-size", width / 0.6)
+  set("--letter-spacing", 0)
+  const sample = document.createElement("span")
+  sample.className = "columns"
+  sample.textContent = "m".repeat(100)
+  element.append(sample)
+  set("--letter-spacing", width - sample.getBoundingClientRect().width / 100)
+  sample.remove()
+  return { width, height }
+}
+
+function fullLayout() {
+  const { width, height } = canvasPixels = { width: innerWidth, height: innerHeight - ui.bar.offsetHeight }
+  const largest = Math.min(width / MIN_SCREEN.columns, height / MIN_SCREEN.rows / CELL_ASPECT_RATIO)
+  const preferred = Math.max(COMFORTABLE_CELL_WIDTH, width / PREFERRED_COLUMNS)
+  const cellWidth = Math.floor(Math.min(preferred, largest) * devicePixelRatio) / devicePixelRatio
+  const columns = clamp(width / cellWidth, MIN_SCREEN.columns, MAX_SCREEN.columns)
+  const rows = clamp(height / cellWidth / CELL_ASPECT_RATIO, MIN_SCREEN.rows, MAX_SCREEN.rows)
+  return { full: { size: [columns, rows] } }
+}
+
+function compactLayout() {
+  const { width, height } = canvasPixels = innerHeight > innerWidth
+    ? { width: innerWidth, height: innerHeight * 0.45 }
+    : { width: innerWidth / 2, height: innerHeight * 0.7 }
+  const { columns, minRows, maxRows } = COMPACT_CLUSTER
+  const rows = clamp(height / (width / columns * CELL_ASPECT_RATIO), minRows, maxRows)
+  const textPixels = width - COMPACT_TEXT.paddingPixels
+  const textCell = setCellSize(ui.text, Math.min(COMFORTABLE_CELL_WIDTH, textPixels / COMPACT_TEXT.columns))
+  return { compact: { size: [columns, rows], textWidth: Math.floor(textPixels / textCell.width) } }
+}
+
+function resize() {
+  // A finger needs larger cells than a mouse pointer does.
+  const minCellWidth = coarsePointer.matches ? COMFORTABLE_CELL_WIDTH : MIN_CELL_WIDTH
+  const isCompact = innerWidth < MIN_SCREEN.columns * minCellWidth
+    || innerHeight < MIN_SCREEN.rows * minCellWidth * CELL_ASPECT_RATIO
+  const isTouch = isCompact || coarsePointer.matches
+  document.body.classList.toggle("compact", isCompact)
+  document.body.classList.toggle("touch", isTouch)
+  const homeButtonParent = isTouch ? ui.overflow : ui.bar
+  homeButtonParent.prepend(ui.home)
+  main.setAttribute("role", isCompact ? "main" : "application")
+  gridSize = undefined
+  send({ resize: isCompact ? compactLayout() : fullLayout() })
+  updateScrollHint()
+}
+
+// ---- Input ----
+
+let canTabOut = false
+let wheelDistance = 0
+
+// Returns the app's name for a key press, or undefined if the press belongs to the browser.
+function keyName(event) {
+  const { key, ctrlKey, altKey, metaKey, shiftKey } = event
+  const isCharacter = [...key].length === 1
+  // AltGr arrives as itself, as Ctrl+Alt on Windows, or as Option on a Mac.
+  const isAltGr = event.getModifierState("AltGraph") || altKey && (ctrlKey || /Mac|iP/.test(navigator.platform))
+  if (metaKey || (ctrlKey || altKey) && !(isAltGr && isCharacter)) return undefined
+  if (key === "Tab" && shiftKey) return "shift-tab"
+  return isCharacter ? key : KEY_NAMES[key]
+}
+
+function onKeyDown(event) {
+  const key = keyName(event)
+  const isTab = event.key === "Tab"
+  if (!key) return
+  if (event.target === ui.input && !NON_EDITING_KEYS.includes(key)) return
+  if (event.target.closest("button") && (isTab || key === " " || key === "enter")) return
+  // The app uses Tab, so Esc followed by Tab is the way out for keyboard users.
+  if (isTab && canTabOut) return
+  canTabOut = key === "esc"
+  event.preventDefault()
+  send({ key })
+}
+
+// Returns the first clickable area of the grid within `tolerance` pixels of the pointer.
+function areaAt({ clientX, clientY }, tolerance = 0) {
+  const { left, top } = ui.grid.getBoundingClientRect()
+  const covers = (start, length, size, offset) =>
+    offset >= start * size - tolerance && offset < (start + length) * size + tolerance
+  return clickAreas.find(({ x, y, width, height }) =>
+    covers(x, width, cell.width, clientX - left) && covers(y, height, cell.height, clientY - top))
+}
+
+// Returns the event for a click, or undefined if it hit nothing.
+function clickEvent(event) {
+  if (ui.canvas.contains(event.target)) {
+    const area = areaAt(event) ?? areaAt(event, hasClass("touch") ? FINGER_TOLERANCE_PIXELS : 0)
+    return area && { click: area.target }
+  }
+  const button = event.target.closest("button")
+  if (button === ui.home || button === ui.share) return button.id
+  const { key, target } = button?.dataset ?? {}
+  if (key) return { key }
+  return target && { click: Number(target) }
+}
+
+function onClick(event) {
+  const wasMenuOpen = ui.more.getAttribute("aria-expanded") === "true"
+  ui.more.setAttribute("aria-expanded", event.target === ui.more && !wasMenuOpen)
+  const action = clickEvent(event)
+  if (!action) return
+  // This history entry catches a phone's back gesture; see onPopState.
+  if (hasClass("touch") && !history.state && !location.hash) history.pushState("playing", "")
+  send(action)
+  if (ui.input.hidden || !hasClass("touch")) main.focus({ preventScroll: true })
+}
+
+// Makes the back gesture act like the toolbar's back button.
+function onPopState() {
+  if (history.state || location.hash || !hasClass("touch")) return
+  const back = ui.toolbar.querySelector("button")
+  if (back.disabled) history.back()
+  else back.click()
+}
+
+function onWheel(event) {
+  if (event.ctrlKey || hasClass("compact")) return
+  wheelDistance += event.deltaY
+  if (Math.abs(wheelDistance) < WHEEL_PIXELS_PER_STEP) return
+  send({ key: wheelDistance < 0 ? "up" : "down" })
+  wheelDistance = 0
+}
+
+async function onDrop(event) {
+  event.preventDefault()
+  const [file] = event.dataTransfer.files
+  if (file) send({ openFile: { name: file.name, text: await file.text() } })
+}
+
+function listen() {
   addEventListener("resize", resize)
-  addEventListener("hashchange", () => location.hash && tell(`link ${location.hash}`))
+  addEventListener("keydown", onKeyDown)
+  addEventListener("click", onClick)
+  addEventListener("popstate", onPopState)
+  addEventListener("hashchange", () => location.hash && send({ navigate: location.hash }))
+  addEventListener("dragover", event => event.preventDefault())
+  addEventListener("drop", onDrop)
+  addEventListener("paste", event => {
+    if (event.target !== ui.input) send({ paste: event.clipboardData.getData("text") })
+  })
+  addEventListener("pagehide", () => send("hide"))
+  document.addEventListener("visibilitychange", () => document.hidden && send("hide"))
+  ui.canvas.addEventListener("wheel", onWheel, { passive: true })
+  ui.canvas.addEventListener("mousemove", event => {
+    ui.canvas.style.cursor = areaAt(event) ? "pointer" : ""
+  })
+  ui.input.addEventListener("input", () => send({ input: ui.input.value }))
+  ui.text.addEventListener("scroll", updateScrollHint)
+}
+
+function start() {
+  const startup = {
+    tabId: `${Date.now()}-${Math.floor(Math.random() * 1e6)}`,
+    prefersReducedMotion: matchMedia("(prefers-reduced-motion: reduce)").matches,
+    stored: readEntries(storedKeys()),
+    fragment: location.hash,
+    openWork: tryStorage(() => sessionStorage.getItem(OPEN_WORK_KEY)),
+  }
+  onerror = null
+  ui.splash.hidden = true
+  ui.bar.hidden = false
+  resize()
+  send({ start: startup })
+  listen()
   main.focus()
 }
 
-addEventListener("keydown", event => {
-  if (event.ctrlKey || event.metaKey || event.altKey || event.target.closest("button")) return
-  if (event.target === typed && event.key !== "Enter") return
-  const key = NAMES[event.key] ?? (event.key.length === 1 ? event.key : undefined)
-  // After Esc the tab key leaves the program, as everywhere on the web.
-  if (!key || key === "tab" && mayLeave) return
-  mayLeave = key === "esc"
-  event.preventDefault()
-  tell(`key ${key}`)
-})
-addEventListener("click", event => {
-  bar.classList.toggle("open", event.target.id === "dots" && !bar.classList.contains("open"))
-  const line = event.target.closest("[data-line]")?.dataset.line
-  if (!line) return
-  // The back gesture takes this entry away, and does what the button ← does. An address that names something is left alone.
-  if (!history.state && !location.hash) history.pushState("played", "")
-  tell(line)
-  // Keys go on being the program's.
-  if (typed.hidden) main.focus({ preventScroll: true })
-})
-addEventListener("popstate", () => {
-  if (history.state || location.hash) return
-  const back = keys.querySelector("button")
-  if (back.disabled) history.back()
-  else back.click()
-})
-typed.addEventListener("input", () => tell(`type ${typed.value}`))
-addEventListener("paste", event => event.target !== typed && tell(`paste ${event.clipboardData.getData("text")}`))
-addEventListener("dragover", event => event.preventDefault())
-addEventListener("drop", async event => {
-  event.preventDefault()
-  const file = event.dataTransfer.files[0]
-  if (file) tell(`open ${file.name}\n${await file.text()}`)
-})
-start().catch(error => {
-  cannotStart()
-  throw error
-})
+loadModule().then(start, reportUnsupportedBrowser)

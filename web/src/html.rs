@@ -1,186 +1,172 @@
-//! Rows of the screen as HTML. No font draws boxes without gaps everywhere, so the page paints their lines itself; and no font is
-//! as wide as another, so each piece of text says how many cells it takes.
-
-use std::fmt::Write;
+//! Converts ratatui buffers to HTML.
+//!
+//! Fonts differ in width and leave gaps between box-drawing characters. So each span states its
+//! width in cells, and the style sheet paints the lines of boxes itself.
 
 use paxoscope::app::ClickTarget;
 use paxoscope::ui::narrow_layout::NarrowSection;
-use paxoscope::ui::{box_drawing_sides, same_style_runs};
-use ratatui::buffer::Cell;
+use paxoscope::ui::{CellSide, box_drawing_sides, rgb, same_style_runs};
+use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
-use ratatui::style::{Color, Modifier};
+use ratatui::style::Modifier;
 
-/// A row: one piece for cells that look alike.
-pub fn row(cells: &[Cell]) -> String {
-    let mut out = String::new();
-    for piece in same_style_runs(cells) {
-        let mut classes = classes(&piece[0]);
-        if let Some((sides, is_thick)) = box_drawing_sides(piece[0].symbol()) {
-            classes.push_str(if is_thick { " line thick" } else { " line" });
-            sides
-                .iter()
-                .for_each(|side| classes.push_str(&format!(" {side:?}").to_lowercase()));
-        }
-        let text: String = piece.iter().map(Cell::symbol).collect();
-        // A string never fails to be written to.
-        let _ = write!(
-            out,
-            "<i class=\"{}\" style=\"--cells:{}\">{}</i>",
-            classes.trim(),
-            piece.len(),
-            escaped(&text)
-        );
-    }
-    out
+const MODIFIER_CLASSES: [(Modifier, &str); 4] = [
+    (Modifier::BOLD, "bold"),
+    (Modifier::DIM, "dim"),
+    (Modifier::UNDERLINED, "underlined"),
+    (Modifier::REVERSED, "reversed"),
+];
+/// The character that fills the row of a heading.
+const RULE: &str = "─";
+
+/// Escapes `text` for use as content or as an attribute in double quotes.
+pub(crate) fn escape(text: &str) -> String {
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('"', "&quot;")
 }
 
-/// Whatever a text holds, it's text on the page.
-pub fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;")
+/// Adds `target` to `targets`, and returns the number by which the page refers to it.
+pub(crate) fn register(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
+    targets.push(target);
+    targets.len() - 1
 }
 
-fn classes(cell: &Cell) -> String {
-    let mut classes = Vec::new();
-    for (modifier, name) in [
-        (Modifier::BOLD, "bold"),
-        (Modifier::DIM, "dim"),
-        (Modifier::UNDERLINED, "underlined"),
-        (Modifier::REVERSED, "reversed"),
-    ] {
-        if cell.modifier.contains(modifier) {
-            classes.push(name.to_owned());
+/// Returns the rows of `buffer`.
+pub(crate) fn rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
+    buffer.content.chunks(usize::from(buffer.area.width).max(1))
+}
+
+/// Returns one span for each run of `cells` that has the same style.
+pub(crate) fn spans(cells: &[Cell]) -> String {
+    same_style_runs(cells).map(span).collect()
+}
+
+fn span(run: &[Cell]) -> String {
+    let cell = &run[0];
+    let mut style = format!("--cells:{}", run.len());
+    for (property, color) in [("fg", cell.fg), ("bg", cell.bg)] {
+        if let Some([red, green, blue]) = rgb(color) {
+            style += &format!(";--{property}:#{red:02x}{green:02x}{blue:02x}");
         }
     }
-    if cell.fg != Color::Reset {
-        classes.push(format!("ink-{}", cell.fg).to_lowercase());
+    let classes = classes(cell).join(" ");
+    let text = escape(&run.iter().map(Cell::symbol).collect::<String>());
+    format!(r#"<span class="{classes}" style="{style}">{text}</span>"#)
+}
+
+fn classes(cell: &Cell) -> Vec<&'static str> {
+    let mut classes: Vec<&str> = MODIFIER_CLASSES
+        .into_iter()
+        .filter(|(modifier, _)| cell.modifier.contains(*modifier))
+        .map(|(_, class)| class)
+        .collect();
+    if let Some((sides, is_thick)) = box_drawing_sides(cell.symbol()) {
+        classes.push(if is_thick { "line thick" } else { "line" });
+        classes.extend(sides.iter().map(|side| match side {
+            CellSide::Up => "up",
+            CellSide::Down => "down",
+            CellSide::Left => "left",
+            CellSide::Right => "right",
+        }));
     }
-    if cell.bg != Color::Reset {
-        classes.push(format!("paper-{}", cell.bg).to_lowercase());
+    classes
+}
+
+/// Returns the paragraphs, table rows and buttons of `section`, and registers its click targets.
+///
+/// Blank rows are dropped at both ends, and collapsed into one elsewhere.
+pub(crate) fn section(section: &NarrowSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
+    let rows: Vec<&[Cell]> = rows(&section.rows).collect();
+    let mut blocks = Vec::new();
+    let mut needs_gap = false;
+    let mut y = 0;
+    while y < rows.len() {
+        let clickable: Vec<_> = (section.targets.iter())
+            .filter(|(area, _)| usize::from(area.y) == y && !area.is_empty())
+            .collect();
+        let (block, height) = match clickable[..] {
+            [] if rows[y].iter().all(is_blank) => {
+                needs_gap = !blocks.is_empty();
+                y += 1;
+                continue;
+            }
+            [] => (line(rows[y], section.has_columns), 1),
+            [(area, target)] => {
+                let covered = &rows[y..rows.len().min(area.bottom().into())];
+                let number = register(target.clone(), targets);
+                (button(covered, section.has_columns, number), covered.len())
+            }
+            _ => (button_group(rows[y], &clickable, targets), 1),
+        };
+        if std::mem::take(&mut needs_gap) {
+            blocks.push(line(&[], section.has_columns));
+        }
+        blocks.push(block);
+        y += height;
     }
-    classes.join(" ")
+    blocks
+}
+
+/// Returns `row` as a row of a table, a heading, or a paragraph that the browser wraps.
+fn line(row: &[Cell], has_columns: bool) -> String {
+    if has_columns {
+        return format!(r#"<div class="columns">{}</div>"#, spans(row));
+    }
+    let is_rule = |cell: &Cell| cell.symbol() == RULE;
+    let tag = if row.first().is_some_and(is_rule) {
+        "h2"
+    } else {
+        "p"
+    };
+    let is_text = |cell: &Cell| !is_blank(cell) && !is_rule(cell);
+    let start = row.iter().position(is_text).unwrap_or(0);
+    let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
+    format!("<{tag}>{}</{tag}>", spans(&row[start..end]))
+}
+
+fn button(rows: &[&[Cell]], has_columns: bool, target: usize) -> String {
+    let mut cells = rows.iter().copied().flatten();
+    let is_selected = cells.any(|cell| cell.modifier.contains(Modifier::REVERSED));
+    let class = if is_selected { "selected" } else { "" };
+    let label: String = rows.iter().map(|row| line(row, has_columns)).collect();
+    format!(r#"<button class="{class}" data-target="{target}">{label}</button>"#)
+}
+
+/// Returns the buttons for targets that share `row`, such as the tabs of the panel.
+fn button_group(
+    row: &[Cell],
+    clickable: &[&(Rect, ClickTarget)],
+    targets: &mut Vec<ClickTarget>,
+) -> String {
+    let buttons = clickable.iter().filter_map(|(area, target)| {
+        let label = row.get(usize::from(area.left())..usize::from(area.right()))?;
+        Some(button(&[label], false, register(target.clone(), targets)))
+    });
+    let buttons: String = buttons.collect();
+    format!(r#"<div class="button-group">{buttons}</div>"#)
 }
 
 fn is_blank(cell: &Cell) -> bool {
     cell.symbol() == " "
 }
 
-/// Without the blanks at both ends.
-fn trimmed(cells: &[Cell]) -> &[Cell] {
-    let Some(start) = cells.iter().position(|cell| !is_blank(cell)) else {
-        return &[];
-    };
-    let end = cells.iter().rposition(|cell| !is_blank(cell));
-    &cells[start..=end.unwrap_or(start)]
-}
-
-/// A part of the text, a piece for each paragraph, row of a table or button. Empty rows at its ends are left out, and of several
-/// between others all but one.
-pub fn part(part: &NarrowSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
-    let width = usize::from(part.rows.area.width).max(1);
-    let rows: Vec<&[Cell]> = part.rows.content.chunks(width).collect();
-    let is_empty = |y: usize| rows[y].iter().all(is_blank);
-    let mut out = Vec::new();
-    let mut ends_with_gap = false;
-    let mut y = 0;
-    while y < rows.len() {
-        let button_here = part
-            .targets
-            .iter()
-            .find(|(area, _)| usize::from(area.y) == y && area.height > 0);
-        if let Some((area, target)) = button_here {
-            let end = usize::from(area.bottom()).min(rows.len());
-            let mut html = String::new();
-            for row in &rows[y..end] {
-                html.push_str(&line(row, part.has_columns));
-            }
-            let is_marked = |cell: &Cell| cell.modifier.contains(Modifier::REVERSED);
-            let class = if rows[y].iter().any(is_marked) {
-                "marked"
-            } else {
-                ""
-            };
-            out.push(button(target.clone(), class, &html, targets));
-            ends_with_gap = false;
-            y = end;
-            continue;
-        }
-        let is_gap = is_empty(y);
-        let is_left_out = is_gap && (ends_with_gap || out.is_empty());
-        if !is_left_out {
-            out.push(line(rows[y], part.has_columns));
-            ends_with_gap = is_gap;
-        }
-        y += 1;
-    }
-    if ends_with_gap {
-        out.pop();
-    }
-    out
-}
-
-/// A row of a table, a paragraph whose lines the browser breaks, or the title above them.
-fn line(cells: &[Cell], has_columns: bool) -> String {
-    if has_columns {
-        return format!("<div class=\"columns\">{}</div>", row(cells));
-    }
-    let tag = if cells[0].symbol() == "─" {
-        "h2"
-    } else {
-        "p"
-    };
-    let mut text = cells.to_vec();
-    text.retain(|cell| cell.symbol() != "─");
-    format!("<{tag}>{}</{tag}>", row(trimmed(&text)))
-}
-
-/// A button for what can be done with a click. The page only knows its number.
-pub fn button(
-    target: ClickTarget,
-    class: &str,
-    html: &str,
-    targets: &mut Vec<ClickTarget>,
-) -> String {
-    targets.push(target);
-    format!(
-        "<button data-line=\"tap {}\" class=\"{class}\">{html}</button>",
-        targets.len() - 1
-    )
-}
-
-/// The same for a place on the screen. It lies over the letters.
-pub fn area(area: Rect, target: ClickTarget, targets: &mut Vec<ClickTarget>) -> String {
-    let Rect {
-        x,
-        y,
-        width,
-        height,
-    } = area;
-    targets.push(target);
-    let place = format!("--x:{x};--y:{y};--cells:{width};--rows:{height}");
-    format!(
-        "<i data-line=\"tap {}\" style=\"{place}\"></i>",
-        targets.len() - 1
-    )
-}
-
 #[cfg(test)]
 mod tests {
-    use ratatui::buffer::Buffer;
-    use ratatui::style::Stylize;
-    use ratatui::text::Line;
+    use ratatui::style::Color;
 
     use super::*;
 
     #[test]
-    fn cells_that_look_alike_are_one_piece() {
-        let mut screen = Buffer::empty(Rect::new(0, 0, 8, 1));
-        screen.set_line(0, 0, &Line::from_iter(["╭──".into(), "a<b".bold()]), 8);
-        let pieces = [
-            "<i class=\"line right down\" style=\"--cells:1\">╭</i>",
-            "<i class=\"line left right\" style=\"--cells:2\">──</i>",
-            "<i class=\"bold\" style=\"--cells:3\">a&lt;b</i>",
-            "<i class=\"\" style=\"--cells:2\">  </i>",
-        ];
-        assert_eq!(row(&screen.content), pieces.concat());
+    fn markup_in_cells_is_escaped() {
+        let html = spans(&Buffer::with_lines(["<b a=\"&\">"]).content);
+        assert!(html.contains("&lt;b a=&quot;&amp;&quot;>"), "{html}");
+    }
+
+    #[test]
+    fn palette_colors_become_rgb() {
+        let mut cell = Cell::new("A");
+        cell.set_fg(Color::Indexed(16)).set_bg(Color::Indexed(221));
+        assert!(spans(&[cell]).contains("--fg:#000000;--bg:#ffd75f"));
     }
 }

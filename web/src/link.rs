@@ -1,64 +1,129 @@
-//! A run or a lesson as the end of an address: `#1,` and its file, deflated, as base64url. A page of the course is short enough
-//! to be written on a board: `#past/5`.
+//! Links to a particular screen, encoded in the URL's fragment.
+
+use std::fmt;
+use std::str::FromStr;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
+use paxoscope::lesson::split_page_suffix;
 
-use paxoscope::syntax::{FileError, Position};
+/// Email and chat programs tend to cut off longer links.
+pub(crate) const MAX_LINK_BYTES: usize = 2_000;
+/// Bounds the memory that a malicious link can take up.
+const MAX_FILE_BYTES: usize = 1 << 20;
+/// The version of the format in which a link embeds a file.
+const FILE_FORMAT: &str = "1";
+const COMPRESSION_LEVEL: u8 = 10;
 
-/// What every link begins with. The number is the format's.
-const BEGINNING: &str = "#1,";
-/// A longer address gets cut in mails and chats.
-const LONGEST: usize = 2_000;
-/// No file that fits in a link is longer, in bytes.
-const LONGEST_TEXT: usize = 1 << 20;
-
-/// The end of the address that opens a file with this text; `None` if it's too long for a link and must stay a file.
-pub(crate) fn link(text: &str) -> Option<String> {
-    let packed = URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), 10));
-    Some(format!("{BEGINNING}{packed}")).filter(|link| link.len() <= LONGEST)
+/// The destination of a link.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Link {
+    /// `#sandbox`: a new cluster.
+    Sandbox,
+    /// `#timed`: a new cluster that runs in timed mode.
+    TimedSandbox,
+    /// `#exam`: exam practice.
+    Exam,
+    /// `#build` or `#build/2132121`: Build Paxos, optionally with a variant for each rule.
+    BuildPaxos(Option<String>),
+    /// `#break`: Build Paxos, starting from the correct protocol.
+    BreakPaxos,
+    /// `#slides` or `#slides/13`: a lesson where it was left, or at the given page.
+    Lesson { id: String, page: Option<usize> },
+    /// `#1,…`: the text of a lesson or scenario file, deflated and encoded as base64url.
+    File(String),
 }
 
-/// The text of the file that a link has in it.
-pub(crate) fn text_of_link(link: &str) -> Result<String, FileError> {
-    let packed = link
-        .strip_prefix(BEGINNING)
-        .and_then(|text| URL_SAFE_NO_PAD.decode(text).ok());
-    let text = packed.and_then(|packed| decompress_to_vec_with_limit(&packed, LONGEST_TEXT).ok());
-    text.and_then(|text| String::from_utf8(text).ok())
-        .ok_or_else(|| {
-            let what =
-                "this link is damaged: ask for it again, and copy it to its last letter".to_owned();
-            FileError::new("link", Position::default(), what)
+/// The error for a link whose embedded file can't be decoded.
+#[derive(PartialEq, Eq, Debug, thiserror::Error)]
+#[error("This link is damaged. Check that all of it was copied.")]
+pub(crate) struct DamagedLink;
+
+impl FromStr for Link {
+    type Err = DamagedLink;
+
+    fn from_str(fragment: &str) -> Result<Self, DamagedLink> {
+        let name = fragment.trim_start_matches('#');
+        if let Some((format, encoded)) = name.split_once(',') {
+            let text = decode_file(encoded).filter(|_| format == FILE_FORMAT);
+            return text.map(Self::File).ok_or(DamagedLink);
+        }
+        if let Some(variants) = name.strip_prefix("build/") {
+            return Ok(Self::BuildPaxos(Some(variants.to_owned())));
+        }
+        Ok(match name {
+            "sandbox" => Self::Sandbox,
+            "timed" => Self::TimedSandbox,
+            "exam" => Self::Exam,
+            "build" => Self::BuildPaxos(None),
+            "break" => Self::BreakPaxos,
+            _ => {
+                let (id, page) = split_page_suffix(name);
+                let id = id.to_owned();
+                Self::Lesson { id, page }
+            }
         })
+    }
+}
+
+impl fmt::Display for Link {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Sandbox => write!(f, "#sandbox"),
+            Self::TimedSandbox => write!(f, "#timed"),
+            Self::Exam => write!(f, "#exam"),
+            Self::BuildPaxos(None) => write!(f, "#build"),
+            Self::BuildPaxos(Some(variants)) => write!(f, "#build/{variants}"),
+            Self::BreakPaxos => write!(f, "#break"),
+            Self::Lesson { id, page } => match page {
+                Some(page) => write!(f, "#{id}/{page}"),
+                None => write!(f, "#{id}"),
+            },
+            Self::File(text) => write!(f, "#{FILE_FORMAT},{}", encode_file(text)),
+        }
+    }
+}
+
+fn encode_file(text: &str) -> String {
+    URL_SAFE_NO_PAD.encode(compress_to_vec(text.as_bytes(), COMPRESSION_LEVEL))
+}
+
+fn decode_file(encoded: &str) -> Option<String> {
+    let deflated = URL_SAFE_NO_PAD.decode(encoded).ok()?;
+    let bytes = decompress_to_vec_with_limit(&deflated, MAX_FILE_BYTES).ok()?;
+    String::from_utf8(bytes).ok()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use paxoscope::syntax::Scenario;
+
+    const FILE: &str = include_str!("../tests/lesson.ron");
 
     #[test]
-    fn a_link_has_the_whole_file_in_it() {
-        for text in [
-            Scenario::default().to_ron(),
-            include_str!("../../tests/lesson/small.ron").to_owned(),
-        ] {
-            let link = link(&text).unwrap();
-            assert_eq!(text_of_link(&link).unwrap(), text);
-            for broken in [&link[..link.len() - 4], &link[3..], "#1,", "#2,abc", "#1,ä"] {
-                assert!(text_of_link(broken).is_err(), "{broken}");
-            }
+    fn short_links_round_trip() {
+        let links = "#sandbox #timed #exam #build #build/2132121 #break #slides #slides/13";
+        for fragment in links.split(' ') {
+            assert_eq!(fragment.parse::<Link>().unwrap().to_string(), fragment);
         }
     }
 
     #[test]
-    fn a_long_run_stays_a_file() {
-        let text: String = (0..1000)
-            .map(|number| format!("step {}", number * number))
-            .collect();
-        assert_eq!(link(&text), None);
+    fn embedded_file_round_trips() {
+        let link = Link::File(FILE.to_owned());
+        assert_eq!(link.to_string().parse(), Ok(link));
+    }
+
+    #[test]
+    fn truncated_malformed_and_oversized_files_are_rejected() {
+        let link = Link::File(FILE.to_owned()).to_string();
+        let truncated = &link[..link.len() - 4];
+        let newer_format = link.replace("#1,", "#2,");
+        let oversized = Link::File(" ".repeat(MAX_FILE_BYTES + 1)).to_string();
+        for fragment in [truncated, &newer_format, &oversized, "#1,", "#1,ä"] {
+            assert_eq!(fragment.parse::<Link>(), Err(DamagedLink), "{fragment}");
+        }
     }
 }

@@ -1,0 +1,89 @@
+//! The events that the page reports.
+
+use std::collections::BTreeMap;
+
+use paxoscope::ui::STANDARD_SCREEN_SIZE;
+use serde::Deserialize;
+
+/// Something that happened in the browser.
+#[derive(Deserialize, Debug)]
+#[serde(rename_all = "camelCase")]
+pub enum Event {
+    /// The page has loaded.
+    Start(Startup),
+    /// It is time for the next frame.
+    Tick,
+    /// The window has changed size.
+    Resize(Layout),
+    /// The user pressed the key with this name, such as `c` or `page-down`.
+    Key(String),
+    /// The user clicked the target with this number in the latest frame.
+    Click(usize),
+    /// The text field now holds this text.
+    Input(String),
+    /// The user pasted this text outside the text field.
+    Paste(String),
+    /// The URL's fragment has changed to this, including the `#`.
+    Navigate(String),
+    /// The user dropped a lesson or scenario file on the page.
+    OpenFile {
+        /// The name of the file.
+        name: String,
+        /// Its contents.
+        text: String,
+    },
+    /// The user asked for the home screen.
+    Home,
+    /// The user asked for a link to what is on screen.
+    Share,
+    /// The tab is being hidden, and may be closed without further warning.
+    Hide,
+    /// The answer to [`Response::reads`](crate::Response::reads): those entries that exist.
+    Stored(BTreeMap<String, String>),
+    /// The reason why the latest writes failed, or `None` if they succeed again.
+    SaveError(Option<String>),
+    /// The page has a sentence to show.
+    Notice(String),
+}
+
+/// The state of the browser when the page loads.
+#[derive(Deserialize, Debug)]
+#[serde(rename_all = "camelCase")]
+pub struct Startup {
+    /// An id that no other tab has. Later tabs have ids that sort later.
+    pub tab_id: String,
+    /// Whether the user has asked the browser to avoid animations.
+    pub prefers_reduced_motion: bool,
+    /// All of Paxoscope's entries in local storage.
+    pub stored: BTreeMap<String, String>,
+    /// The URL's fragment including the `#`, or an empty string.
+    pub fragment: String,
+    /// After a reload, the tab's last [`Response::open_work`](crate::Response::open_work).
+    pub open_work: Option<String>,
+}
+
+/// The arrangement of the page and its size in character cells.
+#[derive(Deserialize, Clone, Copy, Debug)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Layout {
+    /// The whole screen, as in a terminal.
+    Full {
+        /// The columns and rows of the screen.
+        size: (u16, u16),
+    },
+    /// The cluster alone, with text and buttons that the browser lays out. Phones use this.
+    Compact {
+        /// The columns and rows available to the cluster.
+        size: (u16, u16),
+        /// The columns available to tables in the text.
+        text_width: u16,
+    },
+}
+
+impl Default for Layout {
+    fn default() -> Self {
+        Self::Full {
+            size: STANDARD_SCREEN_SIZE,
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! The three functions that the WebAssembly module exports.
+//!
+//! They only pass JSON in and out. `wasm-bindgen` could generate them, but then the build would
+//! need its command-line tool in exactly the version of the crate.
+
+#![allow(unsafe_code, reason = "exporting a function takes `no_mangle`")]
+
+use std::time::Duration;
+
+use crate::event::Event;
+use crate::session::Session;
+
+/// A session, with the memory through which the page talks to it.
+#[derive(Default)]
+struct Channel {
+    session: Session,
+    buffer: Vec<u8>,
+}
+
+/// Creates the channel that the page passes to the other two functions.
+#[unsafe(no_mangle)]
+extern "C" fn open_channel() -> Box<Channel> {
+    Box::default()
+}
+
+/// Returns the address at which the page is to write an event of `length` bytes.
+#[unsafe(no_mangle)]
+extern "C" fn event_buffer(channel: &mut Channel, length: usize) -> *mut u8 {
+    channel.buffer.resize(length, 0);
+    channel.buffer.as_mut_ptr()
+}
+
+/// Handles the event in the buffer, and returns the address of the NUL-terminated response.
+#[unsafe(no_mangle)]
+extern "C" fn handle_event(channel: &mut Channel, elapsed_ms: u32) -> *const u8 {
+    let event = serde_json::from_slice(&channel.buffer)
+        .unwrap_or_else(|error| Event::Notice(format!("Can't read that input: {error}.")));
+    let elapsed = Duration::from_millis(elapsed_ms.into());
+    let response = channel.session.handle(elapsed, event);
+    channel.buffer = serde_json::to_vec(&response).expect("all keys in a response are strings");
+    channel.buffer.push(0);
+    channel.buffer.as_ptr()
+}

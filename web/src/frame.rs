@@ -1,0 +1,99 @@
+//! Draws the app as pieces of HTML.
+
+use paxoscope::app::{App, ClickTarget, Overlay, Screen};
+use paxoscope::ui::{self, ClickAreas, DisplayOptions, STANDARD_SCREEN_SIZE, narrow_layout};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use serde::Serialize;
+
+use crate::event::Layout;
+use crate::html;
+use crate::toolbar;
+
+/// The contents of the page. Lists of HTML let the page replace only the items that changed.
+#[derive(Serialize, Default, Debug)]
+#[serde(rename_all = "camelCase")]
+pub struct Frame {
+    /// The title of the open screen, or `None` on the home screen.
+    pub title: Option<String>,
+    /// The columns and rows of the character grid. Both are 0 if there is nothing to draw.
+    pub size: (u16, u16),
+    /// The rows of the grid: the whole screen, or in the compact layout only the cluster.
+    pub grid: Vec<String>,
+    /// The clickable areas of the grid. Where they overlap, the first one counts.
+    pub areas: Vec<ClickArea>,
+    /// The paragraphs, table rows and choices. The full layout has them for screen readers only.
+    pub text: Vec<String>,
+    /// A button for each numbered message.
+    pub messages: Vec<String>,
+    /// The buttons that a touch screen always shows.
+    pub toolbar: Vec<String>,
+    /// The buttons for the remaining keys.
+    pub menu: Vec<String>,
+    /// The line that is being typed, if there is one.
+    pub input: Option<String>,
+}
+
+/// A clickable rectangle, measured in cells.
+#[derive(Serialize, Clone, Copy, Debug)]
+pub struct ClickArea {
+    /// The leftmost column.
+    pub x: u16,
+    /// The top row.
+    pub y: u16,
+    /// The number of columns.
+    pub width: u16,
+    /// The number of rows.
+    pub height: u16,
+    /// The number to report in [`Event::Click`](crate::Event::Click).
+    pub target: usize,
+}
+
+/// Returns the frame, and the click targets to which it refers by index.
+pub(crate) fn render(app: &App, layout: Layout) -> (Frame, Vec<ClickTarget>) {
+    let ((grid, areas), text_width) = match layout {
+        Layout::Full { size } => (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0),
+        Layout::Compact { size, text_width } => {
+            let cluster = narrow_layout::picture(app, size);
+            (cluster.unwrap_or_default(), text_width)
+        }
+    };
+    let mut targets = Vec::new();
+    let mut text = Vec::new();
+    for section in narrow_layout::text(app, text_width) {
+        text.extend(html::section(&section, &mut targets));
+    }
+    let messages = match (app.screen(), app.overlay(), app.view_model()) {
+        (Screen::Run(_), None | Some(Overlay::Prompt(_)), Some(model)) => {
+            html::section(&narrow_layout::messages(&model), &mut targets)
+        }
+        _ => Vec::new(),
+    };
+    let areas = areas.into_iter().map(|(area, target)| ClickArea {
+        x: area.x,
+        y: area.y,
+        width: area.width,
+        height: area.height,
+        target: html::register(target, &mut targets),
+    });
+    let (toolbar, menu) = toolbar::buttons(app);
+    let input = app.overlay().and_then(Overlay::input);
+    let frame = Frame {
+        title: app.screens().get(1).map(|screen| screen.heading().title),
+        size: (grid.area.width, grid.area.height),
+        grid: html::rows(&grid).map(html::spans).collect(),
+        areas: areas.collect(),
+        text,
+        messages,
+        toolbar,
+        menu,
+        input: input.map(|input| input.text().to_owned()),
+    };
+    (frame, targets)
+}
+
+fn draw_full_screen(app: &App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {
+    let mut buffer = Buffer::empty(Rect::new(0, 0, columns, rows));
+    let areas = ui::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
+    (buffer, areas)
+}

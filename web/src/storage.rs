@@ -1,0 +1,90 @@
+//! The user's work as entries in the browser's local storage, which all tabs share.
+
+use std::collections::BTreeMap;
+
+use paxoscope::app::{Library, SaveData, SaveKey, SavedRun};
+use paxoscope::coursework::exam::PracticeHistory;
+use paxoscope::lesson::Progress;
+use paxoscope::syntax::{Lesson, Scenario};
+
+const RUN_PREFIX: &str = "run/";
+const PROGRESS_PREFIX: &str = "progress/";
+const LESSON_PREFIX: &str = "lesson/";
+const EXAM_KEY: &str = "exam";
+
+/// Entries of local storage, by key.
+pub(crate) type Entries = BTreeMap<String, String>;
+
+/// Returns the key of the entry that holds `work`.
+pub(crate) fn entry_key(work: &SaveKey) -> String {
+    match work {
+        SaveKey::Run(name) => format!("{RUN_PREFIX}{name}"),
+        SaveKey::LessonProgress(id) => format!("{PROGRESS_PREFIX}{id}"),
+        SaveKey::ExamPractice => EXAM_KEY.to_owned(),
+    }
+}
+
+/// Returns the work that the entry `key` holds. This is the inverse of [`entry_key`].
+pub(crate) fn parse_entry_key(key: &str) -> Option<SaveKey> {
+    if let Some(name) = key.strip_prefix(RUN_PREFIX) {
+        return Some(SaveKey::Run(name.to_owned()));
+    }
+    if let Some(id) = key.strip_prefix(PROGRESS_PREFIX) {
+        return Some(SaveKey::LessonProgress(id.to_owned()));
+    }
+    (key == EXAM_KEY).then_some(SaveKey::ExamPractice)
+}
+
+/// Returns the key of the entry that holds the source of a custom lesson.
+pub(crate) fn lesson_key(lesson: &Lesson) -> String {
+    format!("{LESSON_PREFIX}{}", lesson.id)
+}
+
+/// Returns the library of everything in `stored` that parses.
+pub(crate) fn load_library(stored: &Entries) -> Library {
+    // A run's name begins with the id of its tab, so reversing puts the newest first.
+    let runs = with_prefix(stored, RUN_PREFIX)
+        .rev()
+        .filter_map(|(name, text)| {
+            let summary = Scenario::parse_summary(name, text).ok()?;
+            Some(SavedRun::new(name.to_owned(), &summary, text.to_owned()))
+        });
+    let progress = with_prefix(stored, PROGRESS_PREFIX)
+        .filter_map(|(id, text)| Progress::parse(id, text).ok());
+    let mut library = Library::new(runs.collect(), progress.collect());
+    for (id, text) in with_prefix(stored, LESSON_PREFIX) {
+        if let Ok(lesson) = Lesson::parse(id, text) {
+            library.add_lesson(lesson);
+        }
+    }
+    library.exam_history = stored
+        .get(EXAM_KEY)
+        .and_then(|text| PracticeHistory::parse(text));
+    library
+}
+
+/// Returns the writes that merge `data` into `stored`, to which another tab may have added.
+///
+/// An entry that can't be merged is set aside, because another version may be able to read it.
+pub(crate) fn merge(data: &SaveData, stored: &Entries, tab_id: &str) -> Entries {
+    let key = entry_key(&data.key());
+    let Some(existing) = stored.get(&key) else {
+        return Entries::from([(key, data.to_ron())]);
+    };
+    match data.merged_with(existing) {
+        Some(merged) => Entries::from([(key, merged)]),
+        None => Entries::from([
+            (format!("unreadable/{tab_id}/{key}"), existing.clone()),
+            (key, data.to_ron()),
+        ]),
+    }
+}
+
+fn with_prefix<'a>(
+    stored: &'a Entries,
+    prefix: &'a str,
+) -> impl DoubleEndedIterator<Item = (&'a str, &'a str)> {
+    stored
+        .iter()
+        .filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))
+}

@@ -1,0 +1,299 @@
+//! Drives a [`Session`] the way `page.js` does, without a browser.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+use paxoscope::app::Screen;
+use paxoscope::coursework::exam::PracticeHistory;
+use paxoscope::lesson::Progress;
+use paxoscope_web::{Event, Layout, Response, Session, Startup};
+
+const LESSON: &str = include_str!("lesson.ron");
+const PHONE: Layout = Layout::Compact {
+    size: (52, 18),
+    text_width: 42,
+};
+
+/// A browser profile. Its tabs share local storage.
+#[derive(Clone, Default)]
+struct Browser {
+    storage: Rc<RefCell<BTreeMap<String, String>>>,
+    prefers_reduced_motion: bool,
+}
+
+struct Tab {
+    browser: Browser,
+    session: Session,
+    response: Response,
+}
+
+impl Browser {
+    /// Returns a browser to which the fixture lesson has been added.
+    fn with_lesson() -> Self {
+        let browser = Self::default();
+        browser.open("").send(Event::OpenFile {
+            name: "lesson.ron".to_owned(),
+            text: LESSON.to_owned(),
+        });
+        browser
+    }
+
+    fn open(&self, fragment: &str) -> Tab {
+        self.load(fragment, None)
+    }
+
+    fn load(&self, fragment: &str, open_work: Option<String>) -> Tab {
+        static NEXT_ID: AtomicU32 = AtomicU32::new(1000);
+        let startup = Startup {
+            tab_id: NEXT_ID.fetch_add(1, Ordering::Relaxed).to_string(),
+            prefers_reduced_motion: self.prefers_reduced_motion,
+            stored: self.storage.borrow().clone(),
+            fragment: fragment.to_owned(),
+            open_work,
+        };
+        let mut tab = Tab {
+            browser: self.clone(),
+            session: Session::default(),
+            response: Response::default(),
+        };
+        tab.send(Event::Start(startup));
+        tab
+    }
+
+    fn stored(&self, key: &str) -> String {
+        self.storage.borrow()[key].clone()
+    }
+}
+
+impl Tab {
+    fn send(&mut self, event: Event) {
+        self.send_after(Duration::ZERO, event);
+    }
+
+    fn send_after(&mut self, elapsed: Duration, event: Event) {
+        self.response = self.session.handle(elapsed, event);
+        let storage = Rc::clone(&self.browser.storage);
+        storage.borrow_mut().append(&mut self.response.writes);
+        if !self.response.reads.is_empty() {
+            let mut stored = storage.borrow().clone();
+            stored.retain(|key, _| self.response.reads.contains(key));
+            self.send(Event::Stored(stored));
+        }
+    }
+
+    fn wait(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            self.send_after(Duration::from_secs(1), Event::Tick);
+        }
+    }
+
+    fn press(&mut self, keys: &str) {
+        for key in keys.split(' ') {
+            self.send(Event::Key(key.to_owned()));
+        }
+    }
+
+    /// Taps the first button whose label contains `label`.
+    fn tap(&mut self, label: &str) {
+        let frame = &self.response.frame;
+        let parts = [&frame.toolbar, &frame.text, &frame.messages, &frame.menu];
+        let html = parts.map(|part| part.concat()).concat();
+        let button = (html.split_inclusive("</button>"))
+            .filter_map(|piece| Some(&piece[piece.rfind("<button")?..]))
+            .find(|button| strip_tags(button).contains(label))
+            .unwrap_or_else(|| panic!("no button `{label}` in {}", strip_tags(&html)));
+        let attribute = |name: &str| Some(button.split_once(name)?.1.split('"').nth(1)?.to_owned());
+        self.send(match attribute("data-key") {
+            Some(key) => Event::Key(key),
+            None => Event::Click(attribute("data-target").unwrap().parse().unwrap()),
+        });
+    }
+
+    fn on_phone(mut self) -> Self {
+        self.send(Event::Resize(PHONE));
+        self
+    }
+
+    fn reload(&self) -> Self {
+        self.browser.load("", self.response.open_work.clone())
+    }
+
+    fn share(&mut self) -> String {
+        self.send(Event::Share);
+        self.response.link.clone().unwrap()
+    }
+
+    fn text(&self) -> String {
+        strip_tags(&self.response.frame.text.join("\n"))
+    }
+
+    fn step_number(&self) -> u32 {
+        self.session.app().view_model().unwrap().run.step_number()
+    }
+
+    fn screen(&self) -> &Screen {
+        self.session.app().screen()
+    }
+}
+
+fn strip_tags(html: &str) -> String {
+    html.split('<')
+        .map(|piece| piece.split_once('>').map_or(piece, |(_, text)| text))
+        .collect()
+}
+
+#[test]
+fn page_opens_on_a_moving_cluster() {
+    let mut tab = Browser::default().open("");
+    let first = tab.step_number();
+    assert!(first > 0 && tab.response.is_animating);
+    tab.wait(3);
+    assert_eq!(tab.step_number(), first + 3);
+}
+
+#[test]
+fn opening_cluster_stands_still_with_reduced_motion() {
+    let browser = Browser {
+        prefers_reduced_motion: true,
+        ..Browser::default()
+    };
+    assert!(!browser.open("").response.is_animating);
+}
+
+#[test]
+fn opening_run_is_saved_only_after_the_user_takes_part() {
+    let browser = Browser::default();
+    let mut tab = browser.open("");
+    tab.wait(3);
+    tab.send(Event::Hide);
+    assert!(browser.storage.borrow().is_empty());
+    tab.press("space");
+    assert_eq!(tab.reload().step_number(), tab.step_number());
+}
+
+#[test]
+fn timed_link_starts_the_clock() {
+    let mut tab = Browser::default().open("#timed");
+    tab.wait(2);
+    let now = tab.session.app().view_model().unwrap().now;
+    assert_eq!(now, Some(Duration::from_secs(2)));
+}
+
+#[test]
+fn reload_resumes_a_custom_lesson() {
+    let mut tab = Browser::with_lesson().open("#fixture");
+    tab.press("page-down page-down");
+    assert!(tab.text().contains("First task"));
+    assert_eq!(tab.reload().text(), tab.text());
+}
+
+#[test]
+fn tasks_solved_in_two_tabs_are_merged() {
+    let browser = Browser::with_lesson();
+    let mut tabs = [browser.open("#fixture/2"), browser.open("#fixture/3")].map(Tab::on_phone);
+    tabs[0].tap("L0 → A1");
+    tabs[1].tap("L1 → A2");
+    let progress = Progress::parse("fixture", &browser.stored("progress/fixture")).unwrap();
+    let solved: Vec<&String> = progress.solutions.keys().collect();
+    assert_eq!(solved, ["First task", "Second task"]);
+}
+
+#[test]
+fn exam_answers_from_two_tabs_are_merged() {
+    let browser = Browser::default();
+    let mut first = browser.open("#exam");
+    first.press("1 space");
+    let mut second = browser.open("#exam");
+    first.press("1 space 1 space");
+    second.press("1 space");
+    let history = PracticeHistory::parse(&browser.stored("exam")).unwrap();
+    assert_eq!(history.answer_count(), 4);
+}
+
+#[test]
+fn unreadable_entry_is_set_aside() {
+    let browser = Browser::default();
+    let newer_format = "from a newer version".to_owned();
+    let entry = ("exam".to_owned(), newer_format.clone());
+    browser.storage.borrow_mut().extend([entry]);
+    browser.open("#exam").press("1");
+    assert!(PracticeHistory::parse(&browser.stored("exam")).is_some());
+    let storage = browser.storage.borrow();
+    assert!(storage.values().any(|text| *text == newer_format));
+}
+
+#[test]
+fn short_links_are_shared_as_they_were_opened() {
+    for link in ["#slides/13", "#build/2132121", "#exam"] {
+        assert_eq!(Browser::default().open(link).share(), link);
+    }
+}
+
+#[test]
+fn bad_links_open_the_home_screen_with_an_explanation() {
+    for (link, explanation) in [
+        ("#fixture/99", "`fixture` has no page 99: expected 1 to 4."),
+        ("#nonsense", "There is no lesson `nonsense`."),
+        ("#build/9", "expected"),
+        ("#1,abc", "This link is damaged."),
+    ] {
+        let tab = Browser::with_lesson().open(link);
+        assert!(matches!(tab.screen(), Screen::Home(_)), "{link}");
+        assert!(tab.text().contains(explanation), "{link}: {}", tab.text());
+    }
+}
+
+#[test]
+fn shared_run_opens_at_the_same_step() {
+    let mut tab = Browser::default().open("#sandbox");
+    tab.press("space space d enter space");
+    tab.wait(1);
+    let other = Browser::default().open(&tab.share());
+    assert_eq!(other.response.frame.grid, tab.response.frame.grid);
+}
+
+#[test]
+fn run_too_long_for_a_link_is_downloaded() {
+    let mut tab = Browser::default().open("#timed");
+    tab.wait(20);
+    tab.send(Event::Share);
+    assert_eq!(tab.response.link, None);
+    let file = tab.response.download.take().unwrap();
+    let mut other = Browser::default().open("");
+    other.send(Event::OpenFile {
+        name: file.name,
+        text: file.text,
+    });
+    assert_eq!(other.step_number(), tab.step_number());
+}
+
+#[test]
+fn phone_answers_a_question_with_one_tap() {
+    let mut phone = Browser::with_lesson().open("#fixture").on_phone();
+    phone.tap("Only L1.");
+    assert!(phone.text().contains("A higher ballot is not enough."));
+}
+
+#[test]
+fn phone_delivers_a_message_and_steps_back() {
+    let mut phone = Browser::with_lesson().open("#fixture/2").on_phone();
+    let before = phone.step_number();
+    phone.tap("L1 → A0");
+    assert_eq!(phone.step_number(), before + 1);
+    phone.tap("←");
+    assert_eq!(phone.step_number(), before);
+}
+
+#[test]
+fn phone_types_a_command() {
+    let mut phone = Browser::default().open("#sandbox").on_phone();
+    phone.press(":");
+    phone.send(Event::Input("crash A1".to_owned()));
+    assert_eq!(phone.response.frame.input.as_deref(), Some("crash A1"));
+    phone.tap("run");
+    assert_eq!(phone.response.frame.input, None);
+    assert_eq!(phone.step_number(), 1);
+}
