@@ -98,7 +98,7 @@ impl HomeItem {
     const fn preview(self) -> (&'static str, &'static str) {
         match self {
             Self::Slides | Self::Exam => (
-                "elect L1; phase1 L1 A0 A1; propose L1 1 A",
+                "elect L1; phase1 L1 A0 A1; propose L1 1 Put k1 v1",
                 "ballots L1.active L1.ballot_num A0.ballot_num A0.accepted",
             ),
             Self::Lessons | Self::Lecture | Self::BuildPaxos => (
