@@ -45,6 +45,6 @@ fn readme_lists_every_track() {
     let minutes: u16 = group(Track::Course).map(|lesson| lesson.minutes).sum();
     assert!(
         minutes <= 110
-            && readme.contains(&format!("{minutes} minutes, for whoever is new to Paxos"))
+            && readme.contains(&format!("The main course takes {minutes} minutes"))
     );
 }

@@ -5,20 +5,24 @@ use paxoscope::syntax::{FileError, Lesson, Page, Position, SourceLine};
 
 use super::{DARE, TEMPLATE, lesson};
 
-/// Assembles the RON examples in `lessons/README.md` into one lesson.
-fn lesson_from_guide() -> String {
-    let page = include_str!("../../lessons/README.md");
-    let mut shown = page
+/// Returns the RON examples in the authoring guide: a scenario, a lesson, and then single pages.
+fn examples_in_guide() -> impl Iterator<Item = &'static str> {
+    include_str!("../../docs/writing-lessons.md")
         .split("```ron\n")
         .skip(1)
-        .map(|after| after.split("```").next().unwrap());
-    let whole = shown
+        .map(|after| after.split("```").next().unwrap())
+}
+
+/// Returns the guide's lesson with all of its single pages appended.
+fn lesson_from_guide() -> String {
+    let mut examples = examples_in_guide().skip(1);
+    let whole = examples
         .next()
         .unwrap()
         .trim_end()
         .strip_suffix("],\n)")
         .unwrap();
-    format!("{whole}{}],\n)", shown.collect::<String>())
+    format!("{whole}{}],\n)", examples.collect::<String>())
 }
 
 const FILE: &str = "mine.ron";
@@ -279,7 +283,7 @@ fn error_text_after_edit(old: &str, new: &str) -> String {
 
 #[test]
 fn errors_say_what_was_expected() {
-    const NOTES: &str = "notes: \"For the lecturer only: what to tell or to ask the class.\",";
+    const NOTES: &str = "notes: \"For the lecturer only: what to tell or ask the class.\",";
     for (old, new, expected) in [
         (
             "A0.ballot_num: 0\"",
@@ -331,7 +335,7 @@ fn errors_say_what_was_expected() {
             "first_slot must be 1000000000 at most",
         ),
         (
-            "\"A leader runs\"",
+            "\"A leader runs for office\"",
             "\"A \\u{1b}[2Jleader\"",
             "control character",
         ),
@@ -361,7 +365,13 @@ fn from_must_name_an_earlier_page() {
 
 #[test]
 fn examples_in_the_authoring_guide_are_valid() {
-    let (_, summary) = parse_and_validate("README.md", &lesson_from_guide())
+    let (_, summary) = parse_and_validate(FILE, &lesson_from_guide())
         .unwrap_or_else(|errors| panic!("{errors:#?}"));
     assert!(summary.pages > 6, "{summary:?}");
+}
+
+#[test]
+fn scenario_in_the_authoring_guide_is_the_tested_five_acceptor_example() {
+    let tested = include_str!("../scenarios/five_acceptors.ron");
+    assert_eq!(examples_in_guide().next(), Some(tested));
 }
