@@ -43,8 +43,5 @@ fn readme_lists_every_track() {
         );
     }
     let minutes: u16 = group(Track::Course).map(|lesson| lesson.minutes).sum();
-    assert!(
-        minutes <= 110
-            && readme.contains(&format!("The main course takes {minutes} minutes"))
-    );
+    assert!(minutes <= 110 && readme.contains(&format!("The main course takes {minutes} minutes")));
 }
