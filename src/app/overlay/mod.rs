@@ -2,6 +2,7 @@
 
 mod command_line;
 mod fault_menu;
+mod filter;
 mod help;
 mod options;
 mod picker;
@@ -28,7 +29,7 @@ pub(super) use fault_menu::why_unavailable;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
 pub(super) use options::{Options, Preferences};
-pub use picker::{Picker, PickerEntry};
+pub use picker::{FilterOutcome, Picker, PickerEntry};
 pub use prompt::TargetPrompt;
 pub use search::Search;
 pub(super) use search::{STEPS_PER_SLICE, suggested_goals};

@@ -1,13 +1,12 @@
 //! A list to pick from, optionally filtered as the user types.
 
-use std::cmp::Reverse;
-
-use nucleo_matcher::pattern::{AtomKind, CaseMatching, Normalization, Pattern};
-use nucleo_matcher::{Config, Matcher, Utf32Str};
+use std::collections::BTreeSet;
+use std::ops::Range;
 
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, move_selection};
 
+use super::filter::Filter;
 use super::text_input::TextInput;
 use super::{Response, Selection};
 
@@ -21,9 +20,24 @@ pub struct Picker {
     /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
     matches: Vec<usize>,
     filter: Option<TextInput>,
+    outcome: FilterOutcome,
+    open_folder: Option<String>,
     /// Makes an entry of a typed number. It is listed before all others.
     number_entry: Option<fn(u32) -> PickerEntry>,
     typed_entry: Option<PickerEntry>,
+}
+
+/// The result of filtering a [`Picker`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FilterOutcome {
+    /// No word has been typed.
+    Unfiltered,
+    /// The visible entries match every typed word.
+    Matches,
+    /// No entry matches both typed words. The visible entries match one of them.
+    PartialMatches,
+    /// Nothing matches, so the list is shown as if nothing had been typed.
+    NoMatch,
 }
 
 /// An entry of a [`Picker`].
@@ -39,19 +53,41 @@ pub struct PickerEntry {
     pub detail: String,
     /// Further words that the filter finds.
     keywords: String,
-    selection: Selection,
+    /// The label of the folder that contains the entry.
+    pub folder: Option<String>,
+    /// The result of picking the entry, or `None` if it is a folder.
+    selection: Option<Selection>,
 }
 
 impl PickerEntry {
     pub(in crate::app) fn new(label: impl Into<String>, selection: Selection) -> Self {
+        Self {
+            selection: Some(selection),
+            ..Self::new_folder(label)
+        }
+    }
+
+    /// Returns an entry that shows or hides the entries that are [`Self::in_folder`] `label`.
+    pub(in crate::app) fn new_folder(label: impl Into<String>) -> Self {
         Self {
             label: label.into(),
             group: String::new(),
             status: String::new(),
             detail: String::new(),
             keywords: String::new(),
-            selection,
+            folder: None,
+            selection: None,
         }
+    }
+
+    /// Returns `true` if picking the entry shows or hides other entries.
+    pub const fn is_folder(&self) -> bool {
+        self.selection.is_none()
+    }
+
+    pub(in crate::app) fn in_folder(mut self, label: impl Into<String>) -> Self {
+        self.folder = Some(label.into());
+        self
     }
 
     pub(in crate::app) fn group(mut self, group: impl Into<String>) -> Self {
@@ -83,6 +119,8 @@ impl Picker {
             entries,
             matches: Vec::new(),
             filter: None,
+            outcome: FilterOutcome::Unfiltered,
+            open_folder: None,
             number_entry: None,
             typed_entry: None,
         }
@@ -113,13 +151,15 @@ impl Picker {
         &self.entries
     }
 
-    /// Returns the entries that match the filter, or all of them if none does.
+    /// Returns the entries that match the filter, or, if none does, all outside closed folders.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
         let mut visible: Vec<&PickerEntry> = self.typed_entry.iter().collect();
         if self.is_filtered() {
             visible.extend(self.matches.iter().map(|index| &self.entries[*index]));
         } else {
-            visible.extend(&self.entries);
+            let is_shown =
+                |entry: &&PickerEntry| entry.folder.is_none() || entry.folder == self.open_folder;
+            visible.extend(self.entries.iter().filter(is_shown));
         }
         visible
     }
@@ -129,12 +169,14 @@ impl Picker {
         !self.matches.is_empty() || self.typed_entry.is_some()
     }
 
-    /// Returns `true` if something is typed that matches no entry.
-    pub fn has_no_match(&self) -> bool {
-        !self.is_filtered()
-            && self
-                .input()
-                .is_some_and(|input| !input.text().trim().is_empty())
+    /// Returns the result of applying the filter.
+    pub const fn outcome(&self) -> FilterOutcome {
+        self.outcome
+    }
+
+    /// Returns `true` if `entry` is the folder whose contents are listed.
+    pub fn is_open(&self, entry: &PickerEntry) -> bool {
+        entry.is_folder() && self.open_folder.as_ref() == Some(&entry.label)
     }
 
     /// Returns the selected entry, or `None` if the list is empty.
@@ -164,11 +206,24 @@ impl Picker {
         Some(Response::Stay)
     }
 
-    pub(super) fn pick(&self, index: usize) -> Response {
-        match self.visible_entries().get(index) {
-            Some(entry) => Response::Select(entry.selection.clone()),
-            None => Response::Stay,
+    pub(super) fn pick(&mut self, index: usize) -> Response {
+        let Some(entry) = self.visible_entries().get(index).copied() else {
+            return Response::Stay;
+        };
+        if let Some(selection) = &entry.selection {
+            return Response::Select(selection.clone());
         }
+        self.toggle_folder(&entry.label.clone());
+        Response::Stay
+    }
+
+    /// Opens or closes the folder `name`, and selects it. Only one folder is open at a time.
+    fn toggle_folder(&mut self, name: &str) {
+        let was_open = self.open_folder.as_deref() == Some(name);
+        self.open_folder = (!was_open).then(|| name.to_owned());
+        let mut visible = self.visible_entries().into_iter();
+        let row = visible.position(|entry| entry.is_folder() && entry.label == name);
+        self.selected = row.unwrap_or(0);
     }
 
     pub(super) fn edit_input(&mut self, text: &str, replaces: bool) {
@@ -178,40 +233,66 @@ impl Picker {
         self.apply_filter();
     }
 
-    /// Keeps the entries that contain every typed word. Matches in the label come first.
     fn apply_filter(&mut self) {
         let Some(query) = self.filter.as_ref().map(|filter| filter.text().trim()) else {
             return;
         };
-        let pattern = Pattern::new(
-            query,
-            CaseMatching::Ignore,
-            Normalization::Smart,
-            AtomKind::Substring,
-        );
-        let mut matcher = Matcher::new(Config::DEFAULT);
-        let mut scratch = Vec::new();
-        let mut score = |text: &str| pattern.score(Utf32Str::new(text, &mut scratch), &mut matcher);
-        let mut scored = Vec::new();
-        for (index, entry) in self
-            .entries
-            .iter()
-            .enumerate()
-            .filter(|_| !query.is_empty())
-        {
-            if let Some(overall) = score(&format!(
-                "{} {} {}",
-                entry.label, entry.keywords, entry.group
-            )) {
-                scored.push((Reverse((score(&entry.label), overall)), index));
-            }
-        }
-        scored.sort_unstable();
-        self.matches = scored.into_iter().map(|(_, index)| index).collect();
+        (self.outcome, self.matches) = find_matches(&self.entries, query);
         self.typed_entry = self
             .number_entry
             .zip(query.parse().ok())
             .map(|(entry, number)| entry(number));
+        if self.typed_entry.is_some() {
+            self.outcome = FilterOutcome::Matches;
+        }
+        self.open_folder = None;
         self.selected = 0;
+        if self.outcome == FilterOutcome::NoMatch {
+            let mut visible = self.visible_entries().into_iter();
+            self.selected = visible.position(PickerEntry::is_folder).unwrap_or(0);
+        }
     }
+}
+
+/// Returns the indices of the entries that match every word of `query`. Matches in the label come
+/// first, then those in the keywords, then those in the name of the folder or group.
+///
+/// If a query of two words matches nothing, returns the entries that match the rarer word.
+fn find_matches(entries: &[PickerEntry], query: &str) -> (FilterOutcome, Vec<usize>) {
+    let mut filter = Filter::new(query);
+    let term_count = filter.term_count();
+    if term_count == 0 {
+        return (FilterOutcome::Unfiltered, Vec::new());
+    }
+    let mut matching_fields = Vec::new();
+    for (index, entry) in entries.iter().enumerate() {
+        if !entry.is_folder() {
+            let heading = entry.folder.as_ref().unwrap_or(&entry.group);
+            let fields = filter.matching_fields(&[&entry.label, &entry.keywords, heading]);
+            matching_fields.push((index, fields));
+        }
+    }
+    let matches_of = |terms: Range<usize>| -> Vec<usize> {
+        let ranked = matching_fields.iter().filter_map(|(index, fields)| {
+            let rank: Option<usize> = fields[terms.clone()].iter().copied().sum();
+            Some((rank?, *index))
+        });
+        let ranked: BTreeSet<(usize, usize)> = ranked.collect();
+        ranked.into_iter().map(|(_, index)| index).collect()
+    };
+
+    let matches = matches_of(0..term_count);
+    if !matches.is_empty() {
+        return (FilterOutcome::Matches, matches);
+    }
+    if term_count == 2 {
+        let by_word = [matches_of(0..1), matches_of(1..2)].into_iter();
+        if let Some(rarer) = by_word
+            .filter(|found| !found.is_empty())
+            .min_by_key(Vec::len)
+        {
+            return (FilterOutcome::PartialMatches, rarer);
+        }
+    }
+    (FilterOutcome::NoMatch, Vec::new())
 }

@@ -8,7 +8,7 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::Line;
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use crate::app::{OptionsMenu, Overlay, Picker};
+use crate::app::{FilterOutcome, OptionsMenu, Overlay, Picker, PickerEntry};
 
 use super::text::{columns, heading, markdown_lines, wrapped};
 use super::theme::DIM;
@@ -42,6 +42,16 @@ pub(super) fn draw(overlay: &Overlay, area: Rect, buf: &mut Buffer, clicks: &mut
             options_list(menu).draw(area, buf, clicks);
         }
         Overlay::Prompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
+    }
+}
+
+/// Returns `true` if `overlay` replaces the screen below it. A list with folders is too long to
+/// share the screen with a cluster.
+pub(super) fn covers_screen(overlay: &Overlay) -> bool {
+    match overlay {
+        Overlay::Help(_) | Overlay::Text { .. } => true,
+        Overlay::Picker(picker) => picker.entries().iter().any(PickerEntry::is_folder),
+        _ => false,
     }
 }
 
@@ -107,18 +117,31 @@ fn picker_list(picker: &Picker) -> GroupedList {
             } else {
                 entry.group.clone()
             },
-            ..ListRow::new(index, entry.label.clone(), entry.status.clone())
+            ..ListRow::new(index, row_label(picker, entry), entry.status.clone())
         });
-    let title = if picker.has_no_match() {
-        "No match. Try one keyword, or browse"
-    } else {
-        &picker.title
+    let title = match picker.outcome() {
+        FilterOutcome::Unfiltered | FilterOutcome::Matches => &picker.title,
+        FilterOutcome::PartialMatches => "Only one of the two words matches",
+        FilterOutcome::NoMatch => "No match. Try one keyword, or browse",
     };
     GroupedList {
         title: title.to_owned(),
         rows: rows.collect(),
         selected: picker.selected,
     }
+}
+
+fn row_label(picker: &Picker, entry: &PickerEntry) -> String {
+    let prefix = if picker.is_open(entry) {
+        "▾ "
+    } else if entry.is_folder() {
+        "▸ "
+    } else if entry.folder.is_some() && !picker.is_filtered() {
+        "  "
+    } else {
+        ""
+    };
+    format!("{prefix}{}", entry.label)
 }
 
 fn options_list(menu: &OptionsMenu) -> GroupedList {

@@ -1,0 +1,82 @@
+//! Matches the text typed into a picker against its entries.
+
+use nucleo_matcher::pattern::{Atom, AtomKind, CaseMatching, Normalization};
+use nucleo_matcher::{Config, Matcher, Utf32Str};
+
+/// Endings that are dropped from a typed word, so that "crashes" finds "crash".
+const INFLECTIONS: [&str; 5] = ["ing", "ies", "es", "ed", "s"];
+const MIN_STEM_LEN: usize = 4;
+
+/// The words of a query. Each matches the words that begin with it, so "read" finds "reads" but
+/// not "already".
+pub(super) struct Filter {
+    terms: Vec<Atom>,
+    matcher: Matcher,
+}
+
+impl Filter {
+    pub(super) fn new(query: &str) -> Self {
+        let term = |word| {
+            let (case, accents) = (CaseMatching::Ignore, Normalization::Smart);
+            Atom::new(stem(word), case, accents, AtomKind::Prefix, false)
+        };
+        Self {
+            terms: words(&query.to_lowercase()).map(term).collect(),
+            matcher: Matcher::new(Config::DEFAULT),
+        }
+    }
+
+    /// Returns the number of words in the query.
+    pub(super) const fn term_count(&self) -> usize {
+        self.terms.len()
+    }
+
+    /// Returns, for each word of the query, the index of the first of `fields` that matches it.
+    pub(super) fn matching_fields(&mut self, fields: &[&str]) -> Vec<Option<usize>> {
+        let mut scratch = Vec::new();
+        let mut has_match = |term: &Atom, field: &str| {
+            words(field).any(|word| {
+                let word = Utf32Str::new(word, &mut scratch);
+                term.score(word, &mut self.matcher).is_some()
+            })
+        };
+        let first_field = |term| fields.iter().position(|field| has_match(term, field));
+        self.terms.iter().map(first_field).collect()
+    }
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|char: char| !char.is_alphanumeric())
+        .filter(|word| !word.is_empty())
+}
+
+fn stem(word: &str) -> &str {
+    let mut stems = INFLECTIONS.iter().filter_map(|end| word.strip_suffix(end));
+    stems
+        .find(|stem| stem.len() >= MIN_STEM_LEN)
+        .unwrap_or(word)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn matches(query: &str, text: &str) -> bool {
+        Filter::new(query).matching_fields(&[text]) == [Some(0)]
+    }
+
+    #[test]
+    fn a_term_matches_only_the_start_of_a_word() {
+        assert!(matches("read", "Are Reads safe?"));
+        assert!(matches("PVAL", "ignore_pvals"));
+        assert!(!matches("read", "already"));
+        assert!(!matches("flp", "failed leader pings"));
+    }
+
+    #[test]
+    fn inflected_terms_match_their_stem() {
+        assert!(matches("crashes", "crash"));
+        assert!(matches("batching", "batch"));
+        assert!(!matches("ping", "promise"));
+    }
+}
