@@ -1,5 +1,6 @@
 //! The FAQ: questions about the run on screen, then the lesson pages that answer general ones.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::narration::{SpoilerLevel, join_with_and};
@@ -10,9 +11,10 @@ use super::library::Library;
 use super::overlay::{Picker, PickerEntry, Selection, suggested_goals};
 use super::view_model::RunViewModel;
 
-const CURRENT_RUN_TOPIC: &str = "About this run";
-const CURRENT_PAGE_TOPIC: &str = "About this page";
-const SEARCH_TOPIC: &str = "Can it happen that…?";
+const CURRENT_RUN_GROUP: &str = "About this run";
+const CURRENT_PAGE_GROUP: &str = "About this page";
+const TOPICS_GROUP: &str = "Topics";
+const SEARCH_GROUP: &str = "Can it happen that…?";
 /// The answer about chosen commands lists only the newest slots.
 const MAX_LISTED_SLOTS: usize = 5;
 
@@ -23,41 +25,78 @@ pub(super) fn faq_picker(
     model: Option<&RunViewModel<'_>>,
     suggested: &[SourceLine],
 ) -> Picker {
-    let mut general: Vec<PickerEntry> = library.all_lessons().flat_map(page_entries).collect();
-    let is_suggested =
-        |entry: &mut PickerEntry| suggested.iter().any(|title| title.text == entry.label);
-    let mut entries: Vec<PickerEntry> = general
-        .extract_if(.., is_suggested)
-        .map(|entry| entry.group(CURRENT_PAGE_TOPIC))
+    let answers: Vec<Answer<'_>> = library.all_lessons().flat_map(answers_in).collect();
+    let (related, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| {
+        suggested
+            .iter()
+            .any(|title| title.text == answer.entry.label)
+    });
+    let model = model.filter(|model| !model.view.shows_seats());
+
+    let related = related.into_iter();
+    let mut entries: Vec<PickerEntry> = related
+        .map(|answer| answer.entry.group(CURRENT_PAGE_GROUP))
         .collect();
-    if let Some(model) = model.filter(|model| !model.view.shows_seats()) {
-        entries.extend(run_entries(model));
-        entries.extend(search_entries(model));
-    }
-    entries.extend(general);
-    Picker::new("Questions", entries).with_filter()
+    entries.extend(model.into_iter().flat_map(run_entries));
+    entries.extend(topic_folders(&others));
+    entries.extend(model.into_iter().flat_map(search_entries));
+    Picker::new("Questions: type a keyword, or browse", entries).with_filter()
 }
 
-fn page_entries(lesson: &Arc<Lesson>) -> impl Iterator<Item = PickerEntry> {
-    let pages = lesson
-        .pages
-        .iter()
-        .zip(1..)
-        .filter(|(page, _)| page.is_faq_entry());
-    pages.map(move |(page, number)| {
-        let answer = if page.say.text.is_empty() {
+/// A lesson page that answers a question.
+struct Answer<'a> {
+    topic: &'a str,
+    entry: PickerEntry,
+}
+
+fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
+    lesson.pages.iter().zip(1..).filter_map(|(page, number)| {
+        let topic = &page.topic.as_ref()?.text;
+        let text = if page.say.text.is_empty() {
             &page.after
         } else {
             &page.say
         };
-        PickerEntry::new(
-            &page.title.text,
-            Selection::Answer(Arc::clone(lesson), number),
-        )
-        .group(&lesson.title.text)
-        .detail(&answer.text)
-        .keywords(&page.found_by.text)
+        let mut detail = text.text.clone();
+        if page.press.is_some() {
+            detail.push_str("\n\nEnter shows it in a run.");
+        }
+        let keywords: Vec<&str> = page
+            .keywords
+            .iter()
+            .map(|word| word.text.as_str())
+            .collect();
+        let selection = Selection::Answer(Arc::clone(lesson), number);
+        let entry = PickerEntry::new(&page.title.text, selection)
+            .detail(detail)
+            .keywords(keywords.join(" "));
+        Some(Answer { topic, entry })
     })
+}
+
+/// Returns a folder for each topic, in order of first appearance, each followed by its questions.
+fn topic_folders(answers: &[Answer<'_>]) -> Vec<PickerEntry> {
+    let mut seen = BTreeSet::new();
+    let topics = answers.iter().map(|answer| answer.topic);
+    let mut entries = Vec::new();
+    for topic in topics.filter(|topic| seen.insert(*topic)) {
+        let questions: Vec<PickerEntry> = answers
+            .iter()
+            .filter(|answer| answer.topic == topic)
+            .map(|answer| answer.entry.clone().in_folder(topic).group(TOPICS_GROUP))
+            .collect();
+        let preview: String = questions
+            .iter()
+            .flat_map(|question| ["- ", &question.label, "\n"])
+            .collect();
+        let folder = PickerEntry::new_folder(topic)
+            .group(TOPICS_GROUP)
+            .status(questions.len().to_string())
+            .detail(preview);
+        entries.push(folder);
+        entries.extend(questions);
+    }
+    entries
 }
 
 fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
@@ -113,7 +152,7 @@ fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     );
     entries
         .into_iter()
-        .map(|entry| entry.group(CURRENT_RUN_TOPIC))
+        .map(|entry| entry.group(CURRENT_RUN_GROUP))
         .collect()
 }
 
@@ -150,7 +189,7 @@ fn search_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
             format!("Can it happen that {text}?"),
             Selection::Search(text, goal),
         )
-        .group(SEARCH_TOPIC)
+        .group(SEARCH_GROUP)
         .detail("Enter searches for a run from here that gets there.")
     });
     entries.collect()

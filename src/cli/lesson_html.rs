@@ -5,7 +5,7 @@ use std::fmt::Write;
 use crate::app::LessonScreen;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice, linked_pseudocode};
 use crate::sim::World;
-use crate::syntax::{Emphasis, LinkedScreen, Paragraph, parse_markdown};
+use crate::syntax::{Emphasis, LinkedScreen, Paragraph, SourceLine, parse_markdown};
 use crate::ui::{self, DisplayOptions};
 
 /// The intended reader of a handout.
@@ -35,12 +35,13 @@ pub(super) fn render(lesson: &mut LessonScreen, audience: Audience) -> String {
         audience,
         presses: 0,
         last_page: None,
+        last_topic: None,
         last_text: String::new(),
         last_diagram: String::new(),
     };
     for index in 0..lesson.frames().len() {
         lesson.seek_to_frame(index);
-        writer.add_frame(lesson);
+        writer.add_frame(lesson, index);
     }
     let body = writer.body;
     format!(
@@ -63,19 +64,22 @@ struct HtmlWriter {
     /// Key presses from the start of the lesson to the current frame.
     presses: usize,
     last_page: Option<usize>,
+    last_topic: Option<SourceLine>,
     last_text: String,
     last_diagram: String,
 }
 
 impl HtmlWriter {
-    fn add_frame(&mut self, lesson: &LessonScreen) {
+    fn add_frame(&mut self, lesson: &LessonScreen, index: usize) {
         let frame = lesson.current_frame();
         if self.last_page != Some(frame.page) {
             self.begin_page(frame);
         }
         if self.audience == Audience::Lecturer || is_for_students(frame, lesson.frames()) {
             self.add_text(frame);
-            self.add_diagram(lesson);
+            if needs_diagram(frame, lesson.frames().get(index + 1)) {
+                self.add_diagram(lesson);
+            }
             self.add_choices(frame);
         }
         self.presses += key_presses(frame);
@@ -85,10 +89,18 @@ impl HtmlWriter {
         self.last_page = Some(frame.page);
         self.last_text.clear();
         self.last_diagram.clear();
-        let title = escape_html(&frame.page().title.text);
-        let position = match self.audience {
-            Audience::Lecturer => format!(" <small>· press {}</small>", self.presses),
-            Audience::Student => String::new(),
+        let page = frame.page();
+        if let Some(topic) = &page.topic
+            && page.topic != self.last_topic
+        {
+            self.push_line(&format!("<h1>{}</h1>", escape_html(&topic.text)));
+        }
+        self.last_topic.clone_from(&page.topic);
+        let title = escape_html(&page.title.text);
+        let position = if self.audience == Audience::Lecturer && !page.is_faq_entry() {
+            format!(" <small>· press {}</small>", self.presses)
+        } else {
+            String::new()
         };
         self.push_line(&format!("<h2>{}. {title}{position}</h2>", frame.page));
         if let Some(notes) = frame.speaker_notes()
@@ -138,6 +150,12 @@ impl HtmlWriter {
         self.body.push_str(html);
         self.body.push('\n');
     }
+}
+
+/// Returns `true` unless `frame` is part of an FAQ entry, which prints only the end of its run.
+fn needs_diagram(frame: &LessonFrame, next: Option<&LessonFrame>) -> bool {
+    let ends_page = next.is_none_or(|next| next.page != frame.page);
+    !frame.page().is_faq_entry() || (ends_page && frame.run.step_number() > 0)
 }
 
 /// Returns `true` if `frame` belongs in the student handout.

@@ -9,6 +9,9 @@ use super::compile::{CompiledPage, compile_lesson};
 use super::error_context::ErrorContext;
 use super::solver;
 
+const MAX_KEYWORDS: usize = 8;
+const MAX_WORDS_PER_KEYWORD: usize = 3;
+
 /// Counts of the contents of a valid lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LessonSummary {
@@ -41,8 +44,8 @@ pub fn parse_and_validate(
 /// # Errors
 ///
 /// Returns the first error that prevents the lesson from running. Otherwise, returns all false
-/// assertions, unknown FAQ titles and tasks without hints, or, if there are none, every supposedly
-/// unreachable goal that could not be proved so.
+/// assertions, unknown FAQ titles, excess keywords and tasks without hints, or, if there are none,
+/// every supposedly unreachable goal that could not be proved so.
 pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>> {
     let pages = compile_lesson(lesson).map_err(|error| vec![error])?;
     let mut validator = Validator::default();
@@ -83,12 +86,13 @@ impl Validator {
         for (stage, end) in page.stages.iter().zip(&compiled.stages) {
             self.check_assertions(context, &stage.expect, end);
         }
-        for title in &page.asked {
+        for title in &page.related_questions {
             if !is_faq_title(title) {
-                let message = "`asked`: expected the title of an FAQ entry";
+                let message = "`related_questions`: expected the title of an FAQ entry";
                 self.errors.push(context.error(title, message));
             }
         }
+        self.check_keywords(context, &page.keywords);
         if page.goal.is_some() && page.hints.is_empty() {
             let message = "a task needs at least one hint";
             self.errors.push(context.error(&page.title, message));
@@ -96,6 +100,27 @@ impl Validator {
         self.summary.pages += 1;
         self.summary.questions += usize::from(!compiled.choices.is_empty());
         self.summary.tasks += usize::from(compiled.task_rules.is_some());
+    }
+
+    fn check_keywords(&mut self, context: &ErrorContext<'_>, keywords: &[SourceLine]) {
+        if let Some(excess) = keywords.get(MAX_KEYWORDS) {
+            let count = keywords.len();
+            let message = format!(
+                "there are {count} keywords: expected at most {MAX_KEYWORDS} \
+                 (the words of the title need not be repeated)"
+            );
+            self.errors.push(context.error(excess, message));
+        }
+        for keyword in keywords {
+            let word_count = keyword.text.split_whitespace().count();
+            if !(1..=MAX_WORDS_PER_KEYWORD).contains(&word_count) {
+                let message = format!(
+                    "a keyword has {word_count} words: expected 1 to {MAX_WORDS_PER_KEYWORD}, \
+                     as in `keywords: [\"lease\", \"stale read\"]`"
+                );
+                self.errors.push(context.error(keyword, message));
+            }
+        }
     }
 
     fn check_assertions(

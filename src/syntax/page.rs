@@ -27,10 +27,13 @@ pub struct Page {
     /// The title of an earlier page whose starting state this page reuses. By default, a page
     /// starts where the previous one ended.
     pub from: Option<SourceLine>,
-    /// Comma-separated search keywords, such as `livelock, duel`. They make the page an FAQ entry.
-    pub found_by: SourceLine,
+    /// The FAQ topic, such as `Reconfiguration`. It makes the page an FAQ entry, whose title is the
+    /// question.
+    pub topic: Option<SourceLine>,
+    /// At most eight words or short terms, besides those of the title, that find this FAQ entry.
+    pub keywords: Vec<SourceLine>,
     /// The titles of FAQ entries to list first while this page is shown.
-    pub asked: Vec<SourceLine>,
+    pub related_questions: Vec<SourceLine>,
     /// A new run that starts on this page.
     pub start: Option<RunStart>,
     /// Actions applied silently before the page is shown.
@@ -94,7 +97,7 @@ pub struct Page {
 impl Page {
     /// Returns `true` if the page is listed in the FAQ.
     pub fn is_faq_entry(&self) -> bool {
-        !self.found_by.text.is_empty()
+        self.topic.is_some()
     }
 
     /// Returns `true` if text precedes the alternatives, so that the class can predict them.
@@ -122,6 +125,8 @@ impl Page {
         } else if !self.stages.is_empty() && (self.goal.is_some() || !self.alternatives.is_empty())
         {
             Some("a page with `stages` cannot have a `goal` or `alternatives`")
+        } else if self.topic.is_none() && !self.keywords.is_empty() {
+            Some("only an FAQ entry can have `keywords`: add a topic, such as `topic: \"Quorums\"`")
         } else {
             None
         }

@@ -1,1 +1,3 @@
 //! The user interface, driven as a user would: keys go in, and a screen comes out.
+
+mod faq;

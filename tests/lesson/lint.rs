@@ -4,14 +4,11 @@
 use std::collections::BTreeSet;
 
 use paxoscope::app::{App, LessonScreen, Screen};
-use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
-use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons, lesson_frames};
-use paxoscope::syntax::{Lesson as File, Track, parse_ron, strip_markdown};
+use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons};
+use paxoscope::syntax::{Lesson as File, Track, strip_markdown};
 use paxoscope::ui::{self, DisplayOptions};
 
-use crate::checker::stateright_model;
-use crate::common::screen::{Session, lesson};
-use crate::rounds;
+use crate::common::screen::Session;
 
 const MAX_WORDS_PER_PAGE: usize = 55;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
@@ -145,87 +142,4 @@ fn has_word(text: &str, word: &str) -> bool {
         let after = after.strip_prefix('s').unwrap_or(after);
         !text[..at].ends_with(is_part) && !after.starts_with(is_part)
     })
-}
-
-/// Claims of impossibility in the FAQ, as (title, steps into the answer, goal, fault budget).
-const RULED_OUT: [(&str, usize, &str, &str); 12] = [
-    (
-        "Can a chosen value still change?",
-        0,
-        "Chosen(1, B)",
-        "elect=1",
-    ),
-    ("When is a value chosen?", 2, "Chosen(1, B)", "elect=1"),
-    (
-        "Can an acceptor accept two values?",
-        2,
-        "Chosen(1, A)",
-        "drop=1",
-    ),
-    ("What if the votes are split?", 6, "Chosen(1, A)", ""),
-    ("Does the highest ballot win?", 6, "Chosen(1, B)", "elect=1"),
-    ("Why not wait for all three?", 1, "Chosen(1, _)", "elect=2"),
-    (
-        "Would four acceptors be better?",
-        2,
-        "Chosen(1, _)",
-        "elect=2",
-    ),
-    (
-        "Would two acceptors be enough?",
-        1,
-        "Chosen(2, _)",
-        "elect=2",
-    ),
-    (
-        "Can there be two leaders at once?",
-        4,
-        "Chosen(1, A)",
-        "drop=1",
-    ),
-    (
-        "What if nobody knows who was chosen?",
-        1,
-        "Chosen(1, B)",
-        "elect=1",
-    ),
-    ("Are fewer accepts ever enough?", 0, "Chosen(1, B)", ""),
-    (
-        "Why isn't an old entry safe in Raft?",
-        2,
-        "Chosen(1, B)",
-        "elect=1",
-    ),
-];
-
-/// By default the longest searches are cut short; `ROUNDS=100` completes them.
-#[test]
-fn outcomes_that_the_faq_rules_out_are_not_reached() {
-    let all = lesson_frames(&lesson("faq")).unwrap();
-    for (title, steps, goal, allowed) in RULED_OUT {
-        let mut page = all.iter().filter(|one| one.page().title.text == title);
-        let first = page.next().unwrap().run.step_number();
-        let frame = page
-            .find(|one| one.run.step_number() == first + steps as u32)
-            .expect(title);
-        let goal = Goal::Predicate(parse_ron("", goal).unwrap());
-        let limits = SearchLimits {
-            max_states: Some(rounds(10_000) as usize),
-            ..SearchLimits::default()
-        };
-        let start = frame.run.state();
-        let outcome = BreadthFirstSearch::new(
-            start,
-            Query {
-                budget: stateright_model::parse_budget(allowed),
-                limits,
-                ..Query::new(start, goal)
-            },
-        )
-        .run_to_completion();
-        assert!(
-            !matches!(outcome, SearchOutcome::Found { .. }),
-            "{title}: {outcome:?}"
-        );
-    }
 }

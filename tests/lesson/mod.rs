@@ -1,5 +1,6 @@
 //! Tests of lesson validation and of the built-in lessons.
 
+mod faq;
 mod lint;
 mod readme;
 mod slides;

@@ -256,7 +256,7 @@ impl App {
         let suggested = match self.screen() {
             // Before a vote, the suggestions could give the answer away.
             Screen::Lesson(lesson) if !lesson.is_awaiting_answer() => {
-                &lesson.current_frame().page().asked[..]
+                &lesson.current_frame().page().related_questions[..]
             }
             _ => &[],
         };

@@ -1,0 +1,136 @@
+//! The FAQ's format and contents. Its claims that something cannot happen are checked by search.
+
+use std::collections::BTreeSet;
+
+use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::lesson::{built_in_lessons, lesson_frames, parse_and_validate};
+use paxoscope::syntax::parse_ron;
+
+use crate::checker::stateright_model::parse_budget;
+use crate::common::screen::lesson;
+use crate::rounds;
+
+/// An outcome that an answer declares impossible from the end of its run.
+struct RuledOut {
+    title: &'static str,
+    goal: &'static str,
+    budget: &'static str,
+}
+
+const RULED_OUT: [RuledOut; 10] = [
+    ruled_out("When is a command chosen?", "Chosen(1, B)", "elect=1"),
+    ruled_out(
+        "Can a chosen command ever change?",
+        "Chosen(1, B)",
+        "elect=1",
+    ),
+    ruled_out(
+        "Why does pmax pick the highest ballot?",
+        "Chosen(1, A)",
+        "elect=1",
+    ),
+    ruled_out(
+        "Can an acceptor accept two commands?",
+        "Chosen(1, A)",
+        "drop=1",
+    ),
+    ruled_out(
+        "Can two leaders be active at once?",
+        "Chosen(1, A)",
+        "drop=1",
+    ),
+    ruled_out(
+        "Why not wait for all the acceptors?",
+        "Chosen(1, _)",
+        "elect=2",
+    ),
+    ruled_out(
+        "Why is the number of acceptors odd?",
+        "Chosen(1, _)",
+        "elect=2",
+    ),
+    ruled_out(
+        "Can a quorum be smaller than a majority?",
+        "Chosen(1, B)",
+        "",
+    ),
+    ruled_out("What if the leader crashes?", "Chosen(1, B)", "elect=1"),
+    ruled_out(
+        "Must an acceptor keep every pvalue?",
+        "Chosen(1, B)",
+        "elect=1",
+    ),
+];
+
+const fn ruled_out(title: &'static str, goal: &'static str, budget: &'static str) -> RuledOut {
+    RuledOut {
+        title,
+        goal,
+        budget,
+    }
+}
+
+/// By default the longest searches are cut short; `ROUNDS=100` raises the limit.
+#[test]
+fn outcomes_that_the_faq_rules_out_are_not_reached() {
+    let frames = lesson_frames(&lesson("faq")).unwrap();
+    for RuledOut {
+        title,
+        goal,
+        budget,
+    } in RULED_OUT
+    {
+        let last_frame = frames
+            .iter()
+            .rfind(|frame| frame.page().title.text == title);
+        let start = last_frame.expect(title).run.state();
+        let query = Query {
+            budget: parse_budget(budget),
+            limits: SearchLimits {
+                max_states: Some(rounds(10_000) as usize),
+                ..SearchLimits::default()
+            },
+            ..Query::new(start, Goal::Predicate(parse_ron("", goal).unwrap()))
+        };
+        let outcome = BreadthFirstSearch::new(start, query).run_to_completion();
+        assert!(
+            !matches!(outcome, SearchOutcome::Found { .. }),
+            "{title}: {outcome:?}"
+        );
+    }
+}
+
+#[test]
+fn entries_have_distinct_titles_and_their_runs_have_assertions() {
+    let pages = built_in_lessons().iter().flat_map(|lesson| &lesson.pages);
+    let mut titles = BTreeSet::new();
+    for page in pages.filter(|page| page.is_faq_entry()) {
+        let title = &page.title.text;
+        assert!(titles.insert(title), "{title} appears twice");
+        assert!(
+            page.actions.is_empty() || !page.expect.is_empty(),
+            "{title} asserts nothing"
+        );
+    }
+}
+
+#[test]
+fn invalid_keywords_are_rejected_with_advice() {
+    for (fields, advice) in [
+        (
+            r#"topic: "T", keywords: ["a", "b", "c", "d", "e", "f", "g", "h", "i"]"#,
+            "there are 9 keywords: expected at most 8",
+        ),
+        (
+            r#"topic: "T", keywords: ["what if it crashes"]"#,
+            "a keyword has 4 words: expected 1 to 3",
+        ),
+        (r#"keywords: ["a"]"#, "add a topic"),
+    ] {
+        let text = super::lesson(&format!(
+            r#"pages: [Say(title: "Why?", say: "So.", {fields})]"#
+        ));
+        let errors = parse_and_validate("mine.ron", &text).unwrap_err();
+        assert!(errors[0].to_string().contains(advice), "{}", errors[0]);
+    }
+}
