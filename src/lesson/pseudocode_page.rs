@@ -57,14 +57,17 @@ pub fn linked_pseudocode(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::syntax::Track;
 
     #[test]
-    fn every_link_points_to_a_built_in_page() {
-        for line in linked_pseudocode(&ProtocolConfig::default()) {
-            assert!(
-                line.lesson_link.is_none() || line.linked_page().is_some(),
-                "{line:?}"
-            );
-        }
+    fn every_line_links_to_a_page_of_a_course_or_implementation_lesson() {
+        let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == text);
+        let has_valid_link = |line: &LinkedCodeLine| {
+            let track = line.linked_page().and_then(|(lesson, _)| lesson.track);
+            matches!(track, Some(Track::Course | Track::Implement))
+        };
+        let mut broken = linked_pseudocode(&ProtocolConfig::default());
+        broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));
+        assert!(broken.is_empty(), "{broken:#?}");
     }
 }

@@ -78,13 +78,13 @@ impl LogRule {
     pub const fn lesson_id(self) -> &'static str {
         match self {
             Self::PromiseNotBelowBallot | Self::ReportsHighestVotes => "stable-storage",
-            Self::VoteNotBelowBallot | Self::QuorumOfPromises => "chosen-is-final",
-            Self::HighestReportedCommand => "highest-ballot",
-            Self::OneLeaderPerBallot
-            | Self::OneCommandPerBallot
-            | Self::QuorumOfVotes
-            | Self::ApplyOnce => "common-bugs",
-            Self::ReportsOnlyOwnVotes | Self::VoteWasProposed => "roles",
+            Self::ReportsOnlyOwnVotes | Self::VoteNotBelowBallot | Self::VoteWasProposed => {
+                "acceptors"
+            }
+            Self::OneLeaderPerBallot | Self::QuorumOfPromises => "leader-election",
+            Self::OneCommandPerBallot | Self::QuorumOfVotes => "proposals",
+            Self::HighestReportedCommand => "preemption",
+            Self::ApplyOnce => "common-bugs",
             Self::ApplyChosen | Self::ApplyInOrder => "log-gaps",
         }
     }

@@ -2,17 +2,23 @@
 
 use paxoscope::coursework::log_check::{LogRule, check_log, export_log};
 use paxoscope::lesson::{FrameKind, built_in_lessons, lesson_frames};
+use paxoscope::syntax::Track;
 use strum::VariantArray;
 
 use super::violation;
 
 #[test]
-fn every_rule_refers_to_an_existing_lesson() {
+fn every_rule_refers_to_a_course_or_implementation_lesson() {
     for rule in LogRule::VARIANTS {
-        let exists = built_in_lessons()
+        let id = rule.lesson_id();
+        let lesson = built_in_lessons()
             .iter()
-            .any(|lesson| lesson.id.text == rule.lesson_id());
-        assert!(exists, "{rule:?} refers to {}", rule.lesson_id());
+            .find(|lesson| lesson.id.text == id);
+        let track = lesson.and_then(|lesson| lesson.track);
+        assert!(
+            matches!(track, Some(Track::Course | Track::Implement)),
+            "{rule:?} refers to {id}, whose track is {track:?}"
+        );
     }
 }
 

@@ -135,7 +135,7 @@ fn a_lower_reported_command_is_shown_with_the_promises_that_forbid_it() {
    |                                                                  ^^^
    |
    = rule: a leader proposes the command with the highest reported ballot (needed for PMMC invariant C2)
-   = see: paxoscope lesson highest-ballot"#;
+   = see: paxoscope lesson preemption"#;
     assert_eq!(log.assert_breaks(LogRule::HighestReportedCommand), expected);
 }
 
