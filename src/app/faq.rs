@@ -58,7 +58,7 @@ fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
             &page.say
         };
         let mut detail = text.text.clone();
-        if page.press.is_some() {
+        if page.press.is_some() || !page.stages.is_empty() {
             detail.push_str("\n\nEnter shows it in a run.");
         }
         let keywords: Vec<&str> = page

@@ -4,7 +4,7 @@ use nucleo_matcher::pattern::{Atom, AtomKind, CaseMatching, Normalization};
 use nucleo_matcher::{Config, Matcher, Utf32Str};
 
 /// Endings that are dropped from a typed word, so that "crashes" finds "crash".
-const INFLECTIONS: [&str; 5] = ["ing", "ies", "es", "ed", "s"];
+const INFLECTIONS: [&str; 6] = ["ing", "ies", "es", "ed", "s", "e"];
 const MIN_STEM_LEN: usize = 4;
 
 /// The words of a query. Each matches the words that begin with it, so "read" finds "reads" but
@@ -76,6 +76,7 @@ mod tests {
     #[test]
     fn inflected_terms_match_their_stem() {
         assert!(matches("crashes", "crash"));
+        assert!(matches("reconfigure", "reconfiguration"));
         assert!(matches("batching", "batch"));
         assert!(!matches("ping", "promise"));
     }
