@@ -278,7 +278,11 @@ impl RunScreen {
             Intent::Faster | Intent::Slower | Intent::BackOff | Intent::Timed
         );
         let is_task = self.attempt().is_some();
+        // A timed run never ends, so the clicker returns to the lesson instead of stepping.
+        let is_timed_copy = matches!(self.mode, RunMode::Scratch) && self.run.clock().is_some();
         match intent {
+            Intent::Advance if is_timed_copy => Transition::Pop(Exit::Closed),
+            Intent::Retreat if is_timed_copy => Transition::Pop(Exit::WentBack),
             Intent::Advance if is_task => self.show_solution_step(),
             Intent::Hint if is_task => self.hint(),
             Intent::Step | Intent::Confirm | Intent::Advance => self.step(),
@@ -649,13 +653,12 @@ impl RunScreen {
         if !self.has_progressed() {
             return match self.mode {
                 RunMode::Sandbox => Transition::notify("This is the start of the run."),
-                RunMode::Task(_) => Transition::Pop(Exit::WentBack),
-                RunMode::Scratch | RunMode::Demo { .. } => Transition::Pop(Exit::Closed),
+                _ => Transition::Pop(Exit::WentBack),
             };
         }
         let transition = self.navigate(|run| _ = run.undo());
         if matches!(self.mode, RunMode::Scratch) && !self.has_progressed() {
-            return Transition::Pop(Exit::Closed);
+            return Transition::Pop(Exit::WentBack);
         }
         transition
     }
