@@ -169,7 +169,7 @@ impl Screen {
             Self::Lesson(lesson) => Some(lesson.text_panel()),
             Self::Run(run) => run.text_panel(),
             Self::Exam(exam) => Some(exam.text_panel()),
-            Self::StudentTest(test) => Some(TextPanel::of(test.text().join("\n\n"))),
+            Self::StudentTest(test) => Some(TextPanel::of(test.text().join("\n"))),
             Self::Home(_) | Self::BuildPaxos(_) => None,
         }
     }
