@@ -65,7 +65,8 @@ pub fn fits(app: &App, (width, height): (u16, u16)) -> bool {
     } else {
         text_panel::page_fits(&text, Size::new(width, height - 3))
     };
-    text_fits && columns(&app.screen().heading().title) + header::MIN_POSITION_WIDTH <= width
+    let title_room = width.saturating_sub(header::MIN_POSITION_WIDTH);
+    text_fits && columns(&app.screen().heading().title) <= title_room
 }
 
 fn screen_layout(
