@@ -44,11 +44,11 @@ pub(super) fn panel_lines(
             step.after.monitor.newly_chosen().is_some() && model.view.shows(Concept::Chosen);
         let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
         line.extend(diagram.row(&[step], if is_chosen { " chosen" } else { "" }));
-        lines.push(if number > model.run.step_number() {
-            line.style(DIM)
-        } else {
-            line
-        });
+        if number > model.run.step_number() {
+            // Dimmed colors would be unreadable.
+            line = Line::styled(line.to_string(), DIM);
+        }
+        lines.push(line);
     }
     lines
 }

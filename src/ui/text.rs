@@ -30,8 +30,10 @@ fn highlight_words(
     style: Style,
     find_command: impl Fn(&str) -> Option<CommandId>,
 ) -> Vec<Span<'static>> {
-    // A colored foreground would turn into a colored background.
-    let is_reversed = style.add_modifier.contains(Modifier::REVERSED);
+    // Reversed, a color would turn into a background. Dimmed, it would be unreadable.
+    let allows_color = !style
+        .add_modifier
+        .intersects(Modifier::REVERSED | Modifier::DIM);
     let mut spans = Vec::new();
     let mut rest = text;
     while !rest.is_empty() {
@@ -41,7 +43,7 @@ fn highlight_words(
         let leader = find_leader(token).filter(|_| !is_duration);
         let token_style = match (find_command(token), leader) {
             (Some(command), _) => theme::command(command),
-            (_, Some(leader)) if !is_reversed => style.patch(theme::leader(leader)),
+            (_, Some(leader)) if allows_color => style.patch(theme::leader(leader)),
             _ => style,
         };
         spans.push(Span::styled(token.to_owned(), token_style));
