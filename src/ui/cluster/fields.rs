@@ -5,7 +5,7 @@ use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::narration::VisibleField;
-use crate::ui::text::{columns, first_fitting, highlight};
+use crate::ui::text::{columns, first_fitting, highlight, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Returns `name: value` in at most `max_rows` lines of `width` columns.
@@ -22,10 +22,15 @@ pub(super) fn field_lines(
         return list_lines(model, &format!("{name}: "), field, width, max_rows);
     }
     let (value, is_new) = field.values.first().cloned().unwrap_or_default();
-    let text = first_fitting(
-        [": ", ":"].map(|colon| format!("{name}{colon}{value}")),
-        width,
-    );
+    // In a narrow box, the name gives way to the value.
+    let short_name = name.trim_end_matches("_num");
+    let texts = [
+        format!("{name}: {value}"),
+        format!("{name}:{value}"),
+        format!("{short_name}: {value}"),
+        value,
+    ];
+    let text = first_fitting(texts, width);
     vec![highlight(model, &text, emphasis(is_new))]
 }
 
@@ -37,7 +42,7 @@ pub(super) fn value_line(
 ) -> Line<'static> {
     if field.field.is_scalar() {
         let (value, is_new) = field.values.first().cloned().unwrap_or_default();
-        return highlight(model, &value, emphasis(is_new));
+        return highlight(model, &truncate(&value, width), emphasis(is_new));
     }
     list_lines(model, "", field, width, 1).swap_remove(0)
 }

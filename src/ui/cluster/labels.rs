@@ -52,6 +52,10 @@ pub(super) fn label(
             candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
         }
     }
+    if model.is_interactive && model.is_marked_as_rejection(&message.envelope) {
+        // That the reply is a rejection matters more than its arguments.
+        candidates.sort_by_key(|candidate| !candidate.ends_with(&*note));
+    }
     highlight(model, &first_fitting(candidates, width), style)
 }
 

@@ -213,7 +213,7 @@ impl RoleTable {
             ],
             _ => [
                 Constraint::Length(5),
-                Constraint::Length(4),
+                Constraint::Length(5),
                 Constraint::Fill(2),
                 Constraint::Length(14),
             ],
