@@ -72,13 +72,27 @@ fn export_honors_step_view_and_end_step() {
         "the default is the saved position, step 1"
     );
 
+    let vote = "elect L0; phase1 L0 A0 A1; propose L0 1 put k v; deliver L0>A0";
+    std::fs::write(
+        path("vote.ron"),
+        format!("(format: 1, actions: [{vote:?}])"),
+    )
+    .unwrap();
     for (view, expected) in [
-        ("cluster", "╭ A0 "),
-        ("votes", "─ Slot 1: accepted by ─"),
-        ("sequence", "promise 0.0?"),
-        ("screen", "go on"),
+        ("cluster", "Acceptor A0"),
+        ("votes", "Slot 1: accepted by"),
+        ("sequence", "p1a"),
+        ("screen", "[Space] step"),
     ] {
-        let figure = paxoscope(&["export", "chosen-is-final", "--format=text", "--view", view]).1;
+        let figure = paxoscope(&[
+            "export",
+            &path("vote.ron"),
+            "--format=text",
+            "--step=7",
+            "--view",
+            view,
+        ])
+        .1;
         assert!(figure.contains(expected), "{view}: {figure}");
     }
 

@@ -124,7 +124,7 @@ fn handout_exits_zero_when_stdout_closes_early() {
             .trim()
             .to_owned()
     };
-    assert_eq!(code("\"$0\" handout past"), "0");
+    assert_eq!(code("\"$0\" handout slides"), "0");
 }
 
 #[test]
