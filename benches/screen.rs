@@ -1,0 +1,79 @@
+//! The time from a key to the finished frame: `cargo bench --bench screen`.
+//!
+//! The target is 16 ms at every run length, and at 10,000 steps at most twice the time at 100.
+
+#![allow(clippy::expect_used, missing_docs)]
+
+use std::time::Duration;
+
+use divan::Bencher;
+use paxoscope::app::{App, Key, RunMode, RunScreen};
+use paxoscope::narration::ViewOptions;
+use paxoscope::protocol::Cluster;
+use paxoscope::sim::Workload;
+use paxoscope::ui::{self, DisplayOptions};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+
+const RUN_LENGTHS: [u32; 3] = [100, 1_000, 10_000];
+const SCREEN: Rect = Rect::new(0, 0, 120, 36);
+
+fn main() {
+    divan::main();
+}
+
+/// Returns a sandbox after `steps` steps of the default run, and then `keys`.
+fn sandbox(steps: u32, keys: &str) -> App {
+    let screen = RunScreen::sandbox(Cluster::default()).expect("the cluster is valid");
+    let mut run = screen.run().clone();
+    for _ in 0..steps {
+        let action = run.suggested_action(Workload::Continuous);
+        run.apply(action.expect("the run never ends"))
+            .expect("the action is enabled");
+    }
+    let screen = RunScreen::new("Sandbox", run, ViewOptions::default(), RunMode::Sandbox);
+    let mut app = App::showing(screen);
+    for key in keys.split_whitespace() {
+        app.handle_key(key.parse().expect("the key exists"));
+    }
+    app
+}
+
+/// Measures `key` and the frame after it. Each sample continues where the last one stopped.
+fn key_to_frame(bencher: Bencher<'_, '_>, mut app: App, key: Key) {
+    let mut buf = Buffer::empty(SCREEN);
+    bencher.bench_local(|| {
+        let effects = app.handle_key(key);
+        let clicks = ui::draw(&app, DisplayOptions::default(), SCREEN, &mut buf);
+        (effects, clicks)
+    });
+}
+
+#[divan::bench(args = RUN_LENGTHS, sample_count = 50, sample_size = 1)]
+fn step(bencher: Bencher<'_, '_>, steps: u32) {
+    key_to_frame(bencher, sandbox(steps, ""), Key::SPACE);
+}
+
+#[divan::bench(args = RUN_LENGTHS, sample_count = 50, sample_size = 1)]
+fn step_back(bencher: Bencher<'_, '_>, steps: u32) {
+    key_to_frame(bencher, sandbox(steps, ""), Key::Left);
+}
+
+/// The replies of phase 1 carry every accepted pvalue, and the new leader proposes them all again.
+#[divan::bench(args = RUN_LENGTHS, sample_count = 10, sample_size = 1)]
+fn step_through_preemption(bencher: Bencher<'_, '_>, steps: u32) {
+    key_to_frame(bencher, sandbox(steps, "p enter"), Key::SPACE);
+}
+
+/// Cycles through all panels, so the slowest sample is that of the slowest panel.
+#[divan::bench(args = RUN_LENGTHS, sample_count = 12, sample_size = 1)]
+fn next_panel(bencher: Bencher<'_, '_>, steps: u32) {
+    key_to_frame(bencher, sandbox(steps, ""), Key::Tab);
+}
+
+/// A long run is serialized between keys, at most once per second.
+#[divan::bench(args = RUN_LENGTHS, sample_count = 10, sample_size = 1)]
+fn step_and_autosave(bencher: Bencher<'_, '_>, steps: u32) {
+    let mut app = sandbox(steps, "");
+    bencher.bench_local(|| (app.handle_key(Key::SPACE), app.tick(Duration::from_secs(1))));
+}
