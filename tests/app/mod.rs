@@ -1,3 +1,19 @@
 //! The user interface, driven as a user would: keys go in, and a screen comes out.
 
+mod built_in_lessons;
+mod cluster_view;
+mod colors;
 mod faq;
+mod faults;
+mod fixtures;
+mod fuzz;
+mod keymap;
+mod lessons;
+mod mouse;
+mod preemption;
+mod sandbox;
+mod search;
+mod slides;
+mod snapshots;
+mod tasks;
+mod timed_mode;

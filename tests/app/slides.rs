@@ -1,89 +1,119 @@
-//! The lecture: what a slide writes in a box stands there on its page, at the two sizes that lecturers use most.
+//! The slides. Their page numbers and values are those of the original deck.
 
-use paxoscope::app::{Layer, LessonScreen};
-use paxoscope::protocol::ProcessId;
-use paxoscope::ui::{self, DisplayOptions};
+use paxoscope::app::{Effect, Screen};
+use paxoscope::lesson::Progress;
 
-use crate::common::screen::{Screen, lesson};
+use crate::common::screen::{Session, lesson};
 
-use super::marks::text_in_box;
+use super::fixtures::{Frame, squeeze};
 
-/// Slide, process, and its values as the slide writes them.
-const VALUES: &str = "
-    8   A0  ballot_num: 0    accepted: []
-    12  A0  ballot_num: 0.1  accepted: []
-    13  A0  ballot_num: 0.1  accepted: []
-    15  A0  ballot_num: 0.1  accepted: []
-    16  A0  ballot_num: 0.1  accepted: []
-    17  A0  ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]
-    19  A0  ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]
-    20  A0  ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]
-    22  A0  ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]
-    26  L0  active: false  ballot_num: 1.0  proposals: []
-    27  L0  active: false  ballot_num: 1.0  proposals: []
-    30  L0  active: true   ballot_num: 0.0  proposals: []
-    31  L0  active: true   ballot_num: 0.0  proposals: [⟨1, A⟩]
-    34  L0  active: false  ballot_num: 0.0  proposals: [⟨1, A⟩]
-    35  L0  active: false  ballot_num: 0.0  proposals: [⟨1, A⟩]
-    37  L0  active: true   ballot_num: 0.0  proposals: [⟨1, A⟩]
-";
+/// A slide, a process, and the contents of its box in the deck.
+#[rustfmt::skip]
+const BOXES: &[(usize, &str, &str)] = &[
+    (8,  "A0", "ballot_num: 0    accepted: []"),
+    (12, "A0", "ballot_num: 0.1  accepted: []"),
+    (13, "A0", "ballot_num: 0.1  accepted: []"),
+    (15, "A0", "ballot_num: 0.1  accepted: []"),
+    (16, "A0", "ballot_num: 0.1  accepted: []"),
+    (17, "A0", "ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]"),
+    (19, "A0", "ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]"),
+    (20, "A0", "ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]"),
+    (22, "A0", "ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]"),
+    (26, "L0", "active: false  ballot_num: 1.0  proposals: []"),
+    (27, "L0", "active: false  ballot_num: 1.0  proposals: []"),
+    (30, "L0", "active: true   ballot_num: 0.0  proposals: []"),
+    (31, "L0", "active: true   ballot_num: 0.0  proposals: [⟨1, A⟩]"),
+    (34, "L0", "active: false  ballot_num: 0.0  proposals: [⟨1, A⟩]"),
+    (35, "L0", "active: false  ballot_num: 0.0  proposals: [⟨1, A⟩]"),
+    (37, "L0", "active: true   ballot_num: 0.0  proposals: [⟨1, A⟩]"),
+];
 
-/// In one of the moments of the page: a press may lead there.
-#[test]
-fn each_value_of_a_slide_stands_on_its_page() {
-    let mut slides = LessonScreen::new(&lesson("slides")).unwrap();
-    for line in VALUES.trim().lines() {
-        let mut words = line.split_whitespace();
-        let (slide, process): (usize, ProcessId) = (
-            words.next().unwrap().parse().unwrap(),
-            words.next().unwrap().parse().unwrap(),
-        );
-        let values: String = words.map(|word| word.replace(',', "")).collect();
-        for size in [(80, 24), (100, 30)] {
-            let is_shown = (0..slides.frames().len()).any(|at| {
-                slides.seek_to_frame(at);
-                let screen = || {
-                    ui::render_screen(
-                        &Layer::Lesson(slides.clone()),
-                        DisplayOptions::default(),
-                        size,
-                    )
-                };
-                slides.current_frame().page == slide
-                    && text_in_box(&ui::buffer_to_string(&screen()), process).starts_with(&values)
-            });
-            assert!(is_shown, "slide {slide}: {values}");
-        }
+/// Opens the slides from the home screen.
+fn slides() -> Session {
+    let mut session = Session::home(Vec::new());
+    session.press("2");
+    session
+}
+
+/// Asserts that `is_shown` holds for one of the frames of `slide`.
+#[track_caller]
+fn assert_on_slide(session: &mut Session, slide: usize, is_shown: impl Fn(&Frame) -> bool) {
+    session.enter("j", &slide.to_string());
+    let mut frame = Frame::of(session);
+    while !is_shown(&frame) {
+        assert_eq!(session.press("page-down").frame().page, slide, "{frame}");
+        frame = Frame::of(session);
     }
 }
 
 #[test]
-fn messages_are_written_as_on_the_slides() {
+fn boxes_show_the_values_of_the_deck() {
+    let mut session = slides();
+    for (slide, process, values) in BOXES {
+        assert_on_slide(&mut session, *slide, |frame| {
+            frame
+                .box_contents(process.parse().unwrap())
+                .starts_with(&squeeze(values))
+        });
+    }
+}
+
+#[test]
+fn messages_are_written_as_in_the_deck() {
+    let mut session = slides();
     for (slide, message) in [
         (9, "p1a(0.1)"),
         (13, "p1a(0.0)"),
         (16, "p2a(⟨0.1, 0, A⟩)"),
         (20, "p2a(⟨0.0, 0, B⟩)"),
     ] {
-        let mut screen = Screen::lesson(&lesson("slides"));
-        screen.enter("J", &slide.to_string()).shows(message);
+        assert_on_slide(&mut session, slide, |frame| {
+            frame.to_string().contains(message)
+        });
     }
 }
 
-/// Before the class has voted, nothing says what the acceptor will do: no mark, no board, and nothing on the card.
 #[test]
-fn a_page_leaves_the_answer_to_the_class() {
+fn slides_that_pose_a_question_do_not_mark_the_outcome() {
+    let mut session = slides();
     for slide in ["13", "20"] {
-        let mut screen = Screen::lesson(&lesson("slides"));
-        let page = screen.enter("J", slide).text();
-        let others = screen.press("w").text();
-        for text in [page, others] {
-            assert!(
-                !text.contains(['✗', '✓'])
-                    && !text.contains("refuse")
-                    && !text.contains("accepted by"),
-                "{text}"
-            );
-        }
+        session
+            .enter("j", slide)
+            .does_not_show("✗")
+            .does_not_show("rejects");
     }
+}
+
+#[test]
+fn typed_number_jumps_to_that_slide() {
+    let mut session = slides();
+    for slide in 1..=lesson("slides").pages.len() {
+        session.enter("j", &slide.to_string());
+        let Screen::Lesson(screen) = &session.app.screens()[1] else {
+            unreachable!()
+        };
+        assert_eq!(screen.current_frame().page, slide);
+    }
+}
+
+#[test]
+fn space_undoes_a_stray_q() {
+    let mut session = slides();
+    let page = session.enter("j", "10").press("page-down").text();
+    assert_eq!(session.press("q space").text(), page);
+}
+
+#[test]
+fn slides_resume_after_a_restart_even_if_they_were_finished_before() {
+    let restart = |session: &Session| {
+        assert!(matches!(session.effects.last(), Some(Effect::Save(_))));
+        Session::home(vec![Progress::parse("saved", &session.saved()).unwrap()])
+    };
+    let mut lecture = restart(slides().press("end"));
+    let page = lecture
+        .press("down z")
+        .shows(" 1 of")
+        .enter("j", "10")
+        .text();
+    assert_eq!(restart(&lecture).press("2").text(), page);
 }

@@ -8,12 +8,13 @@ use paxoscope::app::{
 };
 use paxoscope::lesson::{LessonFrame, Progress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
-use paxoscope::protocol::Cluster;
+use paxoscope::protocol::{Cluster, LeaderId};
+use paxoscope::sim::World;
 use paxoscope::syntax::Lesson;
 use paxoscope::timeline::RunTree;
 use paxoscope::ui::{self, ClickAreas, DisplayOptions};
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Position, Rect};
 
 /// The app on a screen of a given size.
 pub(crate) struct Session {
@@ -168,5 +169,88 @@ impl Session {
             panic!("no run is on top:\n{}", self.text())
         };
         run
+    }
+
+    /// Presses `key` `count` times.
+    pub(crate) fn repeat(&mut self, key: &str, count: usize) -> &mut Self {
+        self.press(&format!("{key} ").repeat(count))
+    }
+
+    /// Presses `key` until `is_done` holds. Panics if `limit` presses aren't enough.
+    #[track_caller]
+    pub(crate) fn press_until(
+        &mut self,
+        key: &str,
+        limit: usize,
+        is_done: impl Fn(&Self) -> bool,
+    ) -> &mut Self {
+        for _ in 0..limit {
+            if is_done(self) {
+                return self;
+            }
+            self.press(key);
+        }
+        panic!("{limit} presses of {key} were not enough:\n{}", self.text())
+    }
+
+    /// Enters `actions` on the command line, and asserts that they are accepted.
+    #[track_caller]
+    pub(crate) fn apply(&mut self, actions: &str) -> &mut Self {
+        self.enter(":", actions);
+        assert_eq!(self.app.notice, None, "{actions}");
+        self
+    }
+
+    pub(crate) fn resize(&mut self, width: u16, height: u16) -> &mut Self {
+        self.size = (width, height);
+        self
+    }
+
+    /// Clicks on the first occurrence of `text` on the screen.
+    #[track_caller]
+    pub(crate) fn click_on(&mut self, text: &str) -> &mut Self {
+        let (buf, clicks) = self.draw();
+        let screen = ui::buffer_to_string(&buf);
+        let position = screen.lines().zip(0..).find_map(|(line, y)| {
+            let (left, _) = line.split_once(text)?;
+            Some(Position::new(left.chars().count() as u16, y))
+        });
+        let hit = position.and_then(|at| clicks.iter().find(|(area, _)| area.contains(at)));
+        let (_, target) = hit.unwrap_or_else(|| panic!("{text:?} is not clickable:\n{screen}"));
+        self.click(target)
+    }
+
+    #[track_caller]
+    pub(crate) fn does_not_show(&mut self, part: &str) -> &mut Self {
+        let text = self.text();
+        assert!(!text.contains(part), "{part:?} is on the screen:\n{text}");
+        self
+    }
+
+    /// Returns the run that is on screen.
+    pub(crate) fn run_tree(&self) -> &RunTree {
+        match self.app.screen() {
+            Screen::Run(screen) => screen.run(),
+            other => other.view_model().expect("a run is on screen").run,
+        }
+    }
+
+    pub(crate) fn world(&self) -> &World {
+        self.run_tree().world()
+    }
+
+    pub(crate) fn step_number(&self) -> u32 {
+        self.run_tree().step_number()
+    }
+
+    /// Returns `true` if leader number `leader` is up and active.
+    pub(crate) fn is_active(&self, leader: u8) -> bool {
+        let node = self.world().leader(LeaderId(leader));
+        node.is_some_and(|node| node.up && node.state.active)
+    }
+
+    /// Returns `true` if the process called `name` is up.
+    pub(crate) fn is_up(&self, name: &str) -> bool {
+        self.world().is_up(name.parse().unwrap())
     }
 }

@@ -1,0 +1,176 @@
+//! Properties that hold for every built-in lesson, whatever it says.
+
+use std::sync::Arc;
+
+use paxoscope::app::{App, Key, LessonScreen, RunMode, Screen};
+use paxoscope::lesson::{FrameKind, built_in_lessons};
+use paxoscope::sim::{Action, plan_preemption};
+use paxoscope::syntax::{Lesson, format_action};
+
+use crate::common::screen::Session;
+use crate::rounds;
+
+use super::fixtures::Frame;
+
+fn is_finished(session: &Session) -> bool {
+    let notice = session.app.notice.as_deref().unwrap_or_default();
+    notice.starts_with("This is the last page.")
+}
+
+/// Returns the lessons except the FAQ, which has more pages than all others together.
+fn course() -> impl Iterator<Item = &'static Arc<Lesson>> {
+    built_in_lessons()
+        .iter()
+        .filter(|lesson| lesson.id.text != "faq")
+}
+
+/// Calls `check` for every `stride`th frame of the course that draws boxes. More `ROUNDS`
+/// shorten the stride.
+fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
+    for lesson in course() {
+        let screen = LessonScreen::new(lesson).unwrap();
+        let count = screen.frames().len();
+        let mut session = Session::home(Vec::new());
+        session.app = App::showing(screen);
+        for index in (0..count).step_by(stride.div_ceil(rounds(1) as usize)) {
+            if let Screen::Lesson(screen) = session.app.screen_mut() {
+                screen.seek_to_frame(index);
+            }
+            let model = session.app.view_model().unwrap();
+            if model.has_cluster() && !model.view.shows_seats() {
+                check(&mut session);
+            }
+        }
+    }
+}
+
+#[test]
+fn clicker_gets_through_every_lesson() {
+    for lesson in built_in_lessons() {
+        let mut session = Session::lesson(lesson);
+        session.press_until("page-down", 2_000, is_finished);
+        assert_eq!(session.frame().page, lesson.pages.len(), "{}", lesson.id);
+    }
+}
+
+#[test]
+fn every_question_and_task_can_be_solved() {
+    for lesson in course() {
+        let mut session = Session::lesson(lesson);
+        for _ in 0..2_000 {
+            let Screen::Lesson(screen) = &session.app.screens()[1] else {
+                panic!("{} was left", lesson.id)
+            };
+            let is_covered = session.app.screens().len() > 2 || session.app.overlay().is_some();
+            match screen.current_frame().kind.clone() {
+                FrameKind::Task(task) => solve(&mut session, &task.solution),
+                _ if is_covered => _ = session.press("page-down"),
+                FrameKind::Question(_) => answer(&mut session),
+                _ if is_finished(session.press("space")) => break,
+                _ => {}
+            }
+        }
+        assert!(is_finished(&session), "{}", session.text());
+    }
+}
+
+/// Tries every wrong answer and then the correct one.
+fn answer(session: &mut Session) {
+    let FrameKind::Question(choices) = session.frame().kind.clone() else {
+        unreachable!()
+    };
+    let (correct, wrong): (Vec<_>, Vec<_>) = choices
+        .iter()
+        .zip(1..)
+        .partition(|(choice, _)| choice.is_correct);
+    if !session.frame().page().opinion {
+        assert_eq!(correct.len(), 1, "{}", session.text());
+        for (_, digit) in wrong {
+            let kind = &session.press(&digit.to_string()).frame().kind;
+            assert!(matches!(kind, FrameKind::Question(_)), "{}", session.text());
+        }
+    }
+    let digit = correct.first().map_or(1, |(_, digit)| *digit);
+    let kind = &session.press(&digit.to_string()).frame().kind;
+    assert!(matches!(kind, FrameKind::Answer(_)), "{}", session.text());
+}
+
+/// Types `solution` on the command line, without waiting for the dead-end search.
+fn solve(session: &mut Session, solution: &[Action]) {
+    for action in solution {
+        assert!(
+            matches!(session.run_screen().mode(), RunMode::Task(_)),
+            "{}",
+            session.text()
+        );
+        let line = format_action(action, session.world());
+        session.app.handle_key(Key::Char(':'));
+        session.app.paste(&line);
+        session.app.handle_key(Key::Enter);
+    }
+    assert!(
+        matches!(session.frame().kind, FrameKind::TaskSolved),
+        "{}",
+        session.text()
+    );
+}
+
+#[test]
+fn frames_draw_their_nodes_and_the_next_message() {
+    for_each_frame(3, |session| {
+        let frame = Frame::of(session);
+        let model = session.app.view_model().unwrap();
+        let nodes = model.visible_processes();
+        for process in &nodes {
+            frame.node_area(*process);
+        }
+        let next = model
+            .messages
+            .iter()
+            .find(|message| model.is_selected(message));
+        if let Some(next) = next.filter(|next| nodes.contains(&next.envelope.to)) {
+            assert!(
+                frame.message_label(&next.envelope).is_some(),
+                "{next:?}\n{frame}"
+            );
+        }
+    });
+}
+
+#[test]
+fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
+    let (mut crashes, mut preemptions) = (0, 0);
+    for_each_frame(17, |session| {
+        let page = session.text();
+        let world = session.world().clone();
+        for process in session.app.view_model().unwrap().visible_processes() {
+            let key = if world.is_up(process) { "c" } else { "r" };
+            let name = process.to_string();
+            session.press(&format!("{key} {} {}", &name[..1], &name[1..]));
+            assert_ne!(
+                session.is_up(&name),
+                world.is_up(process),
+                "{name}:\n{page}"
+            );
+            session.press("q");
+            crashes += 1;
+        }
+        for leader in world.cluster().leaders() {
+            if plan_preemption(&world, leader).is_ok_and(|plan| !plan.is_empty()) {
+                session.press(&format!("p {}", leader.0));
+                assert!(
+                    matches!(session.app.screen(), Screen::Run(_)),
+                    "{}",
+                    session.text()
+                );
+                session.press("q");
+                preemptions += 1;
+            }
+        }
+        assert_eq!(session.text(), page);
+    });
+    assert!(
+        crashes > 50 && preemptions > 5,
+        "{crashes} and {preemptions}"
+    );
+}

@@ -1,0 +1,361 @@
+//! The drawing of the cluster: every node is on screen, and what it shows is true.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use paxoscope::app::MessageState;
+use paxoscope::narration::{ViewOptions, VoteTable};
+use paxoscope::protocol::{
+    AcceptorId, Bug, Cluster, Message, OptionChange, PValue, ProcessId, SetChange,
+};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, Envelope, Relevance, Setup, Step, World};
+use paxoscope::timeline::RunTree;
+use paxoscope::ui;
+use ratatui::layout::{Margin, Rect};
+
+use crate::common::random_run::Schedule;
+use crate::common::screen::Session;
+use crate::rounds;
+
+use super::fixtures::{Frame, cluster, sandbox, sandbox_after};
+
+/// Asserts that every node shows its name, and its `ballot_num` and `active` if it has them.
+#[track_caller]
+fn assert_all_nodes_shown(session: &Session) {
+    let (frame, world) = (Frame::of(session), session.world());
+    for process in world.cluster().processes() {
+        let (ballot, is_active) = match process {
+            ProcessId::Client(_) => continue,
+            ProcessId::Replica(_) => (None, None),
+            ProcessId::Leader(id) => {
+                let node = world.leader(id).unwrap();
+                let is_active = node.up.then_some(node.state.active);
+                (Some(node.state.ballot_num.to_string()), is_active)
+            }
+            ProcessId::Acceptor(id) => (Some(acceptor_ballot(world, id)), None),
+        };
+        let is_shown = is_node_shown(&frame, process, ballot.as_deref(), is_active);
+        assert!(is_shown, "{process}: {ballot:?}, {is_active:?}\n{frame}");
+    }
+}
+
+fn is_node_shown(
+    frame: &Frame,
+    process: ProcessId,
+    ballot: Option<&str>,
+    is_active: Option<bool>,
+) -> bool {
+    let area = frame.node_area(process);
+    let text = frame.text_in(area);
+    if !text.contains(&process.to_string()) {
+        return false;
+    }
+    if area.height > 1 {
+        let contents = frame
+            .box_contents(process)
+            .replace("ballot:", "ballot_num:");
+        return ballot.is_none_or(|ballot| contents.contains(&format!("ballot_num:{ballot}")))
+            && is_active.is_none_or(|is_active| contents.contains(&format!("active:{is_active}")));
+    }
+    // In a table, a mark after the name stands for `active`, and the ballot comes next.
+    let rest_of_row = frame.text_in(Rect::new(area.right(), area.y, 12, 1));
+    let has_mark = text.contains('●') || text.contains("ACTIVE");
+    ballot.is_none_or(|ballot| rest_of_row.split_whitespace().next() == Some(ballot))
+        && is_active.is_none_or(|is_active| is_active == has_mark)
+}
+
+fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
+    let ballot = world.acceptor(id).unwrap().state.ballot_num;
+    ballot.map_or("0".to_owned(), |ballot| ballot.to_string())
+}
+
+#[test]
+fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_replicas() {
+    for acceptors in 1..=9 {
+        for leaders in 1..=5 {
+            for replicas in 1..=5 {
+                let mut session = Session::sandbox(cluster(acceptors, leaders, replicas));
+                session.apply("elect L0; deliver all; propose L0 1 put k v");
+                assert_all_nodes_shown(&session);
+                session.apply("crash R0; partition L0 A0");
+                assert_all_nodes_shown(&session);
+            }
+        }
+    }
+}
+
+#[test]
+fn every_node_stays_on_screen_under_menus_and_panels() {
+    for cluster in [
+        cluster(3, 2, 2),
+        cluster(5, 3, 2),
+        cluster(9, 5, 5),
+        Cluster::colocated(5, 1),
+    ] {
+        let mut session = Session::sandbox(cluster);
+        session.apply("elect L0; deliver all");
+        for keys in ["f", "o", "j", "c", ":", "tab", "m"] {
+            assert_all_nodes_shown(session.press(keys));
+            session.press("esc");
+        }
+    }
+}
+
+#[test]
+fn high_ballots_are_shown_in_full() {
+    for cluster in [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5)] {
+        let mut session = Session::sandbox(cluster);
+        assert_all_nodes_shown(session.apply("elect L1 123.1; deliver all"));
+    }
+}
+
+#[test]
+fn boxes_never_move_during_a_run() {
+    for (width, height) in [(80, 24), (120, 36)] {
+        let mut session = sandbox();
+        session.resize(width, height);
+        let areas = |session: &Session| {
+            let frame = Frame::of(session);
+            let names = ["R0", "R1", "L0", "L1", "A0", "A1", "A2"];
+            names.map(|name| frame.node_area(name.parse().unwrap()))
+        };
+        let initial = areas(&session);
+        for keys in [
+            "space space space space space",
+            "c A 2",
+            "p enter",
+            "r enter",
+        ]
+        .repeat(4)
+        {
+            assert_eq!(areas(session.press(keys)), initial, "{}", session.text());
+        }
+    }
+}
+
+#[test]
+fn oversized_cluster_is_drawn_on_the_smallest_screen() {
+    for (others, acceptors) in [(1, 1), (1, 62), (9, 9), (99, 99)] {
+        let mut session = Session::sandbox(Cluster {
+            clients: others,
+            ..cluster(acceptors, others, others)
+        });
+        session.size = ui::MIN_SCREEN_SIZE;
+        session.apply("put k a-value-that-is-much-too-long-for-any-column-of-any-panel");
+        session.apply("deliver C0>R0; elect L0; deliver L0>A0 p1a");
+        for keys in ["down", "tab", "tab", "tab", "tab", "tab", "m", "o"] {
+            session.press(keys).shows("step 4");
+        }
+    }
+}
+
+#[test]
+fn screen_that_is_too_small_says_what_is_needed() {
+    let text = sandbox().resize(79, 24).text();
+    assert_eq!(text.trim(), "Paxoscope needs 80 columns and 22 rows.");
+}
+
+#[test]
+fn next_message_is_always_drawn_with_its_sender() {
+    for (width, height) in [(80, 24), (100, 30)] {
+        let mut session = sandbox();
+        session.resize(width, height);
+        for _ in 0..40 {
+            let frame = Frame::of(session.press("space"));
+            let model = session.app.view_model().unwrap();
+            let Some(envelope) = model.selected_message() else {
+                continue;
+            };
+            let label = frame.message_label(envelope).unwrap_or_default();
+            assert!(
+                label.contains(&envelope.from.to_string()),
+                "{envelope:?}\n{frame}"
+            );
+        }
+    }
+}
+
+#[test]
+fn large_screen_draws_every_live_message_of_the_default_run() {
+    let mut session = sandbox();
+    session.resize(120, 36);
+    for _ in 0..36 {
+        let frame = Frame::of(session.press("space"));
+        for message in session.app.view_model().unwrap().messages {
+            let is_drawn = frame.message_label(&message.envelope).is_some();
+            assert!(
+                is_drawn || message.state != MessageState::Deliverable,
+                "{message:?}\n{frame}"
+            );
+        }
+    }
+}
+
+#[test]
+fn rejection_is_labeled() {
+    let mut session = sandbox_after("elect L1; deliver L1>A1; elect L0; deliver L0>A1");
+    session.resize(120, 36);
+    let frame = Frame::of(&session);
+    let rejection = session
+        .run_tree()
+        .last_step()
+        .unwrap()
+        .sent()
+        .next()
+        .unwrap();
+    let label = frame.message_label(rejection).unwrap();
+    assert!(
+        label.contains("0.1") && label.contains("rejects"),
+        "{label}"
+    );
+}
+
+/// The acceptors that have voted for each pvalue, according to the p2b messages that they sent.
+#[derive(Default)]
+struct Votes(BTreeMap<PValue, BTreeSet<AcceptorId>>);
+
+impl Votes {
+    fn record(&mut self, step: &Step) {
+        for Envelope { from, message, .. } in step.sent() {
+            if let ProcessId::Acceptor(id) = from
+                && let Message::P2b { ballot_num, to } = message
+                && *ballot_num == Some(to.ballot)
+            {
+                self.0.entry(*to).or_default().insert(*id);
+            }
+        }
+    }
+
+    fn assert_matches(&self, table: &VoteTable) {
+        for row in &table.rows {
+            let voters = self.0.get(&row.pvalue).cloned().unwrap_or_default();
+            for (has_voted, id) in row.accepted_by.iter().zip((0..).map(AcceptorId)) {
+                assert_eq!(*has_voted, voters.contains(&id), "{id} in {row:?}");
+            }
+            assert_eq!(row.is_chosen, voters.len() >= 2, "{row:?}");
+        }
+    }
+}
+
+/// Asserts that the box of `process` lists the newest of `entries`, and counts the others.
+fn assert_list_shown(frame: &Frame, process: ProcessId, field: &str, entries: &[String]) {
+    let contents = frame.box_contents(process).replace("older", "");
+    let is_shown = (0..=entries.len()).any(|omitted| {
+        let count = (omitted > 0).then(|| format!("+{omitted}"));
+        let items: Vec<&str> = count
+            .iter()
+            .chain(&entries[omitted..])
+            .map(String::as_str)
+            .collect();
+        contents.contains(&format!("{field}:[{}]", items.join(",")))
+    });
+    assert!(is_shown, "{process}.{field} is {entries:?}:\n{frame}");
+}
+
+fn assert_lists_shown(frame: &Frame, world: &World) {
+    let name = |command| ViewOptions::default().command_name(command);
+    for (node, id) in world.acceptors().iter().zip((0..).map(AcceptorId)) {
+        let accepted = node.state.accepted.iter();
+        let entries =
+            accepted.map(|vote| format!("⟨{},{},{}⟩", vote.ballot, vote.slot, name(vote.command)));
+        assert_list_shown(frame, id.into(), "accepted", &Vec::from_iter(entries));
+    }
+    for node in world.leaders().iter().filter(|node| node.up) {
+        let proposals = node.state.proposals.iter();
+        let entries = proposals.map(|(slot, command)| format!("⟨{slot},{}⟩", name(*command)));
+        assert_list_shown(
+            frame,
+            node.state.id.into(),
+            "proposals",
+            &Vec::from_iter(entries),
+        );
+    }
+}
+
+/// Asserts that labels don't touch, that only held messages look held, and that each digit is
+/// unique and stays with its message. `digits` holds those of the previous frame.
+fn assert_labels_correct(frame: &Frame, world: &World, digits: &mut BTreeMap<Envelope, char>) {
+    let previous = std::mem::take(digits);
+    for (envelope, area) in frame.messages() {
+        let padded = area.outer(Margin::new(1, 0));
+        let neighbors = frame
+            .messages()
+            .filter(|(_, other)| other.intersects(padded));
+        assert_eq!(
+            neighbors.count(),
+            1,
+            "{envelope:?} touches another label:\n{frame}"
+        );
+
+        let label = frame.text_in(area);
+        let is_held = world.network().contains(envelope) && world.can_deliver(envelope).is_err();
+        let looks_held = label.contains(['▿', '▵', '◃', '▹']);
+        assert!(
+            label.contains('⊘') || is_held == looks_held,
+            "{envelope:?}\n{frame}"
+        );
+
+        let Some(digit) = label.chars().next().filter(char::is_ascii_digit) else {
+            continue;
+        };
+        assert!(
+            digits.values().all(|other| *other != digit),
+            "{digit} is used twice:\n{frame}"
+        );
+        let may_change = world.relevance_of(envelope) == Relevance::Stale;
+        let is_stable = previous.get(envelope).is_none_or(|before| *before == digit);
+        assert!(
+            is_stable || may_change,
+            "{envelope:?} changed its digit:\n{frame}"
+        );
+        digits.insert(envelope.clone(), digit);
+    }
+}
+
+fn assert_header_correct(frame: &Frame, run: &RunTree) {
+    let header = frame.text_in(frame.buf.area.rows().next().unwrap());
+    let has_violation = !run.state().monitor.ever_violated().is_empty();
+    assert_eq!(
+        header.contains("invariants hold"),
+        !has_violation,
+        "{frame}"
+    );
+    let Some(vote) = run.deciding_votes().next().filter(|_| !has_violation) else {
+        return;
+    };
+    let name = ViewOptions::default().command_name(vote.command);
+    let headline = format!("slot {}: {name} is chosen", vote.slot);
+    assert!(header.contains(&headline), "{frame}");
+}
+
+#[test]
+fn screen_matches_the_state_in_random_runs() {
+    for seed in 0..rounds(4) {
+        let mut run = RunTree::new(Setup::default()).unwrap();
+        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_most_requests(2);
+        let (mut votes, mut digits) = (Votes::default(), BTreeMap::new());
+        if seed % 2 == 1 {
+            let bug = *Rng::new(seed).pick(Bug::ALL).unwrap();
+            // Some bugs are refused in the default cluster, which leaves a correct run.
+            let _ = run.apply(Action::SetOption(OptionChange::Bugs(SetChange::Add(bug))));
+        }
+        for _ in 0..50 {
+            let Some(action) = schedule.next(run.world()) else {
+                break;
+            };
+            run.apply(action).unwrap();
+            votes.record(run.last_step().unwrap());
+            let mut session = Session::run(&run);
+            assert_all_nodes_shown(&session);
+            let frame = Frame::of(session.resize(132, 40));
+            assert_header_correct(&frame, &run);
+            assert_labels_correct(&frame, run.world(), &mut digits);
+            if frame.node_area(AcceptorId(0).into()).height > 1 {
+                assert_lists_shown(&frame, run.world());
+            }
+            if let Some(table) = session.app.view_model().unwrap().vote_table() {
+                votes.assert_matches(&table);
+            }
+        }
+    }
+}

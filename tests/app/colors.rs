@@ -1,0 +1,117 @@
+//! Contrast, and the monochrome, high-contrast and ASCII display options.
+
+use std::collections::HashMap;
+
+use paxoscope::ui::{self, DisplayOptions};
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::style::{Color, Modifier};
+
+use crate::common::screen::Session;
+
+use super::fixtures::{EVERY_SCREEN, sandbox_after};
+use super::timed_mode::{play, steady_state};
+
+type Rgb = [u8; 3];
+
+/// The default foreground and background of a black, a dark gray and a white terminal.
+const PALETTES: [(Rgb, Rgb); 3] = [([255; 3], [0; 3]), ([212; 3], [30; 3]), ([0; 3], [255; 3])];
+/// The WCAG minimum for large text and graphics.
+const MIN_CONTRAST: f64 = 3.0;
+
+/// Returns sessions that together use every style.
+fn gallery() -> Vec<Session> {
+    let mut sessions: Vec<Session> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
+    let mut timed = steady_state();
+    play(timed.press("c enter"), 2);
+    let violation = "rule bugs +ignore_pvals; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
+        phase2 L0 A0 A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2";
+    sessions.push(timed);
+    for keys in [
+        "",
+        "tab left",
+        "tab tab",
+        "tab tab tab",
+        "? tab",
+        "? tab tab",
+    ] {
+        let mut session = sandbox_after(violation);
+        session.resize(120, 36).press(keys);
+        sessions.push(session);
+    }
+    sessions
+}
+
+fn render(session: &Session, display: DisplayOptions) -> Buffer {
+    ui::render_screen(&session.app, display, session.size)
+}
+
+fn luminance(color: Rgb) -> f64 {
+    let [red, green, blue] = color.map(|component| match f64::from(component) / 255.0 {
+        dark @ ..=0.04045 => dark / 12.92,
+        light => ((light + 0.055) / 1.055).powf(2.4),
+    });
+    0.2126 * red + 0.7152 * green + 0.0722 * blue
+}
+
+fn contrast(cell: &Cell, (default_foreground, default_background): (Rgb, Rgb)) -> f64 {
+    let resolve = |color, default| match color {
+        Color::Reset => default,
+        color => ui::rgb(color).expect("no color depends on the terminal's theme"),
+    };
+    let background = resolve(cell.bg, default_background);
+    let mut foreground = resolve(cell.fg, default_foreground);
+    if cell.modifier.contains(Modifier::DIM) {
+        // Terminals draw dim text at about half opacity.
+        foreground = [0, 1, 2].map(|index| foreground[index].midpoint(background[index]));
+    }
+    let [first, second] = [foreground, background].map(|color| luminance(color) + 0.05);
+    first.max(second) / first.min(second)
+}
+
+#[test]
+fn every_style_is_readable_on_dark_and_light_backgrounds() {
+    let mut examples = HashMap::new();
+    for session in gallery() {
+        let buf = render(&session, DisplayOptions::default());
+        for cell in buf.content.iter().filter(|cell| cell.symbol() != " ") {
+            examples.entry(cell.style()).or_insert_with(|| cell.clone());
+        }
+    }
+    assert!(
+        examples.len() > 20,
+        "the gallery has only {} styles",
+        examples.len()
+    );
+    let unreadable: Vec<&Cell> = examples
+        .values()
+        .filter(|cell| {
+            PALETTES
+                .iter()
+                .any(|palette| contrast(cell, *palette) < MIN_CONTRAST)
+        })
+        .collect();
+    assert!(unreadable.is_empty(), "{unreadable:?}");
+}
+
+#[test]
+fn display_options_apply_to_every_cell() {
+    let restricted = DisplayOptions {
+        is_monochrome: true,
+        is_high_contrast: true,
+        is_ascii: true,
+    };
+    for session in gallery() {
+        let original = render(&session, DisplayOptions::default());
+        for (cell, original) in render(&session, restricted)
+            .content
+            .iter()
+            .zip(&original.content)
+        {
+            assert_eq!((cell.fg, cell.bg), (Color::Reset, Color::Reset));
+            assert!(!cell.modifier.contains(Modifier::DIM));
+            assert!(cell.symbol().is_ascii());
+            let has_fallback = cell.symbol() != "?" || original.symbol() == "?";
+            assert!(has_fallback, "{} has no ASCII fallback", original.symbol());
+        }
+    }
+}

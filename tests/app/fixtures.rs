@@ -1,0 +1,206 @@
+//! Lessons, sessions and screen readers that several test modules share.
+
+use std::sync::Arc;
+
+use paxoscope::app::ClickTarget;
+use paxoscope::protocol::{Cluster, ProcessId};
+use paxoscope::sim::Envelope;
+use paxoscope::syntax::Lesson;
+use paxoscope::ui::{self, ClickAreas};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Margin, Rect};
+
+use crate::common::screen::Session;
+
+/// A lesson with one page of each kind.
+const SAMPLE_LESSON: &str = r#"Lesson(
+    format: 1, id: "sample", title: "Sample", about: "A test.",
+    setup: ["elect L0"],
+    pages: [
+        Say(title: "Introduction", say: "L0 has started phase 1."),
+        Do(title: "Round trip", say: "A0 answers.", actions: ["deliver L0>A0", "deliver A0>L0"]),
+        Ask(
+            title: "Prediction",
+            ask: "What does A1 do?",
+            choices: [
+                (text: "Adopt the ballot", right: true, why: "It has seen no other."),
+                (text: "Wait", why: "An acceptor never waits."),
+            ],
+            actions: ["deliver L0>A1"],
+        ),
+        Or(
+            title: "Two outcomes",
+            say: "The reply is in flight.",
+            alternatives: [
+                (name: "it arrives", say: "L0 has a quorum.", actions: ["deliver A1>L0"]),
+                (name: "it is lost", say: "L0 keeps waiting.", actions: ["drop A1>L0"]),
+            ],
+            then: "it arrives",
+        ),
+        Try(
+            title: "Task", say: "Make A2 adopt 0.1.", setup: ["elect L1"],
+            goal: BallotNum("A2", "0.1"), allow: ["deliver"],
+            hints: ["Deliver the p1a."], solution: ["deliver L1>A2 p1a"],
+        ),
+        Say(title: "Summary", say: "The end."),
+    ],
+)"#;
+
+pub(super) const QUESTION_PAGE: usize = 3;
+pub(super) const ALTERNATIVES_PAGE: usize = 4;
+pub(super) const TASK_PAGE: usize = 5;
+pub(super) const LAST_PAGE: usize = 6;
+
+pub(super) fn sample_lesson() -> Arc<Lesson> {
+    Arc::new(Lesson::parse("sample.ron", SAMPLE_LESSON).unwrap())
+}
+
+/// Opens the sample lesson and jumps to `page`.
+pub(super) fn sample_page(page: usize) -> Session {
+    let mut session = Session::lesson(&sample_lesson());
+    session.enter("j", &page.to_string());
+    session
+}
+
+/// Opens a sandbox with three acceptors, two leaders, two replicas and one client.
+pub(super) fn sandbox() -> Session {
+    Session::sandbox(Cluster::default())
+}
+
+/// Opens a sandbox in which `actions` have been applied.
+#[track_caller]
+pub(super) fn sandbox_after(actions: &str) -> Session {
+    let mut session = sandbox();
+    session.apply(actions);
+    session
+}
+
+pub(super) fn cluster(acceptors: u8, leaders: u8, replicas: u8) -> Cluster {
+    Cluster {
+        acceptors,
+        leaders,
+        replicas,
+        ..Cluster::default()
+    }
+}
+
+/// Creates a session in a particular state.
+pub(super) type Opener = fn() -> Session;
+
+/// One example of every screen and every overlay.
+#[rustfmt::skip]
+pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
+    ("home",            || home_after("")),
+    ("lesson list",     || home_after("3")),
+    ("tools page",      || home_after("8")),
+    ("Build Paxos",     || home_after("5")),
+    ("exam",            || home_after("6")),
+    ("answered exam",   || home_after("6 1")),
+    ("empty sandbox",   sandbox),
+    ("busy sandbox",    || busy_sandbox("")),
+    ("faulty sandbox",  || busy_sandbox("c A 2 n L 0 enter d enter")),
+    ("servers",         || busy(Cluster::colocated(3, 2), "c S 1")),
+    ("large cluster",   || busy(cluster(9, 5, 5), "e 1 e 2 e 3 e 4")),
+    ("timed mode",      || busy_sandbox("t")),
+    ("maximized panel", || busy_sandbox("tab m")),
+    ("help",            || busy_sandbox("?")),
+    ("fault menu",      || busy_sandbox("f")),
+    ("node prompt",     || busy_sandbox("c")),
+    ("message prompt",  || busy_sandbox("d")),
+    ("partition prompt", || busy_sandbox("n")),
+    ("options",         || busy_sandbox("o")),
+    ("jump list",       || busy_sandbox("j")),
+    ("bug list",        || busy_sandbox("!")),
+    ("command line",    || after(sandbox_after("crash A0"), "s")),
+    ("FAQ",             || busy_sandbox("/")),
+    ("lesson page",     || sample_page(2)),
+    ("question",        || sample_page(QUESTION_PAGE)),
+    ("alternatives",    || sample_page(ALTERNATIVES_PAGE)),
+    ("task",            || after(sample_page(TASK_PAGE), "down")),
+    ("last page",       || sample_page(LAST_PAGE)),
+    ("scratch run",     || after(sample_page(2), "c A 2")),
+];
+
+fn after(mut session: Session, keys: &str) -> Session {
+    session.press(keys);
+    session
+}
+
+fn home_after(keys: &str) -> Session {
+    after(Session::home(Vec::new()), keys)
+}
+
+fn busy_sandbox(keys: &str) -> Session {
+    busy(Cluster::default(), keys)
+}
+
+/// Opens a sandbox in which L0 is active and has started phase 2, and presses `keys`.
+fn busy(cluster: Cluster, keys: &str) -> Session {
+    let mut session = Session::sandbox(cluster);
+    session.press_until("space", 100, |session| session.is_active(0));
+    after(session, keys)
+}
+
+/// A drawn screen, with the positions of its nodes and messages.
+pub(super) struct Frame {
+    pub(super) buf: Buffer,
+    pub(super) clicks: ClickAreas,
+}
+
+impl Frame {
+    pub(super) fn of(session: &Session) -> Self {
+        let (buf, clicks) = session.draw();
+        Self { buf, clicks }
+    }
+
+    pub(super) fn text_in(&self, area: Rect) -> String {
+        let positions = area.intersection(self.buf.area).positions();
+        positions.map(|at| self.buf[at].symbol()).collect()
+    }
+
+    /// Returns the box of `process`, or its name in a table.
+    #[track_caller]
+    pub(super) fn node_area(&self, process: ProcessId) -> Rect {
+        let area = self.area_of(&ClickTarget::Node(process));
+        area.unwrap_or_else(|| panic!("{process} is not on the screen:\n{self}"))
+    }
+
+    /// Returns the text inside the box of `process`, [`squeeze`]d because lists wrap.
+    #[track_caller]
+    pub(super) fn box_contents(&self, process: ProcessId) -> String {
+        let inner = self.node_area(process).inner(Margin::new(1, 1));
+        squeeze(&self.text_in(inner)).replace("disk", "")
+    }
+
+    /// Returns the label of the message, or `None` if it isn't drawn.
+    pub(super) fn message_label(&self, envelope: &Envelope) -> Option<String> {
+        let area = self.area_of(&ClickTarget::Message(envelope.clone()))?;
+        Some(self.text_in(area))
+    }
+
+    /// Returns every message that is drawn, with the area of its label.
+    pub(super) fn messages(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
+        self.clicks
+            .iter()
+            .filter_map(|(area, target)| match target {
+                ClickTarget::Message(envelope) => Some((envelope, *area)),
+                _ => None,
+            })
+    }
+
+    fn area_of(&self, wanted: &ClickTarget) -> Option<Rect> {
+        let hit = self.clicks.iter().find(|(_, target)| target == wanted);
+        hit.map(|(area, _)| *area)
+    }
+}
+
+impl std::fmt::Display for Frame {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&ui::buffer_to_string(&self.buf))
+    }
+}
+
+/// Removes all whitespace from `text`.
+pub(super) fn squeeze(text: &str) -> String {
+    text.split_whitespace().collect()
+}

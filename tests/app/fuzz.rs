@@ -1,0 +1,127 @@
+//! Random keys, clicks, pastes and resizes, starting from every screen.
+
+use std::time::Duration;
+
+use paxoscope::app::{Availability, BINDINGS, Key};
+use paxoscope::ui::narrow_layout;
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+
+use crate::common::screen::Session;
+use crate::rounds;
+
+use super::fixtures::EVERY_SCREEN;
+use super::keymap::{key_of, was_key_rejected};
+
+const PASTES: &[&str] = &[
+    "crash A0",
+    "elect L1 250.1; deliver all",
+    "rule bugs +amnesia",
+    "put 键 a-value-that-is-much-too-long-for-any-column-of-any-panel",
+    "name \u{202e}a very long title with 宽 characters, long enough to fill the header",
+    "partition L0 | L1 A0 | A1 A2 R0",
+    "4294967295",
+    "7",
+];
+const PHONE_SIZE: (u16, u16) = (40, 20);
+
+#[derive(Clone, Debug)]
+enum Input {
+    Keys(Vec<Key>),
+    /// One of the keys that the key bar offers.
+    OfferedKey(Index),
+    Click(Index),
+    /// A line that is entered on the command line, or into whatever is open.
+    Line(&'static str),
+    Resize(u16, u16),
+    WaitMillis(u64),
+}
+
+fn input() -> impl Strategy<Value = Input> {
+    let bound = select(Vec::from_iter(BINDINGS.iter().map(|binding| binding.key)));
+    let other = prop_oneof![
+        any::<char>().prop_map(Key::Char),
+        select(vec![
+            Key::Backspace,
+            Key::Delete,
+            Key::Ctrl('u'),
+            Key::Ctrl('w')
+        ]),
+    ];
+    let digit = proptest::char::range('0', '4');
+    let fault = (
+        select(vec!['c', 'r', 'p', 'e', 'n', 'i']),
+        select(vec!['A', 'L', 'R']),
+        digit,
+    );
+    prop_oneof![
+        8 => bound.prop_map(|key| Input::Keys(vec![key])),
+        1 => other.prop_map(|key| Input::Keys(vec![key])),
+        2 => (1..12_usize).prop_map(|count| Input::Keys(vec![Key::SPACE; count])),
+        2 => fault.prop_map(|keys| Input::Keys(<[char; 3]>::from(keys).map(Key::Char).into())),
+        6 => any::<Index>().prop_map(Input::OfferedKey),
+        3 => any::<Index>().prop_map(Input::Click),
+        2 => select(PASTES).prop_map(Input::Line),
+        2 => (78..130_u16, 21..46_u16).prop_map(|(width, height)| Input::Resize(width, height)),
+        1 => (0..240_u16, 0..70_u16).prop_map(|(width, height)| Input::Resize(width, height)),
+        1 => (0..3_000_u64).prop_map(Input::WaitMillis),
+    ]
+}
+
+/// Sends `input` to the app directly, because [`Session::press`] would finish every search.
+fn send(session: &mut Session, input: &Input) {
+    match input {
+        Input::Keys(keys) => {
+            for key in keys {
+                session.app.handle_key(*key);
+            }
+        }
+        Input::OfferedKey(index) => press_offered_key(session, *index),
+        Input::Click(index) => {
+            let (_, clicks) = session.draw();
+            if !clicks.is_empty() {
+                session.app.handle_click(&index.get(&clicks).1);
+            }
+        }
+        Input::Line(line) => {
+            session.app.handle_key(Key::Char(':'));
+            session.app.paste(line);
+            session.app.handle_key(Key::Enter);
+        }
+        Input::Resize(width, height) => session.size = (*width, *height),
+        Input::WaitMillis(millis) => _ = session.app.tick(Duration::from_millis(*millis)),
+    }
+}
+
+fn press_offered_key(session: &mut Session, index: Index) {
+    let mut hints = session.app.key_hints().concat();
+    hints.retain(|hint| hint.availability == Availability::Available);
+    let hint = index.get(&hints);
+    session.app.notice = None;
+    session.app.handle_key(key_of(hint));
+    assert!(!was_key_rejected(session), "{hint:?}:\n{}", session.text());
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        cases: rounds(12) as u32,
+        max_shrink_time: 20_000,
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    })]
+
+    #[test]
+    fn no_input_panics_and_no_offered_key_is_rejected(
+        (_name, open) in select(EVERY_SCREEN),
+        inputs in proptest::collection::vec(input(), 1..50),
+    ) {
+        let mut session = open();
+        session.app.settings.no_animation = false;
+        for input in &inputs {
+            send(&mut session, input);
+            session.draw();
+        }
+        narrow_layout::picture(&session.app, PHONE_SIZE);
+        narrow_layout::text(&session.app, PHONE_SIZE.0);
+    }
+}

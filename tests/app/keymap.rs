@@ -1,0 +1,120 @@
+//! The binding table, and the key bar and help that are generated from it.
+
+use paxoscope::app::{Availability, BINDINGS, Effect, Intent, Key, KeyHint};
+
+use crate::common::screen::Session;
+
+use super::fixtures::{EVERY_SCREEN, sandbox};
+
+/// Returns a key that `hint` offers. A hint may stand for several.
+pub(super) fn key_of(hint: &KeyHint) -> Key {
+    hint.intent.binding().key
+}
+
+/// Returns `true` if the app answered the last key by saying that it has no use for it.
+pub(super) fn was_key_rejected(session: &Session) -> bool {
+    let notice = session.app.notice.as_deref().unwrap_or_default();
+    ["is not available here", "Unknown key", "Press Esc to close"]
+        .iter()
+        .any(|rejection| notice.contains(rejection))
+}
+
+#[test]
+fn each_key_has_one_meaning() {
+    for binding in BINDINGS {
+        let rows = BINDINGS.iter().filter(|other| other.key == binding.key);
+        assert_eq!(rows.count(), 1, "{} is bound twice", binding.key);
+        assert_eq!(Intent::of(binding.key), Some(binding.intent));
+    }
+}
+
+#[test]
+fn every_key_can_be_parsed_from_its_label() {
+    for binding in BINDINGS {
+        assert_eq!(binding.key.to_string().parse(), Ok(binding.key));
+    }
+}
+
+#[test]
+fn help_describes_every_binding_on_the_standard_screen() {
+    let mut session = sandbox();
+    let help = session.press("?").text();
+    for binding in BINDINGS {
+        let mut rows = BINDINGS.iter().filter(|other| other.label == binding.label);
+        assert!(
+            rows.any(|row| !row.help.is_empty()),
+            "{} has no help",
+            binding.key
+        );
+        assert!(
+            help.contains(binding.help),
+            "{:?} is cut off:\n{help}",
+            binding.help
+        );
+    }
+}
+
+#[test]
+fn every_key_in_the_key_bar_has_an_effect() {
+    let mut failures = Vec::new();
+    for (name, open) in EVERY_SCREEN {
+        let session = open();
+        let before = session.draw().0;
+        for hint in session.app.key_hints().concat() {
+            let mut session = open();
+            session.press(&key_of(&hint).to_string());
+            let has_effect =
+                session.draw().0 != before || session.effects.contains(&Effect::RequestQuit);
+            let is_available = hint.availability == Availability::Available;
+            if !has_effect || (is_available && was_key_rejected(&session)) {
+                failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+}
+
+#[test]
+fn escape_closes_overlays_and_never_leaves_a_screen() {
+    for (name, open) in EVERY_SCREEN {
+        let mut session = open();
+        let depth = session.app.screens().len();
+        assert!(session.press("esc").app.overlay().is_none(), "{name}");
+        assert_eq!(session.press("esc").app.screens().len(), depth, "{name}");
+        assert!(!session.effects.contains(&Effect::RequestQuit), "{name}");
+    }
+}
+
+#[test]
+fn q_leaves_screens_and_never_closes_an_overlay() {
+    for (name, open) in EVERY_SCREEN {
+        let mut session = open();
+        let (depth, has_overlay) = (session.app.screens().len(), session.app.overlay().is_some());
+        session.press("q");
+        let has_left = session.app.screens().len() + 1 == depth
+            || session.effects.contains(&Effect::RequestQuit);
+        assert_eq!(has_left, !has_overlay, "{name}");
+        assert_eq!(session.app.overlay().is_some(), has_overlay, "{name}");
+    }
+}
+
+#[test]
+fn every_screen_shows_a_way_out() {
+    for (name, open) in EVERY_SCREEN {
+        let session = open();
+        let way_out = if session.app.overlay().is_some() {
+            "[Esc]"
+        } else {
+            "[q]"
+        };
+        let text = session.text();
+        assert!(text.contains(way_out), "{name}:\n{text}");
+    }
+}
+
+#[test]
+fn unbound_key_points_to_the_help() {
+    sandbox()
+        .press("%")
+        .shows("Unknown key %. Press ? for help.");
+}

@@ -1,0 +1,273 @@
+//! The sandbox: stepping, branches, autoplay, the command line, options, panels and saving.
+
+use paxoscope::app::{Effect, PanelSize, PanelTab, Screen};
+use paxoscope::protocol::{Cluster, Phase};
+
+use crate::common::screen::Session;
+
+use super::fixtures::{cluster, sandbox, sandbox_after};
+
+#[test]
+fn space_alone_gets_a_command_decided_at_every_replica() {
+    sandbox().press_until("space", 60, |session| {
+        let mut replicas = session.world().replicas().iter();
+        replicas.all(|replica| !replica.state.decisions.is_empty())
+    });
+}
+
+#[test]
+fn badges_follow_a_leader_through_its_election() {
+    let mut session = sandbox();
+    session
+        .press("e 0")
+        .shows("PHASE 1")
+        .shows("L0→A1 p1a(0.0)");
+    session.apply("phase1 L0 A0 A1");
+    session.shows("ACTIVE").does_not_show("PHASE 1");
+}
+
+#[test]
+fn digit_delivers_the_message_that_shows_it() {
+    let mut session = sandbox_after("elect L0");
+    session.shows("3▾ L0→A2 p1a(0.0)");
+    session.press("3").shows("A2 adopts");
+    session.press("9").shows("No message has the digit 9.");
+    assert_eq!(session.step_number(), 2);
+}
+
+#[test]
+fn arrows_select_the_message_that_space_delivers() {
+    let mut session = sandbox_after("elect L0");
+    session.press("down").shows("A1 receives p1a(0.0)");
+    session.press("space").shows("A1 adopts");
+}
+
+#[test]
+fn back_and_forward_retrace_the_same_states() {
+    let mut session = sandbox();
+    let mut worlds = vec![session.world().clone()];
+    worlds.extend((0..10).map(|_| session.press("space").world().clone()));
+    for world in worlds.iter().rev().skip(1) {
+        assert_eq!(session.press("left").world(), world);
+    }
+    session.press("left").shows("This is the start of the run.");
+    for world in worlds.iter().skip(1) {
+        assert_eq!(session.press("right").world(), world);
+    }
+    session
+        .press("right")
+        .shows("This is the last recorded step.");
+}
+
+#[test]
+fn home_end_and_jump_move_along_the_branch() {
+    let mut session = sandbox();
+    session.repeat("space", 20);
+    session.press("home").shows("step 0 of 20");
+    session.enter("j", "12").shows("step 12 of 20");
+    session
+        .enter("j", "21")
+        .shows("this branch ends at step 20");
+    assert_eq!(session.press("end").step_number(), 20);
+    session.press("j").pick("Election for 0.0");
+    session.shows("L0 starts an election");
+}
+
+#[test]
+fn new_branch_keeps_the_old_one() {
+    let mut session = sandbox();
+    let first_branch = session.repeat("space", 3).text();
+    session.press("left left c A 0").shows("A0 crashes");
+    assert_eq!(session.press("j").pick("First branch").text(), first_branch);
+}
+
+#[test]
+fn reset_starts_afresh_and_keeps_the_old_run() {
+    let mut session = sandbox_after("crash A0; crash A1");
+    session.press("z space");
+    assert!(session.is_up("A0"));
+    assert_eq!(session.run_tree().branch_length(), 1);
+    session.press("j").pick("First branch").shows("A1 crashes");
+}
+
+#[test]
+fn autoplay_takes_one_step_per_second_until_paused() {
+    let mut session = sandbox();
+    session.press("g").wait(3_000);
+    assert_eq!(session.step_number(), 3);
+    session.press("g").wait(3_000);
+    assert_eq!(session.step_number(), 3);
+}
+
+#[test]
+fn plus_and_minus_change_the_autoplay_speed() {
+    let mut session = sandbox();
+    session.press("g + +").shows("4×").wait(1_000);
+    assert_eq!(session.step_number(), 4);
+    session.press("- - -").shows("1/2×").wait(4_000);
+    assert_eq!(session.step_number(), 6);
+}
+
+#[test]
+fn paused_screen_needs_no_frames() {
+    let mut session = sandbox();
+    session.app.settings.no_animation = false;
+    session.press("space");
+    assert!(session.app.needs_frequent_ticks());
+    session.wait(300);
+    assert!(!session.app.needs_frequent_ticks());
+    session.wait(5_000);
+    assert!(!session.effects.contains(&Effect::Redraw));
+}
+
+#[test]
+fn submitted_command_reaches_the_key_value_state() {
+    let mut session = sandbox();
+    session.resize(120, 36).enter("s", "Put color blue");
+    session.apply("elect L0; deliver all");
+    session.shows("state: color=blue");
+}
+
+#[test]
+fn submit_suggests_a_command() {
+    let mut session = sandbox();
+    session.press("s").shows("put k1 v1");
+    session.press("enter").shows("C0 submits");
+}
+
+#[test]
+fn rejected_command_line_can_be_corrected() {
+    let mut session = sandbox();
+    session.enter(":", "crash A7").shows("no A7");
+    session.press("backspace 1 enter").shows("A1 crashes");
+}
+
+#[test]
+fn command_line_recalls_earlier_lines() {
+    let mut session = sandbox_after("crash A1");
+    session.apply("restart A1").press(": up up enter");
+    assert!(!session.is_up("A1"));
+}
+
+#[test]
+fn actions_on_one_line_are_undone_together() {
+    let mut session = sandbox_after("elect L0; deliver all");
+    assert_eq!(session.press("left").step_number(), 0);
+    assert!(session.press("right").is_active(0));
+}
+
+#[test]
+fn options_resize_the_cluster_and_keep_the_old_run() {
+    let mut session = sandbox_after("crash A1");
+    session.press("o right right").shows("A quorum is 3 of 5");
+    session.press("down right enter");
+    assert_eq!(session.world().cluster(), cluster(5, 3, 2));
+    assert_eq!(session.world().context().quorum_size(Phase::One), 3);
+    session.press("j").pick("3 acceptors, 2 leaders");
+    session.shows("A1 crashes");
+}
+
+#[test]
+fn escape_discards_changed_options() {
+    let mut session = sandbox();
+    session.press("o right right esc");
+    assert_eq!(session.world().cluster(), Cluster::default());
+}
+
+#[test]
+fn reconfiguration_retires_an_acceptor() {
+    let mut session = sandbox();
+    session.resize(120, 36).press("o");
+    session.click_on("Replace an acceptor").press("right enter");
+    session.shows("standby").press("g + + + +").wait(12_000);
+    session.shows("retired").does_not_show("standby");
+}
+
+#[test]
+fn tab_cycles_through_the_panels_and_escape_closes_them() {
+    let mut session = sandbox();
+    let closed = session.repeat("space", 14).text();
+    for (tab, text) in [
+        (PanelTab::Sequence, "decision"),
+        (PanelTab::Code, "waitfor"),
+        (PanelTab::State, "ballot_num"),
+        (PanelTab::Costs, "message delays"),
+        (PanelTab::Log, "chosen"),
+        (PanelTab::Events, "14"),
+    ] {
+        session.press("tab m").shows(text).shows("A2");
+        assert_eq!(session.app.panel().tab, tab);
+        assert_eq!(session.app.panel().size, PanelSize::Maximized);
+        session.press("m");
+    }
+    assert_eq!(session.press("esc").text(), closed);
+}
+
+#[test]
+fn inspect_shows_a_node_without_taking_a_step() {
+    let mut session = sandbox_after("elect L1");
+    session.resize(120, 36).press("i L 1").shows("scouts");
+    assert_eq!(session.step_number(), 1);
+}
+
+#[test]
+fn wording_toggles_between_notation_and_plain_english() {
+    let mut session = sandbox_after("elect L0");
+    session.press("v").does_not_show("p1a");
+    session.press("v").shows("p1a(0.0)");
+}
+
+#[test]
+fn key_after_blanking_only_restores_the_screen() {
+    let mut session = sandbox();
+    let before = session.text();
+    assert_eq!(session.press("b").text().trim(), "");
+    assert_eq!(session.press("space").text(), before);
+}
+
+#[test]
+fn saved_run_reopens_at_the_same_step() {
+    let mut session = sandbox();
+    session.press("space space space left");
+    let mut reopened = Session::home(Vec::new());
+    reopened.app.open_file_contents("run", &session.saved());
+    assert_eq!(reopened.text(), session.text());
+    assert_eq!(
+        reopened.press("right").text(),
+        session.press("right").text()
+    );
+}
+
+#[test]
+fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
+    let mut session = sandbox();
+    let before = session.repeat("space", 5).text();
+    session.press("q").shows("resume at step 5");
+    assert!(matches!(session.app.screen(), Screen::Home(_)));
+    assert_eq!(session.press("space").text(), before);
+    assert_eq!(session.press("q z").step_number(), 0);
+}
+
+#[test]
+fn long_run_is_saved_within_a_second_and_on_quitting() {
+    let mut run = sandbox().run_tree().clone();
+    for _ in 0..200 {
+        run.apply_line("crash A0; restart A0").unwrap();
+    }
+    let mut session = Session::run(&run);
+    session.press("c A 1").wait(1_000);
+    assert!(session.saved().contains("crash A1"));
+    session.press("c A 2 ctrl-c");
+    assert!(session.saved().contains("crash A2"));
+}
+
+#[test]
+fn save_command_writes_the_run_to_a_file() {
+    let mut session = sandbox();
+    session.press("space").enter(":", "save run.ron");
+    let Some(Effect::WriteFile(file, text)) = session.effects.last() else {
+        panic!("nothing was written: {:?}", session.effects)
+    };
+    assert_eq!(file, "run.ron");
+    assert!(text.contains("request C0"), "{text}");
+}

@@ -1,0 +1,165 @@
+//! Timed mode in the sandbox. The scheduler itself is tested in `sim::timed`.
+
+use std::time::Duration;
+
+use paxoscope::app::PanelTab;
+use paxoscope::sim::{BackOff, Clock};
+
+use crate::common::screen::Session;
+
+use super::fixtures::{cluster, sandbox};
+
+/// Lets `seconds` pass in frames of 100 ms.
+pub(super) fn play(session: &mut Session, seconds: u64) -> &mut Session {
+    for _ in 0..seconds * 10 {
+        session.wait(100);
+    }
+    session
+}
+
+/// Returns a timed sandbox that has been playing for three seconds.
+pub(super) fn steady_state() -> Session {
+    let mut session = sandbox();
+    play(session.resize(120, 36).press("t"), 3);
+    session
+}
+
+fn clock(session: &Session) -> &Clock {
+    session.run_tree().clock().expect("timed mode is on")
+}
+
+fn displayed_time(session: &Session) -> Duration {
+    session.app.view_model().unwrap().now.unwrap()
+}
+
+fn is_stalled(session: &Session) -> bool {
+    clock(session).metrics().is_stalled(displayed_time(session))
+}
+
+#[test]
+fn timed_mode_starts_playing_and_plots_throughput() {
+    let mut session = steady_state();
+    session.shows("3.00 s").shows("Commands per second");
+    assert_eq!(session.app.panel().tab, PanelTab::Costs);
+    assert!(clock(&session).metrics().commands() > 0);
+}
+
+#[test]
+fn second_t_returns_to_untimed_stepping() {
+    let mut session = steady_state();
+    let step = session.press("t").step_number();
+    assert!(session.run_tree().clock().is_none());
+    assert_eq!(play(&mut session, 2).step_number(), step);
+    assert_eq!(session.press("space").step_number(), step + 1);
+}
+
+#[test]
+fn speed_changes_the_pace_but_not_the_run() {
+    let mut fast = sandbox();
+    play(fast.press("t + +"), 1);
+    assert_eq!(displayed_time(&fast), Duration::from_secs(4));
+    let mut normal = steady_state();
+    play(&mut normal, 1);
+    assert_eq!(fast.run_tree().actions(), normal.run_tree().actions());
+}
+
+#[test]
+fn pause_stops_the_clock() {
+    let mut session = steady_state();
+    let paused_at = displayed_time(session.press("g"));
+    assert_eq!(displayed_time(play(&mut session, 2)), paused_at);
+    assert!(!session.app.needs_frequent_ticks());
+}
+
+#[test]
+fn open_prompt_stops_the_clock() {
+    let mut session = steady_state();
+    play(session.press("c"), 2);
+    assert_eq!(displayed_time(&session), Duration::from_secs(3));
+}
+
+#[test]
+fn space_takes_the_same_steps_as_autoplay() {
+    let played = steady_state();
+    let mut stepped = sandbox();
+    stepped.press("t").press_until("space", 200, |session| {
+        session.step_number() == played.step_number()
+    });
+    assert_eq!(stepped.run_tree().actions(), played.run_tree().actions());
+    assert_eq!(clock(&stepped).now(), clock(&played).now());
+}
+
+#[test]
+fn leader_crash_stalls_commands_until_the_other_leader_times_out() {
+    let mut session = steady_state();
+    let successor = u8::from(session.is_active(0));
+    session.press("c enter");
+    let mut was_stalled = false;
+    let mut saw_countdown = false;
+    for _ in 0..12 {
+        session.wait(250);
+        let text = session.text();
+        was_stalled |= is_stalled(&session) && text.contains("now 0.0");
+        saw_countdown |= text.contains("timeout █") && text.contains('░');
+    }
+    assert!(
+        was_stalled && saw_countdown,
+        "{was_stalled} {saw_countdown}"
+    );
+    assert!(session.is_active(successor), "{}", session.text());
+    assert!(!is_stalled(play(&mut session, 2)));
+}
+
+#[test]
+fn stepping_back_rewinds_the_clock_and_playing_repeats_the_run() {
+    let mut session = steady_state();
+    let (step, time) = (session.step_number(), clock(&session).now());
+    play(session.press("c enter"), 3);
+    let (end, world) = (session.step_number(), session.world().clone());
+    let end_time = clock(&session).now();
+
+    session.repeat("left", (end - step) as usize);
+    assert_eq!(clock(&session).now(), time);
+    assert!(session.is_up("L0") && session.is_up("L1"));
+
+    // Autoplay alone would leave out the crash that was just undone.
+    play(session.press("right g"), 4).enter("j", &end.to_string());
+    assert_eq!((session.world(), clock(&session).now()), (&world, end_time));
+}
+
+#[test]
+fn k_cycles_through_the_back_off_policies() {
+    let mut session = sandbox();
+    session.press("k").shows("only in timed mode").press("t");
+    for policy in [BackOff::Aimd, BackOff::AtOnce, BackOff::Fixed] {
+        assert_eq!(clock(session.press("k")).settings().back_off, policy);
+        session.shows(&format!("Back-off policy: {policy}"));
+    }
+}
+
+#[test]
+fn three_leaders_duel_without_back_off() {
+    let elections_after = |keys| {
+        let mut session = Session::sandbox(cluster(3, 3, 2));
+        clock(play(session.press(keys), 3)).metrics().elections()
+    };
+    let (fixed, at_once) = (elections_after("t"), elections_after("t k k"));
+    assert!(at_once > 3 * fixed, "{at_once} and {fixed} elections");
+}
+
+#[test]
+fn options_change_the_timing() {
+    let mut session = steady_state();
+    session.press("o").click_on("Loss").press("right enter");
+    assert_eq!(clock(&session).settings().loss_percent, 5);
+}
+
+#[test]
+fn saved_timed_run_reopens_with_its_clock() {
+    let mut session = steady_state();
+    session.press("c enter ctrl-c");
+    let mut reopened = Session::home(Vec::new());
+    reopened.app.open_file_contents("run", &session.saved());
+    assert_eq!(clock(&reopened).now(), clock(&session).now());
+    assert_eq!(reopened.world(), session.world());
+}
