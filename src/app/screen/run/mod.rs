@@ -285,6 +285,9 @@ impl RunScreen {
             Intent::Retreat if is_timed_copy => Transition::Pop(Exit::WentBack),
             Intent::Advance if is_task => self.show_solution_step(),
             Intent::Hint if is_task => self.hint(),
+            // A timed run never ends, so a clicker needs another way back to its slide.
+            Intent::Advance if self.is_timed_scratch() => Transition::Pop(Exit::Closed),
+            Intent::Forward if is_task && self.run.steps_ahead() == 0 => self.step(),
             Intent::Step | Intent::Confirm | Intent::Advance => self.step(),
             Intent::Back | Intent::Retreat => self.back(),
             Intent::Digit(digit) => self.deliver_digit(digit),
@@ -467,6 +470,10 @@ impl RunScreen {
             RunMode::Task(attempt) => Some(attempt),
             _ => None,
         }
+    }
+
+    fn is_timed_scratch(&self) -> bool {
+        matches!(self.mode, RunMode::Scratch) && self.run.clock().is_some()
     }
 
     fn is_demo_over(&self) -> bool {
