@@ -272,9 +272,13 @@ impl<'a> RunViewModel<'a> {
         }
     }
 
-    /// Keeps the `capacity` most relevant of `messages`, in order. Returns the number of messages in
-    /// flight that it removed.
-    pub fn keep_most_relevant(&self, messages: &mut Vec<&MessageView>, capacity: usize) -> usize {
+    /// Keeps the `capacity` most relevant of `messages`, in order. Returns the removed ones that
+    /// are in flight.
+    pub fn keep_most_relevant<'m>(
+        &self,
+        messages: &mut Vec<&'m MessageView>,
+        capacity: usize,
+    ) -> Vec<&'m MessageView> {
         let mut ranked: Vec<(usize, &MessageView)> = messages.drain(..).enumerate().collect();
         ranked.sort_by_key(|(_, message)| {
             (
@@ -286,10 +290,8 @@ impl<'a> RunViewModel<'a> {
         let removed = ranked.split_off(capacity.min(ranked.len()));
         ranked.sort_by_key(|(index, _)| *index);
         messages.extend(ranked.into_iter().map(|(_, message)| message));
-        removed
-            .iter()
-            .filter(|(_, message)| message.is_in_flight())
-            .count()
+        let removed = removed.into_iter().map(|(_, message)| message);
+        removed.filter(|message| message.is_in_flight()).collect()
     }
 
     /// Returns `true` if `envelope` is a rejection and its label may say so.

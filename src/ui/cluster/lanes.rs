@@ -2,12 +2,13 @@
 //!
 //! A message is drawn above the lower of its two ends: `▾` if that is its receiver, and `▴` if it
 //! is its sender. So a request and its reply appear in the same place, and a wire to the other
-//! end never has to cross a box.
+//! end never has to cross a box. If a leader's lane is full, its messages to and from a replica may
+//! move below that replica.
 
 use std::collections::BTreeMap;
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::Rect;
 use ratatui::widgets::Widget;
 
 use crate::app::{ClickTarget, MessageView, RunViewModel};
@@ -33,6 +34,9 @@ const LEAVING: Arrows = Arrows {
 /// A lane at least this high keeps its top row free for wires.
 const MIN_ROWS_FOR_WIRE_ROW: u16 = 5;
 
+/// A message that overflows its lane needs this many columns below its other end.
+const MIN_SPILL_WIDTH: u16 = 20;
+
 /// Draws the messages. Returns their wires, which are drawn over the boxes' borders, and for each
 /// process the number of messages that didn't fit above its box.
 pub(super) fn draw(
@@ -41,52 +45,99 @@ pub(super) fn draw(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> (Wires, BTreeMap<ProcessId, usize>) {
-    let mut overflow = BTreeMap::new();
-    let mut wires = Wires::default();
+    let mut lanes = Lanes {
+        model,
+        layout,
+        labels: Vec::new(),
+        wires: Wires::default(),
+    };
+    let mut left_over = Vec::new();
     for node in &layout.nodes {
         let mut messages: Vec<&MessageView> = model.messages.iter().collect();
         messages.retain(|message| anchor(layout, &message.envelope) == Some(node.process));
         let capacity = node.lane.height - u16::from(node.lane.height >= MIN_ROWS_FOR_WIRE_ROW);
-        overflow.insert(
-            node.process,
-            model.keep_most_relevant(&mut messages, capacity.into()),
-        );
-
+        let removed = model.keep_most_relevant(&mut messages, capacity.into());
+        left_over.extend(removed.into_iter().map(|message| (message, node)));
         for (message, row) in messages.into_iter().zip(node.lane.rows().rev()) {
-            let area = draw_label(model, message, node, row, buf);
-            clicks.push((area, ClickTarget::Message(message.envelope.clone())));
-            wires.avoid(area);
-            if model.has_wire(message)
-                && let Some(upper) = upper_end(layout, &message.envelope, node)
-            {
-                wires.connect(
-                    upper.frame,
-                    Position::new(row.x, row.y),
-                    message.envelope.from,
-                );
-            }
+            lanes.draw_message(message, node, node.process, row, buf);
         }
     }
-    (wires, overflow)
+
+    let mut overflow = BTreeMap::new();
+    for (message, node) in left_over {
+        match lanes.room_below_other_end(message, node) {
+            Some((other_end, row)) => lanes.draw_message(message, node, other_end, row, buf),
+            None => *overflow.entry(node.process).or_default() += 1,
+        }
+    }
+    for (area, envelope) in lanes.labels {
+        lanes.wires.avoid(area);
+        clicks.push((area, ClickTarget::Message(envelope)));
+    }
+    (lanes.wires, overflow)
 }
 
-fn draw_label(
-    model: &RunViewModel<'_>,
-    message: &MessageView,
-    node: &NodeArea,
-    row: Rect,
-    buf: &mut Buffer,
-) -> Rect {
-    let arrows = if message.envelope.to == node.process {
-        &ENTERING
-    } else {
-        &LEAVING
-    };
-    // The first column is for the wire.
-    let line = label(model, message, node.process, arrows, row.width - 1);
-    let area = Rect::new(row.x + 1, row.y, line.width() as u16, 1);
-    line.render(area, buf);
-    area
+/// The labels and wires drawn so far.
+struct Lanes<'a> {
+    model: &'a RunViewModel<'a>,
+    layout: &'a ClusterLayout,
+    labels: Vec<(Rect, Envelope)>,
+    wires: Wires,
+}
+
+impl Lanes<'_> {
+    /// Draws `message`, whose lower end is `lower`, in a `row` next to the box of `nearest`.
+    fn draw_message(
+        &mut self,
+        message: &MessageView,
+        lower: &NodeArea,
+        nearest: ProcessId,
+        row: Rect,
+        buf: &mut Buffer,
+    ) {
+        let envelope = &message.envelope;
+        let arrows = if envelope.to == lower.process {
+            &ENTERING
+        } else {
+            &LEAVING
+        };
+        // The first column is for the wire.
+        let line = label(self.model, message, nearest, arrows, row.width - 1);
+        let area = Rect::new(row.x + 1, row.y, line.width() as u16, 1);
+        line.render(area, buf);
+        self.labels.push((area, envelope.clone()));
+        if self.model.has_wire(message)
+            && let Some(upper) = upper_end(self.layout, envelope, lower)
+        {
+            self.wires
+                .connect(upper.frame, row.as_position(), envelope.from);
+        }
+    }
+
+    /// Returns the upper end of `message`, and a free row below its box.
+    fn room_below_other_end(
+        &self,
+        message: &MessageView,
+        lower: &NodeArea,
+    ) -> Option<(ProcessId, Rect)> {
+        let upper = upper_end(self.layout, &message.envelope, lower)?;
+        // Above an acceptor, a label would seem to belong to that acceptor.
+        if !matches!(upper.process, ProcessId::Replica(_)) {
+            return None;
+        }
+        let free_part = |y: u16| {
+            let row = Rect::new(upper.frame.x, y, upper.frame.width, 1);
+            let taken = self.labels.iter().filter(|(area, _)| area.intersects(row));
+            let x = taken
+                .map(|(area, _)| area.right() + 1)
+                .max()
+                .unwrap_or(row.x);
+            Rect::new(x, y, row.right().saturating_sub(x), 1)
+        };
+        let mut rows = (lower.lane.top()..lower.lane.bottom()).map(free_part);
+        let row = rows.find(|row| row.width >= MIN_SPILL_WIDTH)?;
+        Some((upper.process, row))
+    }
 }
 
 /// Returns the process above whose box a message is drawn.

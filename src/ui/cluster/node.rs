@@ -19,7 +19,7 @@ use super::fields::field_lines;
 /// From this width on, a box has room for a margin inside its border.
 const MIN_PADDED_WIDTH: u16 = 22;
 /// From this width on, fields in stable storage are tagged.
-const MIN_TAGGED_WIDTH: u16 = 34;
+pub(super) const MIN_TAGGED_WIDTH: u16 = 33;
 const DISK_TAG: &str = " disk";
 
 const DASHED: border::Set<'_> = border::Set {
@@ -35,6 +35,8 @@ pub(super) struct NodeBox<'a> {
     pub(super) process: ProcessId,
     /// The number of messages that don't fit in the lane above the box.
     pub(super) overflow: usize,
+    /// Whether the fields in stable storage are tagged.
+    pub(super) shows_disk_tags: bool,
 }
 
 /// The text of a box.
@@ -189,13 +191,12 @@ impl NodeBox<'_> {
         width: u16,
         mut spare_rows: u16,
     ) -> Vec<Line<'static>> {
-        let shows_tags = width >= MIN_TAGGED_WIDTH - 4 && self.model.shows_disk_tags();
         let mut all_lines = Vec::new();
         for field in fields {
             let mut lines = field_lines(self.model, field, width, 1 + spare_rows);
             spare_rows -= lines.len() as u16 - 1;
             let text_width = width.saturating_sub(columns(DISK_TAG));
-            if shows_tags
+            if self.shows_disk_tags
                 && self.model.is_on_disk(self.process, field.field)
                 && lines[0].width() <= text_width.into()
             {

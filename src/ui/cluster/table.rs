@@ -273,7 +273,7 @@ fn draw_message(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    let more = match model.keep_most_relevant(&mut messages, 1) {
+    let more = match model.keep_most_relevant(&mut messages, 1).len() {
         0 => String::new(),
         count => format!(" +{count}"),
     };
