@@ -40,7 +40,7 @@ pub const RULE_COUNT: usize = 7;
 
 /// What one may choose at each point, the idea of Paxos being the last.
 pub static RULE_VARIANTS: LazyLock<Vec<Vec<RuleVariant>>> = LazyLock::new(|| {
-    parse_ron("build.ron", include_str!("../../../assets/build.ron")).unwrap_or_default()
+    parse_ron("build-paxos.ron", include_str!("../../../assets/build-paxos.ron")).unwrap_or_default()
 });
 
 /// Which points do harm first: the simple ones. It isn't the order of the list, so one has to find out which did it.
