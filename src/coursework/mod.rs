@@ -1,5 +1,7 @@
-//! Tools for a course: the exam generator, and checks of students' own programs.
+//! Tools for a course: the Build Paxos exercise, the exam generator, and checks of students' own
+//! programs.
 
+pub mod build_paxos;
 pub mod exam;
 pub mod log_check;
 pub mod student_test;

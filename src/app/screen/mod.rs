@@ -13,7 +13,7 @@ use super::library::Library;
 use super::overlay::{Overlay, Selection};
 use super::view_model::RunViewModel;
 
-pub use build_paxos::{BuildPaxosScreen, BuildStage, RULE_COUNT, RULE_VARIANTS, votes_by_ballot};
+pub use build_paxos::{BuildPaxosScreen, BuildStage, RepairFeedback};
 pub use exam::ExamScreen;
 pub use home::{HomeItem, HomeScreen};
 pub use lesson::LessonScreen;

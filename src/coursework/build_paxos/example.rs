@@ -1,0 +1,126 @@
+//! Scripted runs that show what a protocol does with two competing buyers.
+
+use serde::Deserialize;
+
+use crate::protocol::{Cluster, LeaderId, Op, PValue, Phase, ProtocolConfig, Slot};
+use crate::sim::{AcceptorSet, Action, InitialCommand, InitialProposal, Setup, State};
+use crate::syntax::parse_action;
+use crate::timeline::RunTree;
+
+/// The display names of the commands that L0 and L1 propose.
+pub const BUYER_NAMES: [&str; 2] = ["Ann", "Bob"];
+
+/// The slot that the buyers compete for.
+const SEAT: Slot = Slot(1);
+
+/// The result of an [`Example`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Outcome {
+    /// Exactly one command is chosen.
+    SoldOnce,
+    /// Two different commands are chosen, which violates agreement.
+    SoldTwice,
+    /// No command can be chosen, although only one acceptor is down.
+    NeverSold,
+}
+
+/// A scripted run, divided at the point that determines its outcome.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Example {
+    /// The result of the run.
+    pub outcome: Outcome,
+    /// The steps before the note, in the action language.
+    before: Vec<String>,
+    /// A few words on what Paxos does at the dividing point.
+    pub note: String,
+    /// The steps after the note.
+    #[serde(default)]
+    after: Vec<String>,
+    /// A sentence that explains the outcome.
+    pub explanation: String,
+}
+
+/// The actions of an [`Example`] under some configuration, and the votes they lead to.
+#[derive(PartialEq, Eq, Debug)]
+pub(super) struct Trace {
+    actions: Vec<Action>,
+    votes: Vec<PValueVotes>,
+}
+
+impl Example {
+    /// Returns the number of steps that come before the note.
+    pub fn steps_before_note(&self) -> usize {
+        self.before.len()
+    }
+
+    /// Runs the example under `config`. Returns `None` if one of its steps is not enabled.
+    pub(super) fn trace(&self, config: ProtocolConfig) -> Option<Trace> {
+        let mut state = State::new(&two_buyer_setup(config)).expect("the setup is valid");
+        let mut actions = Vec::new();
+        for step in self.before.iter().chain(&self.after) {
+            let action = parse_action(step, &state.world).ok()?;
+            state.apply(&action).ok()?;
+            actions.push(action);
+        }
+        let votes = tally_votes(&state).collect();
+        Some(Trace { actions, votes })
+    }
+
+    /// Returns a run at step 0 with the example's steps ahead of it.
+    ///
+    /// `config` must be the configuration that the example was written for.
+    pub(super) fn run(&self, config: ProtocolConfig) -> RunTree {
+        let trace = self.trace(config.clone());
+        let trace = trace.expect("the tests play every example");
+        let mut run = RunTree::new(two_buyer_setup(config)).expect("the setup is valid");
+        run.queue_actions(trace.actions)
+            .expect("the same actions were just applied");
+        run
+    }
+}
+
+/// The votes for one pvalue.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PValueVotes {
+    /// The pvalue that was voted for.
+    pub pvalue: PValue,
+    /// The acceptors that have ever accepted it.
+    pub voters: AcceptorSet,
+    /// Whether the voters form a quorum under the run's configuration.
+    pub is_chosen: bool,
+}
+
+/// Returns the votes cast for the seat so far, in ballot order.
+pub fn tally_votes(state: &State) -> impl Iterator<Item = PValueVotes> {
+    let quorum = state.world.context().effective_quorum_size(Phase::Two);
+    let votes = state.history().votes_in_slot(SEAT);
+    votes.map(move |(pvalue, voters)| PValueVotes {
+        pvalue: *pvalue,
+        voters,
+        is_chosen: voters.count() >= quorum,
+    })
+}
+
+/// Returns a setup in which each leader has its own buyer to propose for the seat.
+fn two_buyer_setup(config: ProtocolConfig) -> Setup {
+    let proposal = |(leader, buyer)| InitialProposal {
+        leader: LeaderId(leader),
+        slot: SEAT,
+        command: InitialCommand::New(Op::Append {
+            key: "row".to_owned(),
+            value: format!("[{buyer}]"),
+        }),
+    };
+    Setup {
+        cluster: Cluster {
+            replicas: 1,
+            clients: 1,
+            ..Cluster::default()
+        },
+        config,
+        proposals: (0..).zip(BUYER_NAMES).map(proposal).collect(),
+        ..Setup::default()
+    }
+}

@@ -1,0 +1,121 @@
+//! The rules and their flawed variants, loaded from `assets/build-paxos.ron`.
+
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+
+use crate::protocol::ProtocolConfig;
+use crate::syntax::parse_ron;
+use crate::timeline::RunTree;
+
+use super::example::Example;
+
+/// The number of rules that make up the protocol.
+pub const RULE_COUNT: usize = 7;
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Catalog {
+    rules: [Rule; RULE_COUNT],
+    paxos_example: Example,
+}
+
+static CATALOG: LazyLock<Catalog> = LazyLock::new(|| {
+    let text = include_str!("../../../assets/build-paxos.ron");
+    parse_ron("assets/build-paxos.ron", text).expect("the tests check that the rules parse")
+});
+
+/// Returns the rules in the order in which they are listed on screen.
+pub fn rules() -> &'static [Rule; RULE_COUNT] {
+    &CATALOG.rules
+}
+
+/// Returns the example that is shown once every rule is correct.
+pub fn paxos_example() -> &'static Example {
+    &CATALOG.paxos_example
+}
+
+/// Returns a run at step 0 with the steps of [`paxos_example`] ahead of it.
+pub fn paxos_example_run() -> RunTree {
+    paxos_example().run(ProtocolConfig::default())
+}
+
+/// The part of the protocol that a rule governs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RuleGroup {
+    /// Elections and proposals.
+    Leaders,
+    /// Promises, votes and stable storage.
+    Acceptors,
+    /// The condition under which a command is chosen.
+    Sale,
+}
+
+/// One design decision in the protocol.
+///
+/// Its variants are numbered from 0: first the flaws, and then the correct variant.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Rule {
+    /// The heading under which the rule is listed.
+    pub group: RuleGroup,
+    /// A short statement of the rule as it is in Paxos.
+    pub correct_text: String,
+    /// The incorrect variants.
+    pub flaws: Vec<Flaw>,
+}
+
+impl Rule {
+    /// Returns the number of variants, including the correct one.
+    pub fn variant_count(&self) -> usize {
+        self.flaws.len() + 1
+    }
+
+    /// Returns the number of the correct variant.
+    pub fn correct_variant(&self) -> usize {
+        self.flaws.len()
+    }
+}
+
+/// An incorrect variant of a [`Rule`].
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Flaw {
+    /// A short statement of the variant.
+    pub text: String,
+    /// The bugs or the phase 1 quorum size that implement the variant.
+    #[serde(default)]
+    config: ProtocolConfig,
+    /// Whether the example starts without `config` and enables it in one of its steps.
+    #[serde(default)]
+    starts_as_paxos: bool,
+    /// A run in which this flaw alone causes a failure.
+    pub example: Example,
+}
+
+impl Flaw {
+    /// Returns a run at step 0 with the example's steps ahead of it. All other rules are correct.
+    pub fn example_run(&self) -> RunTree {
+        self.example.run(self.example_config())
+    }
+
+    /// Adds this flaw to `config`.
+    pub(super) fn apply_to(&self, config: &mut ProtocolConfig) {
+        config.bugs.extend(&self.config.bugs);
+        config.phase1_quorum = config.phase1_quorum.or(self.config.phase1_quorum);
+    }
+
+    /// Returns `true` if the example takes the same steps and casts the same votes under `config`.
+    pub(super) fn is_reproduced_under(&self, config: ProtocolConfig) -> bool {
+        self.example.trace(config) == self.example.trace(self.example_config())
+    }
+
+    fn example_config(&self) -> ProtocolConfig {
+        let mut config = ProtocolConfig::default();
+        if !self.starts_as_paxos {
+            self.apply_to(&mut config);
+        }
+        config
+    }
+}
