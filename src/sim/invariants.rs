@@ -48,7 +48,7 @@ invariants! {
     AcceptsOnlyPromised "A2" "accepts_only_promised"
         "an acceptor accepts only in its current ballot_num",
     AcceptedIsKept "A3" "accepted_is_kept"
-        "an acceptor never removes what it accepted",
+        "an acceptor keeps each vote, unless state reduction supersedes it",
     OneCommandPerBallot "A4" "one_command_per_ballot"
         "in one ballot all acceptors accept the same command for a slot",
     ChosenStaysChosen "A5" "chosen_stays_chosen"

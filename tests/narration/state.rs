@@ -24,7 +24,9 @@ fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
 
 fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
     let violations = run.state.monitor.violations();
-    let violation = violations.iter().find(|each| each.invariant == invariant);
+    let violation = violations
+        .iter()
+        .find(|violation| violation.invariant == invariant);
     describe_violation(view, &run.state, violation.unwrap())
 }
 
@@ -46,6 +48,22 @@ fn status_counts_only_replies_that_have_arrived() {
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
     assert_eq!(status(&run, &notation(), "L0"), "");
     assert_eq!(status(&run, &notation(), "A2"), "is down");
+}
+
+#[test]
+fn status_does_not_count_standby_acceptors_as_replies() {
+    let mut run = Run::new(
+        "cluster: (standby: 2)",
+        "request C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
+    );
+    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: 0 of 2 needed");
+    run.play("deliver L0>A0; deliver A0>L0");
+    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: 1 of 2 needed");
+    run.play("deliver L0>A1; deliver A1>L0");
+    assert_eq!(
+        status(&run, &notation(), "L0"),
+        "commander slot 1: 0 of 2 needed"
+    );
 }
 
 #[test]

@@ -140,6 +140,19 @@ fn new_leader_is_told_what_it_must_propose() {
 }
 
 #[test]
+fn full_window_is_blamed_on_the_decision_that_the_replica_has_not_learned() {
+    let script = format!(
+        "request C0 put k a; deliver C0>R0; deliver R0>L0; {L0_IS_ELECTED};
+        deliver L0>A0 p2a; deliver L0>A1 p2a; deliver A0>L0; deliver A1>L0; deliver L0>R1"
+    );
+    let mut run = Run::new("rules: (window: 1)", &script);
+    assert_eq!(
+        run.narrate(&notation(), "request C0 put k b; deliver C0>R0"),
+        "R0 queues B: its window is full until it learns the decision of slot 1."
+    );
+}
+
+#[test]
 fn conflicting_pvalues_are_compared_by_ballot() {
     let script = format!(
         "{L0_IS_ELECTED}; deliver L0>A0 p2a;

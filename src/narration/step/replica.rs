@@ -116,7 +116,7 @@ impl<'a> ReplicaStep<'a> {
         let name = self.phrases.command(command);
         Description {
             notation: format!(
-                "{id} queues {name}: its window is full until slot {slot_out} is decided."
+                "{id} queues {name}: its window is full until it learns the decision of slot {slot_out}."
             ),
             plain: format!("{id} holds on to {name}: it is still waiting for slot {slot_out}."),
             summary: format!("{id} queues {name}"),
