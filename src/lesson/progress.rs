@@ -151,14 +151,14 @@ mod tests {
     }
 
     #[test]
-    fn going_back_in_the_window_that_saved_last_is_saved() {
+    fn most_recent_window_can_save_an_earlier_position() {
         let mut progress = moved(8, 7);
         progress.merge(at_page(8));
         assert_eq!(progress.page, "Page 7");
     }
 
     #[test]
-    fn window_that_overtakes_the_saved_position_moves_it() {
+    fn window_that_is_further_ahead_updates_the_saved_position() {
         let mut progress = moved(2, 9);
         progress.merge(at_page(8));
         assert_eq!(progress.page, "Page 9");

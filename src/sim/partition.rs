@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn links_that_form_groups_need_only_one_grouping() {
+    fn cut_links_that_form_groups_are_shown_as_one_partition() {
         assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).groupings().len(), 1);
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
         let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));

@@ -332,7 +332,7 @@ fn assert_header_correct(frame: &Frame, run: &RunTree) {
 fn screen_matches_the_state_in_random_runs() {
     for seed in 0..rounds(4) {
         let mut run = RunTree::new(Setup::default()).unwrap();
-        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_most_requests(2);
+        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
         let (mut votes, mut digits) = (Votes::default(), BTreeMap::new());
         if seed % 2 == 1 {
             let bug = *Rng::new(seed).pick(Bug::ALL).unwrap();

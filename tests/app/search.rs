@@ -144,7 +144,7 @@ fn choice_that_is_called_final_never_changes_in_random_runs() {
     let mut claims = 0;
     for seed in 0..rounds(40) {
         let mut run = RunTree::new(Setup::default()).unwrap();
-        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_most_requests(2);
+        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
         let mut rng = Rng::new(seed);
         let bug = *rng.pick(Bug::ALL).unwrap();
         // In half of the runs, the bug is never turned on.

@@ -15,8 +15,8 @@ use paxoscope::syntax::{Scenario, SourceLine, format_action};
 use super::env_or;
 use super::random_case::{Case, random_case};
 use super::stateright_model::{allowed_actions, parse_allowance, parse_budget};
-use crate::common::playback::Play as _;
 use crate::rounds;
+use crate::common::playback::Playback;
 
 const MAX_NAIVE_STATES: usize = if cfg!(debug_assertions) { 250 } else { 2_000 };
 
@@ -106,7 +106,7 @@ fn assert_schedule_is_valid(case: &Case, schedule: &[Action]) {
 
     let reloaded = Scenario::parse("found", &scenario.to_ron()).unwrap();
     assert_eq!(reloaded.actions, scenario.actions);
-    let run = reloaded.run().unwrap();
+    let run = Playback::new(&reloaded).unwrap();
     let mut is_reached = vec![case.goal.is_reached_in(run.state())];
     is_reached.extend(run.map(|step| case.goal.is_reached_in(&step.unwrap().after)));
     let since_start = &is_reached[case.scenario.actions.len()..];

@@ -13,7 +13,8 @@ use paxoscope::sim::{Action, Predicate, PredicateSignature, State, World};
 use paxoscope::syntax::{Scenario, SourceLine, format_action, parse_ron};
 use strum::VariantArray;
 
-use crate::common::playback::Play as _;
+use crate::common::playback::Playback;
+
 
 pub(super) struct Case {
     pub(super) scenario: Scenario,
@@ -36,8 +37,8 @@ impl fmt::Display for Case {
     }
 }
 
-fn pick<T: Copy>(rng: &mut Rng, all: &[T]) -> T {
-    *rng.pick(all).unwrap()
+fn pick<T: Copy>(rng: &mut Rng, items: &[T]) -> T {
+    *rng.pick(items).unwrap()
 }
 
 /// Returns a scenario that is small enough for a naive search.
@@ -112,7 +113,7 @@ fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
         };
         let mut longer = scenario.clone();
         longer.actions.push(Arc::new(SourceLine::from(text)));
-        let mut run = longer.run().unwrap();
+        let mut run = Playback::new(&longer).unwrap();
         if run.by_ref().all(|step| step.is_ok()) {
             world = run.state().world.clone();
             drop(run);
@@ -220,7 +221,7 @@ pub(super) fn random_case(seed: u64) -> Case {
     let mut scenario = random_scenario(rng);
     add_random_prefix(rng, &mut scenario);
     let budget = random_budget(rng);
-    let mut run = scenario.run().unwrap();
+    let mut run = Playback::new(&scenario).unwrap();
     let goal_depth = rng.below(4);
     let (goal_text, goal) = if goal_depth == 0 {
         ("agreement is violated".to_owned(), Goal::AgreementViolated)

@@ -1,6 +1,5 @@
 //! Breadth-first search: state counts, shortest schedules and limits.
 
-use crate::common::playback::Play as _;
 use paxoscope::checker::{
     BreadthFirstSearch, Goal, LimitKind, Query, RandomWalk, SearchLimits, SearchOutcome,
 };
@@ -9,6 +8,7 @@ use paxoscope::sim::{Action, ActionKind, Setup, State};
 use paxoscope::syntax::{Scenario, parse_ron};
 
 use super::stateright_model::{count_quiescent_states, parse_budget, stateright_state_count};
+use crate::common::playback::Playback;
 
 /// Two leaders compete for one slot, with three acceptors and two replicas: 1,345,494 states.
 const LARGE: &str = r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
@@ -40,7 +40,7 @@ fn unbounded_query(goal: Goal, budget: &str) -> Query {
 /// Returns the state after all actions of the scenario `text`.
 fn final_state(text: &str) -> State {
     let scenario = Scenario::parse("test", text).unwrap_or_else(|error| panic!("{error}"));
-    let mut run = scenario.run().unwrap();
+    let mut run = Playback::new(&scenario).unwrap();
     assert!(run.by_ref().all(|step| step.is_ok()), "{text}");
     run.state().clone()
 }

@@ -12,7 +12,7 @@ fn arguments(flags: &str) -> Vec<&str> {
 }
 
 #[test]
-fn json_has_the_reference_figures() {
+fn json_output_matches_the_reference_metrics() {
     let directory = tempfile::tempdir().unwrap();
     let flags = "--clients 1 --jitter-ms 0 --slow A1 --slow a2 --json";
     let output = paxoscope(directory.path(), &arguments(flags));
@@ -40,7 +40,7 @@ fn saved_run_has_the_crash_and_passes_check() {
 }
 
 #[test]
-fn values_out_of_range_are_explained() {
+fn out_of_range_values_are_rejected_with_an_explanation() {
     let directory = tempfile::tempdir().unwrap();
     for (flags, message) in [
         ("--delay-ms 0", "the delay must be from 1 to 60000 ms"),

@@ -115,12 +115,12 @@ impl Terminal {
     }
 
     #[track_caller]
-    pub(crate) fn wait_until(&self, what: &str, condition: impl Fn(&Self) -> bool) {
+    pub(crate) fn wait_until(&self, description: &str, condition: impl Fn(&Self) -> bool) {
         let start = Instant::now();
         while !condition(self) {
             assert!(
                 start.elapsed() < DEADLINE,
-                "timed out waiting for: {what}; the screen:\n{}",
+                "timed out waiting for: {description}; the screen:\n{}",
                 self.contents()
             );
             thread::sleep(Duration::from_millis(5));

@@ -1,7 +1,5 @@
-//! Random runs: a [`Schedule`] draws what happens next, and a [`Plan`] plays whole runs, which end
-//! when an invariant breaks.
-// A benchmark uses only a part of it.
-#![allow(dead_code)]
+//! Random runs. A [`Schedule`] picks one action at a time, and a [`RandomRunner`] executes whole
+//! runs.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +9,8 @@ use paxoscope::sim::{
     Action, ActionKind, ClientRequest, Envelope, Machine, Partition, Setup, State, World,
 };
 
-/// How many of a thousand steps are of each kind, about. Messages must disappear faster than
-/// duplicates and resends add new ones.
+/// The relative frequency of each kind of action. Deliveries and drops must outweigh duplicates and
+/// resends, or the network would fill up.
 const WEIGHTS: [(ActionKind, usize); 11] = [
     (ActionKind::Deliver, 800),
     (ActionKind::Request, 30),
@@ -27,12 +25,13 @@ const WEIGHTS: [(ActionKind, usize); 11] = [
     (ActionKind::Resend, 15),
 ];
 
-/// With more distinct messages in flight than this, no action is drawn that adds messages, except
-/// deliveries.
-const CROWDED: usize = 120;
+/// The number of distinct messages in flight above which [`KINDS_THAT_ADD_MESSAGES`] are avoided.
+const CONGESTION_LIMIT: usize = 120;
 
-/// Verbs whose actions add messages.
-const ADDING: [ActionKind; 5] = [
+/// The number of kinds to draw before falling back to the first kind that is enabled.
+const MAX_DRAWS: usize = 16;
+
+const KINDS_THAT_ADD_MESSAGES: [ActionKind; 5] = [
     ActionKind::Request,
     ActionKind::Elect,
     ActionKind::Timeout,
@@ -40,26 +39,26 @@ const ADDING: [ActionKind; 5] = [
     ActionKind::Resend,
 ];
 
-/// A command that a client waits for: the first of the first client that waits.
-pub(crate) fn unanswered(world: &World) -> Option<CommandId> {
+/// Returns a command that is still waiting for a response, if there is one.
+pub(crate) fn pending_command(world: &World) -> Option<CommandId> {
     world
         .clients()
         .iter()
-        .find_map(|node| node.state.pending.iter().next().copied())
+        .find_map(|client| client.state.pending.iter().next().copied())
 }
 
-/// A random schedule. The same seed gives the same one.
+/// A source of random enabled actions, determined by its seed.
 #[derive(Clone, Debug)]
 pub(crate) struct Schedule {
     rng: Rng,
     weights: Vec<(ActionKind, usize)>,
-    /// How many requests it has made up, and how many it may.
-    requests: usize,
-    most_requests: usize,
+    /// The number of requests generated so far, in addition to the workload.
+    generated_requests: usize,
+    max_generated_requests: usize,
 }
 
 impl Schedule {
-    /// The faults that a run may have. Elections, timeouts and requests happen in any case.
+    /// The optional kinds of action. Requests, elections and timeouts are always included.
     pub(crate) const FAULTS: [ActionKind; 5] = [
         ActionKind::Drop,
         ActionKind::Duplicate,
@@ -68,138 +67,138 @@ impl Schedule {
         ActionKind::Resend,
     ];
 
-    /// A run with these faults. After the workload it makes up requests, so that there is always
-    /// something to decide.
+    /// Creates a schedule that injects the given `faults`.
+    ///
+    /// Once the workload is used up, it generates further requests so that the run never goes idle.
     pub(crate) fn new(seed: u64, faults: impl IntoIterator<Item = ActionKind>) -> Self {
         let faults: Vec<ActionKind> = faults.into_iter().collect();
-        let may_happen =
-            |(verb, _): &(ActionKind, usize)| !Self::FAULTS.contains(verb) || faults.contains(verb);
-        let weights = WEIGHTS.into_iter().filter(may_happen).collect();
+        let weights = WEIGHTS
+            .into_iter()
+            .filter(|(kind, _)| !Self::FAULTS.contains(kind) || faults.contains(kind))
+            .collect();
         Self {
             rng: Rng::new(seed),
             weights,
-            requests: 0,
-            most_requests: usize::MAX,
+            generated_requests: 0,
+            max_generated_requests: usize::MAX,
         }
     }
 
-    /// Makes up at most this many requests after the workload.
+    /// Limits the number of requests that are generated after the workload.
     #[must_use]
-    pub(crate) fn with_most_requests(self, most_requests: usize) -> Self {
-        Self {
-            most_requests,
-            ..self
-        }
+    pub(crate) fn with_max_requests(mut self, limit: usize) -> Self {
+        self.max_generated_requests = limit;
+        self
     }
 
-    /// The next action; `None` if nothing can happen.
+    /// Returns a random enabled action, or `None` if there is none.
     pub(crate) fn next(&mut self, world: &World) -> Option<Action> {
-        let is_crowded = world.network().distinct().len() > CROWDED;
-        // If a kind is impossible now, another one is drawn. If none is found, the first that is
-        // possible is taken.
-        for _ in 0..16 {
-            let verb = self.verb();
-            if is_crowded && ADDING.contains(&verb) {
+        let is_congested = world.network().distinct().len() > CONGESTION_LIMIT;
+        for _ in 0..MAX_DRAWS {
+            let kind = self.random_kind();
+            if is_congested && KINDS_THAT_ADD_MESSAGES.contains(&kind) {
                 continue;
             }
-            if let Some(action) = self.action(verb, world) {
+            if let Some(action) = self.random_action(kind, world) {
                 return Some(action);
             }
         }
-        (0..self.weights.len()).find_map(|at| self.action(self.weights[at].0, world))
+        (0..self.weights.len()).find_map(|index| self.random_action(self.weights[index].0, world))
     }
 
-    /// The same without faults; `None` if every request is answered.
+    /// Returns a workload request or a delivery, or an election if neither is possible. Returns
+    /// `None` once the whole workload has been answered.
     fn next_fair(&mut self, world: &World) -> Option<Action> {
-        let next = world
+        let request = world
             .next_workload_request()
-            .map(|next| Action::Request(next.client, next.op.clone()));
-        if next.is_none() && unanswered(world).is_none() {
+            .map(|request| Action::Request(request.client, request.op.clone()));
+        if request.is_none() && pending_command(world).is_none() {
             return None;
         }
-        let request =
-            next.filter(|_| self.rng.below(20) == 0 || world.deliverable().next().is_none());
-        let next = request.or_else(|| self.action(ActionKind::Deliver, world));
-        next.or_else(|| {
-            Some(Action::StartElection(LeaderId(
-                self.rng.below(world.leaders().len()) as u8,
-            )))
+        if request.is_some() && (self.rng.below(20) == 0 || world.deliverable().next().is_none()) {
+            return request;
+        }
+        self.random_action(ActionKind::Deliver, world).or_else(|| {
+            let leader = LeaderId(self.rng.below(world.leaders().len()) as u8);
+            Some(Action::StartElection(leader))
         })
     }
 
-    fn verb(&mut self) -> ActionKind {
+    fn random_kind(&mut self) -> ActionKind {
         let total: usize = self.weights.iter().map(|(_, weight)| weight).sum();
-        let mut rest = self.rng.below(total);
-        for (verb, weight) in &self.weights {
-            if rest < *weight {
-                return *verb;
+        let mut remaining = self.rng.below(total);
+        for &(kind, weight) in &self.weights {
+            if remaining < weight {
+                return kind;
             }
-            rest -= weight;
+            remaining -= weight;
         }
-        ActionKind::Deliver
+        unreachable!("the draw is below the sum of the weights")
     }
 
-    fn action(&mut self, verb: ActionKind, world: &World) -> Option<Action> {
-        let can_lose = |envelope: &Envelope| world.can_drop(envelope).is_ok();
-        match verb {
-            ActionKind::Deliver => self
-                .message(world, |envelope| world.can_deliver(envelope).is_ok())
-                .map(Action::Deliver),
-            ActionKind::Drop => self.message(world, can_lose).map(Action::Drop),
-            ActionKind::Duplicate => self.message(world, can_lose).map(Action::Duplicate),
-            ActionKind::Request => self.request(world),
-            ActionKind::Partition => self.partition(world).map(Action::Partition),
+    fn random_action(&mut self, kind: ActionKind, world: &World) -> Option<Action> {
+        let can_deliver = |envelope: &Envelope| world.can_deliver(envelope).is_ok();
+        let can_drop = |envelope: &Envelope| world.can_drop(envelope).is_ok();
+        match kind {
+            ActionKind::Deliver => self.random_message(world, can_deliver).map(Action::Deliver),
+            ActionKind::Drop => self.random_message(world, can_drop).map(Action::Drop),
+            ActionKind::Duplicate => self.random_message(world, can_drop).map(Action::Duplicate),
+            ActionKind::Request => self.random_request(world),
+            ActionKind::Partition => self.random_partition(world).map(Action::Partition),
             ActionKind::Heal => world.partition().map(|_| Action::Heal),
             _ => {
-                let mut all = world.enabled_of_kind(verb);
-                // Only those that are down come back: a crash is another fault.
-                all.retain(|action| !matches!(action, Action::Restart(machine) if world.is_machine_up(*machine)));
-                self.rng.pick(&all).cloned()
+                let mut candidates = world.enabled_of_kind(kind);
+                // Restarting a running machine would crash it, and crashes may be excluded.
+                candidates.retain(|action| match action {
+                    Action::Restart(machine) => !world.is_machine_up(*machine),
+                    _ => true,
+                });
+                self.rng.pick(&candidates).cloned()
             }
         }
     }
 
-    fn message(
+    fn random_message(
         &mut self,
         world: &World,
-        is_possible: impl Fn(&Envelope) -> bool,
+        is_eligible: impl Fn(&Envelope) -> bool,
     ) -> Option<Envelope> {
         let count = world.network().distinct().len();
         let start = self.rng.below(count);
-        let from_start = world
+        let rotated = world
             .network()
             .distinct()
             .skip(start)
             .chain(world.network().distinct().take(start));
-        from_start
+        rotated
             .map(|(envelope, _)| envelope)
-            .find(|envelope| is_possible(envelope))
+            .find(|envelope| is_eligible(envelope))
             .cloned()
     }
 
-    fn request(&mut self, world: &World) -> Option<Action> {
+    fn random_request(&mut self, world: &World) -> Option<Action> {
         if let Some(next) = world.next_workload_request() {
             return world
                 .is_up(next.client.into())
                 .then(|| Action::Request(next.client, next.op.clone()));
         }
-        if self.requests >= self.most_requests {
+        if self.generated_requests >= self.max_generated_requests {
             return None;
         }
-        let up: Vec<_> = world
+        let running: Vec<_> = world
             .cluster()
             .clients()
             .filter(|id| world.is_up((*id).into()))
             .collect();
-        let client = *self.rng.pick(&up)?;
-        self.requests += 1;
+        let client = *self.rng.pick(&running)?;
+        self.generated_requests += 1;
         let key = format!("k{}", self.rng.below(3) + 1);
-        let value = format!("v{}", self.requests);
+        let value = format!("v{}", self.generated_requests);
         Some(Action::Request(client, Op::Put { key, value }))
     }
 
-    /// Each machine goes to one of two groups, or to none.
-    fn partition(&mut self, world: &World) -> Option<Partition> {
+    /// Assigns each machine to one of two groups, or leaves it connected to both.
+    fn random_partition(&mut self, world: &World) -> Option<Partition> {
         let mut groups = [BTreeSet::new(), BTreeSet::new()];
         for machine in Machine::all(world.cluster()) {
             if let Some(group) = groups.get_mut(self.rng.below(3)) {
@@ -210,26 +209,25 @@ impl Schedule {
     }
 }
 
-/// What the random runs are like.
-pub(crate) struct Plan {
-    /// How each run begins.
+/// Executes random runs of one setup.
+pub(crate) struct RandomRunner {
     pub(crate) setup: Setup,
-    /// The most steps of a run.
-    pub(crate) steps: usize,
-    /// The faults that may happen in a run that isn't fair.
+    pub(crate) max_steps: usize,
+    /// The faults to inject. Fair runs ignore this.
     pub(crate) faults: Vec<ActionKind>,
-    /// Whether nothing fails, and a leader runs for office only when nothing else can happen. Then
-    /// every request must be answered, and the run ends when all are.
+    /// Whether runs are fair: nothing fails, elections start only when no other action is possible,
+    /// and a run ends once every request has been answered.
     pub(crate) is_fair: bool,
 }
 
-impl Plan {
-    /// Plays the run of this seed. Returns its actions, and the state after them.
-    pub(crate) fn play(&self, seed: u64) -> (Vec<Action>, State) {
+impl RandomRunner {
+    /// Executes the run for `seed`, and returns its actions and its final state. The run stops
+    /// early if an invariant is violated.
+    pub(crate) fn run(&self, seed: u64) -> (Vec<Action>, State) {
         let mut state = State::new(&self.setup).unwrap();
         let mut schedule = Schedule::new(seed, self.faults.iter().copied());
         let mut actions = Vec::new();
-        while actions.len() < self.steps && state.monitor.violations().is_empty() {
+        while actions.len() < self.max_steps && state.monitor.violations().is_empty() {
             let next = if self.is_fair {
                 schedule.next_fair(&state.world)
             } else {
@@ -243,10 +241,10 @@ impl Plan {
     }
 }
 
-/// This many requests, for a fair run whose setup has none.
-pub(crate) fn requests(setup: &Setup, count: usize) -> Vec<ClientRequest> {
+/// Returns a workload of `count` writes to one key, submitted by the clients in turn.
+pub(crate) fn put_workload(setup: &Setup, count: usize) -> Vec<ClientRequest> {
     let clients: Vec<_> = setup.cluster.clients().collect();
-    let op = |number| Op::Put {
+    let put = |number| Op::Put {
         key: "k1".into(),
         value: format!("v{number}"),
     };
@@ -254,9 +252,9 @@ pub(crate) fn requests(setup: &Setup, count: usize) -> Vec<ClientRequest> {
         .iter()
         .cycle()
         .zip(1..=count)
-        .map(|(client, number)| ClientRequest {
-            client: *client,
-            op: op(number),
+        .map(|(&client, number)| ClientRequest {
+            client,
+            op: put(number),
         })
         .collect()
 }

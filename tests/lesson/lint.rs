@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 
 use paxoscope::app::{App, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons};
-use paxoscope::syntax::{Lesson as File, Track, strip_markdown};
+use paxoscope::syntax::{Lesson, Track, strip_markdown};
 use paxoscope::ui::{self, DisplayOptions};
 
 use crate::common::screen::Session;
 
 const MAX_WORDS_PER_PAGE: usize = 55;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
-const MAX_MINDLESS_PRESSES: usize = 30;
+const MAX_REPEATED_PRESSES: usize = 30;
 
 #[test]
 fn lessons_are_concise_and_their_tasks_are_not_trivial() {
@@ -29,14 +29,14 @@ fn lessons_are_concise_and_their_tasks_are_not_trivial() {
 }
 
 /// Returns a description of each problem in `file`.
-fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
-    let (mut lesson, unknown) = (
+fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
+    let (mut lesson, later_terms) = (
         LessonScreen::new(file).unwrap(),
         terms_introduced_later(file),
     );
     let mut problems = Vec::new();
-    for at in 0..lesson.frames().len() {
-        lesson.seek_to_frame(at);
+    for index in 0..lesson.frames().len() {
+        lesson.seek_to_frame(index);
         let frame = lesson.current_frame();
         let mut report = |problem: String| {
             problems.push(format!("{} ({}): {problem}", file.file, frame.page().title));
@@ -46,12 +46,12 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
             let count = text.split_whitespace().count();
             if count > MAX_WORDS_PER_PAGE {
                 report(format!(
-                    "{count} words on one page: expected {MAX_WORDS_PER_PAGE} at most; \"{text}\""
+                    "page has {count} words, limit is {MAX_WORDS_PER_PAGE}: \"{text}\""
                 ));
             }
             for sentence in sentences(&text).filter(|words| words.len() > MAX_WORDS_PER_SENTENCE) {
                 report(format!(
-                    "expected {MAX_WORDS_PER_SENTENCE} words at most; \"{}\"",
+                    "sentence has more than {MAX_WORDS_PER_SENTENCE} words: \"{}\"",
                     sentence.join(" ")
                 ));
             }
@@ -61,9 +61,9 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
             DisplayOptions::default(),
             (80, 24),
         ));
-        for (word, explained) in unknown.iter().filter(|(word, _)| has_word(&screen, word)) {
+        for (word, introduced_in) in later_terms.iter().filter(|(word, _)| has_word(&screen, word)) {
             report(format!(
-                "\"{word}\" is on the screen, but \"{explained}\" explains it only later"
+                "\"{word}\" is on the screen, but \"{introduced_in}\" introduces it later"
             ));
         }
         let is_task = matches!(frame.kind, FrameKind::Task(_)) && frame.page().ends.is_none();
@@ -72,7 +72,7 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
             .filter(|keys| is_task && is_solved_by_repeating(&lesson, keys))
         {
             report(format!(
-                "the task is solved by `{}` again and again",
+                "the task is solved by repeating `{}`",
                 keys.join(" ")
             ));
         }
@@ -84,7 +84,7 @@ fn lint(file: &std::sync::Arc<File>) -> Vec<String> {
 fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
     let mut screen = Session::of(lesson.clone());
     let is_solved = |screen: &Session| matches!(screen.app.screen(), Screen::Lesson(_));
-    (0..MAX_MINDLESS_PRESSES).any(|_| {
+    (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {
             screen.app.handle_key(key.parse().unwrap());
         }
@@ -94,7 +94,7 @@ fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
 
 /// Returns the terms that only later lessons of the beginners' story introduce, each with the title
 /// of its lesson. The other tracks assume the vocabulary of the slides.
-fn terms_introduced_later(lesson: &File) -> Vec<(String, String)> {
+fn terms_introduced_later(lesson: &Lesson) -> Vec<(String, String)> {
     let story = built_in_lessons()
         .iter()
         .filter(|other| other.track == Some(Track::Story));
@@ -112,7 +112,7 @@ fn texts(frame: &LessonFrame) -> Vec<String> {
     let page = frame.page();
     let mut texts = vec![frame.text.clone()];
     if let FrameKind::Answer(choices) = &frame.kind {
-        texts.extend(choices.iter().map(|one| one.feedback.clone()));
+        texts.extend(choices.iter().map(|choice| choice.feedback.clone()));
     }
     texts.extend(page.hints.iter().map(|hint| hint.text.clone()));
     texts.extend(
@@ -136,10 +136,10 @@ fn sentences(text: &str) -> impl Iterator<Item = Vec<&str>> {
 
 /// Returns `true` if `text` contains `word` or its plural.
 fn has_word(text: &str, word: &str) -> bool {
-    let is_part = |char: char| char.is_alphanumeric() || char == '_';
-    text.match_indices(word).any(|(at, _)| {
-        let after = &text[at + word.len()..];
+    let is_word_char = |char: char| char.is_alphanumeric() || char == '_';
+    text.match_indices(word).any(|(offset, _)| {
+        let after = &text[offset + word.len()..];
         let after = after.strip_prefix('s').unwrap_or(after);
-        !text[..at].ends_with(is_part) && !after.starts_with(is_part)
+        !text[..offset].ends_with(is_word_char) && !after.starts_with(is_word_char)
     })
 }

@@ -10,7 +10,7 @@ mod validate;
 const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
 /// A task that can't be won: only one promise can reach L1, so it never becomes active.
-const DARE: &str = r#"
+const IMPOSSIBLE_TASK: &str = r#"
     setup: ["elect L0", "elect L1", "deliver L1>A0 p1a(0.1)", "drop L1>A1 p1a(0.1)", "drop L1>A2 p1a(0.1)"],
     pages: [Dare(
         title: "Make L1 the leader with one promise",
@@ -18,7 +18,7 @@ const DARE: &str = r#"
         goal: Active("L1"),
         ends: Not(InFlightTo("L1")),
         allow: ["deliver", "drop"],
-        hints: ["You can't.", "One promise is no majority."],
+        hints: ["You can't.", "One promise is not a majority."],
         actions: ["deliver A0>L1 p1b(0.1, [])"],
         after: "One of three is not enough.",
     )],

@@ -3,7 +3,7 @@
 use paxoscope::lesson::parse_and_validate;
 use paxoscope::syntax::{FileError, Lesson, Page, Position, SourceLine};
 
-use super::{DARE, TEMPLATE, lesson};
+use super::{IMPOSSIBLE_TASK, TEMPLATE, lesson};
 
 /// Returns the RON examples in the authoring guide: a scenario, a lesson, and then single pages.
 fn examples_in_guide() -> impl Iterator<Item = &'static str> {
@@ -44,30 +44,30 @@ fn error_text(text: &str) -> String {
 }
 
 fn assertion_lines(lesson: &Lesson) -> Vec<&SourceLine> {
-    let mut all: Vec<&SourceLine> = Vec::new();
+    let mut lines: Vec<&SourceLine> = Vec::new();
     for page in &lesson.pages {
-        all.extend(&page.expect);
-        all.extend(
+        lines.extend(&page.expect);
+        lines.extend(
             page.alternatives
                 .iter()
                 .flat_map(|alternative| &alternative.expect),
         );
     }
-    all
+    lines
 }
 
 fn action_lines(lesson: &Lesson) -> Vec<&SourceLine> {
-    let mut all: Vec<&SourceLine> = lesson.setup.iter().collect();
+    let mut lines: Vec<&SourceLine> = lesson.setup.iter().collect();
     for page in &lesson.pages {
-        all.extend(&page.setup);
-        all.extend(
+        lines.extend(&page.setup);
+        lines.extend(
             page.alternatives
                 .iter()
                 .flat_map(|alternative| &alternative.actions),
         );
-        all.extend(&page.actions);
+        lines.extend(&page.actions);
     }
-    all
+    lines
 }
 
 /// Returns `text` with the string at `line` replaced by `new`.
@@ -121,33 +121,33 @@ fn corrupted_assertion_or_action_is_reported_at_its_position() {
         }
         let found = errors(&text);
         for (index, line) in sorted.iter().enumerate() {
-            let before = sorted[..index]
+            let shift = sorted[..index]
                 .iter()
                 .filter(|other| other.position.line == line.position.line)
                 .count();
-            let at = Position {
-                column: line.position.column + before,
+            let position = Position {
+                column: line.position.column + shift,
                 ..line.position
             };
             assert!(
-                found.iter().any(|error| error.position == at),
+                found.iter().any(|error| error.position == position),
                 "{line}: {found:#?}"
             );
         }
     }
 }
 
-fn byte_offset(text: &str, at: Position) -> usize {
+fn byte_offset(text: &str, position: Position) -> usize {
     let before: usize = text
         .split_inclusive('\n')
-        .take(at.line - 1)
+        .take(position.line - 1)
         .map(str::len)
         .sum();
     let line = text[before..].lines().next().unwrap();
     before
         + line
             .char_indices()
-            .nth(at.column - 1)
+            .nth(position.column - 1)
             .map_or(line.len(), |(byte, _)| byte)
 }
 
@@ -163,9 +163,9 @@ fn after_value(text: &str) -> &str {
     ""
 }
 
-/// Returns `text` with the number or `Name(…)` value at `at` replaced by `new`.
-fn with_value(text: &str, at: Position, new: &str) -> String {
-    let byte = byte_offset(text, at);
+/// Returns `text` with the number or `Name(…)` value at `position` replaced by `new`.
+fn with_value(text: &str, position: Position, new: &str) -> String {
+    let byte = byte_offset(text, position);
     let after = &text[byte..];
     let digits = after.find(|char: char| !char.is_ascii_digit()).unwrap_or(0);
     let after = if digits > 0 {
@@ -196,11 +196,11 @@ fn corrupted_task_or_question_is_reported_at_its_position() {
                     .rfind(|choice| !choice.right)
                     .unwrap()
                     .text;
-                let at = byte_offset(text, other.position);
+                let offset = byte_offset(text, other.position);
                 let both = format!(
                     "{}{}",
-                    &text[..at],
-                    text[at..].replacen("why:", "right: true, why:", 1)
+                    &text[..offset],
+                    text[offset..].replacen("why:", "right: true, why:", 1)
                 );
                 assert!(error_text(&both).contains("2 of "));
             }
@@ -217,12 +217,12 @@ fn corrupted_task_or_question_is_reported_at_its_position() {
 fn check_corrupted_task(text: &str, task: &Page) -> bool {
     let goal = &task.ends.as_ref().or(task.goal.as_ref()).unwrap().line;
     let last = task.actions.last().unwrap();
-    let at = byte_offset(text, last.position);
-    let after = text[at..].strip_prefix(&format!("\"{last}\"")).unwrap();
+    let offset = byte_offset(text, last.position);
+    let after = text[offset..].strip_prefix(&format!("\"{last}\"")).unwrap();
     assert_error_at(
         &format!(
             "{}{}",
-            &text[..at],
+            &text[..offset],
             after.strip_prefix(',').unwrap_or(after)
         ),
         goal,
@@ -238,21 +238,21 @@ fn check_corrupted_task(text: &str, task: &Page) -> bool {
         .iter()
         .filter(|line| line.text.starts_with("deliver"))
         .count();
-    let too_many = task
+    let last_delivery = task
         .actions
         .iter()
         .rfind(|line| line.text.starts_with("deliver"))
         .unwrap();
     assert_error_at(
         &with_value(text, limit.position, &(deliveries - 1).to_string()),
-        too_many,
+        last_delivery,
     );
     true
 }
 
 #[test]
 fn impossible_task_must_be_provably_unreachable() {
-    parse_and_validate(FILE, &lesson(DARE)).unwrap();
+    parse_and_validate(FILE, &lesson(IMPOSSIBLE_TASK)).unwrap();
     for (old, new, expected) in [
         (
             "goal: Active(\"L1\")",
@@ -270,7 +270,7 @@ fn impossible_task_must_be_provably_unreachable() {
             "is not met when the solution ends",
         ),
     ] {
-        let found = error_text(&lesson(DARE).replacen(old, new, 1));
+        let found = error_text(&lesson(IMPOSSIBLE_TASK).replacen(old, new, 1));
         assert!(found.contains(expected), "{new}: {found}");
     }
 }

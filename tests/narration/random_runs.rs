@@ -12,7 +12,7 @@ use super::{Run, notation, story, words};
 const STEPS_PER_RUN: usize = 120;
 
 #[test]
-fn narration_is_true_and_nearly_always_fits() {
+fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let mut lines = Vec::new();
     for step in random_steps(0) {
         // Comparing a buggy step with correct Paxos takes a second line.
@@ -30,7 +30,7 @@ fn narration_is_true_and_nearly_always_fits() {
 
 #[test]
 #[ignore = "takes minutes, even with --release"]
-fn narration_is_true_in_thousands_of_runs() {
+fn narration_is_accurate_in_thousands_of_runs() {
     for round in 1..40 {
         random_steps(round * 101);
     }

@@ -80,7 +80,7 @@ fn status_shows_preemption_and_pending_slots() {
 }
 
 #[test]
-fn stuck_hint_names_the_obstacle() {
+fn stuck_hint_explains_why_there_is_no_progress() {
     let hint = |script| stuck_hint(&notation(), &Run::new("", script).state.world);
     assert_eq!(hint("crash A0; crash L0; crash R0"), None);
     assert_eq!(hint("partition L0 A0 | L1 A1 A2"), None);
@@ -147,7 +147,7 @@ fn safety_status_escalates_to_a_safety_violation() {
 }
 
 #[test]
-fn safety_status_remembers_a_violation_that_has_passed() {
+fn safety_status_remembers_an_earlier_violation() {
     let script = "elect L0; deliver L0>A0; drop A0>L0; restart A0; deliver L0>A1";
     let run = Run::new("rules: (bugs: [amnesia])", script);
     assert_eq!(
@@ -192,7 +192,7 @@ fn log_grid_distinguishes_proposed_decided_and_performed() {
 }
 
 #[test]
-fn current_log_grid_scrolls_only_past_slots_that_running_replicas_have_performed() {
+fn log_grid_scrolls_with_the_slowest_running_replica() {
     let mut run = two_slots_in_phase_2();
     for arguments in ["0.0, 1, A", "0.0, 2, B"] {
         decide(&mut run, arguments);

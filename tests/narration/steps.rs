@@ -126,7 +126,7 @@ fn gaps_and_displaced_commands_are_narrated() {
 }
 
 #[test]
-fn new_leader_is_told_what_it_must_propose() {
+fn narration_names_the_commands_that_a_new_leader_must_repropose() {
     let fields = r#"proposals: ["L0 1 put k a", "L0 2 put k b", "L1 1 B"]"#;
     let accepts = "deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a(0.0, 2, B)";
     let mut run = Run::new(
@@ -140,7 +140,7 @@ fn new_leader_is_told_what_it_must_propose() {
 }
 
 #[test]
-fn full_window_is_blamed_on_the_decision_that_the_replica_has_not_learned() {
+fn full_window_is_attributed_to_the_missing_decision() {
     let script = format!(
         "request C0 put k a; deliver C0>R0; deliver R0>L0; {L0_IS_ELECTED};
         deliver L0>A0 p2a; deliver L0>A1 p2a; deliver A0>L0; deliver A1>L0; deliver L0>R1"
@@ -171,7 +171,7 @@ fn conflicting_pvalues_are_compared_by_ballot() {
 }
 
 #[test]
-fn long_lists_are_counted() {
+fn long_lists_are_abbreviated_to_a_count() {
     let proposals: Vec<String> = (1..=12).map(|slot| format!("\"L0 {slot} noop\"")).collect();
     let mut run = Run::new(
         &format!("proposals: [{}]", proposals.join(", ")),
@@ -235,7 +235,7 @@ fn servers_crash_and_restart_as_a_whole() {
 }
 
 #[test]
-fn rejection_label_says_that_it_stops_the_leader_unless_it_is_dropped() {
+fn rejection_label_mentions_preemption_unless_the_message_is_dropped() {
     let script = format!("{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A1 p2a");
     let mut run = Run::new(RIVALS, &script);
     assert_eq!(
@@ -249,7 +249,7 @@ fn rejection_label_says_that_it_stops_the_leader_unless_it_is_dropped() {
 }
 
 #[test]
-fn forecast_gives_the_outcome_or_the_obstacle() {
+fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     let mut run = Run::new(RIVALS, L0_IS_ELECTED);
     let p2a = run.message("L0>A0 p2a");
     assert_eq!(
@@ -284,7 +284,7 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
 }
 
 #[test]
-fn seats_are_sold_only_in_a_view_that_shows_them() {
+fn seat_wording_is_used_only_when_seats_are_visible() {
     let mut run = Run::new(
         "cluster: (clients: 2)",
         "request C0 put k a; request C1 put k b",

@@ -10,7 +10,7 @@ use paxoscope::sim::{Action, Invariant, State};
 use paxoscope::syntax::Scenario;
 
 use super::run::{Run, load_scenario};
-use crate::common::playback::Play as _;
+use crate::common::playback::Playback;
 
 /// The expected outcome of one scenario in `tests/scenarios/bugs`.
 struct Row {
@@ -108,7 +108,7 @@ struct Outcome {
 impl Outcome {
     fn of(name: &str) -> Self {
         let scenario = scenario(name);
-        let playback = scenario.run().unwrap();
+        let playback = Playback::new(&scenario).unwrap();
         let mut outcome = Self::default();
         outcome.observe(playback.state(), 0);
         for (step, number) in playback.zip(1..) {
@@ -192,7 +192,7 @@ fn counterexamples_violate_nothing_without_their_bug() {
     let liveness_scenarios = ["no_repropose", "lower_p2b_exit"];
     for name in ROWS.iter().map(|row| row.name).chain(liveness_scenarios) {
         let scenario = without_bugs(scenario(name));
-        let playback = scenario.run().unwrap();
+        let playback = Playback::new(&scenario).unwrap();
         assert_eq!(playback.state().monitor.violations(), [], "{name}");
         // Playback stops at the first action that correct Paxos does not enable.
         let steps: Vec<_> = playback.map_while(Result::ok).collect();

@@ -6,8 +6,8 @@ use paxoscope::sim::{Invariant, State};
 use paxoscope::syntax::parse_ron;
 
 use super::run::{Run, load_scenario};
-use crate::common::playback::Play as _;
-use crate::common::random_run::{Plan, unanswered};
+use crate::common::random_run::{RandomRunner, pending_command};
+use crate::common::playback::Playback;
 
 fn three_servers(actions: &str) -> Run {
     let mut run = Run::new("cluster: (servers: 3)");
@@ -18,7 +18,7 @@ fn three_servers(actions: &str) -> Run {
 /// Returns the state after each action of the scenario `servers/{name}`.
 fn states_of(name: &str) -> Vec<State> {
     let scenario = load_scenario(&format!("servers/{name}"));
-    let steps = scenario.run().unwrap();
+    let steps = Playback::new(&scenario).unwrap();
     steps.map(|step| step.unwrap().after).collect()
 }
 
@@ -130,13 +130,13 @@ fn leaders_duel_unless_they_wait_after_a_preemption() {
 
     let mut setup = scenario.setup;
     setup.config.on_preempted = OnPreempted::Wait;
-    let plan = Plan {
+    let runner = RandomRunner {
         setup,
-        steps: 4_000,
+        max_steps: 4_000,
         faults: Vec::new(),
         is_fair: true,
     };
     for seed in 0..20 {
-        assert_eq!(unanswered(&plan.play(seed).1.world), None, "seed {seed}");
+        assert_eq!(pending_command(&runner.run(seed).1.world), None, "seed {seed}");
     }
 }

@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::sync::Arc;
 
-use crate::common::playback::Play as _;
 use paxoscope::narration::pseudocode::LISTINGS;
 use paxoscope::narration::{ViewOptions, narrate};
 use paxoscope::protocol::HandlerBranch;
 use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
 use paxoscope::syntax::{Scenario, SourceLine, format_message};
+
+use crate::common::playback::Playback;
 
 const TABLE: &str = include_str!("engine_table.txt");
 
@@ -69,7 +70,7 @@ fn parse_case(block: &str) -> Case {
 }
 
 fn last_step(case: &Case) -> Step {
-    let steps = case.scenario.run().unwrap();
+    let steps = Playback::new(&case.scenario).unwrap();
     let last = steps
         .map(|step| step.unwrap_or_else(|error| panic!("{}: {error}", case.name)))
         .last();
@@ -105,36 +106,36 @@ fn change_text(change: &FieldChange) -> String {
         ),
         _ => None,
     };
-    let (Some(was), Some(is)) = (entries(&change.before), entries(&change.after)) else {
+    let (Some(before), Some(after)) = (entries(&change.before), entries(&change.after)) else {
         return format!("{change} was {}, is {}", change.before, change.after);
     };
     if ["scouts", "commanders"].contains(&change.field) {
-        // `0.1 {A0, A1}`
-        let running: Vec<_> = is
+        // Entries look like `0.1 {A0, A1}`.
+        let running: Vec<_> = after
             .iter()
             .map(|entry| entry.replace(" {", " waiting for ").replace('}', ""))
             .collect();
         return format!(
             "{change}: {}",
-            if is.is_empty() {
+            if after.is_empty() {
                 "none left".to_owned()
             } else {
                 running.join("; ")
             }
         );
     }
-    let not_in = |some: &[String], other: &[String]| {
-        some.iter()
-            .filter(|entry| !other.contains(entry))
+    let difference = |left: &[String], right: &[String]| {
+        left.iter()
+            .filter(|entry| !right.contains(entry))
             .cloned()
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let text = [("loses", not_in(&was, &is)), ("gains", not_in(&is, &was))];
+    let text = [("loses", difference(&before, &after)), ("gains", difference(&after, &before))];
     let text: Vec<_> = text
         .iter()
-        .filter(|(_, all)| !all.is_empty())
-        .map(|(verb, all)| format!("{verb} {all}"))
+        .filter(|(_, entries)| !entries.is_empty())
+        .map(|(verb, entries)| format!("{verb} {entries}"))
         .collect();
     format!("{change} {}", text.join(", "))
 }

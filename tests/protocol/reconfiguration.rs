@@ -20,7 +20,7 @@ use paxoscope::timeline::RunTree;
 use strum::VariantArray;
 
 use super::run::{Run, load_scenario};
-use crate::common::random_run::{Schedule, unanswered};
+use crate::common::random_run::{Schedule, pending_command};
 use crate::rounds;
 
 /// Returns a run with a window of 2 in which `command` has been performed in slot 1.
@@ -74,7 +74,7 @@ fn apply_and_settle(tree: &mut RunTree, text: &str) {
         tree.apply(action).unwrap();
     }
     settle(tree);
-    assert_eq!(unanswered(tree.world()), None, "after {text}");
+    assert_eq!(pending_command(tree.world()), None, "after {text}");
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn suggestion_replaces_a_crashed_member() {
 }
 
 #[test]
-fn default_schedule_keeps_going_without_the_old_configuration() {
+fn default_schedule_makes_progress_without_the_old_configuration() {
     let mut tree = tree_of("cluster: (standby: 3), rules: (window: 2)");
     for text in [
         "reconfigure A3 A4 A5",
@@ -177,7 +177,7 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
 }
 
 #[test]
-fn switching_at_once_violates_agreement() {
+fn reconfiguring_immediately_violates_agreement() {
     let run = Run::from_scenario(&load_scenario("bugs/reconfigure_at_once"));
     assert_eq!(run.state.history().chosen(Slot(2)).count(), 2);
     assert!(run.violated().contains(&Invariant::OneConfiguration));
@@ -332,7 +332,7 @@ fn random_runs_with_faults_keep_all_invariants_and_recover() {
 }
 
 #[test]
-fn random_runs_catch_switching_at_once() {
+fn random_runs_find_the_reconfigure_at_once_bug() {
     let is_caught = (0..50).any(|seed| {
         let mut setup = random_setup(&mut Rng::new(seed));
         setup.config.bugs.insert(Bug::ReconfigureAtOnce);

@@ -4,12 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use crate::common::playback::Play as _;
 use paxoscope::protocol::{
     AcceptorId, Ballot, CommandId, Message, PValue, ProcessId, SharedMap, SharedSet, Slot,
 };
 use paxoscope::sim::{Action, Envelope, Step, World};
 use paxoscope::syntax::{Scenario, format_message};
+
+use crate::common::playback::Playback;
 
 const TRACE: &str = include_str!("worked_trace.txt");
 const SCENARIO: &str = include_str!("../scenarios/worked_trace.ron");
@@ -116,7 +117,7 @@ fn waitfor_text(set: &BTreeSet<AcceptorId>) -> String {
 
 /// Formats the state of every process, scout and commander in the trace's notation.
 fn states(world: &World) -> BTreeMap<String, String> {
-    let mut all = BTreeMap::new();
+    let mut states = BTreeMap::new();
     for node in world.replicas() {
         let replica = &node.state;
         let (requests, proposals) = (list_text(&replica.requests), slots_text(&replica.proposals));
@@ -125,12 +126,12 @@ fn states(world: &World) -> BTreeMap<String, String> {
             "{}/{} q{requests} p{proposals} d{decisions} log{log}",
             replica.slot_in, replica.slot_out
         );
-        all.insert(process_name(replica.id.into()), text);
+        states.insert(process_name(replica.id.into()), text);
     }
     for node in world.leaders() {
         let leader = &node.state;
         let active = if leader.active { "T" } else { "F" };
-        all.insert(
+        states.insert(
             leader.id.to_string(),
             format!(
                 "{} {active} {}",
@@ -144,7 +145,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
                 waitfor_text(&scout.waitfor),
                 pvalues_text(&scout.pvalues)
             );
-            all.insert(format!("S{ballot}"), text);
+            states.insert(format!("S{ballot}"), text);
         }
         for (pvalue, commander) in &leader.commanders {
             let text = format!(
@@ -152,7 +153,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
                 pvalue_text(pvalue),
                 waitfor_text(&commander.waitfor)
             );
-            all.insert(format!("C{}/{}", pvalue.ballot, pvalue.slot), text);
+            states.insert(format!("C{}/{}", pvalue.ballot, pvalue.slot), text);
         }
     }
     for (id, node) in world.cluster().acceptors().zip(world.acceptors()) {
@@ -161,9 +162,9 @@ fn states(world: &World) -> BTreeMap<String, String> {
             ballot_text(node.state.ballot_num),
             pvalues_text(&node.state.accepted)
         );
-        all.insert(process_name(id.into()), text);
+        states.insert(process_name(id.into()), text);
     }
-    all
+    states
 }
 
 fn message(message: &Message) -> String {
@@ -270,7 +271,7 @@ fn engine_matches_the_independent_trace() {
         (trace.len(), scenario.actions.len()),
         (51, 51 + SETUP_ACTIONS)
     );
-    let mut run = scenario.run().expect("a world");
+    let mut run = Playback::new(&scenario).expect("a world");
     for _ in 0..SETUP_ACTIONS {
         run.next().expect("a request").expect("enabled");
     }

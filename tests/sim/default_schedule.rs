@@ -66,7 +66,7 @@ fn healthy_cluster_needs_one_election_and_no_retransmission() {
 }
 
 #[test]
-fn first_command_completes_before_the_third_acceptor_hears_anything() {
+fn first_command_completes_without_the_third_acceptor() {
     let mut run = sandbox(2);
     follow(&mut run, Workload::Continuous, |world| {
         responses(world) == 1
@@ -101,7 +101,7 @@ fn stale_leader_is_rejected_by_the_next_command() {
 }
 
 #[test]
-fn without_a_quorum_nothing_is_suggested() {
+fn no_action_is_suggested_without_a_quorum() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
     run.apply_line("crash A0").unwrap();
@@ -127,7 +127,7 @@ fn is_available(world: &World) -> bool {
 }
 
 #[test]
-fn after_random_faults_commands_complete_if_and_only_if_the_cluster_is_available() {
+fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available() {
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut available = 0;
     let rounds = crate::rounds(60);
@@ -156,7 +156,7 @@ fn after_random_faults_commands_complete_if_and_only_if_the_cluster_is_available
 }
 
 #[test]
-fn after_random_faults_and_reconfigurations_the_retired_acceptors_are_not_needed() {
+fn retired_acceptors_are_not_needed_after_random_faults() {
     use ActionKind::{Crash, Drop, Duplicate, Resend};
     let mut retired = 0;
     for seed in 0..crate::rounds(15) {

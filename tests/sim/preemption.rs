@@ -140,7 +140,7 @@ pub(super) fn random_setup(seed: u64) -> Setup {
 }
 
 #[test]
-fn in_random_states_preemption_succeeds_or_its_reason_is_true() {
+fn preemption_succeeds_or_fails_for_a_valid_reason_in_random_states() {
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
     let mut outcomes = [0; 4];
     for seed in 0..crate::rounds(45) {

@@ -1,7 +1,6 @@
 //! Properties of random runs of correct Paxos: nothing panics, no invariant is violated, and every
 //! action survives formatting and parsing.
 
-use crate::common::playback::Play as _;
 use paxoscope::protocol::{
     ClientId, Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, Op,
     P2aRule, ProtocolConfig, Slot,
@@ -13,6 +12,7 @@ use strum::VariantArray;
 
 use crate::common::random_run::Schedule;
 use crate::rounds;
+use crate::common::playback::Playback;
 
 const STEPS: usize = 2_000;
 

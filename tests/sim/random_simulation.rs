@@ -8,7 +8,7 @@ use paxoscope::protocol::{
 use paxoscope::sim::{Action, ActionKind, Machine, Setup, State};
 use strum::VariantArray;
 
-use crate::common::random_run::{Plan, requests, unanswered};
+use crate::common::random_run::{RandomRunner, put_workload, pending_command};
 use crate::rounds;
 
 /// Returns clusters of 1 to 5 acceptors with every combination of three protocol options.
@@ -42,8 +42,8 @@ fn variants() -> Vec<Setup> {
     variants
 }
 
-/// Plays 50 runs of 2,000 steps with all faults for each of the 40 variants. Run it with `cargo
-/// test --release random_simulation -- --ignored`; `ROUNDS=20` makes that 1,000 runs.
+/// Checks 50 runs of 2,000 steps, with all faults, for each of the 40 variants:
+/// `cargo test --release random_simulation -- --ignored`.
 #[test]
 #[ignore = "takes a minute even with --release"]
 fn correct_variants_violate_no_invariant_in_many_runs() {
@@ -52,14 +52,14 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
     let work = || {
         let mut steps = 0;
         while let Some(setup) = variants.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let plan = Plan {
+            let runner = RandomRunner {
                 setup: setup.clone(),
-                steps: 2_000,
+                max_steps: 2_000,
                 faults: ActionKind::ALL.to_vec(),
                 is_fair: false,
             };
             for seed in 0..seeds {
-                let (actions, end) = plan.play(seed);
+                let (actions, end) = runner.run(seed);
                 assert_eq!(
                     end.monitor.violations(),
                     [],
@@ -87,7 +87,7 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
     assert_eq!(steps as u64, 2_000 * seeds * variants.len() as u64);
 }
 
-/// Once all processes are up, retransmit, and follow one leader, every request gets a response.
+/// After the faults, the test repairs the cluster, fires the retransmission timers, and elects L0.
 #[test]
 fn correct_variants_answer_every_request_when_faults_stop() {
     // Leaders that retry at once may duel forever.
@@ -95,16 +95,16 @@ fn correct_variants_answer_every_request_when_faults_stop() {
         .into_iter()
         .filter(|setup| setup.config.on_preempted == OnPreempted::Wait);
     for (seed, mut setup) in (0..).zip(waiting) {
-        setup.workload = requests(&setup, 10);
+        setup.workload = put_workload(&setup, 10);
         // In the paper, a client whose responses were all lost never gets another.
         setup.config.duplicate_request = OnDuplicateRequest::Answer;
-        let plan = Plan {
+        let runner = RandomRunner {
             setup,
-            steps: 300,
+            max_steps: 300,
             faults: ActionKind::ALL.to_vec(),
             is_fair: false,
         };
-        let (_, State { mut world, .. }) = plan.play(seed);
+        let (_, State { mut world, .. }) = runner.run(seed);
         let _ = world.apply(&Action::Heal);
         for machine in Machine::all(world.cluster()).collect::<Vec<_>>() {
             if !world.is_machine_up(machine) {
@@ -117,14 +117,14 @@ fn correct_variants_answer_every_request_when_faults_stop() {
                 let Some(envelope) = next else { break };
                 world.apply(&Action::Deliver(envelope)).unwrap();
             }
-            if unanswered(&world).is_none() {
+            if pending_command(&world).is_none() {
                 break;
             }
             assert!(
                 round < 20,
-                "seed {seed} of {:?}: {:?} has no answer",
-                plan.setup,
-                unanswered(&world)
+                "seed {seed} of {:?}: {:?} was never answered",
+                runner.setup,
+                pending_command(&world)
             );
             let processes = world.cluster().processes().map(Action::Resend);
             for action in processes.chain([Action::StartElection(LeaderId(0))]) {

@@ -68,7 +68,7 @@ fn advance(run: &mut RunTree, end: Duration) {
 }
 
 #[test]
-fn latency_is_six_delays_paced_by_the_slowest_member_of_the_fastest_quorum() {
+fn latency_is_six_message_delays_through_the_fastest_quorum() {
     for (acceptors, slow, latency, commands) in [
         (3, 0..0, 600, 50),
         (5, 0..0, 600, 50),

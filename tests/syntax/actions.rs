@@ -87,7 +87,7 @@ fn actions_round_trip_through_their_canonical_text() {
 }
 
 #[test]
-fn error_messages() {
+fn invalid_actions_report_their_column_and_cause() {
     let world = busy_world();
     let texts = [
         "",
@@ -170,7 +170,7 @@ fn identical_looking_p2bs_are_told_apart_by_command() {
 }
 
 #[test]
-fn random_input_never_panics() {
+fn parsers_never_panic_on_random_input() {
     let world = busy_world();
     let mut rng = Rng::new(2);
     let pieces: Vec<&str> =

@@ -22,7 +22,7 @@ fn examples(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_name_has_an_entry() {
+fn format_reference_lists_every_name() {
     let reference = reference();
     let entries: Vec<&str> = reference
         .lines()

@@ -23,7 +23,7 @@ fn nested_values_keep_their_positions() {
 }
 
 #[test]
-fn scenario_errors() {
+fn invalid_scenarios_report_a_source_excerpt() {
     let texts = [
         "",
         "Scenario",
@@ -54,7 +54,7 @@ fn scenario_errors() {
 }
 
 #[test]
-fn lesson_page_errors() {
+fn invalid_lesson_pages_report_a_source_excerpt() {
     let pages = [
         r#"Sya(title: "x")"#,
         r#"(title: "x")"#,

@@ -65,7 +65,7 @@ fn input_without_a_statement_is_an_error() {
 }
 
 #[test]
-fn a_request_without_a_client_uses_one_that_is_up() {
+fn request_without_a_client_uses_one_that_is_up() {
     let world = world_after(r#"(format: 1, cluster: (clients: 2), actions: ["crash C0"])"#);
     let actions = parse_actions("Get k1", &world).unwrap();
     assert!(matches!(actions[..], [Action::Request(ClientId(1), _)]));
@@ -115,7 +115,7 @@ fn phase2_covers_all_slots_unless_one_is_given() {
 }
 
 #[test]
-fn round_trip_errors() {
+fn invalid_phase_shortcuts_report_their_column_and_cause() {
     let mut world = world_with_proposals();
     apply(&mut world, "elect L0; crash A2");
     let scripts = [

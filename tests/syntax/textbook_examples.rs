@@ -63,7 +63,7 @@ fn elections_continue_from_a_given_ballot() {
 }
 
 #[test]
-fn a_given_ballot_must_be_the_leaders_own_and_unused() {
+fn explicit_ballot_must_belong_to_the_leader_and_be_unused() {
     let world =
         world_after(r#"(format: 1, actions: ["elect L0 0.0", "elect L1 5.1", "restart L1"])"#);
     assert!(error(&world, "elect L0 5.1").contains("belongs to L1"));
@@ -74,7 +74,7 @@ fn a_given_ballot_must_be_the_leaders_own_and_unused() {
 }
 
 #[test]
-fn an_active_leader_starts_phase_2_for_a_direct_proposal() {
+fn active_leader_starts_phase_2_for_a_direct_proposal() {
     let mut world = world_after(r#"(format: 1, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
     apply(&mut world, "propose L0 1 Put k1 v1; deliver all");
     for replica in world.replicas() {
@@ -95,7 +95,7 @@ fn invalid_proposals_are_rejected() {
 }
 
 #[test]
-fn tasks_allow_neither_shortcut_by_default() {
+fn tasks_forbid_direct_proposals_and_explicit_ballots_by_default() {
     let errors = |solution: &str| {
         let text = format!(
             r#"Lesson(format: 1, id: "x", title: "x", about: "x", pages: [

@@ -37,7 +37,7 @@ fn display_order_groups_messages_by_receiver() {
 }
 
 #[test]
-fn p2a_is_early_and_listed_after_an_undelivered_p1a() {
+fn p2a_is_marked_early_until_its_p1a_is_delivered() {
     let mut run = run_after(
         "request C0 put k Ann, deliver C0>R0, deliver R0>L0, elect L0, deliver L0>A0, \
          deliver L0>A1, deliver A0>L0, deliver A1>L0",
@@ -84,7 +84,7 @@ fn held_message_has_no_digit_until_it_is_released() {
 }
 
 #[test]
-fn live_messages_are_found_by_age() {
+fn oldest_and_newest_live_messages_are_found() {
     let run =
         run_after("elect L0, elect L1, deliver L1>A0, deliver L1>A1, deliver A0>L1, deliver A1>L1");
     assert_eq!(run.next_message().map(link).unwrap(), "L0>A0");
@@ -94,7 +94,7 @@ fn live_messages_are_found_by_age() {
 }
 
 #[test]
-fn page_numbers_messages_afresh_from_its_first_step() {
+fn digits_are_reassigned_at_the_start_of_a_page() {
     let run = run_after("elect L0, drop L0>A0");
     let page_digits = digit_links(run.digits(&ViewOptions::default(), 2));
     assert_eq!(page_digits, "L0>A1 L0>A2 - - - - - - -");
@@ -105,7 +105,7 @@ fn needs_digit(message: &InFlightMessage) -> bool {
 }
 
 #[test]
-fn digits_follow_their_rules_in_random_runs() {
+fn digits_are_stable_and_prefer_live_messages_in_random_runs() {
     for seed in 0..rounds(4) {
         let mut run = run_after("");
         let mut schedule = schedule_with_faults(seed);

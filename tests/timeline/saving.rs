@@ -78,7 +78,7 @@ fn current_branch_is_saved_as_the_main_line() {
 }
 
 #[test]
-fn steps_behind_a_cleared_redo_are_saved_as_a_side_branch() {
+fn undone_steps_are_saved_as_a_side_branch_after_redo_is_cleared() {
     let mut run = run_after("elect L0, elect L1");
     run.back();
     run.clear_redo();
@@ -88,7 +88,7 @@ fn steps_behind_a_cleared_redo_are_saved_as_a_side_branch() {
 }
 
 #[test]
-fn scenario_without_a_position_opens_with_its_actions_ahead() {
+fn scenario_without_a_saved_position_opens_at_its_start() {
     let run = load(
         r#"(format: 1, actions: ["elect L0", "deliver L0>A0"],
             branches: [(run: 0, after: 1, actions: ["crash L0"])])"#,

@@ -20,26 +20,26 @@ const FEATURE_COUNT: usize = 7;
 fn features(question: &PrintedQuestion, index: usize) -> [String; FEATURE_COUNT] {
     let choices = &question.choices;
     let choice = &choices[index];
-    let own = words(choice);
-    let shared = |other: &String| words(other).intersection(&own).count();
+    let choice_words = words(choice);
+    let shared = |other: &String| words(other).intersection(&choice_words).count();
     let same_length = choices
         .iter()
         .filter(|other| other.len() == choice.len())
         .count();
-    let asked = words(&question.text);
+    let question_words = words(&question.text);
     // Drop the first word, which may be an acceptor's name.
-    let (_, what) = question.text.split_once(' ').unwrap();
+    let (_, rest_of_question) = question.text.split_once(' ').unwrap();
     [
-        format!("place {index}"),
+        format!("position {index}"),
         choice.clone(),
         format!("{choice} among {choices:?}"),
         format!("shares {}", choices.iter().map(shared).sum::<usize>()),
         format!("{} letters, as {same_length}", choice.len()),
         format!(
-            "{} words of the question, place {index}",
-            own.intersection(&asked).count()
+            "{} words of the question, position {index}",
+            choice_words.intersection(&question_words).count()
         ),
-        format!("{index} of {choices:?} after {what}"),
+        format!("{index} of {choices:?} after {rest_of_question}"),
     ]
 }
 

@@ -18,14 +18,14 @@ fn exam(screen: &Session) -> &ExamScreen {
     exam
 }
 
-/// Presses the digit of a right or a wrong answer.
-fn answer(screen: &mut Session, is_right: bool) {
+/// Picks the correct answer, or a wrong one that reveals a misconception.
+fn answer(screen: &mut Session, is_correct: bool) {
     let choice = exam(screen)
         .question()
         .choices
         .iter()
         .position(|choice| {
-            choice.is_correct == is_right && (is_right || !choice.misconceptions.is_empty())
+            choice.is_correct == is_correct && (is_correct || !choice.misconceptions.is_empty())
         })
         .unwrap();
     screen.press(&(choice + 1).to_string());
@@ -33,7 +33,7 @@ fn answer(screen: &mut Session, is_right: bool) {
 
 /// Asserts that the screen shows every word of `text`, in order.
 #[track_caller]
-fn shows_whole(screen: &Session, text: &str) {
+fn assert_shows_in_full(screen: &Session, text: &str) {
     let words = |text: &str| {
         text.replace("**", "")
             .split_whitespace()
@@ -50,19 +50,19 @@ fn shows_whole(screen: &Session, text: &str) {
 }
 
 #[test]
-fn nothing_that_an_answer_needs_is_cut_off() {
+fn question_choices_and_feedback_are_never_truncated() {
     for (seed, size) in [(1, (80, 24)), (2, (100, 30))] {
         let mut screen = open(seed);
         screen.size = size;
         for _ in 0..12 {
-            shows_whole(&screen, &screen.app.screen().text_panel().unwrap().markdown);
+            assert_shows_in_full(&screen, &screen.app.screen().text_panel().unwrap().markdown);
             for choice in &exam(&screen).question().choices {
-                shows_whole(&screen, &choice.text);
+                assert_shows_in_full(&screen, &choice.text);
             }
             let text = screen.text();
             assert!(!text.rsplit_once('\n').unwrap().0.contains('…'), "{text}");
             answer(&mut screen, false);
-            shows_whole(&screen, &screen.app.screen().text_panel().unwrap().markdown);
+            assert_shows_in_full(&screen, &screen.app.screen().text_panel().unwrap().markdown);
             screen.press("space");
         }
     }
@@ -70,7 +70,7 @@ fn nothing_that_an_answer_needs_is_cut_off() {
 
 /// Some wrong answers are only distractors, with no misconception behind them.
 #[test]
-fn every_wrong_answer_is_corrected() {
+fn wrong_answer_without_a_misconception_shows_the_explanation() {
     let is_unexplained =
         |choice: &ExamChoice| !choice.is_correct && choice.misconceptions.is_empty();
     for seed in 0.. {
@@ -78,13 +78,13 @@ fn every_wrong_answer_is_corrected() {
         let question = exam(&screen).question().clone();
         if let Some(choice) = question.choices.iter().position(is_unexplained) {
             screen.press(&(choice + 1).to_string());
-            return shows_whole(&screen, &question.explanation);
+            return assert_shows_in_full(&screen, &question.explanation);
         }
     }
 }
 
 #[test]
-fn a_clicker_shows_the_answer_and_then_the_next_question() {
+fn page_down_reveals_the_answer_and_then_advances() {
     let mut screen = open(1);
     let first = exam(&screen).question().clone();
     screen
@@ -97,7 +97,7 @@ fn a_clicker_shows_the_answer_and_then_the_next_question() {
 }
 
 #[test]
-fn a_mock_exam_numbers_its_questions_and_reports_the_score() {
+fn mock_exam_numbers_its_questions_and_reports_the_score() {
     let mut screen = open(1);
     while screen.app.screen().heading().title != "Mock exam" {
         answer(&mut screen, true);

@@ -76,7 +76,7 @@ impl Acceptor {
 fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && c != '.')
         .map(|word| word.trim_matches('.'))
-        .filter(|w| !w.is_empty())
+        .filter(|word| !word.is_empty())
 }
 
 fn number_after(letter: char, word: &str) -> Option<usize> {
@@ -104,7 +104,7 @@ fn acceptor(text: &str) -> Option<Acceptor> {
         .split_once("ballot_num: ")?
         .1
         .split_once("accepted: ")?;
-    let item = |text: &str| {
+    let pvalue = |text: &str| {
         let parts: Vec<_> = words(text).collect();
         Some((
             parts.get(1)?.parse().ok()?,
@@ -114,40 +114,40 @@ fn acceptor(text: &str) -> Option<Acceptor> {
     };
     Some(Acceptor {
         promised: ballot(promised.trim()).unwrap_or(NONE),
-        accepted: accepted.split('⟨').filter_map(item).collect(),
+        accepted: accepted.split('⟨').filter_map(pvalue).collect(),
     })
 }
 
 /// Parses each leader's proposal from `L0's own proposal is A, L1's is B`.
 fn own_proposals(text: &str) -> BTreeMap<i32, char> {
-    let (mut leader, mut all) = (None, BTreeMap::new());
+    let (mut leader, mut proposals) = (None, BTreeMap::new());
     for word in words(text) {
         leader = number_after('L', word).or(leader);
         if let (Some(leader), Some(value)) = (leader, value(word)) {
-            all.entry(leader as i32).or_insert(value);
+            proposals.entry(leader as i32).or_insert(value);
         }
     }
-    all
+    proposals
 }
 
-fn join<T: ToString>(items: impl IntoIterator<Item = T>, word: &str) -> String {
+fn join<T: ToString>(items: impl IntoIterator<Item = T>, conjunction: &str) -> String {
     let mut items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     match items.pop() {
         Some(last) if items.is_empty() => last,
-        Some(last) => format!("{} {word} {last}", items.join(", ")),
+        Some(last) => format!("{} {conjunction} {last}", items.join(", ")),
         None => String::new(),
     }
 }
 
 // An independent model of Paxos
 
-fn majorities(ids: &[usize], of: usize) -> Vec<Vec<usize>> {
-    let subsets = (0_u32..1 << ids.len()).filter(|bits| bits.count_ones() as usize == of / 2 + 1);
+fn majorities(ids: &[usize], cluster_size: usize) -> Vec<Vec<usize>> {
+    let subsets = (0_u32..1 << ids.len()).filter(|bits| bits.count_ones() as usize == cluster_size / 2 + 1);
     subsets
         .map(|bits| {
             ids.iter()
                 .enumerate()
-                .filter(|(at, _)| bits >> at & 1 == 1)
+                .filter(|(index, _)| bits >> index & 1 == 1)
                 .map(|(_, id)| *id)
                 .collect()
         })
@@ -156,28 +156,28 @@ fn majorities(ids: &[usize], of: usize) -> Vec<Vec<usize>> {
 
 /// Returns the command that `reports` force in `slot`, or `None` if the leader is free.
 fn must_propose<'a>(reports: impl IntoIterator<Item = &'a Accepted>, slot: u32) -> Option<char> {
-    let in_slot = reports.into_iter().flatten().filter(|(at, ..)| *at == slot);
+    let in_slot = reports.into_iter().flatten().filter(|(reported_slot, ..)| *reported_slot == slot);
     in_slot
         .map(|(_, ballot, value)| (*ballot, *value))
         .max()
         .map(|(_, value)| value)
 }
 
-fn chosen(all: &[Acceptor]) -> BTreeSet<char> {
-    let votes = |item: &(u32, Ballot, char)| {
-        all.iter()
-            .filter(|acceptor| acceptor.accepted.contains(item))
+fn chosen(acceptors: &[Acceptor]) -> BTreeSet<char> {
+    let votes = |pvalue: &(u32, Ballot, char)| {
+        acceptors.iter()
+            .filter(|acceptor| acceptor.accepted.contains(pvalue))
             .count()
     };
-    let every = all.iter().flat_map(|acceptor| &acceptor.accepted);
-    every
-        .filter(|item| votes(item) > all.len() / 2)
+    let pvalues = acceptors.iter().flat_map(|acceptor| &acceptor.accepted);
+    pvalues
+        .filter(|pvalue| votes(pvalue) > acceptors.len() / 2)
         .map(|(_, _, value)| *value)
         .collect()
 }
 
-fn chosen_text(all: &[Acceptor]) -> String {
-    let chosen = chosen(all);
+fn chosen_text(acceptors: &[Acceptor]) -> String {
+    let chosen = chosen(acceptors);
     if chosen.is_empty() {
         "none".to_owned()
     } else {
@@ -191,10 +191,10 @@ fn chosen_text(all: &[Acceptor]) -> String {
 /// Ballots can be considered in order, because an acceptor casts its votes below a ballot before it
 /// promises that ballot.
 fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool {
-    let is_in_order = |item: &Acceptor| {
-        item.accepted
+    let is_in_order = |acceptor: &Acceptor| {
+        acceptor.accepted
             .iter()
-            .all(|(_, ballot, _)| *ballot <= item.promised)
+            .all(|(_, ballot, _)| *ballot <= acceptor.promised)
     };
     let start = vec![Accepted::new(); shown.len()];
     let mut states = BTreeSet::from([start]);
@@ -202,13 +202,13 @@ fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool
         let seen = shown
             .iter()
             .flatten()
-            .flat_map(|item| &item.accepted)
+            .flat_map(|acceptor| &acceptor.accepted)
             .chain(sent);
-        let proposed: Accepted = seen.filter(|(_, at, _)| *at == ballot).copied().collect();
+        let proposed: Accepted = seen.filter(|(_, other, _)| *other == ballot).copied().collect();
         let can_promise = |id: &usize| {
             shown[*id]
                 .as_ref()
-                .is_none_or(|item| item.promised >= ballot)
+                .is_none_or(|acceptor| acceptor.promised >= ballot)
         };
         let can_promise: Vec<usize> = (0..shown.len()).filter(can_promise).collect();
         let mut next = if proposed.is_empty() {
@@ -219,26 +219,26 @@ fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool
         for (state, quorum) in states.iter().flat_map(|state| {
             majorities(&can_promise, shown.len())
                 .into_iter()
-                .map(move |item| (state, item))
+                .map(move |quorum| (state, quorum))
         }) {
             let mut after = vec![state.clone()];
             for slot in 1..=slots {
                 let values: Vec<char> = proposed
                     .iter()
-                    .filter(|(at, ..)| *at == slot)
+                    .filter(|(other, ..)| *other == slot)
                     .map(|(_, _, value)| *value)
                     .collect();
-                let must = must_propose(quorum.iter().map(|id| &state[*id]), slot);
+                let forced = must_propose(quorum.iter().map(|id| &state[*id]), slot);
                 after = match values.as_slice() {
                     [] => after
                         .iter()
                         .flat_map(|state| {
-                            accepted_unseen(state, shown, (slot, ballot, must.unwrap_or('?')))
+                            states_after_p2a(state, shown, (slot, ballot, forced.unwrap_or('?')))
                         })
                         .collect(),
-                    [value] if must.is_none_or(|must| must == *value) => after
+                    [value] if forced.is_none_or(|forced| forced == *value) => after
                         .iter()
-                        .flat_map(|state| accepted_unseen(state, shown, (slot, ballot, *value)))
+                        .flat_map(|state| states_after_p2a(state, shown, (slot, ballot, *value)))
                         .collect(),
                     _ => Vec::new(),
                 };
@@ -252,12 +252,12 @@ fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool
 
 /// Returns the possible states after a p2a. Acceptors whose state is unknown may or may not accept
 /// it.
-fn accepted_unseen(
+fn states_after_p2a(
     state: &[Accepted],
     shown: &[Option<Acceptor>],
     proposed: (u32, Ballot, char),
 ) -> Vec<Vec<Accepted>> {
-    let mut all = vec![state.to_vec()];
+    let mut states = vec![state.to_vec()];
     for (id, shown) in shown.iter().enumerate() {
         let accepts = |state: &Vec<Accepted>| {
             let mut state = state.clone();
@@ -265,14 +265,14 @@ fn accepted_unseen(
             state
         };
         match shown {
-            Some(item) if item.accepted.contains(&proposed) => {
-                all = all.iter().map(accepts).collect();
+            Some(acceptor) if acceptor.accepted.contains(&proposed) => {
+                states = states.iter().map(accepts).collect();
             }
             Some(_) => {}
-            None => all.extend(all.iter().map(accepts).collect::<Vec<_>>()),
+            None => states.extend(states.iter().map(accepts).collect::<Vec<_>>()),
         }
     }
-    all
+    states
 }
 
 // One solver per kind of question
@@ -299,7 +299,7 @@ pub(super) fn solve(question: &PrintedQuestion) -> BTreeSet<String> {
             .collect();
     }
     let shown: Vec<Option<Acceptor>> = lines.iter().map(|line| acceptor(line)).collect();
-    let all: Vec<Acceptor> = shown.iter().flatten().cloned().collect();
+    let acceptors: Vec<Acceptor> = shown.iter().flatten().cloned().collect();
     if text.starts_with("Which of these messages") {
         return deciding_messages(&shown, choices);
     }
@@ -314,28 +314,28 @@ pub(super) fn solve(question: &PrintedQuestion) -> BTreeSet<String> {
             .find_map(value)
             .unwrap_or('?')
     };
-    let next = |all: &[Acceptor]| -> BTreeSet<char> {
-        let everyone: Vec<usize> = (0..all.len()).collect();
-        let reports = majorities(&everyone, all.len()).into_iter();
+    let next_proposals = |acceptors: &[Acceptor]| -> BTreeSet<char> {
+        let all_ids: Vec<usize> = (0..acceptors.len()).collect();
+        let reports = majorities(&all_ids, acceptors.len()).into_iter();
         reports
             .map(|ids| {
-                must_propose(ids.iter().map(|id| &all[*id].accepted), 1)
+                must_propose(ids.iter().map(|id| &acceptors[*id].accepted), 1)
                     .unwrap_or_else(own_proposal)
             })
             .collect()
     };
     let answer = if text == "Which command is chosen?" {
-        chosen_text(&all)
+        chosen_text(&acceptors)
     } else if text.contains("promises from two of the acceptors") {
-        join(next(&all), "or")
+        join(next_proposals(&acceptors), "or")
     } else if text.contains("empty disk") {
-        let value = chosen(&all).pop_first().unwrap();
+        let value = chosen(&acceptors).pop_first().unwrap();
         let is_critical = |id: &usize| {
-            let mut all = all.clone();
-            all[*id] = Acceptor::new();
-            next(&all) != BTreeSet::from([value])
+            let mut acceptors = acceptors.clone();
+            acceptors[*id] = Acceptor::new();
+            next_proposals(&acceptors) != BTreeSet::from([value])
         };
-        let disks: Vec<_> = (0..all.len())
+        let disks: Vec<_> = (0..acceptors.len())
             .filter(is_critical)
             .map(|id| format!("A{id}'s"))
             .collect();
@@ -345,12 +345,12 @@ pub(super) fn solve(question: &PrintedQuestion) -> BTreeSet<String> {
             join(disks, "or")
         }
     } else {
-        must_be_proposed(&shown, text)
+        required_proposals(&shown, text)
     };
     BTreeSet::from([answer])
 }
 
-fn must_be_proposed(shown: &[Option<Acceptor>], text: &str) -> String {
+fn required_proposals(shown: &[Option<Acceptor>], text: &str) -> String {
     assert!(
         text.contains("must it send in p2a"),
         "unrecognized question: {text}"
@@ -359,7 +359,7 @@ fn must_be_proposed(shown: &[Option<Acceptor>], text: &str) -> String {
     let own_proposals = words(text)
         .skip_while(|word| *word != "own")
         .filter_map(value);
-    let reports = || shown.iter().flatten().map(|item| &item.accepted);
+    let reports = || shown.iter().flatten().map(|acceptor| &acceptor.accepted);
     let proposals = (1..).zip(own_proposals).map(|(slot, own_proposal)| {
         must_propose(reports(), slot)
             .unwrap_or(own_proposal)
@@ -377,10 +377,10 @@ fn after_messages(line: &str, text: &str, choices: &[String]) -> BTreeSet<String
     let messages: BTreeSet<_> = text
         .match_indices("p1a(")
         .chain(text.match_indices("p2a("))
-        .map(|(at, _)| at)
+        .map(|(offset, _)| offset)
         .collect();
-    let messages = messages.into_iter().map(|at| {
-        let mut words = words(text[at..].split_once(')').unwrap().0).skip(1);
+    let messages = messages.into_iter().map(|offset| {
+        let mut words = words(text[offset..].split_once(')').unwrap().0).skip(1);
         (
             ballot(words.next().unwrap()).unwrap(),
             words.nth(1).and_then(value),
@@ -426,7 +426,7 @@ fn deciding_messages(shown: &[Option<Acceptor>], choices: &[String]) -> BTreeSet
         ))
     };
     let messages: Vec<_> = choices.iter().filter_map(message).collect();
-    let all: Vec<Acceptor> = shown.iter().flatten().cloned().collect();
+    let acceptors: Vec<Acceptor> = shown.iter().flatten().cloned().collect();
     if !is_reachable(
         shown,
         1,
@@ -439,8 +439,8 @@ fn deciding_messages(shown: &[Option<Acceptor>], choices: &[String]) -> BTreeSet
     }
     let in_variant = |variant| {
         let decides = |(_, ballot, value, to): &&(String, Ballot, char, usize)| {
-            let mut after = all.clone();
-            after[*to].accept(variant, *ballot, *value) && chosen(&after) != chosen(&all)
+            let mut after = acceptors.clone();
+            after[*to].accept(variant, *ballot, *value) && chosen(&after) != chosen(&acceptors)
         };
         let found: Vec<_> = messages
             .iter()
@@ -464,7 +464,7 @@ struct Cluster {
     reports: BTreeMap<Ballot, BTreeMap<usize, Accepted>>,
     proposed: BTreeMap<Ballot, char>,
     /// The ballots whose scouts have given up.
-    gone: BTreeSet<Ballot>,
+    abandoned: BTreeSet<Ballot>,
 }
 
 impl Cluster {
@@ -473,7 +473,7 @@ impl Cluster {
             acceptors: vec![Acceptor::new(); 3],
             reports: BTreeMap::new(),
             proposed: BTreeMap::new(),
-            gone: BTreeSet::new(),
+            abandoned: BTreeSet::new(),
         }
     }
 
@@ -503,20 +503,19 @@ impl Cluster {
     }
 }
 
-/// Returns all permutations of `ids`.
-fn orders(ids: &[usize]) -> Vec<Vec<usize>> {
+fn permutations(ids: &[usize]) -> Vec<Vec<usize>> {
     if ids.is_empty() {
         return vec![Vec::new()];
     }
-    let mut all = Vec::new();
+    let mut result = Vec::new();
     for first in ids {
         let others: Vec<usize> = ids.iter().copied().filter(|id| id != first).collect();
-        for mut order in orders(&others) {
+        for mut order in permutations(&others) {
             order.insert(0, *first);
-            all.push(order);
+            result.push(order);
         }
     }
-    all
+    result
 }
 
 /// Replays lines such as `3  p1a of ballot 0.1 reaches A0 and A2`, with the acceptors in any order.
@@ -529,7 +528,7 @@ fn trace_outcomes(
     for line in lines {
         let mut after = BTreeSet::new();
         for run in &runs {
-            for order in orders(&acceptors_in(line)) {
+            for order in permutations(&acceptors_in(line)) {
                 after.extend(apply_trace_line(variant, run, line, &order, own_proposals));
             }
         }
@@ -561,11 +560,11 @@ fn apply_trace_line(
                 && !run.proposed.contains_key(&ballot)
                 && variant.gives_up
             {
-                run.gone.insert(ballot);
+                run.abandoned.insert(ballot);
             }
             let proposals = run.proposals(ballot, own_proposals);
             if run.proposed.contains_key(&ballot)
-                || run.gone.contains(&ballot)
+                || run.abandoned.contains(&ballot)
                 || proposals.is_empty()
             {
                 next.push(run);
@@ -589,10 +588,10 @@ fn first_invalid_line(
 ) -> String {
     let mut run = Cluster::new();
     let is_valid = |line: &String| {
-        let (what, reported) = line.split_once(" and reports ").unwrap_or((line, ""));
-        let at = words(what).filter_map(ballot).last().unwrap();
-        let value = words(what).find_map(value);
-        let id = acceptors_in(what).first().copied();
+        let (event, reported) = line.split_once(" and reports ").unwrap_or((line, ""));
+        let event_ballot = words(event).filter_map(ballot).last().unwrap();
+        let value = words(event).find_map(value);
+        let id = acceptors_in(event).first().copied();
         match (id, value) {
             (Some(id), None) => {
                 let (values, ballots) = (
@@ -603,16 +602,16 @@ fn first_invalid_line(
                     .zip(ballots)
                     .map(|(value, ballot)| (1, ballot, value))
                     .collect();
-                reported == run.acceptors[id].accepted && run.promise(at, id)
+                reported == run.acceptors[id].accepted && run.promise(event_ballot, id)
             }
             (Some(id), Some(value)) => {
-                run.proposed.get(&at) == Some(&value)
-                    && run.acceptors[id].accept(variant, at, value)
+                run.proposed.get(&event_ballot) == Some(&value)
+                    && run.acceptors[id].accept(variant, event_ballot, value)
             }
             (None, value) => {
                 let value = value.unwrap();
-                run.proposals(at, own_proposals).contains(&value)
-                    && run.proposed.insert(at, value).is_none()
+                run.proposals(event_ballot, own_proposals).contains(&value)
+                    && run.proposed.insert(event_ballot, value).is_none()
             }
         }
     };
@@ -620,5 +619,5 @@ fn first_invalid_line(
         .iter()
         .map(is_valid)
         .position(|is_valid| !is_valid)
-        .map_or("none".to_owned(), |at| format!("line {}", at + 1))
+        .map_or("none".to_owned(), |index| format!("line {}", index + 1))
 }

@@ -10,7 +10,7 @@ use super::Log;
 use crate::common::binary::{paxoscope, with_stdin};
 
 #[test]
-fn a_clean_log_prints_one_line_and_exits_0() {
+fn clean_log_prints_one_line_and_exits_0() {
     let directory = tempdir().unwrap();
     fs::write(directory.path().join("run.log"), Log::new().elect().0).unwrap();
     let output = paxoscope(directory.path(), &["check-log", "run.log"]);
@@ -24,7 +24,7 @@ fn a_clean_log_prints_one_line_and_exits_0() {
 }
 
 #[test]
-fn a_missing_file_or_a_directory_exits_2() {
+fn missing_file_or_a_directory_exits_2() {
     let directory = tempdir().unwrap();
     for path in ["missing.log", "."] {
         let output = paxoscope(directory.path(), &["check-log", path]);
@@ -34,7 +34,7 @@ fn a_missing_file_or_a_directory_exits_2() {
 }
 
 #[test]
-fn a_closed_stdout_does_not_change_the_exit_code() {
+fn closed_stdout_does_not_change_the_exit_code() {
     for (log, code) in [
         (Log::new().elect(), 0),
         (Log::new().decide("L0", 1, "A"), 1),
@@ -57,7 +57,7 @@ fn a_closed_stdout_does_not_change_the_exit_code() {
 }
 
 #[test]
-fn an_exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
+fn exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
     let directory = tempdir().unwrap();
     let scenario = concat!(
         env!("CARGO_MANIFEST_DIR"),
@@ -81,7 +81,7 @@ fn an_exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
 }
 
 #[test]
-fn the_handout_prints_the_format_page() {
+fn handout_prints_the_format_page() {
     let output = paxoscope(tempdir().unwrap().path(), &["handout", "log-format"]);
     assert_eq!(
         output.out,
@@ -90,7 +90,7 @@ fn the_handout_prints_the_format_page() {
 }
 
 #[test]
-fn a_run_with_a_reconfiguration_is_not_exported() {
+fn run_with_a_reconfiguration_is_not_exported() {
     let scenario = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/tests/scenarios/bugs/reconfigure_at_once.ron"

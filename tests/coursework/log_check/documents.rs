@@ -23,14 +23,14 @@ fn every_rule_refers_to_a_course_or_implementation_lesson() {
 }
 
 #[test]
-fn the_format_page_is_itself_a_valid_log() {
+fn format_page_is_itself_a_valid_log() {
     let page = std::fs::read("assets/handout/log-format.md").unwrap();
     let summary = check_log(&page[..]).unwrap();
     assert_eq!((summary.events, summary.chosen_slots), (8, 1));
 }
 
 #[test]
-fn the_lesson_quotes_real_log_lines_and_diagnostics() {
+fn lesson_quotes_real_log_lines_and_diagnostics() {
     let lesson = built_in_lessons()
         .iter()
         .find(|lesson| lesson.id.text == "debug-from-logs")

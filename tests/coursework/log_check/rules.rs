@@ -36,7 +36,7 @@ fn ballots_are_signed_and_compared_left_to_right() {
 }
 
 #[test]
-fn a_vote_without_a_promise_raises_the_ballot() {
+fn vote_without_a_promise_raises_the_ballot() {
     let log = Log::new()
         .elect()
         .propose("L0", [0, 0], 1, "A")
@@ -47,14 +47,14 @@ fn a_vote_without_a_promise_raises_the_ballot() {
 }
 
 #[test]
-fn a_vote_below_the_promise_fails() {
+fn vote_below_the_promise_fails() {
     split_vote()
         .vote("A2", [0, 0], 1, "A")
         .assert_breaks(LogRule::VoteNotBelowBallot);
 }
 
 #[test]
-fn a_vote_must_match_a_proposal() {
+fn vote_must_match_a_proposal() {
     for (ballot, slot, command) in [([0, 1], 1, "A"), ([0, 1], 2, "B"), ([0, 2], 1, "B")] {
         split_vote()
             .vote("A1", ballot, slot, command)
@@ -63,7 +63,7 @@ fn a_vote_must_match_a_proposal() {
 }
 
 #[test]
-fn a_promise_reports_only_its_own_votes() {
+fn promise_reports_only_its_own_votes() {
     for foreign in [([0, 1], 1, "B"), ([0, 0], 1, "B"), ([0, 0], 2, "A")] {
         split_vote()
             .promise("A0", [1, 0], &[([0, 0], 1, "A"), foreign])
@@ -72,7 +72,7 @@ fn a_promise_reports_only_its_own_votes() {
 }
 
 #[test]
-fn a_promise_may_omit_all_but_the_highest_vote_in_a_slot() {
+fn promise_may_omit_all_but_the_highest_vote_in_a_slot() {
     let log = split_vote().vote("A0", [0, 1], 1, "B");
     log.clone()
         .promise("A0", [1, 0], &[([0, 1], 1, "B")])
@@ -82,7 +82,7 @@ fn a_promise_may_omit_all_but_the_highest_vote_in_a_slot() {
 }
 
 #[test]
-fn a_shared_ballot_names_both_leaders_and_both_lines() {
+fn shared_ballot_error_names_both_leaders_and_both_lines() {
     let log = Log::new()
         .elect()
         .propose("L0", [0, 0], 1, "A")
@@ -93,7 +93,7 @@ fn a_shared_ballot_names_both_leaders_and_both_lines() {
 }
 
 #[test]
-fn a_proposal_may_be_repeated_but_not_changed() {
+fn proposal_may_be_repeated_but_not_changed() {
     let log = split_vote().propose("L0", [0, 0], 1, "A");
     log.assert_passes();
     log.propose("L0", [0, 0], 1, "B")
@@ -115,7 +115,7 @@ fn repeated_promises_and_votes_count_once() {
 }
 
 #[test]
-fn a_lower_reported_command_is_shown_with_the_promises_that_forbid_it() {
+fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
     split_vote_reported()
         .propose("L0", [1, 0], 1, "B")
         .assert_passes();
@@ -148,7 +148,7 @@ fn any_quorum_of_promises_can_justify_a_proposal() {
 }
 
 #[test]
-fn a_chosen_command_may_be_proposed_against_the_reports() {
+fn chosen_command_may_be_proposed_whatever_the_promises_report() {
     let log = split_vote_reported()
         .promise("A0", [2, 1], &[([0, 0], 1, "A")])
         .promise("A2", [2, 1], &[])
@@ -163,7 +163,7 @@ fn a_chosen_command_may_be_proposed_against_the_reports() {
 }
 
 #[test]
-fn a_promise_neither_reports_nor_counts_below_from_slot() {
+fn promise_neither_reports_nor_counts_below_from_slot() {
     let truncated = |from_slot| json!({"event": "promise", "node": "A1", "ballot": [1, 1], "accepted": [], "from_slot": from_slot});
     let chosen = Log::new().elect().choose(1, "A").promise("A2", [1, 1], &[]);
     chosen
@@ -203,7 +203,7 @@ fn declared_quorum_sizes_and_first_slot_replace_the_defaults() {
 }
 
 #[test]
-fn a_server_one_short_of_a_quorum_is_told_to_log_its_local_messages() {
+fn quorum_short_by_one_server_hints_at_unlogged_local_messages() {
     let promised = Log::new().promise("A1", [0, 0], &[]);
     let text = promised
         .clone()
@@ -236,7 +236,7 @@ fn only_the_chosen_command_may_be_applied() {
 }
 
 #[test]
-fn a_replica_skips_exactly_the_noops_and_duplicates() {
+fn replica_skips_exactly_the_noops_and_duplicates() {
     let mut log = Log::new().elect();
     for (slot, command) in [
         (4, "noop"),
@@ -286,7 +286,7 @@ fn only_resume_lets_a_replica_go_back_or_jump_ahead() {
 }
 
 #[test]
-fn the_summary_counts_events_and_names_the_lowest_open_slot() {
+fn summary_counts_events_and_names_the_lowest_open_slot() {
     let log = Log::new()
         .elect()
         .choose(1, "A")
@@ -301,7 +301,7 @@ fn the_summary_counts_events_and_names_the_lowest_open_slot() {
 }
 
 #[test]
-fn a_huge_promise_is_cut_down_to_the_pvalue_that_matters() {
+fn long_promise_is_truncated_to_the_relevant_pvalue() {
     let command = "é".repeat(10_000);
     let mut log = Log::new().elect();
     let mut accepted = Vec::new();

@@ -121,7 +121,7 @@ fn counterexample_log(bug: Bug) -> String {
 }
 
 #[test]
-fn the_counterexample_of_every_safety_bug_fails_at_a_node_of_the_faulty_role() {
+fn every_safety_bug_is_blamed_on_the_faulty_role() {
     for bug in safety_bugs() {
         let log = counterexample_log(bug);
         let (_, diagnostic) = violation(&log).unwrap_or_else(|| panic!("{bug} passes:\n{log}"));
@@ -135,7 +135,7 @@ fn the_counterexample_of_every_safety_bug_fails_at_a_node_of_the_faulty_role() {
 }
 
 #[test]
-fn a_misspelled_acceptor_never_makes_a_counterexample_pass() {
+fn misspelled_acceptor_never_makes_a_counterexample_pass() {
     for bug in safety_bugs() {
         let log = counterexample_log(bug);
         for (position, _) in log.match_indices("\"A") {
@@ -171,7 +171,7 @@ proptest! {
     }
 
     #[test]
-    fn random_runs_with_a_bug_fail_if_they_disagree_and_blame_only_the_faulty_role(
+    fn random_buggy_runs_are_caught_and_blamed_on_the_faulty_role(
         bug in select(safety_bugs()),
         acceptors in 3..=4_u8,
         seed: u64,

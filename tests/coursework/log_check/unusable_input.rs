@@ -32,7 +32,7 @@ fn assert_unusable(log: impl AsRef<[u8]>, expected: &str) {
 }
 
 #[test]
-fn a_malformed_event_is_unusable() {
+fn malformed_event_is_an_input_error() {
     let cases = [
         (
             r#"{"event": "decide", "node": "L0", "slo"#,
@@ -96,7 +96,7 @@ fn a_malformed_event_is_unusable() {
 }
 
 #[test]
-fn an_invalid_cluster_is_unusable() {
+fn invalid_cluster_is_an_input_error() {
     let cases = [
         (r#""acceptors": []"#, "no acceptors"),
         (r#""acceptors": ["A0", "A1", "A1"]"#, "A1 is listed twice"),
@@ -123,13 +123,13 @@ fn an_invalid_cluster_is_unusable() {
 }
 
 #[test]
-fn a_log_without_a_cluster_is_unusable() {
+fn log_without_a_cluster_is_an_input_error() {
     let log = Log::with_cluster("starting").promise("A0", [0, 0], &[]);
     assert_unusable(log.0, "the first event must be `cluster`");
 }
 
 #[test]
-fn a_promise_or_vote_from_an_unknown_acceptor_is_unusable() {
+fn promise_or_vote_from_an_unknown_acceptor_is_an_input_error() {
     let log = Log::new().elect().propose("L0", [0, 0], 1, "A");
     assert_unusable(
         log.clone().promise("a2", [0, 0], &[]).0,
@@ -142,7 +142,7 @@ fn a_promise_or_vote_from_an_unknown_acceptor_is_unusable() {
 }
 
 #[test]
-fn a_log_without_events_is_unusable() {
+fn log_without_events_is_an_input_error() {
     assert_unusable(CLUSTER, "no events after `cluster`");
     for log in ["", "hello\n"] {
         let output = with_stdin(
@@ -159,7 +159,7 @@ fn a_log_without_events_is_unusable() {
 }
 
 #[test]
-fn invalid_utf8_is_unusable_only_in_an_event() {
+fn invalid_utf8_is_an_error_only_inside_an_event() {
     let log = Log::new().elect().0.into_bytes();
     assert!(check_log(&[&log[..], b"\xff\xfe\n"].concat()[..]).is_ok());
     let event = b"{\"event\": \"resume\", \"node\": \"\xff\", \"slot\": 1}";
@@ -167,13 +167,13 @@ fn invalid_utf8_is_unusable_only_in_an_event() {
 }
 
 #[test]
-fn a_byte_order_mark_and_windows_line_endings_are_accepted() {
+fn byte_order_mark_and_windows_line_endings_are_accepted() {
     let log = format!("\u{feff}{}", Log::new().elect().0.replace('\n', "\r\n"));
     assert_eq!(check_log(log.as_bytes()).unwrap().promises, 2);
 }
 
 #[test]
-fn an_event_behind_a_prefix_is_skipped_with_a_warning() {
+fn event_after_a_line_prefix_is_skipped_with_a_warning() {
     let log = Log::new().elect().line(r#"12:00:01 {"event": "decide"}"#);
     let warning = check_log(log.0.as_bytes()).unwrap().warning.unwrap();
     assert!(warning.starts_with("line 4 looks like an event"));
@@ -197,7 +197,7 @@ fn corrupted_log(edits: Vec<(Index, String)>) -> Vec<u8> {
 
 proptest! {
     #[test]
-    fn a_corrupted_log_never_panics_or_prints_control_characters(
+    fn corrupted_log_never_panics_or_prints_control_characters(
         edits in vec((any::<Index>(), "[\\x00-\\x7f\u{9b}é界\u{301}]{0,2}"), 1..4),
     ) {
         let outcome = check_log(&corrupted_log(edits)[..]);

@@ -125,7 +125,7 @@ fn first_mistake(found: &StudentCounterexample) -> String {
 }
 
 #[test]
-fn a_pass_states_its_runs_and_is_not_called_a_proof() {
+fn passing_verdict_reports_the_run_count_and_does_not_claim_a_proof() {
     let status = test(CORRECT, 1, 300);
     assert_eq!(
         status.headline(),
@@ -135,13 +135,13 @@ fn a_pass_states_its_runs_and_is_not_called_a_proof() {
 }
 
 #[test]
-fn the_seed_determines_the_counterexample() {
+fn seed_determines_the_counterexample() {
     let [first, again] = [7, 7].map(|seed| counterexample(accepts_everything(), seed).to_string());
     assert_eq!(first, again);
 }
 
 #[test]
-fn a_broken_promise_is_named_as_the_mistake() {
+fn broken_promise_is_reported_as_the_mistake() {
     let found = counterexample(accepts_everything(), 1);
     assert_eq!(found.role(), StudentRole::Acceptor);
     assert!(
@@ -153,7 +153,7 @@ fn a_broken_promise_is_named_as_the_mistake() {
 }
 
 #[test]
-fn a_vote_that_does_not_raise_the_promise_is_named_as_the_mistake() {
+fn vote_that_does_not_raise_the_promise_is_reported_as_the_mistake() {
     let p2a = |acceptor: &mut Acceptor, pvalue: PValue| {
         if acceptor.ballot_num > Some(pvalue.ballot) {
             return acceptor.ballot_num;
@@ -170,7 +170,7 @@ fn a_vote_that_does_not_raise_the_promise_is_named_as_the_mistake() {
 }
 
 #[test]
-fn a_vote_lost_to_a_duplicate_p2a_is_named_as_the_mistake() {
+fn vote_lost_to_a_duplicate_p2a_is_reported_as_the_mistake() {
     let p2a = |acceptor: &mut Acceptor, pvalue: PValue| {
         if acceptor.accepted.contains(&pvalue) {
             acceptor.accepted.clear();
@@ -190,7 +190,7 @@ fn a_vote_lost_to_a_duplicate_p2a_is_named_as_the_mistake() {
 }
 
 #[test]
-fn a_leader_that_relies_on_the_order_of_reports_fails() {
+fn leader_that_relies_on_the_order_of_reports_fails() {
     let first: fn(&ChooseCall) -> CommandId = |call| call.accepted[0].command;
     let last: fn(&ChooseCall) -> CommandId = |call| call.accepted.last().unwrap().command;
     for choose in [first, last] {
@@ -204,7 +204,7 @@ fn a_leader_that_relies_on_the_order_of_reports_fails() {
 }
 
 #[test]
-fn an_acceptor_that_never_promises_makes_no_progress() {
+fn acceptor_that_never_promises_makes_no_progress() {
     let p1a = |_: &mut Acceptor, _| None;
     let found = counterexample(Program { p1a, ..CORRECT }, 1);
     assert!(matches!(found.failure(), TestFailure::NotAdopted(_)));
@@ -212,7 +212,7 @@ fn an_acceptor_that_never_promises_makes_no_progress() {
 }
 
 #[test]
-fn an_acceptor_that_ignores_slot_2_makes_no_progress() {
+fn acceptor_that_ignores_slot_2_makes_no_progress() {
     let p2a = |acceptor: &mut Acceptor, pvalue: PValue| {
         (CORRECT.p2a)(acceptor, pvalue).filter(|_| pvalue.slot.0 != 2)
     };
@@ -222,7 +222,7 @@ fn an_acceptor_that_ignores_slot_2_makes_no_progress() {
 }
 
 #[test]
-fn the_screen_opens_at_the_mistake_and_steps_to_the_violation() {
+fn screen_opens_at_the_mistake_and_steps_to_the_violation() {
     let (sender, updates) = channel();
     sender.send(test(accepts_everything(), 1, 500)).unwrap();
     let test_screen = StudentTestScreen::new("acceptor.py".to_owned(), false, updates);
