@@ -6,3 +6,4 @@ pub(crate) mod playback;
 pub(crate) mod pty;
 pub(crate) mod random_run;
 pub(crate) mod screen;
+pub(crate) mod strategies;

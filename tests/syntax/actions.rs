@@ -1,8 +1,6 @@
 //! Parsing and formatting of single actions.
 
-use paxoscope::protocol::MessageKind;
-use paxoscope::sim::rng::Rng;
-use paxoscope::syntax::{format_action, parse_action, parse_ron};
+use paxoscope::syntax::{format_action, parse_action};
 
 use super::{busy_world, world_after};
 
@@ -167,30 +165,4 @@ fn identical_looking_p2bs_are_told_apart_by_command() {
         error.to_string(),
         "2 messages from A0 to L0 match; specify one of `p2b(0.0, 1, for A)`, `p2b(0.0, 1, for B)`"
     );
-}
-
-#[test]
-fn parsers_never_panic_on_random_input() {
-    let world = busy_world();
-    let mut rng = Rng::new(2);
-    let pieces: Vec<&str> =
-        r#"( ) [ ] , " _ 0 1 4294967296 0.0 9.9 A ZZZZ L0 A255 to for ⟨ é All Not Up InFlight BallotNum Sent AtLeast"#
-            .split(' ')
-            .chain([" "])
-            .collect();
-    for _ in 0..1_000 {
-        let noise: String = (0..rng.below(12))
-            .filter_map(|_| rng.pick(&pieces).copied())
-            .collect();
-        let kind = rng.pick(MessageKind::ALL).map_or("", |kind| kind.name());
-        for text in [
-            noise.clone(),
-            format!("InFlight(\"{kind}{noise}\")"),
-            format!("InFlight(\"{kind}({noise})\")"),
-        ] {
-            let _ = parse_ron::<paxoscope::sim::Predicate>("", &text);
-            let _ = parse_action(&format!("deliver {text}"), &world);
-            let _ = parse_action(&format!("deliver L0>A2 {kind}{noise}"), &world);
-        }
-    }
 }

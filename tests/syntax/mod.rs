@@ -5,6 +5,7 @@ use paxoscope::syntax::{Scenario, parse_actions};
 
 mod actions;
 mod format_reference;
+mod fuzz;
 mod predicates;
 mod ron_files;
 mod scenarios;

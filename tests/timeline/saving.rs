@@ -3,11 +3,14 @@
 use std::collections::BTreeSet;
 
 use paxoscope::narration::ViewOptions;
-use paxoscope::sim::rng::Rng;
 use paxoscope::syntax::Scenario;
 use paxoscope::timeline::RunTree;
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::Index;
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
+use crate::common::strategies::{cases, schedule_seed};
 
 fn save(run: &RunTree) -> Scenario {
     run.to_scenario("a tree", &ViewOptions::default())
@@ -28,16 +31,37 @@ fn all_runs(mut run: RunTree) -> BTreeSet<Vec<String>> {
     runs
 }
 
-fn random_tree(seed: u64) -> RunTree {
+/// One operation in the construction of a random tree.
+#[derive(Clone, Debug)]
+enum TreeOperation {
+    ApplyAction,
+    GoBack(u32),
+    JumpToBranch(Index),
+}
+
+fn tree_operation() -> impl Strategy<Value = TreeOperation> {
+    prop_oneof![
+        37 => Just(TreeOperation::ApplyAction),
+        2 => (0..30_u32).prop_map(TreeOperation::GoBack),
+        1 => any::<Index>().prop_map(TreeOperation::JumpToBranch),
+    ]
+}
+
+/// Builds a tree from `operations`, and names every other branch.
+fn build_tree(seed: u64, operations: Vec<TreeOperation>) -> RunTree {
     let mut run = run_after("");
     let mut schedule = schedule_with_faults(seed);
-    let mut rng = Rng::new(seed + 100);
-    for _ in 0..rng.below(300) {
-        apply_random_action(&mut run, &mut schedule);
-        match rng.below(40) {
-            0 | 1 => run.jump_to_step(run.step_number().saturating_sub(rng.below(30) as u32)),
-            2 => run.jump(rng.pick(&run.branches()).unwrap().start),
-            _ => {}
+    apply_random_action(&mut run, &mut schedule);
+    for operation in operations {
+        match operation {
+            TreeOperation::ApplyAction => apply_random_action(&mut run, &mut schedule),
+            TreeOperation::GoBack(steps) => {
+                run.jump_to_step(run.step_number().saturating_sub(steps));
+            }
+            TreeOperation::JumpToBranch(index) => {
+                let start = index.get(&run.branches()).start;
+                run.jump(start);
+            }
         }
     }
     for branch in run.branches().iter().skip(1).step_by(2) {
@@ -46,18 +70,23 @@ fn random_tree(seed: u64) -> RunTree {
     run
 }
 
-#[test]
-fn random_trees_survive_saving_and_loading() {
-    for seed in 0..20 {
-        let mut run = random_tree(seed);
+proptest! {
+    #![proptest_config(cases(20))]
+
+    #[test]
+    fn random_trees_survive_saving_and_loading(
+        seed in schedule_seed(),
+        operations in vec(tree_operation(), 0..300),
+    ) {
+        let mut run = build_tree(seed, operations);
         let saved = save(&run);
         let mut loaded = load(&saved.to_ron());
-        assert_eq!(save(&loaded), saved, "seed {seed}");
-        assert_eq!(loaded.state(), run.state(), "seed {seed}");
+        prop_assert_eq!(save(&loaded), saved);
+        prop_assert_eq!(loaded.state(), run.state());
         loaded.jump_to_end();
         run.jump_to_end();
-        assert_eq!(loaded.actions(), run.actions(), "seed {seed}");
-        assert_eq!(all_runs(loaded), all_runs(run), "seed {seed}");
+        prop_assert_eq!(loaded.actions(), run.actions());
+        prop_assert_eq!(all_runs(loaded), all_runs(run));
     }
 }
 

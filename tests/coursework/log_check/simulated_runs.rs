@@ -1,10 +1,7 @@
 //! The checker against logs exported from the simulator.
 
 use paxoscope::coursework::log_check::{LogError, check_log, export_log};
-use paxoscope::protocol::{
-    Bug, Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
-    ProtocolConfig, Slot,
-};
+use paxoscope::protocol::Bug;
 use paxoscope::sim::Setup;
 use paxoscope::syntax::Scenario;
 use paxoscope::timeline::RunTree;
@@ -14,64 +11,20 @@ use strum::VariantArray;
 
 use super::violation;
 use crate::common::random_run::Schedule;
-use crate::rounds;
+use crate::common::strategies::{cases, correct_setup, schedule_seed};
 
 const STEPS_PER_RUN: usize = 400;
 
-fn correct_setup() -> impl Strategy<Value = Setup> {
-    let variants = (
-        select(P2aRule::VARIANTS),
-        select(OnLowerP2b::VARIANTS),
-        select(OnPreempted::VARIANTS),
-        select(LeaderStart::VARIANTS),
-        select(LocalDelivery::VARIANTS),
-        select(OnDuplicateRequest::VARIANTS),
-    );
-    let options = (variants, 0..=2_u32, 1..=5_u32, any::<bool>());
-    let config = options.prop_map(|(variants, first_slot, window, state_reduction)| {
-        let (p2a, lower_p2b, on_preempted, start, local, duplicate_request) = variants;
-        ProtocolConfig {
-            p2a,
-            lower_p2b,
-            on_preempted,
-            start,
-            local,
-            duplicate_request,
-            window,
-            state_reduction,
-            first_slot: Slot(first_slot),
-            ..ProtocolConfig::default()
+/// Generates a correct setup, half of the time with flexible quorums that barely intersect.
+fn setup_with_any_quorums() -> impl Strategy<Value = Setup> {
+    (correct_setup(), prop::option::of(0..5_u32)).prop_map(|(mut setup, offset)| {
+        if let Some(offset) = offset {
+            let size = u32::from(setup.cluster.acceptors);
+            setup.config.phase1_quorum = Some(1 + offset % size);
+            setup.config.phase2_quorum = Some(size - offset % size);
         }
-    });
-    let shape = (
-        1..=5_u8,
-        1..=3_u8,
-        any::<bool>(),
-        prop::option::of(0..5_u32),
-    );
-    (config, shape).prop_map(
-        |(mut config, (acceptors, leaders, is_colocated, flexible))| {
-            if let Some(offset) = flexible {
-                let size = u32::from(acceptors);
-                config.phase1_quorum = Some(1 + offset % size);
-                config.phase2_quorum = Some(size - offset % size);
-            }
-            let cluster = if is_colocated {
-                Cluster::colocated(acceptors, 2)
-            } else {
-                Cluster {
-                    acceptors,
-                    leaders,
-                    ..Cluster::default()
-                }
-            };
-            Setup {
-                cluster,
-                config,
-                ..Setup::default()
-            }
-        },
-    )
+        setup
+    })
 }
 
 fn random_run(setup: Setup, seed: u64) -> RunTree {
@@ -152,10 +105,13 @@ fn misspelled_acceptor_never_makes_a_counterexample_pass() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(rounds(32) as u32))]
+    #![proptest_config(cases(32))]
 
     #[test]
-    fn random_runs_of_correct_variants_pass(setup in correct_setup(), seed: u64) {
+    fn random_runs_of_correct_variants_pass(
+        setup in setup_with_any_quorums(),
+        seed in schedule_seed(),
+    ) {
         let run = random_run(setup, seed);
         let log = export_log(&run).unwrap();
         match check_log(log.as_bytes()) {
@@ -174,7 +130,7 @@ proptest! {
     fn random_buggy_runs_are_caught_and_blamed_on_the_faulty_role(
         bug in select(safety_bugs()),
         acceptors in 3..=4_u8,
-        seed: u64,
+        seed in schedule_seed(),
     ) {
         let mut setup = Setup::default();
         setup.cluster.acceptors = if bug == Bug::HalfQuorum { 4 } else { acceptors };

@@ -1,4 +1,4 @@
-//! Input that is not in the log format gets no verdict, but its line and an example.
+//! Malformed input gets no verdict. The error points at the line and shows a valid example.
 
 use std::path::Path;
 
@@ -9,6 +9,7 @@ use proptest::sample::Index;
 
 use super::{CLUSTER, Log};
 use crate::common::binary::with_stdin;
+use crate::common::strategies::cases;
 
 /// Asserts that `check-log` exits with 2, points at the last line of `log`, and says `expected`.
 #[track_caller]
@@ -196,6 +197,8 @@ fn corrupted_log(edits: Vec<(Index, String)>) -> Vec<u8> {
 }
 
 proptest! {
+    #![proptest_config(cases(256))]
+
     #[test]
     fn corrupted_log_never_panics_or_prints_control_characters(
         edits in vec((any::<Index>(), "[\\x00-\\x7f\u{9b}é界\u{301}]{0,2}"), 1..4),

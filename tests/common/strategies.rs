@@ -1,0 +1,82 @@
+//! Strategies and settings for property-based tests.
+
+use paxoscope::protocol::{
+    Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
+    ProtocolConfig, Slot,
+};
+use paxoscope::sim::Setup;
+use proptest::prelude::*;
+use proptest::sample::select;
+use proptest::test_runner::RngSeed;
+use strum::VariantArray;
+
+use crate::rounds;
+
+/// Returns the settings for a test with `count` cases, scaled by `ROUNDS`.
+///
+/// The seed is fixed so that failures are reproducible. Set `PROPTEST_RNG_SEED` to try other cases.
+pub(crate) fn cases(count: u64) -> ProptestConfig {
+    ProptestConfig {
+        cases: rounds(count) as u32,
+        rng_seed: RngSeed::Fixed(0),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    }
+}
+
+/// Generates the seed of a random schedule. It is not shrunk, since a smaller seed is no simpler.
+pub(crate) fn schedule_seed() -> impl Strategy<Value = u64> {
+    any::<u64>().no_shrink()
+}
+
+/// Generates a cluster that runs a correct variant of Paxos with majority quorums.
+pub(crate) fn correct_setup() -> impl Strategy<Value = Setup> {
+    (cluster(), correct_config()).prop_map(|(cluster, config)| Setup {
+        cluster,
+        config,
+        ..Setup::default()
+    })
+}
+
+prop_compose! {
+    fn cluster()(
+        acceptors in 1..=5_u8,
+        leaders in 1..=3_u8,
+        replicas in 1..=3_u8,
+        clients in 1..=2_u8,
+        is_colocated in prop::bool::weighted(0.3),
+    ) -> Cluster {
+        if is_colocated {
+            Cluster::colocated(acceptors, clients)
+        } else {
+            Cluster { acceptors, leaders, replicas, clients, ..Cluster::default() }
+        }
+    }
+}
+
+prop_compose! {
+    fn correct_config()(
+        p2a in select(P2aRule::VARIANTS),
+        lower_p2b in select(OnLowerP2b::VARIANTS),
+        on_preempted in select(OnPreempted::VARIANTS),
+        start in select(LeaderStart::VARIANTS),
+        local in select(LocalDelivery::VARIANTS),
+        duplicate_request in select(OnDuplicateRequest::VARIANTS),
+        first_slot in (0..=2_u32).prop_map(Slot),
+        window in 1..=5_u32,
+        state_reduction in any::<bool>(),
+    ) -> ProtocolConfig {
+        ProtocolConfig {
+            p2a,
+            lower_p2b,
+            on_preempted,
+            start,
+            local,
+            duplicate_request,
+            first_slot,
+            window,
+            state_reduction,
+            ..ProtocolConfig::default()
+        }
+    }
+}
