@@ -23,7 +23,7 @@ FOLDER = os.path.dirname(PATH)
 
 
 class UsageError(BaseException):
-    """The student's code breaks the interface. Its `except Exception` doesn't catch this."""
+    """Raised if the student's code breaks the interface. `except Exception` can't catch it."""
 
     def __init__(self, message, function=None):
         super().__init__(message)
@@ -146,7 +146,7 @@ class Driver:
         return {"command": value}
 
     def traced(self, handler, call):
-        """Makes a call, and adds what it printed and the line that it returned from."""
+        """Makes a call, and records its output and the line that it returned from."""
         trace = {}
 
         def on_event(frame, event, _value):

@@ -89,12 +89,12 @@ fn reading_cost(schedule: &[&Action]) -> usize {
 
 fn context_switch_cost(previous: &Action, next: &Action) -> usize {
     let mut cost = match (ballot_owner(previous), ballot_owner(next)) {
-        (Some(one), Some(other)) if one != other => OTHER_LEADER_COST,
+        (Some(before), Some(after)) if before != after => OTHER_LEADER_COST,
         (Some(_), None) | (None, Some(_)) => TO_OR_FROM_LEADER_COST,
         _ => 0,
     };
-    if let (Some(one), Some(other)) = (command(previous), command(next))
-        && one != other
+    if let (Some(before), Some(after)) = (command(previous), command(next))
+        && before != after
     {
         cost += OTHER_COMMAND_COST;
     }

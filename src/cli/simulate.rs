@@ -46,7 +46,7 @@ pub(crate) struct Args {
     /// Silence after which a passive leader suspects its rival and starts an election
     #[arg(long, value_name = "MS", default_value_t = 1_000)]
     timeout_ms: u64,
-    /// When a preempted leader runs for office again
+    /// Retry policy of a preempted leader
     #[arg(long, value_name = "POLICY", default_value = "fixed", value_parser = back_off_parser())]
     back_off: BackOff,
     /// Make the messages to and from a node take 10 times as long; can be repeated

@@ -39,7 +39,7 @@ const LOG_PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Args {
-    /// Your acceptor, your leader, or both. It runs with your own rights, without a sandbox
+    /// Your acceptor, your leader, or both. It runs with your permissions, without a sandbox
     ///
     /// A file that doesn't exist is created from a template, unless --once is given.
     #[arg(value_name = "FILE.py")]

@@ -30,7 +30,7 @@ pub struct LessonFrame {
     pub narrates_last_step: bool,
     /// The author's label for the key that advances, such as "deliver the p1a".
     pub next_label: Option<String>,
-    /// How much the screen may reveal about what happens next.
+    /// The extent to which the screen may reveal upcoming outcomes.
     pub spoiler_level: SpoilerLevel,
     /// The interaction that this frame offers.
     pub kind: FrameKind,

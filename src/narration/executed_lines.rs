@@ -150,7 +150,7 @@ mod tests {
                     .iter()
                     .any(|word| line.text.contains(word));
                 assert!(
-                    is_condition || line.annotations.iter().all(|each| each.holds.is_none()),
+                    is_condition || line.annotations.iter().all(|note| note.holds.is_none()),
                     "{line:?}"
                 );
             }

@@ -3,7 +3,7 @@
 use crate::protocol::{CommandId, Replica, ReplicaId, Slot};
 use crate::sim::State;
 
-/// What every replica knows about a range of slots, and what is chosen there.
+/// A range of slots, with each replica's state and the chosen command for each slot.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogGrid {
     /// The slot of each column.
@@ -23,7 +23,7 @@ pub struct LogRow {
     pub cells: Vec<LogCell>,
 }
 
-/// What a replica knows about a slot.
+/// The state of one slot at one replica.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogCell {
     /// It has neither a proposal nor a decision.

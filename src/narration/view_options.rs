@@ -44,14 +44,14 @@ impl Wording {
     }
 }
 
-/// How much the screen reveals about outcomes that the learner has not seen yet.
+/// The extent to which the screen reveals outcomes that the learner has not seen yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SpoilerLevel {
     /// Nothing, because a question or a task is open.
     Nothing,
     /// Only what the lesson page discusses.
     Page,
-    /// What each message would do, and which commands are chosen.
+    /// The effect of delivering each message, and the chosen commands.
     All,
 }
 

@@ -80,12 +80,17 @@ pub fn describe_violation(view: &ViewOptions, state: &State, violation: &Violati
     } else {
         format!("Safety violation in slot {slot}")
     };
-    let [one, other] = conflict.commands.map(|command| view.command_name(command));
+    let [first_command, second_command] =
+        conflict.commands.map(|command| view.command_name(command));
     match conflict.evidence {
-        Evidence::Chosen => format!("{headline}: both {one} and {other} are chosen."),
-        Evidence::Decided => format!("{headline}: both {one} and {other} are decided."),
+        Evidence::Chosen => {
+            format!("{headline}: both {first_command} and {second_command} are chosen.")
+        }
+        Evidence::Decided => {
+            format!("{headline}: both {first_command} and {second_command} are decided.")
+        }
         Evidence::Replicas([first, second]) => {
-            format!("{headline}: {first} has {one}, but {second} has {other}.")
+            format!("{headline}: {first} has {first_command}, but {second} has {second_command}.")
         }
     }
 }
@@ -136,11 +141,11 @@ impl Conflict {
             let command = replica.state.decisions.get(&slot)?;
             Some((replica.state.id, *command))
         });
-        let (first, one) = decisions.next()?;
-        let (second, other) = decisions.find(|(_, command)| *command != one)?;
+        let (first, first_command) = decisions.next()?;
+        let (second, second_command) = decisions.find(|(_, command)| *command != first_command)?;
         Some(Self {
             slot,
-            commands: [one, other],
+            commands: [first_command, second_command],
             evidence: Evidence::Replicas([first, second]),
         })
     }

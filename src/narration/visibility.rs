@@ -11,11 +11,11 @@ use crate::protocol::{Cluster, ProcessId};
 pub enum Concept {
     /// Ballot numbers.
     Ballots,
-    /// Which commands are chosen.
+    /// The chosen commands.
     Chosen,
-    /// What each process is waiting for.
+    /// The status line of each process.
     Status,
-    /// Which protocol rules are turned off.
+    /// The protocol rules that are turned off.
     Rules,
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::protocol::{PValue, Slot};
 use crate::sim::{History, State};
 
-/// Which acceptors have ever accepted each pvalue of a slot.
+/// The pvalues of one slot, each with the acceptors that have ever accepted it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VoteTable {
     /// The slot.

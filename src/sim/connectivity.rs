@@ -1,4 +1,4 @@
-//! Which processes can exchange messages, given the current crashes and partition.
+//! Reachability between processes, given the current crashes and partition.
 
 use crate::protocol::{
     AcceptorId, Ballot, Configuration, Leader, LeaderId, Phase, ProcessId, Replica, ReplicaId,

@@ -11,7 +11,7 @@ use super::{InitialCommand, InitialProposal, ProcessInput, World};
 /// The highest round that can be picked. It leaves room for all later elections of a run.
 pub(super) const MAX_ROUND: u32 = 1_000_000;
 
-/// How many more slots than commands a run may use. Replicas ask about every gap in the log.
+/// The number of empty slots that a direct proposal may leave. Replicas ask about every gap.
 const MAX_SLOT_GAP: u32 = 100;
 
 impl World {

@@ -63,18 +63,18 @@ impl Partition {
 
     /// Returns `true` if the link between `a` and `b` is not cut.
     pub fn connects(&self, a: ProcessId, b: ProcessId) -> bool {
-        let is_between = |one: &Machine, other: &Machine| one.hosts(a) && other.hosts(b);
+        let is_between = |left: &Machine, right: &Machine| left.hosts(a) && right.hosts(b);
         !self
             .cut_links
             .iter()
-            .any(|(one, other)| is_between(one, other) || is_between(other, one))
+            .any(|(left, right)| is_between(left, right) || is_between(right, left))
     }
 
     /// Returns the machines that have at least one cut link.
     pub fn machines(&self) -> BTreeSet<Machine> {
         self.cut_links
             .iter()
-            .flat_map(|(one, other)| [*one, *other])
+            .flat_map(|(left, right)| [*left, *right])
             .collect()
     }
 
@@ -140,8 +140,8 @@ impl Partition {
     }
 }
 
-fn link(one: Machine, other: Machine) -> (Machine, Machine) {
-    (one.min(other), one.max(other))
+fn link(a: Machine, b: Machine) -> (Machine, Machine) {
+    (a.min(b), a.max(b))
 }
 
 impl fmt::Display for Partition {

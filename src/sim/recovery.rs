@@ -1,4 +1,4 @@
-//! What happens next when no message in flight can make progress.
+//! Picks a timer to fire when no message in flight can make progress.
 //!
 //! These rules stand in for the timers of a real deployment. They see the whole cluster, so they
 //! only fire a timer that helps. They never restart a node or heal the network.
@@ -72,7 +72,7 @@ fn replicas_between(
     replicas.filter(move |&id| world.can_reach(client, id) && world.can_reach(id, leader))
 }
 
-/// Returns the one of `leaders` that is active or scouting with the highest ballot.
+/// Returns the leader in `leaders` that is active or scouting with the highest ballot.
 pub(super) fn current_leader<'a>(world: &'a World, leaders: &[LeaderId]) -> Option<&'a Leader> {
     let states = leaders.iter().map(|&leader| world.leader_state(leader));
     states
@@ -153,7 +153,7 @@ pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
 /// acceptors is reachable.
 fn can_choose_in(world: &World, leader: &Leader, slot: Slot) -> bool {
     let configuration = leader.configurations.ready_for(world.context(), slot);
-    configuration.is_some_and(|it| world.can_reach_quorum_of(leader.id, it, Phase::Two))
+    configuration.is_some_and(|members| world.can_reach_quorum_of(leader.id, members, Phase::Two))
 }
 
 /// Returns the retry that moves `command` forward while `leader` has nothing to do.

@@ -136,7 +136,9 @@ impl MessageQueue {
     pub(super) fn newest_live(&self, world: &World) -> Option<&Envelope> {
         let newest_from = |is_up: bool| {
             let mut live_lane = self.queue.range(..Position::first(Lane::Early, 0));
-            live_lane.rfind(|(_, it)| world.is_up(it.from) == is_up && is_live(it, world))
+            live_lane.rfind(|(_, envelope)| {
+                world.is_up(envelope.from) == is_up && is_live(envelope, world)
+            })
         };
         let (newest, _) = newest_from(true).or_else(|| newest_from(false))?;
         self.oldest_live_since(newest.sent_at_step, world)

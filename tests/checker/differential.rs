@@ -15,8 +15,8 @@ use paxoscope::syntax::{Scenario, SourceLine, format_action};
 use super::env_or;
 use super::random_case::{Case, random_case};
 use super::stateright_model::{allowed_actions, parse_allowance, parse_budget};
-use crate::rounds;
 use crate::common::playback::Playback;
+use crate::rounds;
 
 const MAX_NAIVE_STATES: usize = if cfg!(debug_assertions) { 250 } else { 2_000 };
 

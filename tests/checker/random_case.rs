@@ -15,7 +15,6 @@ use strum::VariantArray;
 
 use crate::common::playback::Playback;
 
-
 pub(super) struct Case {
     pub(super) scenario: Scenario,
     /// The final state of `scenario`, where the search starts.

@@ -61,7 +61,10 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
             DisplayOptions::default(),
             (80, 24),
         ));
-        for (word, introduced_in) in later_terms.iter().filter(|(word, _)| has_word(&screen, word)) {
+        for (word, introduced_in) in later_terms
+            .iter()
+            .filter(|(word, _)| has_word(&screen, word))
+        {
             report(format!(
                 "\"{word}\" is on the screen, but \"{introduced_in}\" introduces it later"
             ));

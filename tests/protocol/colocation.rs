@@ -6,8 +6,8 @@ use paxoscope::sim::{Invariant, State};
 use paxoscope::syntax::parse_ron;
 
 use super::run::{Run, load_scenario};
-use crate::common::random_run::{RandomRunner, pending_command};
 use crate::common::playback::Playback;
+use crate::common::random_run::{RandomRunner, pending_command};
 
 fn three_servers(actions: &str) -> Run {
     let mut run = Run::new("cluster: (servers: 3)");
@@ -137,6 +137,10 @@ fn leaders_duel_unless_they_wait_after_a_preemption() {
         is_fair: true,
     };
     for seed in 0..20 {
-        assert_eq!(pending_command(&runner.run(seed).1.world), None, "seed {seed}");
+        assert_eq!(
+            pending_command(&runner.run(seed).1.world),
+            None,
+            "seed {seed}"
+        );
     }
 }

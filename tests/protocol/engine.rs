@@ -131,7 +131,10 @@ fn change_text(change: &FieldChange) -> String {
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let text = [("loses", difference(&before, &after)), ("gains", difference(&after, &before))];
+    let text = [
+        ("loses", difference(&before, &after)),
+        ("gains", difference(&after, &before)),
+    ];
     let text: Vec<_> = text
         .iter()
         .filter(|(_, entries)| !entries.is_empty())

@@ -8,7 +8,7 @@ use paxoscope::protocol::{
 use paxoscope::sim::{Action, ActionKind, Machine, Setup, State};
 use strum::VariantArray;
 
-use crate::common::random_run::{RandomRunner, put_workload, pending_command};
+use crate::common::random_run::{RandomRunner, pending_command, put_workload};
 use crate::rounds;
 
 /// Returns clusters of 1 to 5 acceptors with every combination of three protocol options.

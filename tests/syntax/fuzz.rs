@@ -45,7 +45,10 @@ enum Edit {
     Replace(char),
     Insert(char),
     /// Inserts a copy of up to `length` characters from elsewhere in the text.
-    Copy { source: Index, length: usize },
+    Copy {
+        source: Index,
+        length: usize,
+    },
 }
 
 /// Generates one to four edits, each with its position.

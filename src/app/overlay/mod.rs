@@ -64,7 +64,7 @@ pub enum Overlay {
 pub(super) enum Response {
     /// The overlay stays open.
     Stay,
-    /// The overlay stays open, and the user is told why.
+    /// The overlay stays open and shows the reason.
     Reject(String),
     /// The overlay closes without a result.
     Close,

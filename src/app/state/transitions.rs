@@ -65,7 +65,7 @@ impl App {
         let Some(Screen::Lesson(open)) = self.screens.get(1) else {
             return;
         };
-        // The library may have given it another id than its file has.
+        // The library may have assigned an id that differs from the one in the file.
         lesson.id = open.current_frame().lesson.id.clone();
         let file = lesson.file.clone();
         self.notice = Some(

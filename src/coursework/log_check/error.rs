@@ -6,7 +6,7 @@ use super::diagnostic::LogDiagnostic;
 use super::event::EXAMPLES;
 use super::line::Span;
 
-/// A safety rule of Paxos, stated over logged events. [`statement`](Self::statement) words it.
+/// A safety rule of Paxos, stated over logged events. See [`statement`](Self::statement).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::VariantArray)]
 #[allow(missing_docs)]
 pub enum LogRule {

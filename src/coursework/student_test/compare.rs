@@ -19,11 +19,11 @@ pub struct CallComparison {
     pub returned: String,
     /// The value that the paper's code returns after the same promises and votes.
     pub expected: String,
-    /// Why the two may differ, if the student's code follows a known variant of Paxos.
+    /// An explanation of the difference, if the student's code follows a known variant of Paxos.
     pub remark: Option<&'static str>,
     /// The line that the call returned from, and what it printed.
     pub trace: CallTrace,
-    /// Why the returned value is wrong, or `None` if it does no harm.
+    /// The reason the returned value is wrong, or `None` if it is acceptable.
     pub mistake: Option<String>,
 }
 

@@ -23,24 +23,24 @@ pub struct StudentCounterexample {
 /// One line of plain text about a step. It displays with its label.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReportLine {
-    /// What the line is about.
+    /// The subject of the line.
     pub kind: ReportLineKind,
     /// The line without its label.
     pub text: String,
 }
 
-/// What a [`ReportLine`] is about.
+/// The subject of a [`ReportLine`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReportLineKind {
-    /// What happens in the cluster.
+    /// An event in the cluster.
     Event,
     /// A call of the student's code, and its return value.
     Student,
-    /// What the student's code printed.
+    /// Output that the student's code printed.
     Printed,
     /// The paper's return value, where it differs.
     Paper,
-    /// Why the student's return value is wrong.
+    /// An explanation of the student's mistake.
     Mistake,
 }
 
@@ -116,7 +116,7 @@ impl StudentCounterexample {
         }
     }
 
-    /// Returns how the run ends.
+    /// Returns a description of the run's outcome.
     pub fn conclusion(&self) -> String {
         match self.failure {
             TestFailure::Disagreement(first, second) => format!(

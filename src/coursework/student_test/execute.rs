@@ -13,7 +13,7 @@ use super::program::{
 };
 use super::schedule::{Event, EventKind, Schedule};
 
-/// The way in which a run fails.
+/// The property that a run violates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TestFailure {
     /// Two commands are chosen for one slot, in this order.
@@ -52,7 +52,7 @@ pub(super) enum Outcome {
     Delivery(Delivery),
 }
 
-/// A call of an acceptor, and what came of it.
+/// A call to an acceptor, with its reply and its consequences.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Delivery {
     pub(super) acceptor: AcceptorId,
@@ -73,7 +73,7 @@ impl Delivery {
     }
 }
 
-/// A call of `choose`, and what it returned.
+/// A call to `choose`, with its return value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Pick {
     pub(super) call: ChooseCall,

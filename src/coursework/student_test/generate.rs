@@ -24,7 +24,7 @@ const PIVOT: AcceptorId = AcceptorId(0);
 
 /// The way in which a run picks its quorums.
 ///
-/// A faulty reply only does harm if its sender is all that two majorities have in common, and
+/// A faulty reply matters only if its sender is the sole overlap of two majorities, and
 /// chance rarely arranges that. So the last contested election may use the pivot with the *low*
 /// acceptors, and the elections around it the pivot with the *high* ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,19 +49,19 @@ struct Profile {
     commands: u16,
     /// Just below a value at which a round gains a digit or overflows a byte, or else 0.
     first_round: u32,
-    /// The most by which an election raises the highest round.
+    /// Maximum amount by which one election raises the highest round.
     max_round_gap: usize,
-    /// A leader hasn't heard of the highest ballot when it picks its own.
+    /// Probability that a leader picks its ballot without knowing the highest one.
     stale_ballot: usize,
     restart: usize,
-    /// A leader has a proposal for a given slot.
+    /// Probability that a leader has a proposal for a given slot.
     proposal: usize,
     duplicate: usize,
-    /// An acceptor outside the quorum receives the p1a as well.
+    /// Probability that an acceptor outside the quorum also receives the p1a.
     extra_p1a: usize,
     p1a_delay: usize,
     p2a_delay: usize,
-    /// A p2a reaches a majority rather than a minority.
+    /// Probability that a p2a reaches a majority rather than a minority.
     p2a_majority: usize,
 }
 

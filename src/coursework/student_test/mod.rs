@@ -33,12 +33,12 @@ use search::{find_failure, refuses_silently};
 /// Number of runs per role unless the user asks for another.
 pub const DEFAULT_RUNS: usize = 12_000;
 
-/// What to test, and for how long.
+/// The settings for testing a student's program.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TestPlan {
     /// The roles to test. Each is tested separately, against the paper's version of the other.
     pub roles: BTreeSet<StudentRole>,
-    /// The same seed and program always give the same verdict.
+    /// The random seed. A given seed and program always produce the same verdict.
     pub seed: u64,
     /// Number of random runs per role.
     pub runs: usize,

@@ -74,12 +74,12 @@ pub struct ChooseCall {
     pub accepted: Vec<PValue>,
 }
 
-/// What a call did besides returning a value.
+/// Debugging information about one call of the student's code.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CallTrace {
     /// The line of the student's file that the call returned from.
     pub line: Option<u32>,
-    /// What the call printed.
+    /// The output that the call printed.
     pub printed: String,
 }
 
@@ -133,7 +133,7 @@ pub enum ProgramError {
         None => "a class `Acceptor`, a function `choose`, or both",
     })]
     MissingRole(Option<StudentRole>),
-    /// The same calls on new objects returned different values.
+    /// Repeating the calls on new objects produced different return values.
     #[error(
         "the same calls returned different values when they were repeated on new objects. Keep \
          all state in `self` (set it in `__init__`, not in the class body or in a global \

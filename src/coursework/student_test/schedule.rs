@@ -12,7 +12,7 @@ pub(super) struct Schedule {
     pub(super) events: Vec<Event>,
 }
 
-/// Something that happens in, or to a message of, one ballot.
+/// The start of a ballot's election, or the delivery of one of its messages.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Event {
     pub(super) ballot: Ballot,

@@ -23,14 +23,14 @@ const PASSES: [fn(&Schedule) -> Vec<Schedule>; 7] = [
     with_an_event_moved,
 ];
 
-/// How hard a run is to read. Fields are compared in order.
+/// A measure of how hard a run is to read. Fields are compared in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Complexity {
     steps: usize,
     proposals: usize,
     /// Sum of all rounds and of the numbers of all leaders, slots and commands.
     magnitude: u64,
-    /// How often an event belongs to another ballot than the one before it.
+    /// Number of times that consecutive events belong to different ballots.
     ballot_switches: usize,
 }
 

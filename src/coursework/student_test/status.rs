@@ -22,7 +22,7 @@ pub enum TestStatus {
     Error(ProgramError),
 }
 
-/// How far a test has come.
+/// The progress of a running test.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TestProgress {
     /// The role that is being tested.
@@ -41,7 +41,7 @@ impl fmt::Display for TestProgress {
     }
 }
 
-/// What a passing program was tested with.
+/// A summary of the tests that a program passed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TestPass {
     /// The roles that were tested.

@@ -145,7 +145,7 @@ pub(super) fn restart(phrases: Phrases<'_>, step: &Step, machine: Machine) -> De
     }
 }
 
-/// How much of its durable state a restarted machine gets back.
+/// The portion of its durable state that a restarted machine recovers.
 enum Recovery {
     Complete,
     /// All that a leader keeps.

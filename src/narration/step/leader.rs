@@ -398,7 +398,11 @@ impl<'a> LeaderStep<'a> {
         let commands = match forced[..] {
             [] => return None,
             [only] => return Some(self.must_propose_one(headline, *only)),
-            _ => phrases.commands(obligations.iter().map(|each| each.accepted.command)),
+            _ => phrases.commands(
+                obligations
+                    .iter()
+                    .map(|obligation| obligation.accepted.command),
+            ),
         };
         let notation = format!("{headline} {id} must re-propose {commands}.");
         let plain = format!("{id} leads and must ask for {commands} again.");

@@ -1,4 +1,4 @@
-//! When each message in flight arrives, and whether it is lost on the way.
+//! The arrival time of each message in flight, and random message loss.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use crate::sim::{Action, Envelope, Machine, World};
 
 use super::settings::TimingSettings;
 
-/// Every message crosses the network in some time, or a run could go on without time passing.
+/// A lower bound on the network delay. Without it, virtual time might never advance.
 const MIN_DELAY: Duration = Duration::from_millis(1);
 
 #[derive(Clone, Debug)]
@@ -41,7 +41,7 @@ impl Arrivals {
         self.rng = Rng::new(seed);
     }
 
-    /// Draws the fate of a message sent at `now`. Within a machine it arrives at once.
+    /// Picks the delay and loss of a message sent at `now`. Local messages arrive immediately.
     pub(super) fn add(
         &mut self,
         envelope: &Envelope,

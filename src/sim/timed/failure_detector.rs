@@ -149,7 +149,7 @@ impl FailureDetectors {
         let timeout = self.timeout_of(leader, settings);
         match *branch {
             HandlerBranch::PongReceived { ballot, rival }
-                if rival.is_none_or(|it| it == ballot) =>
+                if rival.is_none_or(|rival| rival == ballot) =>
             {
                 if let Some(watch) = self.watches.get_mut(&leader) {
                     watch.unanswered_pings = 0;

@@ -9,13 +9,13 @@ use crate::sim::Machine;
 /// The longest delay, ping interval or base timeout, in milliseconds.
 const MAX_MILLIS: u128 = 60_000;
 
-/// When a preempted leader runs for office again (section 3 of the paper).
+/// The policy for restarting phase 1 after a preemption (section 3 of the paper).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, strum::EnumString)]
 #[strum(serialize_all = "kebab-case", ascii_case_insensitive)]
 pub enum BackOff {
     /// Immediately, as in Figure 7.
     AtOnce,
-    /// When its rival has been silent for the base timeout.
+    /// Retry once the rival has been silent for the base timeout.
     #[default]
     Fixed,
     /// Like `Fixed`, but each preemption doubles the timeout, and each command that the leader

@@ -142,7 +142,8 @@ fn join<T: ToString>(items: impl IntoIterator<Item = T>, conjunction: &str) -> S
 // An independent model of Paxos
 
 fn majorities(ids: &[usize], cluster_size: usize) -> Vec<Vec<usize>> {
-    let subsets = (0_u32..1 << ids.len()).filter(|bits| bits.count_ones() as usize == cluster_size / 2 + 1);
+    let subsets =
+        (0_u32..1 << ids.len()).filter(|bits| bits.count_ones() as usize == cluster_size / 2 + 1);
     subsets
         .map(|bits| {
             ids.iter()
@@ -156,7 +157,10 @@ fn majorities(ids: &[usize], cluster_size: usize) -> Vec<Vec<usize>> {
 
 /// Returns the command that `reports` force in `slot`, or `None` if the leader is free.
 fn must_propose<'a>(reports: impl IntoIterator<Item = &'a Accepted>, slot: u32) -> Option<char> {
-    let in_slot = reports.into_iter().flatten().filter(|(reported_slot, ..)| *reported_slot == slot);
+    let in_slot = reports
+        .into_iter()
+        .flatten()
+        .filter(|(reported_slot, ..)| *reported_slot == slot);
     in_slot
         .map(|(_, ballot, value)| (*ballot, *value))
         .max()
@@ -165,7 +169,8 @@ fn must_propose<'a>(reports: impl IntoIterator<Item = &'a Accepted>, slot: u32) 
 
 fn chosen(acceptors: &[Acceptor]) -> BTreeSet<char> {
     let votes = |pvalue: &(u32, Ballot, char)| {
-        acceptors.iter()
+        acceptors
+            .iter()
             .filter(|acceptor| acceptor.accepted.contains(pvalue))
             .count()
     };
@@ -192,7 +197,8 @@ fn chosen_text(acceptors: &[Acceptor]) -> String {
 /// promises that ballot.
 fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool {
     let is_in_order = |acceptor: &Acceptor| {
-        acceptor.accepted
+        acceptor
+            .accepted
             .iter()
             .all(|(_, ballot, _)| *ballot <= acceptor.promised)
     };
@@ -204,7 +210,10 @@ fn is_reachable(shown: &[Option<Acceptor>], slots: u32, sent: &Accepted) -> bool
             .flatten()
             .flat_map(|acceptor| &acceptor.accepted)
             .chain(sent);
-        let proposed: Accepted = seen.filter(|(_, other, _)| *other == ballot).copied().collect();
+        let proposed: Accepted = seen
+            .filter(|(_, other, _)| *other == ballot)
+            .copied()
+            .collect();
         let can_promise = |id: &usize| {
             shown[*id]
                 .as_ref()
