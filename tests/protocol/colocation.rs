@@ -125,8 +125,16 @@ fn gap_in_the_log_is_filled_only_by_retransmission() {
 #[test]
 fn leaders_duel_unless_they_wait_after_a_preemption() {
     let scenario = load_scenario("servers/duel");
-    let duel = r#"All([BallotNum("L0", "2.0"), Not(Chosen(_, _))])"#;
-    assert!(is_reachable(&Run::from_scenario(&scenario).state, duel));
+    let mut duel = Run::from_scenario(&scenario);
+    // Each rejection makes a leader retry, and its new ballot gets the other leader rejected.
+    duel.apply(
+        "deliver L1>A1 p1a(0.1); deliver L0>A1 p1a(0.0); deliver A1>L0;
+         deliver L0>A0 p1a(1.0); deliver L1>A0 p1a(0.1); deliver A0>L1;
+         deliver L1>A1 p1a(2.1); deliver L0>A1 p1a(1.0); deliver A1>L0",
+    );
+    let leaders = duel.state.world.leaders();
+    let ballots = [0, 1].map(|index| leaders[index].state.ballot_num.to_string());
+    assert_eq!(ballots, ["3.0", "2.1"]);
 
     let mut setup = scenario.setup;
     setup.config.on_preempted = OnPreempted::Wait;
