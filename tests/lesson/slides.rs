@@ -64,9 +64,12 @@ fn costs_slide_quotes_the_results_of_simulate() {
         "--leaders 1 --replicas 1 --acceptors 5",
     );
     for phrase in [
-        format!("a measured {latency} ms"),
-        format!("without a response for {} s", gap / 1000.0),
-        format!("with five, a command takes {} messages", messages.floor()),
+        format!("arrives after {latency} ms"),
+        format!("interrupted service for {} s", gap / 1000.0),
+        format!(
+            "five acceptors, a command takes {} messages",
+            messages.floor()
+        ),
     ] {
         assert_costs_slide_says(&frames, &phrase);
     }
