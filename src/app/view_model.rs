@@ -147,7 +147,7 @@ impl MessageView {
         )
     }
 
-    fn in_flight(message: InFlightMessage) -> Self {
+    fn from_in_flight_message(message: InFlightMessage) -> Self {
         let state = match message.relevance {
             _ if message.is_held => MessageState::Held,
             Relevance::Stale => MessageState::Stale,
@@ -653,7 +653,8 @@ fn messages_in_flight(
     let mut sample: Vec<InFlightMessage> = all.by_ref().take(MAX_MESSAGES).collect();
     sample.extend(all.rev().take(MAX_MESSAGES / 2));
     let displayed = sample.into_iter().filter(is_displayed);
-    let mut messages: Vec<MessageView> = displayed.map(MessageView::in_flight).collect();
+    let mut messages: Vec<MessageView> =
+        displayed.map(MessageView::from_in_flight_message).collect();
     if let Some(selected) = selected
         && view.shows_message(selected)
         && run.world().network().contains(selected)

@@ -8,7 +8,7 @@ use std::process::ExitCode;
 use crate::coursework::log_check::{LogError, LogSummary, check_log};
 
 use super::input;
-use super::output::{CliError, stdout};
+use super::output::{CliError, sanitized_stdout};
 
 const EXIT_VIOLATION: u8 = 1;
 const EXIT_UNUSABLE: u8 = 2;
@@ -50,7 +50,7 @@ fn check_file(path: &Path) -> Result<LogSummary, LogError> {
 
 /// Ignores a closed pipe, so that `check-log run.log | head -1` keeps its exit code.
 fn print_verdict(text: &str) -> io::Result<()> {
-    match writeln!(stdout(), "{text}") {
+    match writeln!(sanitized_stdout(), "{text}") {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         result => result,
     }

@@ -7,7 +7,7 @@ use crate::app::LessonScreen;
 use crate::lesson::split_page_suffix;
 
 use super::options::Options;
-use super::output::{CliError, stdout};
+use super::output::{CliError, sanitized_stdout};
 use super::{interactive, load, speaker_notes};
 
 #[derive(clap::Args, Debug)]
@@ -67,7 +67,7 @@ fn open(name: &str, page: Option<usize>, options: &Options) -> Result<ExitCode, 
 }
 
 fn list_lessons() -> Result<ExitCode, CliError> {
-    let mut out = stdout();
+    let mut out = sanitized_stdout();
     for lesson in load::load_library().listed_lessons() {
         writeln!(out, "{:<18} {}", lesson.id.text, lesson.about.text)?;
     }

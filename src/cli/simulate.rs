@@ -283,9 +283,9 @@ impl Report {
         Self {
             seconds: end.as_secs_f64(),
             steps: runner.steps,
-            commands: metrics.commands(),
+            commands: metrics.command_count(),
             median_latency_ms: metrics.median_latency().map(|latency| latency.as_millis()),
-            elections: metrics.elections(),
+            elections: metrics.election_count(),
             longest_gap_ms: metrics.longest_gap(end).as_millis(),
             messages_per_command: per_command.map(|ratio| (ratio * 10.0).round() / 10.0),
             invariants_hold: runner.simulation.state().monitor.ever_violated().is_empty(),

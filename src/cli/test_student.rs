@@ -24,7 +24,7 @@ use super::input;
 use super::interactive::run_app;
 use super::load::load_library;
 use super::options::Options;
-use super::output::{CliError, stdout, write_new_file};
+use super::output::{CliError, sanitized_stdout, write_new_file};
 use driver::Driver;
 use watch::Watcher;
 
@@ -145,7 +145,7 @@ fn test_once(args: &Args) -> Result<ExitCode, CliError> {
         }
         TestStatus::Running(_) => unreachable!("a finished test has a result"),
     };
-    match writeln!(stdout(), "{report}") {
+    match writeln!(sanitized_stdout(), "{report}") {
         // A reader that stops early must not turn a failure into a pass.
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
         _ => Ok(code),

@@ -54,7 +54,7 @@ pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), Asse
     } else {
         field_value(subject, run.world())?
     };
-    if normalize(&actual) == normalize(expected) {
+    if normalize_notation(&actual) == normalize_notation(expected) {
         return Ok(());
     }
     Err(AssertionError::Mismatch {
@@ -111,7 +111,7 @@ fn field_value(subject: &str, world: &World) -> Result<String, AssertionError> {
 }
 
 /// Removes differences in brackets and spacing, so that `⟨0.1,1,A⟩` equals `(0.1, 1, A)`.
-fn normalize(text: &str) -> String {
+fn normalize_notation(text: &str) -> String {
     text.replace('⟨', "(")
         .replace('⟩', ")")
         .replace(char::is_whitespace, "")

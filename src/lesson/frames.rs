@@ -144,7 +144,10 @@ impl PageFrames<'_> {
             question.spoiler_level = SpoilerLevel::Page;
             frames.push(question);
         }
-        let hidden_messages = self.lesson.view_options(self.index).hidden_messages;
+        let hidden_messages = self
+            .lesson
+            .view_options_for_page(self.index)
+            .hidden_messages;
         if let Some(task) = Task::new(page, self.compiled, hidden_messages) {
             frames.extend(self.task_frames(task));
         } else if let Some(label) = &page.press {
@@ -301,7 +304,7 @@ impl PageFrames<'_> {
     /// Returns the page's view options. If a question is about what is chosen, that is hidden from
     /// the preceding page until the answer.
     fn view_options(&self, kind: &FrameKind) -> ViewOptions {
-        let mut view = self.lesson.view_options(self.index);
+        let mut view = self.lesson.view_options_for_page(self.index);
         if matches!(kind, FrameKind::TaskSolved) {
             view.reveal(Concept::Chosen);
         }

@@ -90,10 +90,10 @@ pub fn stale_leader_remark(view: &ViewOptions, world: &World) -> Option<String> 
         .leaders()
         .iter()
         .filter(|leader| leader.up && leader.state.active);
-    active.find_map(|leader| remark_if_superseded(view, world, &leader.state))
+    active.find_map(|leader| superseded_ballot_remark(view, world, &leader.state))
 }
 
-fn remark_if_superseded(view: &ViewOptions, world: &World, leader: &Leader) -> Option<String> {
+fn superseded_ballot_remark(view: &ViewOptions, world: &World, leader: &Leader) -> Option<String> {
     let higher: Vec<Ballot> = world
         .current_acceptors()
         .into_iter()

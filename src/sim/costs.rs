@@ -56,7 +56,7 @@ impl Costs {
     /// Adds the costs of `step`, which must be the next step of the run.
     pub fn observe(&mut self, step: &Step) {
         let world = &step.after.world;
-        let now = self.time_of(&step.action);
+        let now = self.logical_time_of(&step.action);
         self.latest_time = self.latest_time.max(now);
         if let Action::Deliver(envelope) = &step.action {
             self.process_clocks.insert(envelope.to, now);
@@ -77,7 +77,7 @@ impl Costs {
         }
     }
 
-    fn time_of(&self, action: &Action) -> u32 {
+    fn logical_time_of(&self, action: &Action) -> u32 {
         let Action::Deliver(envelope) = action else {
             return self.latest_time;
         };

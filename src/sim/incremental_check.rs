@@ -110,7 +110,7 @@ impl Transition<'_> {
         for (id, old, new) in self.acceptors() {
             let scope = Scope::Acceptor(id);
             if violations.has_any_in(scope)
-                || !self.keeps_its_votes(id, old, new)
+                || !self.has_only_safe_vote_changes(id, old, new)
                 || !self.sends_only_truthful_p2bs(id)
             {
                 scopes.insert(scope);
@@ -120,7 +120,7 @@ impl Transition<'_> {
 
     /// Returns `true` if the acceptor forgot nothing, and stored any new vote. A vote below its
     /// `ballot_num` doesn't qualify, because a `p1b` in flight should have reported it (D4).
-    fn keeps_its_votes(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
+    fn has_only_safe_vote_changes(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
         let mut votes = self.after.history.new_votes_of(id, self.before.history);
         let mut removed = old.accepted.difference(&new.accepted);
         removed.all(|vote| self.after.remembers(new, vote))

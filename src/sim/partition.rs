@@ -103,7 +103,7 @@ impl Partition {
         let mut groupings = Vec::new();
         let mut rest = Some(self.clone());
         while let Some(remaining) = rest {
-            let groups = remaining.largest_grouping();
+            let groups = remaining.best_fitting_groups();
             rest = Self::new(groups.clone()).and_then(|cut| remaining.difference(&cut));
             groupings.push(groups);
         }
@@ -112,7 +112,7 @@ impl Partition {
 
     /// Returns the grouping that equals this partition, or else two groups that cover many of its
     /// links.
-    fn largest_grouping(&self) -> PartitionGroups {
+    fn best_fitting_groups(&self) -> PartitionGroups {
         let machines = self.machines();
         // Machines that are cut off from the same machines form a group.
         let groups: BTreeSet<BTreeSet<Machine>> = machines

@@ -132,10 +132,9 @@ pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
     {
         return Some(resend);
     }
-    let (_, commander) = leader
-        .commanders
-        .iter()
-        .find(|(pvalue, _)| pvalue.ballot == ballot && can_choose_in(world, leader, pvalue.slot))?;
+    let (_, commander) = leader.commanders.iter().find(|(pvalue, _)| {
+        pvalue.ballot == ballot && can_complete_phase2(world, leader, pvalue.slot)
+    })?;
     // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.
     let accepts_higher = world.context().config.p2a == P2aRule::AtLeast;
     let can_get_reply = world
@@ -151,7 +150,7 @@ pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
 
 /// Returns `true` if the configuration of `slot` has adopted `leader`'s ballot, and a quorum of its
 /// acceptors is reachable.
-fn can_choose_in(world: &World, leader: &Leader, slot: Slot) -> bool {
+fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
     let configuration = leader.configurations.ready_for(world.context(), slot);
     configuration.is_some_and(|members| world.can_reach_quorum_of(leader.id, members, Phase::Two))
 }
@@ -188,7 +187,7 @@ pub(super) fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica
     let mut pvalues = leader.commanders.keys();
     leader.active
         && leader.proposals.contains_key(&slot)
-        && can_choose_in(world, leader, slot)
+        && can_complete_phase2(world, leader, slot)
         && !pvalues.any(|pvalue| pvalue.slot == slot && pvalue.ballot == leader.ballot_num)
         && !can_learn_next_decision(world, replica)
 }

@@ -207,7 +207,7 @@ impl Lesson {
     }
 
     /// Returns the display settings for the page at `index`.
-    pub fn view_options(&self, index: usize) -> ViewOptions {
+    pub fn view_options_for_page(&self, index: usize) -> ViewOptions {
         let page = self.pages.get(index);
         let labels = match self.run_start_for_page(index) {
             Some(start) if !start.labels.is_empty() => &start.labels,
@@ -296,10 +296,10 @@ mod tests {
         ])"#;
         let lesson = Lesson::parse("x.ron", text).unwrap();
         let names: Vec<_> = (0..4)
-            .map(|page| lesson.view_options(page).command_labels.concat())
+            .map(|page| lesson.view_options_for_page(page).command_labels.concat())
             .collect();
         let is_plain: Vec<_> = (0..4)
-            .map(|page| lesson.view_options(page).is_plain_english())
+            .map(|page| lesson.view_options_for_page(page).is_plain_english())
             .collect();
         assert_eq!(names, ["Bob", "Dan", "Bob", "Bob"]);
         assert_eq!(is_plain, [true, false, false, false]);

@@ -18,12 +18,12 @@ impl RunTree {
     pub fn suggested_action(&self, workload: Workload) -> Option<Action> {
         match self.newest_live_message() {
             Some(envelope) => Some(Action::Deliver(envelope.clone())),
-            None => recovery_action(self.world(), workload, self.recent_pinger()),
+            None => recovery_action(self.world(), workload, self.sender_of_latest_ping()),
         }
     }
 
     /// Returns the leader that sent the latest ping, if only pings have been handled since.
-    fn recent_pinger(&self) -> Option<LeaderId> {
+    fn sender_of_latest_ping(&self) -> Option<LeaderId> {
         let is_ping = |envelope: &Envelope| matches!(envelope.message, Message::Ping { .. });
         let mut actions = self.past_steps().map(|(_, step)| &step.action);
         match actions.find(|action| !action.message().is_some_and(is_ping))? {

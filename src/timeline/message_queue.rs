@@ -118,7 +118,7 @@ impl MessageQueue {
         world: &World,
     ) -> impl DoubleEndedIterator<Item = InFlightMessage> {
         let envelopes = self.queue.values();
-        envelopes.map(|envelope| self.describe(envelope, world))
+        envelopes.map(|envelope| self.in_flight_message(envelope, world))
     }
 
     /// Returns the message of each digit, starting with 1.
@@ -154,7 +154,7 @@ impl MessageQueue {
     }
 
     /// Describes `envelope`, which must be in the queue.
-    pub(super) fn describe(&self, envelope: &Envelope, world: &World) -> InFlightMessage {
+    pub(super) fn in_flight_message(&self, envelope: &Envelope, world: &World) -> InFlightMessage {
         let position = self.positions[envelope];
         InFlightMessage {
             envelope: envelope.clone(),

@@ -28,7 +28,7 @@ impl RunTree {
     pub fn numbered_messages(&self) -> impl Iterator<Item = InFlightMessage> {
         let queue = self.message_queue(self.current());
         let holders = queue.digits().into_iter().flatten();
-        holders.map(|envelope| queue.describe(envelope, self.world()))
+        holders.map(|envelope| queue.in_flight_message(envelope, self.world()))
     }
 
     /// Returns the message that has `digit`, from 1 to 9.

@@ -125,7 +125,7 @@ impl RunTree {
     ///
     /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
     pub fn apply_at(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
-        if self.redo_if_known(time, &action) {
+        if self.move_to_existing_child(time, &action) {
             return Ok(());
         }
         if self.step_number() >= MAX_STEPS || self.node(self.current).event_count >= MAX_EVENTS {
@@ -157,7 +157,7 @@ impl RunTree {
         let from = other.ancestor_at_step(to, self.step_number());
         for node in other.path(from, to) {
             if let Some(step) = &other.node(node).step
-                && !self.redo_if_known(Duration::ZERO, &step.action)
+                && !self.move_to_existing_child(Duration::ZERO, &step.action)
             {
                 self.push_step(Duration::ZERO, Arc::clone(step));
             }
@@ -165,7 +165,7 @@ impl RunTree {
     }
 
     /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
-    fn redo_if_known(&mut self, time: Duration, action: &Action) -> bool {
+    fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
         let timing = self
             .clock()
             .map(|clock| (clock.step_time(time), clock.settings()));

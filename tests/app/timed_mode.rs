@@ -41,7 +41,7 @@ fn timed_mode_starts_playing_and_plots_throughput() {
     let mut session = steady_state();
     session.shows("3.00 s").shows("Commands per second");
     assert_eq!(session.app.panel().tab, PanelTab::Costs);
-    assert!(clock(&session).metrics().commands() > 0);
+    assert!(clock(&session).metrics().command_count() > 0);
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn k_cycles_through_the_back_off_policies() {
 fn three_leaders_duel_without_back_off() {
     let elections_after = |keys| {
         let mut session = Session::sandbox(cluster(3, 3, 2));
-        clock(play(session.press(keys), 3)).metrics().elections()
+        clock(play(session.press(keys), 3)).metrics().election_count()
     };
     let (fixed, at_once) = (elections_after("t"), elections_after("t k k"));
     assert!(at_once > 3 * fixed, "{at_once} and {fixed} elections");

@@ -167,10 +167,10 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
         for action in parse_actions(text, &simulation.state().world).unwrap() {
             simulation.apply_at(now, &action).unwrap();
         }
-        let before = simulation.clock().metrics().commands();
+        let before = simulation.clock().metrics().command_count();
         now += Duration::from_secs(8);
         simulation.run_until(now).unwrap();
-        let completed = simulation.clock().metrics().commands() - before;
+        let completed = simulation.clock().metrics().command_count() - before;
         assert!(completed >= 3, "{completed} commands after {text}");
     }
     assert!(simulation.state().monitor.ever_violated().is_empty());

@@ -324,10 +324,10 @@ fn engine_matches_the_independent_trace() {
         responses,
         "13 R0>response(A, v1);14 R1>response(A, v1);38 R0>response(B, v2);39 R1>response(B, v2);"
     );
-    assert_eq!(in_flight(&run.state().world), FINALLY_IN_FLIGHT);
+    assert_eq!(messages_in_flight(&run.state().world), FINALLY_IN_FLIGHT);
 }
 
-fn in_flight(world: &World) -> Vec<String> {
+fn messages_in_flight(world: &World) -> Vec<String> {
     let text = |envelope: &Envelope| {
         format!(
             "{}>{} {}",

@@ -82,7 +82,10 @@ fn latency_is_six_message_delays_through_the_fastest_quorum() {
         let metrics = measure(&setup(acceptors, 2), settings, ms(30_000));
         assert_eq!(metrics.median_latency(), Some(ms(latency)));
         assert_eq!(metrics.longest_gap(ms(30_000)), ms(latency));
-        assert_eq!((metrics.commands(), metrics.elections()), (commands, 2));
+        assert_eq!(
+            (metrics.command_count(), metrics.election_count()),
+            (commands, 2)
+        );
     }
 }
 
@@ -153,7 +156,7 @@ fn quickly_restarted_leader_is_replaced_although_it_is_up() {
     simulation.run_until(ms(8_000)).unwrap();
     let metrics = simulation.clock().metrics();
     assert!(!metrics.is_stalled(ms(8_000)));
-    assert_eq!(metrics.elections(), 3);
+    assert_eq!(metrics.election_count(), 3);
 }
 
 #[test]
@@ -164,7 +167,7 @@ fn restarted_leader_does_not_disturb_an_active_one() {
         .unwrap();
     simulation.run_until(ms(5_000)).unwrap();
     assert_eq!(simulation.clock().failure_detector(L0).unwrap().rival, None);
-    assert_eq!(simulation.clock().metrics().elections(), 2);
+    assert_eq!(simulation.clock().metrics().election_count(), 2);
 }
 
 #[test]
@@ -192,13 +195,13 @@ fn back_off_ends_the_duel_of_three_leaders() {
     let measure = |back_off, timeout| measure(&setup(3, 3), policy(back_off, timeout), ms(10_000));
     let at_once = measure(BackOff::AtOnce, ms(1_000));
     let fixed = measure(BackOff::Fixed, ms(1_000));
-    assert_eq!(fixed.elections(), 3);
-    assert!(at_once.commands() < fixed.commands() * 2 / 3);
+    assert_eq!(fixed.election_count(), 3);
+    assert!(at_once.command_count() < fixed.command_count() * 2 / 3);
     assert!(at_once.messages_per_command() > fixed.messages_per_command().map(|cost| cost * 10.0));
 
     let impatient = measure(BackOff::Fixed, ms(100));
     let adaptive = measure(BackOff::Aimd, ms(100));
-    assert!(adaptive.elections() < impatient.elections() / 2);
+    assert!(adaptive.election_count() < impatient.election_count() / 2);
 }
 
 #[test]
@@ -212,7 +215,7 @@ fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
     simulation
         .apply_at(ms(1_200), &Action::Crash(L1.into()))
         .unwrap();
-    while simulation.clock().metrics().commands() < 5 {
+    while simulation.clock().metrics().command_count() < 5 {
         let (time, action) = simulation.next_until(ms(10_000)).unwrap();
         simulation.apply_at(time, &action).unwrap();
     }
@@ -254,7 +257,7 @@ fn delivering_early_does_not_advance_the_clock() {
 fn changing_the_policy_restarts_the_metrics() {
     let mut run = timed_run(TimingSettings::default());
     advance(&mut run, ms(2_000));
-    let commands = |run: &RunTree| run.clock().unwrap().metrics().commands();
+    let commands = |run: &RunTree| run.clock().unwrap().metrics().command_count();
     run.set_timing(Some(no_jitter())).unwrap();
     assert_eq!(commands(&run), 3);
     run.set_timing(Some(policy(BackOff::Aimd, ms(1_000))))

@@ -109,7 +109,7 @@ impl StudentTestScreen {
 
     fn step_text(&self, counterexample: &StudentCounterexample) -> Vec<String> {
         let (step, last) = (self.run.step_number(), counterexample.step_count());
-        let lines = counterexample.lines(step).into_iter();
+        let lines = counterexample.report_lines(step).into_iter();
         let mut text: Vec<_> = lines
             .map(|line| match line.kind.label() {
                 Some(label) => format!("**{label}** {}", line.text),

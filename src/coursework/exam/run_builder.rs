@@ -113,9 +113,13 @@ impl RunBuilder {
         while !self.has_reached_ballot(delivery.ballot) {
             self.apply(Action::StartElection(delivery.ballot.leader))?;
         }
-        let request = self.in_flight(delivery.kind).into_iter().find(|request| {
-            request.to == delivery.to.into() && request.message.ballot() == Some(delivery.ballot)
-        })?;
+        let request = self
+            .messages_in_flight(delivery.kind)
+            .into_iter()
+            .find(|request| {
+                request.to == delivery.to.into()
+                    && request.message.ballot() == Some(delivery.ballot)
+            })?;
         self.deliver_with_reply(&request)
     }
 
@@ -188,7 +192,7 @@ impl RunBuilder {
         usize::from(self.setup.cluster.acceptors) / 2 + 1
     }
 
-    pub(super) fn in_flight(&self, kind: MessageKind) -> Vec<Envelope> {
+    pub(super) fn messages_in_flight(&self, kind: MessageKind) -> Vec<Envelope> {
         let envelopes = self
             .world
             .network()
@@ -200,8 +204,8 @@ impl RunBuilder {
 
     /// Returns the `p1a` messages in flight, followed by the `p2a` messages.
     pub(super) fn requests_in_flight(&self) -> Vec<Envelope> {
-        let mut requests = self.in_flight(MessageKind::P1a);
-        requests.extend(self.in_flight(MessageKind::P2a));
+        let mut requests = self.messages_in_flight(MessageKind::P1a);
+        requests.extend(self.messages_in_flight(MessageKind::P2a));
         requests
     }
 
@@ -235,7 +239,7 @@ impl RunBuilder {
             .leader(leader)
             .map(|leader| leader.state.ballot_num);
         let mut proposed = BTreeMap::new();
-        for request in self.in_flight(MessageKind::P2a) {
+        for request in self.messages_in_flight(MessageKind::P2a) {
             if let Message::P2a { pvalue } = request.message
                 && Some(pvalue.ballot) == ballot
             {

@@ -326,7 +326,7 @@ pub(super) fn deciding_message(rng: &mut Rng) -> Option<Draft> {
         return None;
     }
     // All choices are from the ballot that lacks one vote; an odd one out would be easy to guess.
-    let mut requests = run.in_flight(MessageKind::P2a);
+    let mut requests = run.messages_in_flight(MessageKind::P2a);
     requests.retain(|request| request.message.ballot() == Some(pvalue.ballot));
     let mut requests = sample(rng, requests, 3);
     requests.sort_by_key(describe_message);

@@ -15,13 +15,13 @@ pub(super) struct QuorumCheck<'a> {
 }
 
 /// An acceptor's promise, and the highest vote that it reported for one slot.
-struct Report<'a> {
+struct PromisedVote<'a> {
     name: &'a str,
     promise: &'a Promise,
     vote: Option<&'a Vote>,
 }
 
-impl<'a> Report<'a> {
+impl<'a> PromisedVote<'a> {
     /// Returns `None` if `acceptor` has not promised `ballot`.
     fn new(acceptor: &'a AcceptorRecord, ballot: LogBallot, slot: LogSlot) -> Option<Self> {
         Some(Self {
@@ -59,7 +59,7 @@ impl QuorumCheck<'_> {
         let (covering, truncated): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
-            .filter_map(|acceptor| Report::new(acceptor, ballot, slot))
+            .filter_map(|acceptor| PromisedVote::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
         if covering.len() < self.quorum {
             return Err(self.too_few_promises(leader, pvalue, &covering, &truncated, line));
@@ -75,7 +75,7 @@ impl QuorumCheck<'_> {
         &self,
         leader: &str,
         pvalue: &LogPValue,
-        reports: &[Report<'_>],
+        reports: &[PromisedVote<'_>],
         line: &LogLine,
     ) -> CheckResult {
         let &LogPValue(_, slot, ref command) = pvalue;
@@ -107,8 +107,8 @@ impl QuorumCheck<'_> {
         &self,
         leader: &str,
         pvalue: &LogPValue,
-        covering: &[Report<'_>],
-        truncated: &[Report<'_>],
+        covering: &[PromisedVote<'_>],
+        truncated: &[PromisedVote<'_>],
         line: &LogLine,
     ) -> LogError {
         let &LogPValue(ballot, slot, _) = pvalue;
@@ -118,10 +118,10 @@ impl QuorumCheck<'_> {
         );
         let mut error =
             LogError::violation(LogRule::QuorumOfPromises, message).at(line.field("ballot"));
-        for Report { name, promise, .. } in covering {
+        for PromisedVote { name, promise, .. } in covering {
             error = error.evidence(promise.line.field("node"), format!("{name} promised"));
         }
-        for Report { promise, .. } in truncated {
+        for PromisedVote { promise, .. } in truncated {
             let label = format!("does not count for slot {slot}");
             error = error.evidence(promise.line.field("from_slot"), label);
         }

@@ -148,7 +148,7 @@ impl StudentCounterexample {
     }
 
     /// Describes `step`, with the student's behavior next to the paper's. Step 0 has no lines.
-    pub fn lines(&self, step: u32) -> Vec<ReportLine> {
+    pub fn report_lines(&self, step: u32) -> Vec<ReportLine> {
         let Some(note) = self.note(step) else {
             return Vec::new();
         };
@@ -205,7 +205,7 @@ impl fmt::Display for StudentCounterexample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}\n", self.title())?;
         for step in 1..=self.step_count() {
-            for line in self.lines(step) {
+            for line in self.report_lines(step) {
                 match line.kind {
                     ReportLineKind::Event => writeln!(f, "{step:>3}. {line}")?,
                     _ => writeln!(f, "       {line}")?,

@@ -10,7 +10,7 @@ use crate::sim::recovery::is_before_first_election;
 use crate::sim::workload::{clients_in_turn, next_op};
 use crate::sim::{Action, Envelope, Event, Machine, World};
 
-use super::arrivals::Arrivals;
+use super::arrival_queue::ArrivalQueue;
 use super::failure_detector::{FailureDetector, FailureDetectors};
 use super::metrics::Metrics;
 use super::retransmission::{Retransmissions, retry_action};
@@ -26,7 +26,7 @@ pub struct Clock {
     settings: Arc<TimingSettings>,
     /// The leaders that have yet to run for office at startup, as in Figure 7.
     starting: OrdSet<LeaderId>,
-    arrivals: Arrivals,
+    arrivals: ArrivalQueue,
     detectors: FailureDetectors,
     retransmissions: Retransmissions,
     metrics: Metrics,
@@ -44,7 +44,7 @@ impl Clock {
         let mut clock = Self {
             now: Duration::ZERO,
             starting: OrdSet::new(),
-            arrivals: Arrivals::new(settings.seed),
+            arrivals: ArrivalQueue::new(settings.seed),
             detectors: FailureDetectors::default(),
             retransmissions: Retransmissions::default(),
             metrics: Metrics::default(),

@@ -52,12 +52,12 @@ impl Metrics {
     }
 
     /// Returns the number of completed commands.
-    pub fn commands(&self) -> u32 {
+    pub fn command_count(&self) -> u32 {
         self.completed.get_max().map_or(0, |(_, total)| *total)
     }
 
     /// Returns the number of scouts spawned.
-    pub fn elections(&self) -> u32 {
+    pub fn election_count(&self) -> u32 {
         self.elections
     }
 
@@ -75,7 +75,7 @@ impl Metrics {
     ///
     /// Pings, pongs and messages within a machine are not counted.
     pub fn messages_per_command(&self) -> Option<f64> {
-        let commands = self.commands();
+        let commands = self.command_count();
         (commands > 0).then(|| self.messages as f64 / f64::from(commands))
     }
 
@@ -183,7 +183,7 @@ impl Metrics {
             HandlerBranch::ClientResponse {
                 command,
                 first: true,
-            } => self.complete(now, command),
+            } => self.record_completion(now, command),
             HandlerBranch::SpawnScout { ballot } => {
                 self.elections += 1;
                 self.mark(now, TimeMark::Election(ballot));
@@ -192,15 +192,15 @@ impl Metrics {
         }
     }
 
-    fn complete(&mut self, now: Duration, command: CommandId) {
+    fn record_completion(&mut self, now: Duration, command: CommandId) {
         if let Some(latency) = self.waiting_time(command, now) {
             self.submitted.remove(&command);
             *self.latencies.entry(latency).or_default() += 1;
         }
-        if self.commands() > 0 {
+        if self.command_count() > 0 {
             self.longest_gap = self.longest_gap(now);
         }
-        self.completed.insert(now, self.commands() + 1);
+        self.completed.insert(now, self.command_count() + 1);
     }
 
     fn mark(&mut self, now: Duration, mark: TimeMark) {

@@ -4,7 +4,7 @@
 //! real deployment would have, and says which ordinary [`Action`](super::Action) is due next. The
 //! caller may take that action or any other one, so faults can be injected at any moment.
 
-mod arrivals;
+mod arrival_queue;
 mod clock;
 mod failure_detector;
 mod metrics;

@@ -209,7 +209,7 @@ fn figures(clock: &Clock, now: Duration) -> Vec<(&'static str, Span<'static>)> {
             format_millis(metrics.median_latency()).into(),
         ),
         ("Messages per command", cost.into()),
-        ("Elections", metrics.elections().to_string().into()),
+        ("Elections", metrics.election_count().to_string().into()),
         ("Back-off [k]", settings.back_off.to_string().into()),
         ("Base timeout [o]", format_seconds(settings.timeout).into()),
         ("Delay, loss", network.into()),

@@ -111,7 +111,7 @@ fn counterexample(program: Program, seed: u64) -> StudentCounterexample {
 }
 
 fn first_mistake(found: &StudentCounterexample) -> String {
-    let lines = found.lines(found.mistake_steps().next().unwrap());
+    let lines = found.report_lines(found.mistake_steps().next().unwrap());
     let kinds: Vec<_> = lines.iter().map(|line| line.kind).collect();
     assert_eq!(
         kinds[1..],

@@ -21,14 +21,14 @@ struct Arrival {
 
 /// One entry for each copy of each message in flight.
 #[derive(Clone, Debug)]
-pub(super) struct Arrivals {
+pub(super) struct ArrivalQueue {
     /// Keyed by arrival time, then by the order of sending.
     queue: OrdMap<(Duration, u64), Arc<Arrival>>,
     sent: u64,
     rng: Rng,
 }
 
-impl Arrivals {
+impl ArrivalQueue {
     pub(super) fn new(seed: u64) -> Self {
         Self {
             queue: OrdMap::new(),
