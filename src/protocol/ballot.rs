@@ -22,12 +22,6 @@ pub struct Ballot {
     pub leader: LeaderId,
 }
 
-impl fmt::Display for Ballot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.seqnum, self.leader.0)
-    }
-}
-
 /// A position in the replicated log.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
@@ -80,23 +74,6 @@ impl PValue {
             command: CommandId(command),
         };
         bound(0, 0, 0)..=bound(u32::MAX, u8::MAX, u16::MAX)
-    }
-}
-
-impl fmt::Display for PValue {
-    /// Writes `(0.1, 1, A)`, or `⟨0.1, 1, A⟩` with the `#` flag.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (open, close) = if f.alternate() {
-            ('⟨', '⟩')
-        } else {
-            ('(', ')')
-        };
-        let Self {
-            slot,
-            ballot,
-            command,
-        } = self;
-        write!(f, "{open}{ballot}, {slot}, {command}{close}")
     }
 }
 

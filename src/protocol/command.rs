@@ -6,20 +6,11 @@ use std::fmt;
 use super::collections::SharedMap;
 use super::process::{AcceptorId, ClientId};
 
-/// The unique id of a command: the paper's `cid`, and an index into [`super::Context::commands`].
+/// The id of a command, unique in the whole run: an index into [`super::Context::commands`].
 ///
-/// Ids are written like spreadsheet columns: `A`, `B`, …, `Z`, `AA`, `AB`, …
+/// It stands for the paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct CommandId(pub u16);
-
-impl fmt::Display for CommandId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.0 >= 26 {
-            Self(self.0 / 26 - 1).fmt(f)?;
-        }
-        write!(f, "{}", char::from(b'A' + (self.0 % 26) as u8))
-    }
-}
 
 /// A command: with its [`CommandId`], the paper's triple `⟨κ, cid, op⟩`. Two requests for the same
 /// operation are different commands.

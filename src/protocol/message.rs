@@ -1,7 +1,5 @@
 //! The messages that processes exchange (sections 2 and 3).
 
-use std::fmt;
-
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
@@ -258,65 +256,4 @@ impl Message {
     pub const fn is_local(&self) -> bool {
         matches!(self, Self::Adopted { .. } | Self::Preempted { .. })
     }
-}
-
-impl fmt::Display for Message {
-    /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, the initial
-    /// configuration is left out, ⊥ is written `0`, and the `#` flag puts pvalues in angle brackets.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}(", self.kind())?;
-        match self {
-            Self::Request { command } => write!(f, "{command}")?,
-            Self::Response { command, result } => write!(f, "{command}, {result}")?,
-            Self::Propose { slot, command, .. } | Self::Decision { slot, command } => {
-                write!(f, "{slot}, {command}")?;
-            }
-            Self::Learn { slot } => write!(f, "{slot}")?,
-            Self::Ping { .. } | Self::Pong { .. } | Self::P1a { .. } | Self::Preempted { .. } => {
-                write_ballot(f, self.ballot())?;
-            }
-            Self::P1b {
-                accepted: pvalues, ..
-            }
-            | Self::Adopted { pvalues, .. } => {
-                write_ballot(f, self.ballot())?;
-                f.write_str(", ")?;
-                write_pvalues(f, pvalues)?;
-            }
-            Self::P2a { pvalue } => {
-                write!(f, "{}, {}, {}", pvalue.ballot, pvalue.slot, pvalue.command)?;
-            }
-            Self::P2b { ballot_num, to } => {
-                write_ballot(f, *ballot_num)?;
-                write!(f, ", {}", to.slot)?;
-            }
-        }
-        if let Some(to) = self.request_ballot()
-            && Some(to) != self.ballot()
-        {
-            write!(f, ", to {to}")?;
-        }
-        if let Some(installed @ Configuration::Installed { .. }) = self.configuration() {
-            write!(f, ", {installed}")?;
-        }
-        f.write_str(")")
-    }
-}
-
-fn write_ballot(f: &mut fmt::Formatter<'_>, ballot: Option<Ballot>) -> fmt::Result {
-    match ballot {
-        Some(ballot) => write!(f, "{ballot}"),
-        None => f.write_str("0"),
-    }
-}
-
-fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &SharedSet<PValue>) -> fmt::Result {
-    f.write_str("[")?;
-    for (index, pvalue) in pvalues.iter().enumerate() {
-        if index > 0 {
-            f.write_str(", ")?;
-        }
-        fmt::Display::fmt(pvalue, f)?;
-    }
-    f.write_str("]")
 }

@@ -1,15 +1,17 @@
 //! The text form of protocol values, as used in actions and predicates.
 //!
-//! Parsing is the exact inverse of `Display`: no leading zeros, signs or other case.
+//! For names, parsing is the exact inverse of `Display`: no leading zeros, signs or other case.
 
 use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
 
 use crate::protocol::{
-    AcceptorId, Ballot, ClientId, CommandId, LeaderId, OptionChange, ProcessId, ReplicaId,
-    ServerId, SetChange, Slot,
+    AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, OptionChange,
+    PValue, ProcessId, ReplicaId, ServerId, SetChange, SharedSet, Slot,
 };
+
+use super::format::ballot_num;
 
 /// The error returned when text is not a valid process, ballot or command name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -91,6 +93,89 @@ impl FromStr for CommandId {
         let index = number.checked_sub(1).ok_or(error)?;
         u16::try_from(index).map(Self).map_err(|_| error)
     }
+}
+
+impl fmt::Display for Ballot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.seqnum, self.leader.0)
+    }
+}
+
+impl fmt::Display for CommandId {
+    /// Writes the id like a spreadsheet column: `A`, `B`, …, `Z`, `AA`, `AB`, …
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.0 >= 26 {
+            Self(self.0 / 26 - 1).fmt(f)?;
+        }
+        write!(f, "{}", char::from(b'A' + (self.0 % 26) as u8))
+    }
+}
+
+impl fmt::Display for PValue {
+    /// Writes `(0.1, 1, A)`, or `⟨0.1, 1, A⟩` with the `#` flag.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (open, close) = if f.alternate() {
+            ('⟨', '⟩')
+        } else {
+            ('(', ')')
+        };
+        let Self {
+            slot,
+            ballot,
+            command,
+        } = self;
+        write!(f, "{open}{ballot}, {slot}, {command}{close}")
+    }
+}
+
+impl fmt::Display for Message {
+    /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, the initial
+    /// configuration is left out, ⊥ is written `0`, and the `#` flag puts pvalues in angle brackets.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}(", self.kind())?;
+        match self {
+            Self::Request { command } => write!(f, "{command}")?,
+            Self::Response { command, result } => write!(f, "{command}, {result}")?,
+            Self::Propose { slot, command, .. } | Self::Decision { slot, command } => {
+                write!(f, "{slot}, {command}")?;
+            }
+            Self::Learn { slot } => write!(f, "{slot}")?,
+            Self::Ping { .. } | Self::Pong { .. } | Self::P1a { .. } | Self::Preempted { .. } => {
+                f.write_str(&ballot_num(self.ballot()))?;
+            }
+            Self::P1b {
+                accepted: pvalues, ..
+            }
+            | Self::Adopted { pvalues, .. } => {
+                write!(f, "{}, ", ballot_num(self.ballot()))?;
+                write_pvalues(f, pvalues)?;
+            }
+            Self::P2a { pvalue } => {
+                write!(f, "{}, {}, {}", pvalue.ballot, pvalue.slot, pvalue.command)?;
+            }
+            Self::P2b { to, .. } => write!(f, "{}, {}", ballot_num(self.ballot()), to.slot)?,
+        }
+        if let Some(to) = self.request_ballot()
+            && Some(to) != self.ballot()
+        {
+            write!(f, ", to {to}")?;
+        }
+        if let Some(installed @ Configuration::Installed { .. }) = self.configuration() {
+            write!(f, ", {installed}")?;
+        }
+        f.write_str(")")
+    }
+}
+
+fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &SharedSet<PValue>) -> fmt::Result {
+    f.write_str("[")?;
+    for (index, pvalue) in pvalues.iter().enumerate() {
+        if index > 0 {
+            f.write_str(", ")?;
+        }
+        fmt::Display::fmt(pvalue, f)?;
+    }
+    f.write_str("]")
 }
 
 /// Splits the text of a message into its name, its values and its square brackets, so that two
