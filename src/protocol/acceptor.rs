@@ -72,20 +72,23 @@ impl Acceptor {
         effects: &mut Effects,
     ) {
         let before = self.ballot_num;
-        let ballot_num = if self.may_accept(ctx, pvalue.ballot) {
-            self.accept(ctx, pvalue);
+        let is_accepted = self.may_accept(ctx, pvalue.ballot);
+        if is_accepted {
+            self.raise_ballot_num(ctx, pvalue.ballot);
+            self.accepted.insert(pvalue);
             effects.record_branch(HandlerBranch::P2aAccept { pvalue, before });
             if ctx.config.state_reduction {
                 self.discard_earlier_pvalues(pvalue, effects);
             }
-            Some(pvalue.ballot)
         } else {
             let ballot_num = self.ballot_num;
             effects.record_branch(HandlerBranch::P2aReject { pvalue, ballot_num });
-            ballot_num
+        }
+        let p2b = Message::P2b {
+            ballot_num: self.reported_ballot(ctx, pvalue.ballot, is_accepted),
+            to: pvalue,
         };
-        let to = pvalue;
-        effects.send(commander, Message::P2b { ballot_num, to });
+        effects.send(commander, p2b);
     }
 
     /// State reduction (section 4.1): keeps only `latest` in its slot. Leaders need nothing else,
@@ -149,13 +152,21 @@ impl Acceptor {
         }
     }
 
-    /// `accepted := accepted ∪ {⟨b, s, c⟩}`
-    fn accept(&mut self, ctx: &Context, pvalue: PValue) {
-        self.accepted.insert(pvalue);
+    /// Not in Figure 4: under [`P2aRule::AtLeast`], accepting in a higher ballot also adopts it.
+    fn raise_ballot_num(&mut self, ctx: &Context, ballot: Ballot) {
         if ctx.has_bug(Bug::AcceptNoRaise) {
             return;
         }
-        // Under `P2aRule::AtLeast`, accepting a higher ballot also adopts it.
-        self.ballot_num = self.ballot_num.max(Some(pvalue.ballot));
+        self.ballot_num = self.ballot_num.max(Some(ballot));
+    }
+
+    /// The `ballot_num` in `⟨p2b, self(), ballot_num⟩`.
+    fn reported_ballot(&self, ctx: &Context, ballot: Ballot, is_accepted: bool) -> Option<Ballot> {
+        // These bugs accept in a ballot other than `ballot_num`. The commander would read a
+        // truthful reply as a rejection.
+        if is_accepted && (ctx.has_bug(Bug::AcceptLower) || ctx.has_bug(Bug::AcceptNoRaise)) {
+            return Some(ballot);
+        }
+        self.ballot_num
     }
 }

@@ -60,33 +60,34 @@ impl Commander {
                 ballot_num,
                 count,
             });
-            if !count.is_quorum() {
-                return ThreadStatus::Running;
+            if ctx.has_quorum(Phase::Two, &self.waitfor) {
+                effects.record_branch(HandlerBranch::P2bQuorum { pvalue });
+                let PValue { slot, command, .. } = pvalue;
+                effects.broadcast(ctx.cluster.replicas(), &Message::Decision { slot, command });
+                return ThreadStatus::Exited;
             }
-            effects.record_branch(HandlerBranch::P2bQuorum { pvalue });
-            let PValue { slot, command, .. } = pvalue;
-            effects.broadcast(ctx.cluster.replicas(), &Message::Decision { slot, command });
-            return ThreadStatus::Exited;
-        }
-        if ballot_num > Some(pvalue.ballot) {
-            let by = ballot_num;
-            effects.record_branch(HandlerBranch::P2bPreempted { pvalue, from, by });
         } else {
-            // The p2a overtook the p1a that would have raised the acceptor's ballot. The paper
-            // assumes that this cannot happen; see `OnLowerP2b`.
-            let exits = ctx.config.lower_p2b == OnLowerP2b::Exit;
-            effects.record_branch(HandlerBranch::P2bLower {
-                pvalue,
-                from,
-                ballot_num,
-                exits,
+            // Figure 6a always exits here, because it assumes that `b' > b`. But `b'` is lower if
+            // the `p2a` overtook the `p1a`; see `OnLowerP2b`.
+            let is_higher = ballot_num > Some(pvalue.ballot);
+            let exits = is_higher || ctx.config.lower_p2b == OnLowerP2b::Exit;
+            effects.record_branch(if is_higher {
+                let by = ballot_num;
+                HandlerBranch::P2bPreempted { pvalue, from, by }
+            } else {
+                HandlerBranch::P2bLower {
+                    pvalue,
+                    from,
+                    ballot_num,
+                    exits,
+                }
             });
-            if !exits {
-                return ThreadStatus::Running;
+            if exits {
+                effects.send(leader, Message::Preempted { ballot: ballot_num });
+                return ThreadStatus::Exited;
             }
         }
-        effects.send(leader, Message::Preempted { ballot: ballot_num });
-        ThreadStatus::Exited
+        ThreadStatus::Running
     }
 }
 

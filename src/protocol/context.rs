@@ -97,19 +97,18 @@ impl Context {
         }
     }
 
-    /// Returns how many more replies complete a quorum of `quorum_size` while `waitfor_len`
-    /// acceptors have yet to reply.
-    pub fn replies_still_needed(&self, quorum_size: usize, waitfor_len: usize) -> usize {
-        (quorum_size + waitfor_len).saturating_sub(self.cluster.acceptors.into())
+    /// `|waitfor| < |acceptors| / 2` in Figure 6, for any quorum size.
+    pub(super) fn has_quorum(&self, phase: Phase, waitfor: &BTreeSet<AcceptorId>) -> bool {
+        waitfor.len() + self.effective_quorum_size(phase) <= usize::from(self.cluster.acceptors)
     }
 
-    /// Returns the progress towards a quorum in `phase` after a reply has been counted.
+    /// Returns the progress toward a quorum in `phase`, for the record of a handler branch.
     pub(super) fn tally(&self, phase: Phase, is_new: bool, waitfor_len: usize) -> Tally {
-        let quorum_size = self.effective_quorum_size(phase);
+        let replies = usize::from(self.cluster.acceptors).saturating_sub(waitfor_len);
         Tally {
             is_new,
             waitfor_len: waitfor_len as u8,
-            still_needed: self.replies_still_needed(quorum_size, waitfor_len) as u8,
+            still_needed: self.effective_quorum_size(phase).saturating_sub(replies) as u8,
         }
     }
 

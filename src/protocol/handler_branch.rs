@@ -18,13 +18,6 @@ pub struct Tally {
     pub still_needed: u8,
 }
 
-impl Tally {
-    /// Returns `true` if a quorum has replied: the paper's `|waitfor| < |acceptors| / 2`.
-    pub const fn is_quorum(self) -> bool {
-        self.still_needed == 0
-    }
-}
-
 /// A branch of a handler that ran, with the values that it saw.
 ///
 /// Observers use these records to check invariants and to explain a step.
@@ -49,12 +42,6 @@ pub enum HandlerBranch {
     RequestQueued {
         /// The requested command.
         command: CommandId,
-        /// The next undecided slot at or after `slot_in`.
-        slot_in: Slot,
-        /// The replica's `slot_out`.
-        slot_out: Slot,
-        /// Whether the command must wait for `slot_out` to advance.
-        window_full: bool,
     },
     /// A replica receives a request that is already in `requests`.
     #[strum(serialize = "replica.request.known")]

@@ -242,30 +242,48 @@ impl Leader {
             return;
         }
         effects.record_branch(HandlerBranch::Adopted { ballot });
+        // Without reconfiguration, there is one configuration and `slots` is every slot.
         self.configurations.mark_adopted(ctx, configuration);
         let slots = self.configurations.possible_slots(configuration);
-        // proposals := proposals ◁ pmax(pvals)
-        for (&slot, &accepted) in self.pvalues_to_repropose(ctx, pvalues).range(slots.clone()) {
-            let own = self.proposals.insert(slot, accepted.command);
-            effects.record_branch(HandlerBranch::Pmax { accepted, own });
-        }
+        self.update_proposals(ctx, pvalues, slots.clone(), effects);
+        // ∀⟨s, c⟩ ∈ proposals : spawn(Commander(…, ⟨ballot_num, s, c⟩))
         self.spawn_commanders(ctx, slots, configuration, effects);
         self.active = true;
         self.scout_next_configuration(ctx, effects);
     }
 
+    /// `proposals := proposals ◁ pmax(pvals)`, for `slots`. Invariant C2: a command that may have
+    /// been chosen in a lower ballot replaces the leader's own proposal for that slot.
+    fn update_proposals(
+        &mut self,
+        ctx: &Context,
+        pvalues: &SharedSet<PValue>,
+        slots: Range<Slot>,
+        effects: &mut Effects,
+    ) {
+        for (&slot, &accepted) in pvalues_to_repropose(ctx, pvalues).range(slots) {
+            if self.may_replace_proposal(ctx, slot) {
+                let own = self.proposals.insert(slot, accepted.command);
+                effects.record_branch(HandlerBranch::Pmax { accepted, own });
+            }
+        }
+    }
+
     /// Becomes passive if `by` is higher than `ballot_num`.
     fn on_preempted(&mut self, ctx: &Context, by: Option<Ballot>, effects: &mut Effects) {
         let ballot_num = self.ballot_num;
-        if by <= Some(ballot_num) {
+        // (r', λ') > ballot_num
+        if by > Some(ballot_num) {
+            self.active = false;
+            self.preempted_by = self.preempted_by.max(by);
+            effects.record_branch(HandlerBranch::Preempted { by, ballot_num });
+            // Figure 7 always retries at once. Section 3 first waits for the rival to fail.
+            if ctx.config.on_preempted == OnPreempted::Rescout {
+                // ballot_num := (r' + 1, self()); spawn(Scout(…, ballot_num))
+                self.run_for_office(ctx, effects);
+            }
+        } else {
             effects.record_branch(HandlerBranch::PreemptedStale { by, ballot_num });
-            return;
-        }
-        self.active = false;
-        self.preempted_by = self.preempted_by.max(by);
-        effects.record_branch(HandlerBranch::Preempted { by, ballot_num });
-        if ctx.config.on_preempted == OnPreempted::Rescout {
-            self.run_for_office(ctx, effects);
         }
     }
 
@@ -426,25 +444,12 @@ impl Leader {
         self.proposals.get(&slot).copied()
     }
 
-    /// `pmax(pvals)`. Invariant C2: a command that may have been chosen in a lower ballot replaces
-    /// the leader's own proposal for that slot.
-    fn pvalues_to_repropose(
-        &self,
-        ctx: &Context,
-        pvalues: &SharedSet<PValue>,
-    ) -> BTreeMap<Slot, PValue> {
-        if ctx.has_bug(Bug::IgnorePvalues) {
-            return BTreeMap::new();
-        }
-        let mut selected = if ctx.has_bug(Bug::PmaxLowest) {
-            pmin(pvalues)
-        } else {
-            pmax(pvalues)
-        };
+    /// In `x ◁ y`, an entry of `y` always replaces that of `x`.
+    fn may_replace_proposal(&self, ctx: &Context, slot: Slot) -> bool {
         if ctx.has_bug(Bug::PreferOwnProposal) {
-            selected.retain(|slot, _| !self.proposals.contains_key(slot));
+            return !self.proposals.contains_key(&slot);
         }
-        selected
+        true
     }
 
     /// A `p1b` counts only for the scout whose `p1a` it answers.
@@ -467,4 +472,15 @@ impl Leader {
         }
         to
     }
+}
+
+/// `pmax(pvals)`
+fn pvalues_to_repropose(ctx: &Context, pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
+    if ctx.has_bug(Bug::IgnorePvalues) {
+        return BTreeMap::new();
+    }
+    if ctx.has_bug(Bug::PmaxLowest) {
+        return pmin(pvalues);
+    }
+    pmax(pvalues)
 }

@@ -15,10 +15,12 @@
 //! messages to send and the [`HandlerBranch`]es taken. There is no network, clock or randomness
 //! here; the caller decides which message is delivered next.
 //!
-//! [`ProtocolConfig`] selects between published variants of the protocol and can enable deliberate
-//! [`Bug`]s. The handlers follow the figures line by line and do not mention bugs. A line that a
-//! bug can change is a small method of its own, which handles the bug first and ends with the
-//! paper's version.
+//! The handlers have the structure of the figures, with three additions: they record the branches
+//! taken, they can retransmit, and they support reconfiguration within one set of leaders. Comments
+//! quote the figures, and point out where the code departs from them.
+//!
+//! [`ProtocolConfig`] selects between variants of the protocol and can enable deliberate [`Bug`]s.
+//! A line that a bug can change is a small function of its own, which handles the bug first.
 //!
 //! Invariants with a `D` (derived) code are not numbered in the paper, but follow from it.
 

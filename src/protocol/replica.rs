@@ -99,13 +99,7 @@ impl Replica {
             effects.record_branch(HandlerBranch::RequestAlreadyQueued { command });
         } else {
             self.requests.push(command);
-            let slot_in = self.next_undecided_slot(ctx);
-            effects.record_branch(HandlerBranch::RequestQueued {
-                command,
-                slot_in,
-                slot_out: self.slot_out,
-                window_full: !self.is_within_window(ctx, slot_in),
-            });
+            effects.record_branch(HandlerBranch::RequestQueued { command });
         }
         self.propose(ctx, effects);
     }
@@ -146,6 +140,9 @@ impl Replica {
     }
 
     /// Moves requests into undecided slots for as long as the window allows.
+    ///
+    /// Figure 1 starts each iteration by testing whether slot `slot_in − WINDOW` holds a
+    /// reconfiguration. Here `send_proposal` does that, with [`Self::configuration_of`].
     fn propose(&mut self, ctx: &Context, effects: &mut Effects) {
         while self.is_within_window(ctx, self.slot_in) && !self.requests.is_empty() {
             let slot = self.slot_in;
@@ -159,6 +156,7 @@ impl Replica {
         }
     }
 
+    /// `∀λ ∈ leaders : send(λ, ⟨propose, slot_in, c⟩)`
     fn send_proposal(&self, ctx: &Context, slot: Slot, command: CommandId, effects: &mut Effects) {
         if let Some(configuration) = self.configuration_of(ctx, slot) {
             let propose = Message::Propose {
@@ -208,15 +206,6 @@ impl Replica {
     /// `slot < slot_out + WINDOW` (invariant R5)
     fn is_within_window(&self, ctx: &Context, slot: Slot) -> bool {
         slot < self.slot_out.plus(ctx.config.window)
-    }
-
-    /// Returns the slot that `propose` will fill next, or the first one past the window.
-    fn next_undecided_slot(&self, ctx: &Context) -> Slot {
-        let mut slot = self.slot_in;
-        while self.is_within_window(ctx, slot) && self.decisions.contains_key(&slot) {
-            slot = slot.next();
-        }
-        slot
     }
 }
 
@@ -347,11 +336,9 @@ mod tests {
         }
         let queued = HandlerBranch::RequestQueued {
             command: CommandId(2),
-            slot_in: Slot(3),
-            slot_out: Slot(1),
-            window_full: true,
         };
         assert_eq!(effects.branches, [queued]);
+        assert_eq!(replica.requests, [CommandId(2)]);
         assert_eq!(replica.slot_in, Slot(3));
     }
 }

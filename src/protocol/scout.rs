@@ -77,7 +77,7 @@ impl Scout {
                 ballot_num,
                 count,
             });
-            if count.is_quorum() {
+            if ctx.has_quorum(Phase::One, &self.waitfor) {
                 effects.record_branch(HandlerBranch::P1bQuorum { ballot });
                 let adopted = Message::Adopted {
                     ballot,
@@ -88,6 +88,8 @@ impl Scout {
                 return ThreadStatus::Exited;
             }
         } else if ballot_num > Some(ballot) {
+            // Figure 6b has a plain `else`, because a correct acceptor never answers a `p1a` with a
+            // lower ballot. If a faulty one does, the scout keeps waiting.
             let by = ballot_num;
             effects.record_branch(HandlerBranch::P1bPreempted { ballot, from, by });
             effects.send(leader, Message::Preempted { ballot: ballot_num });

@@ -156,7 +156,7 @@ impl Checker<'_> {
         }
     }
 
-    /// A leader that becomes active or inactive must be mentioned as such.
+    /// A leader that becomes active or passive must be mentioned as such.
     fn check_leadership(&self) {
         let [before, after] =
             [&self.step.before, &self.step.after].map(|state| state.world.leaders());

@@ -1,7 +1,8 @@
 //! The values displayed next to executed lines. There is one function per annotated line.
 
 use crate::protocol::{
-    Ballot, HandlerBranch, OnDuplicateRequest, P2aRule, PValue, Phase, ProtocolConfig,
+    Ballot, HandlerBranch, OnDuplicateRequest, P2aRule, PValue, Phase, ProcessId, ProtocolConfig,
+    Replica,
 };
 use crate::sim::format::ballot_num;
 use crate::sim::{Step, comma_separated};
@@ -236,13 +237,13 @@ pub(super) fn request_is_new(step: &Step, branch: HandlerBranch) -> Option<Annot
         HandlerBranch::RequestAlreadyPerformed { command } => {
             Some(yes(format!("{command} was performed")))
         }
-        HandlerBranch::RequestQueued { command, .. }
+        HandlerBranch::RequestQueued { command }
         | HandlerBranch::RequestAlreadyQueued { command }
             if caches_results(config(step)) =>
         {
             Some(no(format!("{command} not performed")))
         }
-        HandlerBranch::RequestQueued { command, .. } => Some(yes(format!("{command} is new"))),
+        HandlerBranch::RequestQueued { command } => Some(yes(format!("{command} is new"))),
         HandlerBranch::RequestAlreadyQueued { command } => Some(no(format!("{command} is queued"))),
         _ => None,
     }
@@ -286,17 +287,20 @@ pub(super) fn earlier_slot(_: &Step, branch: HandlerBranch) -> Option<Annotation
     }
 }
 
+/// A replica that queues a command and does not propose it has reached the end of its window.
 pub(super) fn window(step: &Step, branch: HandlerBranch) -> Option<Annotation> {
-    let window = config(step).window;
-    match branch {
-        HandlerBranch::RequestQueued {
-            slot_in,
-            slot_out,
-            window_full: true,
-            ..
-        } => Some(no(format!("{slot_in} < {slot_out} + {window}"))),
-        _ => None,
+    let is_proposal = |branch: &_| matches!(branch, &HandlerBranch::ReplicaPropose { .. });
+    if !matches!(branch, HandlerBranch::RequestQueued { .. }) || step.branches().any(is_proposal) {
+        return None;
     }
+    let ProcessId::Replica(id) = step.action.message()?.to else {
+        return None;
+    };
+    let Replica {
+        slot_in, slot_out, ..
+    } = *step.after.world.replica(id)?.state;
+    let window = config(step).window;
+    Some(no(format!("{slot_in} < {slot_out} + {window}")))
 }
 
 pub(super) fn slot_is_undecided(_: &Step, branch: HandlerBranch) -> Option<Annotation> {

@@ -199,7 +199,7 @@ impl<'a> LeaderStep<'a> {
         if !self.before.active {
             return Description {
                 notation: format!(
-                    "{id} is inactive; it records the proposal of {name} for slot {slot}."
+                    "{id} is passive; it records the proposal of {name} for slot {slot}."
                 ),
                 plain: format!("{id} makes a note of {proposal}, but isn't leading yet."),
                 summary: format!("{id} records {name} for slot {slot}"),

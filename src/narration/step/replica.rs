@@ -15,7 +15,7 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
         {
             replica.proposes()
         }
-        Some(HandlerBranch::RequestQueued { command, .. }) => replica.queues(command),
+        Some(HandlerBranch::RequestQueued { command }) => replica.queues(command),
         Some(HandlerBranch::RequestAlreadyQueued { command }) => {
             let name = phrases.command(command);
             Description {
