@@ -1,32 +1,51 @@
 //! Breadth-first search over the simulator's own states and actions.
+//!
+//! Two things make it cheaper than the textbook algorithm, and neither changes which states it
+//! visits, or in what order:
+//!
+//! - It has no queue of states. It remembers only how each state was first reached, and rebuilds a
+//!   state by replaying actions when its turn comes.
+//! - It tries deliveries to different processes in one order only, since they commute.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 
-use indexmap::IndexMap;
-use rustc_hash::FxBuildHasher;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::protocol::MessageKind;
-use crate::sim::{Action, ActionKind, Event, Machine, Predicate, State, World};
+use crate::sim::{Action, ActionKind, Envelope, Event, Machine, Predicate, State, World};
 
 use super::budget::Budget;
 use super::query::{Assumptions, LimitKind, Query, SearchOutcome};
 use super::reorder::reorder_for_reading;
+use super::search_tree::{NodeId, SearchTree};
 
 /// A state in the search, with the budget that is left on the path to it.
 #[derive(Clone, Debug)]
 struct SearchNode {
     state: State,
     budget: Budget,
-    depth: usize,
 }
 
-/// The step by which a state was first reached.
-#[derive(Debug)]
-struct Predecessor {
-    /// The index of the previous state in `visited`.
-    index: usize,
-    action: Action,
+impl SearchNode {
+    /// Returns the node that `action` leads to and the events on the way, if `action` is enabled.
+    fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
+        let mut next = self.clone();
+        let events = next.state.apply_unmonitored(action).ok()?;
+        if !self.is_exempt_from_budget(action) {
+            next.budget = next.budget.spend(action.kind());
+        }
+        Some((next, events))
+    }
+
+    /// Returns `true` for a delivery, and for the restart of a machine that is down.
+    fn is_exempt_from_budget(&self, action: &Action) -> bool {
+        match action {
+            Action::Deliver(_) => true,
+            Action::Restart(machine) => !self.state.world.is_machine_up(*machine),
+            _ => false,
+        }
+    }
 }
 
 /// A resumable search that finds a shortest schedule to a goal, or shows that there is none.
@@ -44,15 +63,14 @@ pub struct BreadthFirstSearch {
     goal_observes_network: bool,
     /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
     goal_counts_messages: bool,
-    /// The fingerprints of all states seen, in the order in which they are expanded.
-    visited: IndexMap<u64, Option<Predecessor>, FxBuildHasher>,
-    frontier: VecDeque<SearchNode>,
-    /// The node being expanded.
-    current: SearchNode,
-    /// The actions still to try in `current`, in reverse order.
+    /// The fingerprints of all states seen.
+    visited: FxHashSet<u64>,
+    /// The step that first reached each of those states.
+    tree: SearchTree,
+    /// The nodes from the root of `tree` to the one being expanded. No other states are in memory.
+    path: Vec<(NodeId, SearchNode)>,
+    /// The actions still to try in the last node of `path`, in reverse order.
     untried_actions: Vec<Action>,
-    /// The number of nodes taken from the frontier, including `current`.
-    expanded_count: usize,
     outcome: Option<SearchOutcome>,
 }
 
@@ -64,7 +82,6 @@ impl BreadthFirstSearch {
         let root = SearchNode {
             state: start.clone(),
             budget: query.budget,
-            depth: 0,
         };
         let atoms = query.goal.atoms();
         let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
@@ -77,17 +94,15 @@ impl BreadthFirstSearch {
             blocked_kinds: BTreeSet::new(),
             goal_observes_network,
             goal_counts_messages,
-            visited: IndexMap::default(),
-            frontier: VecDeque::new(),
-            current: root.clone(),
+            visited: FxHashSet::default(),
+            tree: SearchTree::default(),
+            path: vec![(NodeId::ROOT, root)],
             untried_actions: Vec::new(),
-            expanded_count: 0,
             outcome: is_already_reached.then(|| SearchOutcome::Found {
                 actions: Vec::new(),
             }),
         };
-        search.visited.insert(search.fingerprint(&root), None);
-        search.frontier.push_back(root);
+        search.visited.insert(search.fingerprint(search.current()));
         search
     }
 
@@ -100,7 +115,7 @@ impl BreadthFirstSearch {
 
     /// Runs the search for at most `steps` units of work.
     ///
-    /// One unit tries one action or takes one state from the frontier. Returns the outcome once
+    /// One unit tries one action or moves on to the next state. Returns the outcome once
     /// the search has ended, or `None` if it needs to be advanced again.
     pub fn advance(&mut self, steps: usize) -> Option<&SearchOutcome> {
         for _ in 0..steps {
@@ -136,7 +151,7 @@ impl BreadthFirstSearch {
 
     /// Returns the length, in actions, up to which every schedule has been checked.
     pub fn completed_depth(&self) -> usize {
-        self.current.depth
+        self.path.len() - 1
     }
 
     /// Returns the caveats that apply if the outcome is [`SearchOutcome::Exhausted`].
@@ -144,84 +159,123 @@ impl BreadthFirstSearch {
         self.query.assumptions(&self.start)
     }
 
-    /// Takes the next node from the frontier and lists the actions to try in it.
+    fn current_id(&self) -> NodeId {
+        self.path[self.path.len() - 1].0
+    }
+
+    fn current(&self) -> &SearchNode {
+        &self.path[self.path.len() - 1].1
+    }
+
+    /// Moves on to the next node, and lists the actions to try in it.
     fn expand_next(&mut self) -> Option<SearchOutcome> {
-        let Some(next) = self.frontier.pop_front() else {
+        let Some(next) = self.tree.pop_unexpanded() else {
             return Some(SearchOutcome::Exhausted);
         };
-        self.current = next;
-        if self.query.limits.max_depth == Some(self.current.depth) {
+        self.move_to(next);
+        if self.query.limits.max_depth == Some(self.completed_depth()) {
             return Some(SearchOutcome::LimitReached(LimitKind::Depth));
         }
-        self.expanded_count += 1;
-        let world = &self.current.state.world;
-        let mut actions = world.enabled();
-        // Restarting a running machine crashes and restarts it in one step.
-        let running = Machine::all(world.cluster()).filter(|&machine| world.is_machine_up(machine));
-        actions.extend(running.map(Action::Restart));
+        let SearchNode { state, budget } = self.current();
+        let mut actions = state.world.enabled();
+        if budget.allows(ActionKind::Restart) {
+            // Restarting a running machine crashes and restarts it in one step.
+            let machines = Machine::all(state.world.cluster());
+            let running = machines.filter(|&machine| state.world.is_machine_up(machine));
+            actions.extend(running.map(Action::Restart));
+        }
         actions.retain(|action| self.is_allowed(action));
         actions.reverse();
         self.untried_actions = actions;
         None
     }
 
+    /// Makes `path` end at `target`, by backing up to a common ancestor and replaying from there.
+    /// Consecutive nodes tend to be close relatives, so this takes only a few steps on average.
+    fn move_to(&mut self, mut target: NodeId) {
+        let mut to_replay = Vec::new();
+        while self.current_id() != target {
+            // The later of two nodes can't be an ancestor of the other.
+            if self.current_id() > target {
+                self.path.pop();
+            } else {
+                to_replay.push(target);
+                target = self.tree.parent(target);
+            }
+        }
+        for id in to_replay.into_iter().rev() {
+            let replayed = self.current().successor(self.tree.action(id));
+            let (node, _) = replayed.expect("the action was enabled when it was first tried");
+            self.path.push((id, node));
+        }
+    }
+
     fn is_allowed(&self, action: &Action) -> bool {
         let initial = self.query.budget;
-        let remaining = self.current.budget;
+        let remaining = self.current().budget;
         match action {
             Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
             Action::Drop(_) => self.goal_observes_network && remaining.allows(ActionKind::Drop),
-            Action::Restart(_) if self.is_exempt_from_budget(action) => {
+            Action::Restart(_) if self.current().is_exempt_from_budget(action) => {
                 initial.allows(ActionKind::Crash) || initial.allows(ActionKind::Restart)
             }
             _ => remaining.allows(action.kind()),
         }
     }
 
-    /// Returns `true` for a delivery, and for the restart of a machine that is down.
-    fn is_exempt_from_budget(&self, action: &Action) -> bool {
-        match action {
-            Action::Deliver(_) => true,
-            Action::Restart(machine) => !self.current.state.world.is_machine_up(*machine),
-            _ => false,
-        }
-    }
-
-    /// Applies `action` to the current node, and queues the resulting state if it is new.
+    /// Applies `action` to the current node, and adds the resulting state to the tree if it is new.
     fn try_action(&mut self, action: Action) -> Option<SearchOutcome> {
-        let mut next = self.current.clone();
-        let events = next.state.apply_unmonitored(&action).ok()?;
+        if matches!(&action, Action::Deliver(envelope) if self.was_tried_in_other_order(envelope)) {
+            return None;
+        }
+        let (next, events) = self.current().successor(&action)?;
         let is_delivery = action.kind() == ActionKind::Deliver;
         if is_delivery && !self.goal_observes_network && self.had_no_effect(&events, &next.state) {
             return None;
         }
-        next.depth += 1;
-        if !self.is_exempt_from_budget(&action) {
-            next.budget = next.budget.spend(action.kind());
-        }
         let fingerprint = self.fingerprint(&next);
-        if self.visited.contains_key(&fingerprint) {
+        if self.visited.contains(&fingerprint) {
             return None;
         }
-        let index = self.expanded_count - 1;
-        let predecessor = Predecessor { index, action };
         if self.query.goal.is_reached_in(&next.state) {
-            let schedule = self.schedule_ending_with(&predecessor);
+            let mut schedule = self.schedule_to_current();
+            schedule.push(action);
             let actions = reorder_for_reading(&self.start, &self.query.goal, &schedule);
             return Some(SearchOutcome::Found { actions });
         }
         if self.query.limits.max_states == Some(self.visited.len()) {
             return Some(SearchOutcome::LimitReached(LimitKind::States));
         }
-        self.visited.insert(fingerprint, Some(predecessor));
-        self.frontier.push_back(next);
+        self.visited.insert(fingerprint);
+        self.tree.add_child(self.current_id(), action);
         None
+    }
+
+    /// Returns `true` if delivering `envelope` now is certain to lead to a visited state.
+    ///
+    /// Suppose that `path` ends with deliveries to other processes, and `envelope` was in flight
+    /// before them. Delivering it before them gives the same state as delivering it after them. If
+    /// it also sorts before the first of them, the search has already tried that order, because it
+    /// tries deliveries in sorted order. This is the sleep set method of partial-order reduction.
+    fn was_tried_in_other_order(&self, envelope: &Envelope) -> bool {
+        for ((_, before), (id, _)) in self.path.iter().zip(&self.path[1..]).rev() {
+            let Action::Deliver(delivered) = self.tree.action(*id) else {
+                return false;
+            };
+            if delivered.to == envelope.to || !before.state.world.network().contains(envelope) {
+                return false;
+            }
+            if envelope < delivered {
+                return true;
+            }
+        }
+        false
     }
 
     /// Returns `true` if a step from the current node sent nothing and changed no process.
     fn had_no_effect(&self, events: &[Event], after: &State) -> bool {
         let has_sent = events.iter().any(|event| matches!(event, Event::Sent(_)));
-        let before = &self.current.state;
+        let before = &self.current().state;
         !has_sent && after.world.processes().eq(before.world.processes())
     }
 
@@ -244,12 +298,9 @@ impl BreadthFirstSearch {
         FxBuildHasher.hash_one((processes, network, requests_issued, history, node.budget))
     }
 
-    /// Reconstructs a schedule by following predecessors back to the start state.
-    fn schedule_ending_with(&self, last: &Predecessor) -> Vec<Action> {
-        let steps = std::iter::successors(Some(last), |step| self.visited[step.index].as_ref());
-        let mut schedule: Vec<Action> = steps.map(|step| step.action.clone()).collect();
-        schedule.reverse();
-        schedule
+    fn schedule_to_current(&self) -> Vec<Action> {
+        let steps = self.path[1..].iter();
+        steps.map(|(id, _)| self.tree.action(*id).clone()).collect()
     }
 }
 
