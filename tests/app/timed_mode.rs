@@ -141,7 +141,9 @@ fn k_cycles_through_the_back_off_policies() {
 fn three_leaders_duel_without_back_off() {
     let elections_after = |keys| {
         let mut session = Session::sandbox(cluster(3, 3, 2));
-        clock(play(session.press(keys), 3)).metrics().election_count()
+        clock(play(session.press(keys), 3))
+            .metrics()
+            .election_count()
     };
     let (fixed, at_once) = (elections_after("t"), elections_after("t k k"));
     assert!(at_once > 3 * fixed, "{at_once} and {fixed} elections");

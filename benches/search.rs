@@ -1,0 +1,181 @@
+//! The model checker against Stateright, on the same model: `cargo bench --bench search`.
+//!
+//! Add `-- small` or `-- large` to run only one case. Both checkers use one thread and the same
+//! simulator, and must visit the same number of states. Each search runs in a process of its own,
+//! so that its peak memory can be measured. CPU time and memory are available only on Linux.
+
+#![allow(clippy::expect_used, missing_docs)]
+
+use std::process::Command;
+use std::time::Instant;
+use std::{env, fs};
+
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits};
+use paxoscope::sim::{Action, Setup, State, World};
+use paxoscope::syntax::{Scenario, parse_ron};
+use serde::{Deserialize, Serialize};
+use stateright::{Checker, Model, Property};
+
+/// In each case, two leaders compete for one slot, and messages are delivered in every order.
+const CASES: [(&str, &str); 2] = [
+    (
+        "small",
+        r#"(format: 1, rules: (start: run), cluster: (clients: 0, replicas: 1),
+            proposals: ["L0 1 put k A", "L1 1 put k B"])"#,
+    ),
+    (
+        "large",
+        r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
+            proposals: ["L0 1 put k A", "L1 1 put k B"])"#,
+    ),
+];
+
+/// The first argument of a child process. The checker and the scenario follow.
+const CHILD_FLAG: &str = "--child";
+
+#[derive(Serialize, Deserialize)]
+struct Measurement {
+    states: usize,
+    wall_seconds: f64,
+    cpu_seconds: Option<f64>,
+    peak_mebibytes: Option<f64>,
+}
+
+fn main() {
+    let args: Vec<String> = env::args().skip(1).collect();
+    if let [flag, checker, scenario] = args.as_slice()
+        && flag == CHILD_FLAG
+    {
+        let json = serde_json::to_string(&measure(checker, scenario));
+        println!("{}", json.expect("numbers can be serialized"));
+        return;
+    }
+    // `cargo test --benches` runs this program too, without optimization and without this flag.
+    if !args.iter().any(|arg| arg == "--bench") {
+        return;
+    }
+    let filter = args.iter().find(|arg| !arg.starts_with('-'));
+    for (name, scenario) in CASES {
+        if filter.is_none_or(|filter| name.contains(filter.as_str())) {
+            compare(name, scenario);
+        }
+    }
+}
+
+fn compare(name: &str, scenario: &str) {
+    let ours = measure_in_child("paxoscope", scenario);
+    let theirs = measure_in_child("stateright", scenario);
+    assert_eq!(ours.states, theirs.states, "the state counts differ");
+    let title = format!("{name}: {} states", ours.states);
+    println!(
+        "{title:24}{:>12}{:>12}{:>8}",
+        "Paxoscope", "Stateright", "ratio"
+    );
+    print_row(
+        "wall time (s)",
+        Some(ours.wall_seconds),
+        Some(theirs.wall_seconds),
+    );
+    print_row("CPU time (s)", ours.cpu_seconds, theirs.cpu_seconds);
+    print_row(
+        "peak memory (MiB)",
+        ours.peak_mebibytes,
+        theirs.peak_mebibytes,
+    );
+}
+
+fn print_row(label: &str, ours: Option<f64>, theirs: Option<f64>) {
+    if let (Some(ours), Some(theirs)) = (ours, theirs) {
+        println!("  {label:22}{ours:12.2}{theirs:12.2}{:8.2}", ours / theirs);
+    }
+}
+
+fn measure_in_child(checker: &str, scenario: &str) -> Measurement {
+    let program = env::current_exe().expect("the benchmark knows its own path");
+    let output = Command::new(program)
+        .args([CHILD_FLAG, checker, scenario])
+        .output();
+    let output = output.expect("the benchmark can start itself");
+    assert!(output.status.success(), "{checker} failed: {output:?}");
+    serde_json::from_slice(&output.stdout).expect("the child prints a measurement")
+}
+
+fn measure(checker: &str, scenario: &str) -> Measurement {
+    let scenario = Scenario::parse("case", scenario).expect("the scenario is valid");
+    let start = Instant::now();
+    let states = match checker {
+        "paxoscope" => paxoscope_state_count(&scenario.setup),
+        _ => stateright_state_count(&scenario.setup),
+    };
+    Measurement {
+        states,
+        wall_seconds: start.elapsed().as_secs_f64(),
+        cpu_seconds: cpu_seconds(),
+        peak_mebibytes: peak_mebibytes(),
+    }
+}
+
+/// Returns the user and system time of this process. See `proc_pid_stat(5)`.
+fn cpu_seconds() -> Option<f64> {
+    const TICKS_PER_SECOND: f64 = 100.0;
+    let stat = fs::read_to_string("/proc/self/stat").ok()?;
+    let (_, after_name) = stat.rsplit_once(')')?;
+    let times = after_name.split_whitespace().skip(11).take(2);
+    let ticks: Option<f64> = times.map(|ticks| ticks.parse::<f64>().ok()).sum();
+    Some(ticks? / TICKS_PER_SECOND)
+}
+
+/// Returns the peak resident set size of this process.
+fn peak_mebibytes() -> Option<f64> {
+    let status = fs::read_to_string("/proc/self/status").ok()?;
+    let line = status.lines().find(|line| line.starts_with("VmHWM:"))?;
+    let kibibytes: f64 = line.split_whitespace().nth(1)?.parse().ok()?;
+    Some(kibibytes / 1024.0)
+}
+
+fn paxoscope_state_count(setup: &Setup) -> usize {
+    // The goal is a contradiction. It mentions messages, so the search can't skip any state.
+    let goal = parse_ron("goal", "All([InFlight(p1a), Not(InFlight(p1a))])");
+    let query = Query {
+        goal: Goal::Predicate(goal.expect("the predicate is valid")),
+        budget: Budget::default(),
+        limits: SearchLimits::default(),
+    };
+    let start = State::new(setup).expect("the setup is valid");
+    let mut search = BreadthFirstSearch::new(&start, query);
+    search.run_to_completion();
+    search.state_count()
+}
+
+fn stateright_state_count(setup: &Setup) -> usize {
+    let model = Deliveries(World::new(setup).expect("the setup is valid"));
+    let checker = model.checker().threads(1).spawn_bfs().join();
+    checker.unique_state_count()
+}
+
+/// A Stateright model that delivers messages in every order, starting from this world.
+struct Deliveries(World);
+
+impl Model for Deliveries {
+    type State = World;
+    type Action = Action;
+
+    fn init_states(&self) -> Vec<World> {
+        vec![self.0.clone()]
+    }
+
+    fn actions(&self, world: &World, actions: &mut Vec<Action>) {
+        actions.extend(world.deliverable().cloned().map(Action::Deliver));
+    }
+
+    fn next_state(&self, world: &World, action: Action) -> Option<World> {
+        let mut next = world.clone();
+        next.apply(&action).ok()?;
+        Some(next)
+    }
+
+    fn properties(&self) -> Vec<Property<Self>> {
+        // Stateright stops as soon as no property is left to check.
+        vec![Property::always("true", |_, _| true)]
+    }
+}
