@@ -15,7 +15,7 @@ const COMFORTABLE_CELL_WIDTH = 9
 const CELL_ASPECT_RATIO = 2.1
 const MIN_SCREEN = { columns: 80, rows: 24 }
 const PREFERRED_COLUMNS = 132
-const MAX_SCREEN = { columns: 240, rows: 50 }
+const MAX_SCREEN = { columns: 240, rows: 60 }
 const COMPACT_CLUSTER = { columns: 52, minRows: 14, maxRows: 40 }
 const COMPACT_TEXT = { columns: 42, paddingPixels: 26 }
 
@@ -32,6 +32,7 @@ const main = document.querySelector("main")
 const coarsePointer = matchMedia("(pointer: coarse)")
 const hasClass = name => document.body.classList.contains(name)
 const clamp = (value, min, max) => Math.max(min, Math.min(max, Math.floor(value)))
+const snapToDevice = pixels => Math.floor(pixels * devicePixelRatio) / devicePixelRatio
 
 // ---- The WebAssembly module ----
 
@@ -214,10 +215,9 @@ function updateScrollHint() {
 
 // Sizes the cells in `element` in whole device pixels, so that lines meet. Returns their size.
 function setCellSize(element, maxWidth, maxHeight = Infinity) {
-  const snap = pixels => Math.floor(pixels * devicePixelRatio) / devicePixelRatio
   const set = (name, pixels) => element.style.setProperty(name, `${pixels}px`)
-  const width = snap(Math.min(maxWidth, maxHeight / 2))
-  const height = snap(Math.min(width * CELL_ASPECT_RATIO, maxHeight))
+  const width = snapToDevice(Math.min(maxWidth, maxHeight / 2))
+  const height = snapToDevice(Math.min(width * CELL_ASPECT_RATIO, maxHeight))
   set("--cell-width", width)
   set("--cell-height", height)
   // Monospace glyphs are about 0.6 em wide. Letter spacing makes up the difference.
@@ -233,19 +233,22 @@ function setCellSize(element, maxWidth, maxHeight = Infinity) {
 }
 
 function fullLayout() {
-  const { width, height } = canvasPixels = { width: innerWidth, height: innerHeight - ui.bar.offsetHeight }
+  canvasPixels = { width: innerWidth, height: innerHeight - ui.bar.offsetHeight }
+  const { width, height } = canvasPixels
+  const screenSize = cellWidth => [
+    clamp(width / snapToDevice(cellWidth), MIN_SCREEN.columns, MAX_SCREEN.columns),
+    clamp(height / snapToDevice(cellWidth) / CELL_ASPECT_RATIO, MIN_SCREEN.rows, MAX_SCREEN.rows),
+  ]
   const largest = Math.min(width / MIN_SCREEN.columns, height / MIN_SCREEN.rows / CELL_ASPECT_RATIO)
   const preferred = Math.max(COMFORTABLE_CELL_WIDTH, width / PREFERRED_COLUMNS)
-  const cellWidth = Math.floor(Math.min(preferred, largest) * devicePixelRatio) / devicePixelRatio
-  const columns = clamp(width / cellWidth, MIN_SCREEN.columns, MAX_SCREEN.columns)
-  const rows = clamp(height / cellWidth / CELL_ASPECT_RATIO, MIN_SCREEN.rows, MAX_SCREEN.rows)
-  return { full: { size: [columns, rows] } }
+  return { full: { sandboxSize: screenSize(Math.min(preferred, largest)), slideSize: screenSize(largest) } }
 }
 
 function compactLayout() {
-  const { width, height } = canvasPixels = innerHeight > innerWidth
+  canvasPixels = innerHeight > innerWidth
     ? { width: innerWidth, height: innerHeight * 0.45 }
     : { width: innerWidth / 2, height: innerHeight * 0.7 }
+  const { width, height } = canvasPixels
   const { columns, minRows, maxRows } = COMPACT_CLUSTER
   const rows = clamp(height / (width / columns * CELL_ASPECT_RATIO), minRows, maxRows)
   const textPixels = width - COMPACT_TEXT.paddingPixels

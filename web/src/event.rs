@@ -68,8 +68,10 @@ pub struct Startup {
 pub enum Layout {
     /// The whole screen, as in a terminal.
     Full {
-        /// The columns and rows of the screen.
-        size: (u16, u16),
+        /// The columns and rows for the sandbox, which puts the room to use for panels.
+        sandbox_size: (u16, u16),
+        /// The columns and rows for all other screens, whose text is large enough for a projector.
+        slide_size: (u16, u16),
     },
     /// The cluster alone, with text and buttons that the browser lays out. Phones use this.
     Compact {
@@ -83,7 +85,8 @@ pub enum Layout {
 impl Default for Layout {
     fn default() -> Self {
         Self::Full {
-            size: STANDARD_SCREEN_SIZE,
+            sandbox_size: STANDARD_SCREEN_SIZE,
+            slide_size: STANDARD_SCREEN_SIZE,
         }
     }
 }

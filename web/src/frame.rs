@@ -52,7 +52,14 @@ pub struct ClickArea {
 /// Returns the frame, and the click targets to which it refers by index.
 pub(crate) fn render(app: &App, layout: Layout) -> (Frame, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
-        Layout::Full { size } => (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0),
+        Layout::Full {
+            sandbox_size,
+            slide_size,
+        } => {
+            let is_sandbox = matches!(app.screens().get(1), Some(Screen::Run(_)));
+            let size = if is_sandbox { sandbox_size } else { slide_size };
+            (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0)
+        }
         Layout::Compact { size, text_width } => {
             let cluster = narrow_layout::picture(app, size);
             (cluster.unwrap_or_default(), text_width)

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use paxoscope::app::{
     App, BuildPaxosScreen, ClickTarget, Effect, Intent, LessonScreen, Library, RunMode, RunScreen,
-    SaveData, SaveKey, Screen, Settings,
+    SaveKey, Screen, Settings,
 };
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
@@ -17,7 +17,7 @@ use serde::Serialize;
 use crate::event::{Event, Layout, Startup};
 use crate::frame::{self, Frame};
 use crate::link::{Link, MAX_LINK_BYTES};
-use crate::storage::{self, Entries};
+use crate::storage::{self, Entries, SaveQueue};
 
 /// The result of handling an event. An error is only ever shown to the user, as a notice.
 type Outcome = Result<Vec<Effect>, Box<dyn Error>>;
@@ -57,8 +57,7 @@ pub struct Session {
     layout: Layout,
     /// The click targets of the latest frame, which the page knows by index.
     targets: Vec<ClickTarget>,
-    /// The work to save as soon as the page reports what is already stored.
-    pending_saves: Vec<SaveData>,
+    saves: SaveQueue,
     /// Whether the opening demonstration is still untouched, and therefore not worth saving.
     is_demo: bool,
     /// The response to the event that is being handled.
@@ -71,7 +70,7 @@ impl Default for Session {
             app: App::new(Library::default(), Settings::default()),
             layout: Layout::default(),
             targets: Vec::new(),
-            pending_saves: Vec::new(),
+            saves: SaveQueue::default(),
             is_demo: false,
             response: Response::default(),
         }
@@ -90,12 +89,11 @@ impl Session {
         let (frame, targets) = frame::render(&self.app, self.layout);
         self.targets = targets;
         let open_work = self.app.open_work().filter(|_| !self.is_demo);
-        let reads = self.pending_saves.iter().map(SaveData::key);
         Response {
             frame,
             is_animating: self.app.needs_frequent_ticks(),
             open_work: open_work.as_ref().map(storage::entry_key),
-            reads: reads.map(|work| storage::entry_key(&work)).collect(),
+            reads: self.saves.keys(),
             ..std::mem::take(&mut self.response)
         }
     }
@@ -136,7 +134,7 @@ impl Session {
         for effect in effects {
             match effect {
                 Effect::Save(_) if self.is_demo => {}
-                Effect::Save(data) => self.pending_saves.push(*data),
+                Effect::Save(data) => self.saves.push(*data),
                 Effect::WriteFile(name, text) => {
                     let notice = format!("Downloaded {name}. To open it, drop it on this page.");
                     self.app.notice = Some(notice);
@@ -155,10 +153,8 @@ impl Session {
     }
 
     fn finish_saves(&mut self, stored: &Entries) {
-        for data in self.pending_saves.drain(..) {
-            let writes = storage::merge(&data, stored, &self.app.settings.window_id);
-            self.response.writes.extend(writes);
-        }
+        let writes = self.saves.finish(stored, &self.app.settings.window_id);
+        self.response.writes.extend(writes);
     }
 
     fn start(&mut self, startup: Startup) -> Outcome {

@@ -63,20 +63,51 @@ pub(crate) fn load_library(stored: &Entries) -> Library {
     library
 }
 
-/// Returns the writes that merge `data` into `stored`, to which another tab may have added.
-///
-/// An entry that can't be merged is set aside, because another version may be able to read it.
-pub(crate) fn merge(data: &SaveData, stored: &Entries, tab_id: &str) -> Entries {
-    let key = entry_key(&data.key());
-    let Some(existing) = stored.get(&key) else {
-        return Entries::from([(key, data.to_ron())]);
-    };
-    match data.merged_with(existing) {
-        Some(merged) => Entries::from([(key, merged)]),
-        None => Entries::from([
-            (format!("unreadable/{tab_id}/{key}"), existing.clone()),
-            (key, data.to_ron()),
-        ]),
+/// Saves work in two steps, because another tab may have added to the same entry: first the page
+/// reads the entry, then it writes the merged text.
+#[derive(Default)]
+pub(crate) struct SaveQueue {
+    pending: Vec<SaveData>,
+    /// The text of the latest run that this tab saved, before any merging.
+    last_run: Option<String>,
+}
+
+impl SaveQueue {
+    pub(crate) fn push(&mut self, data: SaveData) {
+        self.pending.push(data);
+    }
+
+    /// Returns the keys of the entries that [`Self::finish`] needs.
+    pub(crate) fn keys(&self) -> Vec<String> {
+        let keys = self.pending.iter().map(|data| entry_key(&data.key()));
+        keys.collect()
+    }
+
+    /// Empties the queue, and returns the writes that merge its contents into `stored`.
+    ///
+    /// An entry that can't be merged is set aside, because another version may be able to read it.
+    pub(crate) fn finish(&mut self, stored: &Entries, tab_id: &str) -> Entries {
+        let mut writes = Entries::new();
+        for data in self.pending.drain(..) {
+            let key = entry_key(&data.key());
+            let mut text = data.to_ron();
+            let mut existing = stored.get(&key);
+            if matches!(data, SaveData::Run(..)) {
+                // Autoplay saves every second. A run that only this tab wrote needs no merging.
+                let previous = self.last_run.replace(text.clone());
+                existing = existing.filter(|existing| previous.as_ref() != Some(existing));
+            }
+            if let Some(existing) = existing {
+                match data.merged_with(existing) {
+                    Some(merged) => text = merged,
+                    None => {
+                        _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing.clone())
+                    }
+                }
+            }
+            writes.insert(key, text);
+        }
+        writes
     }
 }
 

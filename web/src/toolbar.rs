@@ -1,6 +1,6 @@
 //! The buttons that stand in for the keyboard on a touch screen.
 
-use paxoscope::app::{App, Availability, Intent, KeyHint, PanelSize, RunMode, Screen};
+use paxoscope::app::{App, Availability, Intent, KeyGroup, KeyHint, PanelSize, RunMode, Screen};
 
 use crate::html::escape;
 
@@ -17,9 +17,11 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
             toolbar.push(button(&hint, ""));
         }
     }
-    toolbar.push(match primary {
-        Some(hint) => button(&hint, "primary"),
-        None => r#"<button class="primary" disabled>choose above</button>"#.to_owned(),
+    let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
+    toolbar.push(match (primary, app.screen()) {
+        (Some(hint), _) => button(&hint, "primary"),
+        (None, Screen::Run(_)) => placeholder("tap a message"),
+        (None, _) => placeholder("tap an answer"),
     });
     let menu = hints.iter().map(|hint| button(hint, "")).collect();
     (toolbar, menu)
@@ -30,6 +32,8 @@ fn hints(app: &App) -> Vec<KeyHint> {
     let mut hints = app.key_hints().concat();
     // Messages and rows are tapped directly.
     hints.retain(|hint| hint.key().is_some() && hint.availability != Availability::Irrelevant);
+    // The toolbar has a back button of its own.
+    take(&mut hints, &[Intent::Back]);
     if take(&mut hints, &[Intent::Faster]).is_some() {
         hints.extend([Intent::Faster, Intent::Slower].map(KeyHint::new));
     }
@@ -38,6 +42,8 @@ fn hints(app: &App) -> Vec<KeyHint> {
         Screen::Run(run) if matches!(run.mode(), RunMode::Sandbox | RunMode::Scratch)
     );
     if is_free_play && app.overlay().is_none() {
+        // The fault menu lists these.
+        hints.retain(|hint| !KeyGroup::FAULTS.contains(&hint.intent.binding().group));
         for intent in [Intent::FaultMenu, Intent::NextPanel] {
             if hints.iter().all(|hint| hint.intent != intent) {
                 hints.push(KeyHint::new(intent));

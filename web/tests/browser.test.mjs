@@ -105,9 +105,9 @@ test("a reload resumes the run, and its link opens it elsewhere", async () => {
   assert.equal(await gridText(await open(page.url())), before)
 })
 
-test("timed mode advances without input, and survives a crashed leader", async () => {
+test("timed mode chooses commands without input, and a leader can be crashed meanwhile", async () => {
   const page = await open("#timed")
-  await waitForText(page, /slot [2-9]: \w+ is chosen/, "#text")
+  await waitForText(page, /slot \d\d+: \w+ is chosen/, "#text")
   await press(page, "c", "L", "0")
   await waitForText(page, "CRASHED")
   await screenshot(page, "desktop-timed")
@@ -121,7 +121,7 @@ test("the mouse presses keys, delivers messages and picks nodes", async () => {
   await click("request(A)")
   await waitForText(page, "step 2")
   await click("[c]")
-  await click("Acceptor A1")
+  await click("[A1]")
   await waitForText(page, "CRASHED")
 })
 

@@ -214,6 +214,21 @@ fn exam_answers_from_two_tabs_are_merged() {
 }
 
 #[test]
+fn branches_of_one_run_from_two_tabs_are_merged() {
+    let browser = Browser::default();
+    let mut first = browser.open("#sandbox");
+    first.press("space");
+    let mut second = first.reload();
+    second.press("c A 1");
+    first.press("c A 2 space");
+    let run = browser.stored(first.response.open_work.as_ref().unwrap());
+    assert!(
+        run.contains("crash A1") && run.contains("crash A2"),
+        "{run}"
+    );
+}
+
+#[test]
 fn unreadable_entry_is_set_aside() {
     let browser = Browser::default();
     let newer_format = "from a newer version".to_owned();
