@@ -60,6 +60,11 @@ pub enum RuleGroup {
 pub struct Rule {
     /// The heading under which the rule is listed.
     pub group: RuleGroup,
+    /// The rule's position in the order in which flaws are demonstrated, simplest first.
+    ///
+    /// This differs from the order on screen, so that the learner has to work out which rule
+    /// failed. If an example would also fail because of a second rule, that rule comes earlier.
+    pub(super) blame_order: u8,
     /// A short statement of the rule as it is in Paxos.
     pub correct_text: String,
     /// The incorrect variants.

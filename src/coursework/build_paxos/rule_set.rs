@@ -8,12 +8,6 @@ use crate::protocol::ProtocolConfig;
 use super::example::Outcome;
 use super::rule::{Flaw, RULE_COUNT, rules};
 
-/// The order in which flaws are demonstrated, simplest first.
-///
-/// It differs from the order on screen, so that the learner has to work out which rule failed. If
-/// one rule's example would also fail because of a second flawed rule, the second comes earlier.
-const BLAME_ORDER: [usize; RULE_COUNT] = [0, 6, 2, 4, 1, 5, 3];
-
 /// One variant of each rule. The default is the first flaw of every rule.
 ///
 /// The text form has one digit per rule, counting variants from 1: `3233322` is Paxos. Methods
@@ -89,7 +83,9 @@ impl RuleSet {
 
     /// Returns the first rule that [can be blamed](Self::can_blame), or `None` for Paxos.
     pub fn first_rule_to_blame(self) -> Option<usize> {
-        BLAME_ORDER.into_iter().find(|&rule| self.can_blame(rule))
+        let mut order: Vec<usize> = (0..RULE_COUNT).collect();
+        order.sort_by_key(|&rule| rules()[rule].blame_order);
+        order.into_iter().find(|&rule| self.can_blame(rule))
     }
 }
 
