@@ -69,6 +69,9 @@ pub(in crate::app) fn why_unavailable(
         ),
         Intent::Heal => (world.partition().is_some(), "No link is cut."),
         Intent::Submit => (world.cluster().clients > 0, "This cluster has no client."),
+        Intent::ReplayWithoutBug if model.view.conceals_bug(world.context()) => {
+            (false, "The replay would give away what this page hides.")
+        }
         Intent::ReplayWithoutBug => (
             !model.state().monitor.followed_correct_paxos,
             "No bug has affected this run so far.",

@@ -304,6 +304,7 @@ impl LessonScreen {
             (Intent::Jump, _) => Transition::Open(Overlay::Picker(self.page_list())),
             (Intent::Autoplay, _) => Transition::Push(self.scratch_run().with_autoplay().into()),
             (Intent::Timed, _) => Transition::Push(self.scratch_run().with_timed_autoplay().into()),
+            (Intent::ReplayWithoutBug, _) => self.scratch_run().replay_without_bug(),
             (Intent::Quit, _) => Transition::Pop(Exit::Closed),
             _ => Transition::Unsupported,
         }

@@ -223,7 +223,7 @@ impl App {
             }
             (Intent::FaultMenu, _) => Overlay::FaultMenu(FaultMenu::new(&model)),
             (Intent::BugMenu, _) if !model.view.shows(Concept::Rules) && self.is_in_task() => {
-                return Some(Transition::Unsupported);
+                return Some(Transition::notify("The rules are fixed during this task."));
             }
             (Intent::BugMenu, _) => Overlay::Picker(bug_picker(&world.context().config)),
             (Intent::CommandLine, _) => {
@@ -292,6 +292,7 @@ const fn changes_run(intent: Intent) -> bool {
             | Intent::Heal
             | Intent::FaultMenu
             | Intent::BugMenu
+            | Intent::ReplayWithoutBug
             | Intent::Submit
             | Intent::CommandLine
             | Intent::Options

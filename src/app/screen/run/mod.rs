@@ -301,6 +301,7 @@ impl RunScreen {
             Intent::Reset => self.reset(),
             Intent::Jump => Transition::Open(Overlay::Picker(self.jump_list(library))),
             Intent::Quit => Transition::Pop(Exit::Closed),
+            Intent::ReplayWithoutBug => self.replay_without_bug(),
             _ if is_task => Transition::Unsupported,
             Intent::Autoplay => {
                 self.autoplay.is_playing = !was_playing;
@@ -310,7 +311,6 @@ impl RunScreen {
             Intent::Slower => self.change_speed(-1),
             Intent::Timed => self.toggle_timed_mode(),
             Intent::BackOff => self.next_back_off(),
-            Intent::ReplayWithoutBug => self.replay_without_bug(),
             _ => Transition::Unsupported,
         }
     }
@@ -763,7 +763,7 @@ impl RunScreen {
         }
     }
 
-    fn replay_without_bug(&self) -> Transition {
+    pub(super) fn replay_without_bug(&self) -> Transition {
         let Some(FixedReplay {
             mut run,
             actions,
