@@ -48,8 +48,10 @@ pub(super) fn label(
     let note = note(model, message);
     let mut candidates = Vec::new();
     for text in texts(model, &message.envelope) {
-        for (ends, note) in [(&both_ends, &*note), (&other_end, &*note), (&other_end, "")] {
-            candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
+        for note in [note.as_str(), ""] {
+            for ends in [&both_ends, &other_end] {
+                candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
+            }
         }
     }
     if model.is_interactive && model.is_marked_as_rejection(&message.envelope) {
