@@ -41,7 +41,8 @@ const LOG_PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 pub(crate) struct Args {
     /// Your acceptor, your leader, or both. It runs with your permissions, without a sandbox
     ///
-    /// A file that doesn't exist is created from a template, unless --once is given.
+    /// A file that doesn't exist is created from the acceptor's template, or with --role leader
+    /// from the leader's, unless --once is given.
     #[arg(value_name = "FILE.py")]
     file: PathBuf,
     /// Test once and print the result. Exit codes: 0 passed, 1 failed, 2 could not be tested

@@ -155,8 +155,8 @@ impl Commitments {
             "Either p2a didn't store it, or p1a drops it.".to_owned()
         } else {
             format!(
-                "Either p2a didn't store it, or this call or {} drops it.",
-                later.join(" or ")
+                "Either p2a didn't store it, or one of these calls drops it: {}, or this one.",
+                later.join(", ")
             )
         };
         Some(format!(
