@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use crate::protocol::{Bug, LeaderId, OptionChange, ProcessId, SetChange};
 use crate::sim::{
-    Action, CannotPreempt, Envelope, Machine, NotEnabled, Partition, World, plan_preemption,
+    Action, CannotPreempt, Envelope, Machine, NotEnabled, Partition, Step, World, plan_preemption,
 };
+use crate::timeline::RunTree;
 
 /// An operation whose target is a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -182,6 +183,9 @@ fn node_actions(
     Ok(vec![action])
 }
 
+const AMNESIA_ON: Action = Action::SetOption(OptionChange::Bugs(SetChange::Add(Bug::Amnesia)));
+const AMNESIA_OFF: Action = Action::SetOption(OptionChange::Bugs(SetChange::Remove(Bug::Amnesia)));
+
 /// Returns a restart with the amnesia bug turned on for that step only.
 fn disk_wipe(machine: Machine, world: &World) -> Result<Vec<Action>, InjectionError> {
     if !has_acceptor(machine) {
@@ -191,12 +195,18 @@ fn disk_wipe(machine: Machine, world: &World) -> Result<Vec<Action>, InjectionEr
     if world.context().config.has_bug(Bug::Amnesia) {
         return Ok(vec![restart]);
     }
-    let [on, off] = [
-        SetChange::Add(Bug::Amnesia),
-        SetChange::Remove(Bug::Amnesia),
-    ]
-    .map(|change| Action::SetOption(OptionChange::Bugs(change)));
-    Ok(vec![on, restart, off])
+    Ok(vec![AMNESIA_ON, restart, AMNESIA_OFF])
+}
+
+/// Returns the restart, if the last steps of `run` are those of a [`disk_wipe`].
+pub(super) fn restart_of_disk_wipe(run: &RunTree) -> Option<&Step> {
+    let mut newest_first = run.past_steps().map(|(_, step)| step);
+    let (off, restart, on) = (
+        newest_first.next()?,
+        newest_first.next()?,
+        newest_first.next()?,
+    );
+    (on.action == AMNESIA_ON && off.action == AMNESIA_OFF).then_some(restart)
 }
 
 fn resend(machine: Machine, world: &World) -> Result<Action, InjectionError> {

@@ -6,16 +6,18 @@ use crate::narration::{
     Concept, ProcessField, ProcessStatus, SpoilerLevel, ViewOptions, VisibleField, VoteTable,
     describe_violation, join_with_and, narrate, process_status, visible_fields,
 };
-use crate::protocol::{
-    Bug, CommandId, LeaderId, MessageKind, OptionChange, ProcessId, SetChange, Slot, StableField,
-};
+use crate::protocol::{CommandId, LeaderId, MessageKind, ProcessId, Slot, StableField};
 use crate::sim::{
     AcceptorStatus, Action, Envelope, Invariant, Machine, Relevance, State, Step, World,
 };
 use crate::timeline::{InFlightMessage, RunTree};
 
+use super::injection::restart_of_disk_wipe;
+
 /// No screen has room for more messages, and an election in a long run sends thousands.
 const MAX_MESSAGES: usize = 120;
+/// No box has room for more of a replica's state.
+const MAX_KEY_VALUE_PAIRS: usize = 12;
 
 /// A run as the screen shows it.
 #[derive(Clone)]
@@ -379,7 +381,7 @@ impl<'a> RunViewModel<'a> {
             return Vec::new();
         };
         let replica = &node.state;
-        let pairs = replica.app.iter().take(MAX_MESSAGES);
+        let pairs = replica.app.iter().take(MAX_KEY_VALUE_PAIRS);
         let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
         let state = if pairs.is_empty() {
             "empty".to_owned()
@@ -531,7 +533,7 @@ impl<'a> RunViewModel<'a> {
     /// Returns the narration of the last step, unless the view hides that step.
     pub fn narration(&self) -> Option<String> {
         let mut step = self.highlighted_step()?;
-        if let Some(restart) = self.disk_wipe() {
+        if let Some(restart) = restart_of_disk_wipe(self.run) {
             step = restart;
         }
         let is_hidden = match &step.action {
@@ -541,24 +543,6 @@ impl<'a> RunViewModel<'a> {
             }),
         };
         (!is_hidden).then(|| narrate(&self.view, step))
-    }
-
-    /// Returns the restart, if the last three steps wiped a disk.
-    fn disk_wipe(&self) -> Option<&'a Step> {
-        let steps: Vec<&Step> = self
-            .run
-            .past_steps()
-            .take(3)
-            .map(|(_, step)| step)
-            .collect();
-        let [off, restart, on] = steps[..] else {
-            return None;
-        };
-        let is_change =
-            |step: &Step, change| step.action == Action::SetOption(OptionChange::Bugs(change));
-        (is_change(on, SetChange::Add(Bug::Amnesia))
-            && is_change(off, SetChange::Remove(Bug::Amnesia)))
-        .then_some(restart)
     }
 
     /// Describes the invariant that the last step violated. A restricted view mentions only

@@ -74,19 +74,19 @@ fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut
     let mut room = usize::from(area.width).saturating_sub(title.width());
     title.render(area, buf);
 
-    let (lesson, page) = heading
-        .position
-        .rsplit_once("  ")
-        .unwrap_or(("", &heading.position));
+    let spaced = |text: &str| match text {
+        "" => String::new(),
+        text => format!("  {text}"),
+    };
     let headline = model
         .chosen_headline()
         .map(|text| highlight(model, &format!("  {text} "), PLAIN));
     // Each part with its place from the left, the most important first.
     let parts = [
-        (3, Line::from(format!("  {page}"))),
+        (3, Line::from(spaced(&heading.position))),
         (0, Line::from(warnings(app, model))),
         (1, headline.unwrap_or_default()),
-        (2, Line::from(Span::styled(format!("  {lesson}"), DIM))),
+        (2, Line::from(Span::styled(spaced(&heading.lesson), DIM))),
     ];
     let mut fitting = Vec::new();
     for (place, part) in parts {

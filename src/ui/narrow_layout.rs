@@ -6,7 +6,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
 
-use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen};
+use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusKind};
 use crate::narration::message_text;
 
 use super::display::DisplayOptions;
@@ -136,7 +136,11 @@ fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
     let heading = app.screen().heading();
     let mut lines = vec![
         Line::styled(heading.title, BOLD),
-        Line::from(heading.position),
+        Line::from(
+            format!("{}  {}", heading.lesson, heading.position)
+                .trim()
+                .to_owned(),
+        ),
     ];
     if let Some(model) = model {
         lines.extend(
@@ -146,8 +150,10 @@ fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
         );
     }
     for line in app.status_lines(model) {
-        let text = match line.kind.label() {
-            label @ ("Next" | "Note") => format!("{label}: {}", line.text),
+        let text = match line.kind {
+            StatusKind::Next | StatusKind::Note | StatusKind::Reminder => {
+                format!("{}: {}", line.kind.label(), line.text)
+            }
             _ => line.text,
         };
         lines.push(match model {

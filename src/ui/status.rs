@@ -5,9 +5,9 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
-use crate::app::{App, RunViewModel, StatusKind, StatusLine};
-use crate::sim::format::pluralize;
+use crate::app::{App, Intent, KeyHint, RunViewModel, StatusKind, StatusLine};
 
+use super::key_bar::hint_line;
 use super::layout::ScreenLayout;
 use super::text::{columns, highlight, highlight_prose, nth_row, truncate};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
@@ -80,23 +80,24 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
     }
 }
 
+/// Returns the number of hidden stale messages, and the keys of a panel that has no side column.
 fn corner_hint(model: &RunViewModel<'_>, layout: &ScreenLayout) -> String {
-    match (
-        layout.side_column,
-        layout.bottom_panel,
-        model.hidden_stale_count,
-    ) {
-        (None, Some(_), _) => "[Tab] next  [Esc] close".to_owned(),
-        (None, None, 0) => "[Tab] panels".to_owned(),
-        (None, None, 100..) => "99+ stale hidden  [Tab] panels".to_owned(),
-        (Some(_), _, 100..) => "99+ stale messages hidden".to_owned(),
-        (None, None, count) => format!("{count} stale hidden  [Tab] panels"),
-        (Some(_), _, 0) => String::new(),
-        (Some(_), _, count) => format!(
-            "{} hidden",
-            pluralize(count, "stale message", "stale messages")
-        ),
+    let key = |hint: KeyHint| hint_line(&hint).to_string();
+    let mut parts = Vec::new();
+    if layout.bottom_panel.is_some() {
+        parts.push(key(KeyHint::labeled(Intent::NextPanel, "next")));
+        parts.push(key(KeyHint::labeled(Intent::Cancel, "close")));
+        return parts.join("  ");
     }
+    match model.hidden_stale_count {
+        0 => {}
+        100.. => parts.push("99+ stale hidden".to_owned()),
+        count => parts.push(format!("{count} stale hidden")),
+    }
+    if layout.side_column.is_none() {
+        parts.push(key(KeyHint::new(Intent::NextPanel)));
+    }
+    parts.join("  ")
 }
 
 /// Returns the number of rows for each line.

@@ -66,14 +66,14 @@ impl CommandLine {
         Some(Response::Stay)
     }
 
-    pub(super) fn edit_input(&mut self, text: &str, replaces: bool) {
-        self.input.edit(text, replaces);
+    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
+        edit(&mut self.input);
     }
 
     fn recall(&mut self, index: usize) {
         self.history_index = index.min(self.history.len());
         let line = self.history.get(index).map_or("", String::as_str);
-        self.input.edit(line, true);
+        self.input.replace(line);
     }
 
     fn submit(&self) -> Response {

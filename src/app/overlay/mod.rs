@@ -152,11 +152,11 @@ impl Overlay {
         }
     }
 
-    /// Inserts `text` into the line that is being typed, or replaces that line.
-    pub(super) fn edit_input(&mut self, text: &str, replaces: bool) {
+    /// Applies `edit` to the line that is being typed, if there is one.
+    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
         match self {
-            Self::Picker(picker) => picker.edit_input(text, replaces),
-            Self::CommandLine(line) => line.edit_input(text, replaces),
+            Self::Picker(picker) => picker.edit_input(edit),
+            Self::CommandLine(line) => line.edit_input(edit),
             _ => {}
         }
     }

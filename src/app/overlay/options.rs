@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
+use strum::VariantArray;
+
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, move_selection};
 use crate::narration::Wording;
 use crate::protocol::{Cluster, OptionChange, ProtocolConfig, SetChange, StableField};
 use crate::sim::format::pluralize;
-use crate::sim::{Machine, TimingSettings};
+use crate::sim::{BackOff, Machine, TimingSettings};
 use crate::syntax::ConfigOption;
 
 use super::{Response, Selection};
@@ -307,8 +309,10 @@ impl Setting {
                     .into_iter()
                     .collect();
             }
-            Self::BackOff if direction > 0 => timing.back_off = timing.back_off.next(),
-            Self::BackOff => timing.back_off = timing.back_off.next().next(),
+            Self::BackOff => {
+                let is_current = |policy: &BackOff| *policy == timing.back_off;
+                timing.back_off = cycle(BackOff::VARIANTS, is_current, direction);
+            }
             Self::Timeout => {
                 timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000]);
             }

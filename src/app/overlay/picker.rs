@@ -226,9 +226,9 @@ impl Picker {
         self.selected = row.unwrap_or(0);
     }
 
-    pub(super) fn edit_input(&mut self, text: &str, replaces: bool) {
+    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
         if let Some(filter) = &mut self.filter {
-            filter.edit(text, replaces);
+            edit(filter);
         }
         self.apply_filter();
     }

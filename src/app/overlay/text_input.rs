@@ -41,11 +41,13 @@ impl TextInput {
         true
     }
 
-    /// Inserts `text` at the cursor, or replaces the line with it. Line breaks become semicolons.
-    pub(super) fn edit(&mut self, text: &str, replaces: bool) {
-        if replaces {
-            self.0.reset();
-        }
+    pub(in crate::app) fn replace(&mut self, text: &str) {
+        self.0.reset();
+        self.insert(text);
+    }
+
+    /// Inserts `text` at the cursor. Line breaks become semicolons.
+    pub(in crate::app) fn insert(&mut self, text: &str) {
         let lines: Vec<&str> = text
             .split(['\n', '\r'])
             .filter(|line| !line.is_empty())

@@ -93,11 +93,13 @@ impl ExamScreen {
             return Heading {
                 title: format!("Exam practice, question {number}"),
                 position: format!("{}% mastered", self.history.percent_mastered()),
+                ..Heading::default()
             };
         };
         Heading {
             title: "Mock exam".to_owned(),
             position: format!("question {number} of {}", QuestionKind::ALL.len()),
+            ..Heading::default()
         }
     }
 

@@ -201,10 +201,11 @@ impl LessonScreen {
         let lesson = &frame.lesson;
         Heading {
             title: frame.page().title.text.clone(),
+            lesson: lesson.title.text.clone(),
             position: if self.is_faq_answer {
-                lesson.title.text.clone()
+                String::new()
             } else {
-                format!("{}  {} of {}", lesson.title, frame.page, lesson.pages.len())
+                format!("{} of {}", frame.page, lesson.pages.len())
             },
         }
     }
@@ -361,10 +362,9 @@ impl LessonScreen {
     pub(in crate::app) fn on_run_closed(&mut self, screen: &RunScreen) {
         let is_task = matches!(screen.mode(), RunMode::Task(_));
         if let Some(lines) = screen.attempted_lines() {
-            self.attempts.insert(
-                self.position(self.frame_index),
-                if is_task { lines } else { Vec::new() },
-            );
+            // An empty attempt, unlike a missing one, replaces the one in the saved file.
+            let lines = if is_task { lines } else { Vec::new() };
+            self.attempts.insert(self.position(self.frame_index), lines);
         }
         if is_task {
             self.frames[self.frame_index].run = screen.run().clone();
@@ -503,6 +503,15 @@ impl LessonScreen {
         Transition::Stay
     }
 
+    /// Returns the index of the first frame that shows `alternative` of the current page.
+    fn frame_of_alternative(&self, alternative: usize) -> Option<usize> {
+        let mut indexes = self.page_frames(self.frame_index);
+        indexes.find(|&index| match self.frames[index].kind {
+            FrameKind::Alternative(shown) => shown == Some(alternative),
+            _ => false,
+        })
+    }
+
     /// Answers the question, shows the feedback on another answer, or shows an alternative.
     fn pick_choice(&mut self, index: usize) -> Transition {
         if index >= self.text_panel().choices.len() {
@@ -514,8 +523,7 @@ impl LessonScreen {
                 self.enter_frame(self.frame_index + 1)
             }
             FrameKind::Alternative(_) => {
-                let is_picked = |frame: &usize| matches!(self.frames[*frame].kind, FrameKind::Alternative(Some(shown)) if shown == index);
-                let picked = self.page_frames(self.frame_index).find(is_picked);
+                let picked = self.frame_of_alternative(index);
                 return self.enter_frame(picked.unwrap_or(self.frame_index));
             }
             _ => Transition::Stay,

@@ -70,6 +70,8 @@ pub(super) enum Exit {
 pub struct Heading {
     /// The title, at the left.
     pub title: String,
+    /// The title of the lesson that the page belongs to, if any.
+    pub lesson: String,
     /// The position within the lesson or exam, at the right.
     pub position: String,
 }

@@ -86,7 +86,9 @@ impl StudentTestScreen {
             version => format!("{name}, version {version}"),
         };
         match self.counterexample().map(StudentCounterexample::role) {
-            Some(StudentRole::Acceptor) => format!("{file} · boxes show what your code last returned"),
+            Some(StudentRole::Acceptor) => {
+                format!("{file} · boxes show what your code last returned")
+            }
             _ => file,
         }
     }

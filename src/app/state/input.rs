@@ -67,14 +67,14 @@ impl App {
     /// Inserts pasted text into the line that is being typed, if there is one.
     pub fn paste(&mut self, text: &str) {
         if let Some(overlay) = &mut self.overlay {
-            overlay.edit_input(text, false);
+            overlay.edit_input(|input| input.insert(text));
         }
     }
 
     /// Replaces the line that is being typed, if there is one.
     pub fn set_input_text(&mut self, text: &str) {
         if let Some(overlay) = &mut self.overlay {
-            overlay.edit_input(text, true);
+            overlay.edit_input(|input| input.replace(text));
         }
     }
 

@@ -10,7 +10,17 @@ use crate::sim::Machine;
 const MAX_MILLIS: u128 = 60_000;
 
 /// The policy for restarting phase 1 after a preemption (section 3 of the paper).
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, strum::EnumString)]
+#[derive(
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    Debug,
+    Default,
+    strum::Display,
+    strum::EnumString,
+    strum::VariantArray,
+)]
 #[strum(serialize_all = "kebab-case", ascii_case_insensitive)]
 pub enum BackOff {
     /// Immediately, as in Figure 7.

@@ -39,7 +39,7 @@ pub(super) fn label(
     let other_end = if anchor == to {
         from.to_string()
     } else {
-        format!("→{to}")
+        format!("to {to}")
     };
     let copies = match message.copies {
         1 => String::new(),

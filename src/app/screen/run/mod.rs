@@ -1,37 +1,30 @@
 //! A run that the user drives: the sandbox, a scratch copy of a slide, a task or a demonstration.
 
 mod autoplay;
+mod hints;
 mod menus;
+mod playback;
+mod stepping;
 mod task;
 
 use std::collections::VecDeque;
-use std::time::Duration;
 
 use crate::app::injection::{Injection, Plan};
-use crate::app::keymap::{Intent, move_selection};
+use crate::app::keymap::Intent;
 use crate::app::library::Library;
 use crate::app::overlay::{Options, Overlay, Preferences};
 use crate::app::save_data::DEFAULT_RUN_TITLE;
-use crate::app::view_model::{MessageState, RunViewModel};
+use crate::app::view_model::RunViewModel;
 use crate::lesson::{LessonFrame, Task};
-use crate::narration::{
-    Concept, SpoilerLevel, ViewOptions, stale_leader_remark, stuck_hint, summarize,
-};
+use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
-use crate::sim::{
-    Action, Envelope, NotEnabled, Setup, SetupError, TimingSettings, Workload, next_request,
-};
+use crate::sim::{Action, Setup, SetupError, TimingSettings, next_request};
 use crate::syntax::{FileError, Scenario};
 use crate::timeline::{FixedReplay, NodeId, RunTree};
 
 use super::{Exit, Heading, TextPanel, Transition};
 use autoplay::Autoplay;
 use task::TaskAttempt;
-
-/// Bounds the work of one autoplay tick, so that keys are answered even if it falls behind.
-const MAX_STEPS_PER_TICK: usize = 200;
-/// Bounds the search after each undone step of a task to a fraction of a second.
-const MAX_SLICES_PER_UNDO: usize = 50;
 
 /// A run with its selection, queue and autoplay.
 pub struct RunScreen {
@@ -108,6 +101,10 @@ impl RunScreen {
             duplicate_request: OnDuplicateRequest::Answer,
             ..ProtocolConfig::default()
         };
+        Self::sandbox_with(cluster, config)
+    }
+
+    fn sandbox_with(cluster: Cluster, config: ProtocolConfig) -> Result<Self, SetupError> {
         let run = RunTree::new(Setup {
             cluster,
             config,
@@ -161,17 +158,7 @@ impl RunScreen {
     /// Returns a new run of `cluster` that has this run's protocol options.
     pub(in crate::app) fn with_cluster(&self, cluster: Cluster) -> Result<Self, SetupError> {
         let config = self.run.world().context().config.clone();
-        let run = RunTree::new(Setup {
-            cluster,
-            config,
-            ..Setup::default()
-        })?;
-        Ok(Self::new(
-            DEFAULT_RUN_TITLE,
-            run,
-            ViewOptions::default(),
-            RunMode::Sandbox,
-        ))
+        Self::sandbox_with(cluster, config)
     }
 
     pub(super) fn task(task: Task, frame: &LessonFrame) -> Self {
@@ -236,6 +223,7 @@ impl RunScreen {
         Heading {
             title,
             position: position.unwrap_or_default(),
+            ..Heading::default()
         }
     }
 
@@ -277,17 +265,37 @@ impl RunScreen {
             intent,
             Intent::Faster | Intent::Slower | Intent::BackOff | Intent::Timed
         );
-        let is_task = self.attempt().is_some();
-        // A timed run never ends, so the clicker returns to the lesson instead of stepping.
-        let is_timed_copy = matches!(self.mode, RunMode::Scratch) && self.run.clock().is_some();
+        let is_timed = self.run.clock().is_some();
+        match (&self.mode, intent) {
+            (_, Intent::ReplayWithoutBug) => self.replay_without_bug(),
+            (RunMode::Task(_), _) => self.handle_in_task(intent, library),
+            // A timed run never ends, so the clicker returns to the lesson instead of stepping.
+            (RunMode::Scratch, Intent::Advance) if is_timed => Transition::Pop(Exit::Closed),
+            (RunMode::Scratch, Intent::Retreat) if is_timed => Transition::Pop(Exit::WentBack),
+            (_, Intent::Autoplay) => {
+                self.autoplay.is_playing = !was_playing;
+                Transition::Stay
+            }
+            (_, Intent::Faster) => self.change_speed(1),
+            (_, Intent::Slower) => self.change_speed(-1),
+            (_, Intent::Timed) => self.toggle_timed_mode(),
+            (_, Intent::BackOff) => self.next_back_off(),
+            _ => self.handle_movement(intent, library),
+        }
+    }
+
+    fn handle_in_task(&mut self, intent: Intent, library: &Library) -> Transition {
         match intent {
-            Intent::Advance if is_timed_copy => Transition::Pop(Exit::Closed),
-            Intent::Retreat if is_timed_copy => Transition::Pop(Exit::WentBack),
-            Intent::Advance if is_task => self.show_solution_step(),
-            Intent::Hint if is_task => self.hint(),
-            // A timed run never ends, so a clicker needs another way back to its slide.
-            Intent::Advance if self.is_timed_scratch() => Transition::Pop(Exit::Closed),
-            Intent::Forward if is_task && self.run.steps_ahead() == 0 => self.step(),
+            Intent::Advance => self.show_solution_step(),
+            Intent::Hint => self.hint(),
+            Intent::Forward if self.run.steps_ahead() == 0 => self.step(),
+            _ => self.handle_movement(intent, library),
+        }
+    }
+
+    /// Handles the keys that move through the run, which work in every mode.
+    fn handle_movement(&mut self, intent: Intent, library: &Library) -> Transition {
+        match intent {
             Intent::Step | Intent::Confirm | Intent::Advance => self.step(),
             Intent::Back | Intent::Retreat => self.back(),
             Intent::Digit(digit) => self.deliver_digit(digit),
@@ -301,16 +309,6 @@ impl RunScreen {
             Intent::Reset => self.reset(),
             Intent::Jump => Transition::Open(Overlay::Picker(self.jump_list(library))),
             Intent::Quit => Transition::Pop(Exit::Closed),
-            Intent::ReplayWithoutBug => self.replay_without_bug(),
-            _ if is_task => Transition::Unsupported,
-            Intent::Autoplay => {
-                self.autoplay.is_playing = !was_playing;
-                Transition::Stay
-            }
-            Intent::Faster => self.change_speed(1),
-            Intent::Slower => self.change_speed(-1),
-            Intent::Timed => self.toggle_timed_mode(),
-            Intent::BackOff => self.next_back_off(),
             _ => Transition::Unsupported,
         }
     }
@@ -376,20 +374,6 @@ impl RunScreen {
             .then(|| self.run.lines_since(self.first_step))
     }
 
-    pub(in crate::app) fn go_to_step(&mut self, step: u32) -> Transition {
-        let (step, last) = (step.max(self.first_step), self.run.branch_length());
-        if step > last {
-            return Transition::Notify(format!(
-                "There is no step {step}: this branch ends at step {last}."
-            ));
-        }
-        self.navigate(|run| run.jump_to_step(step))
-    }
-
-    pub(in crate::app) fn go_to_node(&mut self, node: NodeId) -> Transition {
-        self.navigate(|run| run.jump(node))
-    }
-
     pub(in crate::app) fn options(&self, preferences: Preferences) -> Options {
         let clock = self.run.clock();
         Options {
@@ -429,51 +413,11 @@ impl RunScreen {
         self.inject(&Injection::Actions(actions))
     }
 
-    /// Returns `true` if the screen changes without a key press.
-    pub(in crate::app) fn is_busy(&self) -> bool {
-        self.autoplay.is_playing || self.attempt().is_some_and(TaskAttempt::is_searching)
-    }
-
-    /// Lets `elapsed` pass: continues a task's search, and takes the autoplay steps that are due.
-    pub(in crate::app) fn tick(&mut self, elapsed: Duration) -> Transition {
-        if let RunMode::Task(attempt) = &mut self.mode {
-            attempt.advance_search(&self.run);
-        }
-        if !self.autoplay.is_playing {
-            return Transition::Stay;
-        }
-        self.autoplay.advance(elapsed);
-        for _ in 0..MAX_STEPS_PER_TICK {
-            let Some(left) = self.autoplay.waited.checked_sub(self.time_to_next_step()) else {
-                return Transition::Stay;
-            };
-            let Some(action) = self.next_action.clone() else {
-                self.autoplay.is_playing = false;
-                break;
-            };
-            let transition = self.take(action);
-            self.autoplay.waited = left;
-            if !matches!(transition, Transition::Stay)
-                || !self.run.state().monitor.new_violations().is_empty()
-            {
-                self.autoplay.is_playing = false;
-                self.autoplay.waited = Duration::ZERO;
-                return transition;
-            }
-        }
-        self.autoplay.waited = Duration::ZERO;
-        Transition::Stay
-    }
-
     fn attempt(&self) -> Option<&TaskAttempt> {
         match &self.mode {
             RunMode::Task(attempt) => Some(attempt),
             _ => None,
         }
-    }
-
-    fn is_timed_scratch(&self) -> bool {
-        matches!(self.mode, RunMode::Scratch) && self.run.clock().is_some()
     }
 
     fn is_demo_over(&self) -> bool {
@@ -484,283 +428,6 @@ impl RunScreen {
         self.attempt().is_none_or(|attempt| {
             plan.queued.is_empty() && attempt.allows(&self.run, &plan.immediate)
         })
-    }
-
-    /// Returns the virtual time, including what has passed since the last step.
-    fn now(&self) -> Option<Duration> {
-        Some(self.run.clock()?.now() + self.autoplay.waited.min(self.time_to_next_step()))
-    }
-
-    fn time_to_next_step(&self) -> Duration {
-        let Some(clock) = self.run.clock() else {
-            return Autoplay::STEP_INTERVAL;
-        };
-        let due = match self.run.next_action_skipping_undone() {
-            _ if !self.queued.is_empty() => None,
-            Some(_) => self.run.time_at_step(self.run.step_number() + 1),
-            None => self.run.next_timed().map(|(time, _)| time),
-        };
-        due.unwrap_or_default().saturating_sub(clock.now())
-    }
-
-    /// Returns the action that Space applies unless the user selects a message.
-    fn default_action(&self) -> Option<Action> {
-        if self.attempt().is_some() || self.is_demo_over() {
-            return None;
-        }
-        if let Some(action) = self
-            .queued
-            .front()
-            .or(self.run.next_action_skipping_undone())
-        {
-            return Some(action.clone());
-        }
-        if self.run.clock().is_some() {
-            return self.run.next_timed().map(|(_, action)| action);
-        }
-        let workload = match self.mode {
-            RunMode::Sandbox => Workload::Continuous,
-            _ => Workload::Manual,
-        };
-        if self.view.shows_seats() {
-            // The story has no leaders yet, so only the buyers' requests are delivered.
-            let mut deliverable = self.run.world().deliverable();
-            return deliverable
-                .find(|envelope| {
-                    self.view.shows_message(envelope) && envelope.message.slot().is_none()
-                })
-                .cloned()
-                .map(Action::Deliver);
-        }
-        self.run.suggested_action(workload)
-    }
-
-    fn step(&mut self) -> Transition {
-        if self.attempt().is_some_and(TaskAttempt::is_at_dead_end) {
-            self.undo_to_solvable_state();
-            return Transition::Stay;
-        }
-        if let Some(action) = self.next_action.clone() {
-            return self.take(action);
-        }
-        let hint = stuck_hint(&self.view, self.run.world());
-        match self.mode {
-            RunMode::Task(_) => Transition::notify(
-                "Pick a message first: type its digit, or select it with the arrows.",
-            ),
-            RunMode::Sandbox => {
-                Transition::Notify(hint.unwrap_or("Nothing is left to do.".to_owned()))
-            }
-            RunMode::Scratch | RunMode::Demo { .. } => Transition::Pop(Exit::Closed),
-        }
-    }
-
-    /// Applies one action as the next step of the run.
-    fn take(&mut self, action: Action) -> Transition {
-        if let Some(Err(error)) = self
-            .attempt()
-            .map(|attempt| attempt.task.check_allowed(&self.run, &action))
-        {
-            return Transition::error(&error);
-        }
-        let rest_of_queue = (self.queued.pop_front().as_ref() == Some(&action))
-            .then(|| std::mem::take(&mut self.queued));
-        let is_due = rest_of_queue.is_none()
-            && self.run.next_action() != Some(&action)
-            && self.run.next_timed().is_some_and(|(_, due)| due == action);
-        let result = if is_due {
-            self.run.step_timed().map(|_| ())
-        } else {
-            self.apply(&action)
-        };
-        self.queued = rest_of_queue.unwrap_or_default();
-        self.finish(result)
-    }
-
-    fn apply(&mut self, action: &Action) -> Result<(), NotEnabled> {
-        let is_recorded = self.run.next_action() == Some(action);
-        let starts_branch = !is_recorded && self.run.steps_ahead() > 0;
-        match self.now().filter(|_| !is_recorded) {
-            Some(now) => self.run.apply_at(now, action.clone())?,
-            None => self.run.apply(action.clone())?,
-        }
-        self.autoplay.waited = Duration::ZERO;
-        if !is_recorded && matches!(self.mode, RunMode::Demo { .. }) {
-            self.mode = RunMode::Scratch;
-        }
-        if starts_branch && let Some(step) = self.run.last_step() {
-            let name = summarize(&self.view, step);
-            self.run.set_branch_name(self.run.current(), &name);
-        }
-        if self
-            .run
-            .last_step()
-            .is_some_and(|step| step.started_election().is_some())
-        {
-            // From now on, one command can be accepted in two ballots.
-            self.view.reveal(Concept::Ballots);
-        }
-        if matches!(self.mode, RunMode::Scratch) {
-            self.reveal(action);
-        }
-        Ok(())
-    }
-
-    /// Makes the processes and the kind of message that `action` involves visible.
-    fn reveal(&mut self, action: &Action) {
-        if self.view.shows_seats() {
-            return;
-        }
-        for process in action.involved_processes() {
-            self.view.reveal_process(process);
-        }
-        if let Some(envelope) = action.message() {
-            self.view.hidden_messages.remove(&envelope.message.kind());
-        }
-    }
-
-    fn finish(&mut self, result: Result<(), NotEnabled>) -> Transition {
-        if result.is_err() {
-            self.queued.clear();
-        }
-        self.refresh();
-        match result {
-            Err(error) => Transition::error(&error),
-            Ok(())
-                if self
-                    .attempt()
-                    .is_some_and(|attempt| attempt.task.is_solved(&self.run)) =>
-            {
-                Transition::Pop(Exit::Solved)
-            }
-            Ok(()) => Transition::Stay,
-        }
-    }
-
-    /// Updates everything that depends on the current state.
-    fn refresh(&mut self) {
-        self.has_unsaved_changes = true;
-        self.autoplay.waited = Duration::ZERO;
-        if let RunMode::Task(attempt) = &mut self.mode {
-            attempt.restart_search(&self.run);
-        }
-        self.next_action = self.default_action();
-        if let (RunMode::Scratch, Some(action)) = (&self.mode, self.next_action.clone()) {
-            self.reveal(&action);
-        }
-    }
-
-    fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) -> Transition {
-        movement(&mut self.run);
-        self.queued.clear();
-        self.finish(Ok(()))
-    }
-
-    fn back(&mut self) -> Transition {
-        if !self.has_progressed() {
-            return match self.mode {
-                RunMode::Sandbox => Transition::notify("This is the start of the run."),
-                _ => Transition::Pop(Exit::WentBack),
-            };
-        }
-        let transition = self.navigate(|run| _ = run.undo());
-        if matches!(self.mode, RunMode::Scratch) && !self.has_progressed() {
-            return Transition::Pop(Exit::WentBack);
-        }
-        transition
-    }
-
-    /// Returns to the first step. Space then starts afresh instead of repeating the recorded steps.
-    fn reset(&mut self) -> Transition {
-        let first_step = self.first_step;
-        if !matches!(self.mode, RunMode::Sandbox) {
-            return self.go_to_step(first_step);
-        }
-        self.navigate(|run| {
-            run.jump_to_start();
-            run.clear_redo();
-        });
-        Transition::notify("Reset to step 0. The earlier run is in the jump list (j).")
-    }
-
-    fn deliver_digit(&mut self, digit: u8) -> Transition {
-        let model = self.view_model();
-        match model
-            .messages
-            .iter()
-            .find(|message| message.digit == Some(digit))
-        {
-            Some(message) => self.take(Action::Deliver(message.envelope.clone())),
-            None => Transition::Notify(format!("No message has the digit {digit}.")),
-        }
-    }
-
-    pub(in crate::app) fn deliver(&mut self, envelope: Envelope) -> Transition {
-        self.autoplay.is_playing = false;
-        self.take(Action::Deliver(envelope))
-    }
-
-    fn select_message(&mut self, intent: Intent) -> Transition {
-        let model = self.view_model();
-        let mut messages: Vec<_> = model
-            .messages
-            .iter()
-            .filter(|message| message.is_in_flight())
-            .collect();
-        messages.sort_by_key(|message| {
-            (
-                message.state != MessageState::Deliverable,
-                message.digit.is_none(),
-                message.digit,
-            )
-        });
-        let selected = messages
-            .iter()
-            .position(|message| model.is_selected(message));
-        let Some(index) = move_selection(selected, messages.len(), intent) else {
-            return Transition::notify("No message is in flight.");
-        };
-        self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
-        Transition::Stay
-    }
-
-    fn change_speed(&mut self, change: i32) -> Transition {
-        self.autoplay.change_speed(change);
-        if self.autoplay.is_playing {
-            return Transition::Stay;
-        }
-        Transition::Notify(format!(
-            "Autoplay speed: {}. Press g to play.",
-            self.autoplay
-        ))
-    }
-
-    fn toggle_timed_mode(&mut self) -> Transition {
-        let timing = self.run.clock().is_none().then(|| self.timing.clone());
-        self.autoplay.is_playing = timing.is_some();
-        self.set_timing(timing)
-    }
-
-    fn next_back_off(&mut self) -> Transition {
-        let Some(clock) = self.run.clock() else {
-            return Transition::notify(
-                "Back-off applies only in timed mode. Press t to turn it on.",
-            );
-        };
-        self.timing = clock.settings().clone();
-        self.timing.back_off = self.timing.back_off.next();
-        self.set_timing(Some(self.timing.clone()));
-        Transition::Notify(format!(
-            "Back-off policy: {}. The metrics start over.",
-            self.timing.back_off
-        ))
-    }
-
-    fn set_timing(&mut self, timing: Option<TimingSettings>) -> Transition {
-        match self.run.set_timing(timing) {
-            Ok(()) => self.navigate(|_| {}),
-            Err(error) => Transition::error(&error),
-        }
     }
 
     pub(super) fn replay_without_bug(&self) -> Transition {
@@ -779,49 +446,6 @@ impl RunScreen {
         Transition::Push(
             Self::demo("Replay without the bug", run, self.view.clone(), conclusion).into(),
         )
-    }
-
-    fn hint(&mut self) -> Transition {
-        let has_hint = match &mut self.mode {
-            RunMode::Task(attempt) => attempt.give_hint(),
-            _ => false,
-        };
-        if has_hint {
-            Transition::Stay
-        } else {
-            self.show_solution_step()
-        }
-    }
-
-    /// Takes the next step of a solution. If none leads on from here, starts the task over.
-    fn show_solution_step(&mut self) -> Transition {
-        self.undo_to_solvable_state();
-        let Some(attempt) = self.attempt() else {
-            return Transition::Stay;
-        };
-        let mut recorded = self.run.clone();
-        recorded.jump_to_end();
-        if attempt.task.is_solved(&recorded) {
-            return self.navigate(|run| _ = run.redo());
-        }
-        match attempt.task.suggest_action(&self.run) {
-            Some(action) => self.take(action),
-            None => self.reset(),
-        }
-    }
-
-    /// Goes back to the last state from which the task can be solved.
-    fn undo_to_solvable_state(&mut self) {
-        while self.attempt().is_some_and(TaskAttempt::is_at_dead_end) && self.run.back() {
-            self.refresh();
-            if let RunMode::Task(attempt) = &mut self.mode {
-                for _ in 0..MAX_SLICES_PER_UNDO {
-                    attempt.advance_search(&self.run);
-                }
-            }
-            // Forward must not repeat the mistake.
-            self.run.clear_redo();
-        }
     }
 }
 
