@@ -100,7 +100,7 @@ pub(super) fn log_legend(model: &RunViewModel<'_>, width: u16) -> Option<Line<'s
         .flat_map(|row| &row.cells)
         .find_map(|cell| {
             let meaning = match cell {
-                LogCell::Proposed(_) => "only proposed",
+                LogCell::Proposed(_) => "not yet learned",
                 LogCell::Decided(_) => "behind a gap",
                 LogCell::Empty | LogCell::Performed(_) => return None,
             };

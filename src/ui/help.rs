@@ -58,7 +58,7 @@ const LEGEND: &[(&str, &str)] = &[
     ("bold text", "A value that the last step changed."),
     (
         "A  (A)  A?",
-        "In the log: performed, decided behind a gap, only proposed.",
+        "In the log: performed, decided behind a gap, proposed but not learned.",
     ),
     ("✓ ·", "In the vote grid: has accepted, has not accepted."),
     (

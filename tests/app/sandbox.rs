@@ -91,6 +91,29 @@ fn reset_starts_afresh_and_keeps_the_old_run() {
 }
 
 #[test]
+fn reset_does_not_replay_faults_that_followed_the_same_first_steps() {
+    let mut session = sandbox();
+    session.press("space space c A 0 z space space space");
+    assert!(session.is_up("A0"));
+    assert_eq!(session.run_tree().branch_length(), 3);
+}
+
+#[test]
+fn reset_stays_in_timed_mode() {
+    let mut session = sandbox();
+    session.press("space t space z");
+    assert_eq!(session.step_number(), 0);
+    assert!(session.run_tree().clock().is_some());
+}
+
+#[test]
+fn enter_after_a_complete_target_does_not_take_a_step() {
+    let mut session = sandbox();
+    session.press("c A 0 enter");
+    assert_eq!(session.step_number(), 1);
+}
+
+#[test]
 fn autoplay_takes_one_step_per_second_until_paused() {
     let mut session = sandbox();
     session.press("g").wait(3_000);

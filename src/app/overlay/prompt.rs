@@ -274,7 +274,7 @@ impl TargetPrompt {
         let label = match self.suggestion() {
             Injection::OnNode(_, machine) => format!("{verb} {machine}"),
             Injection::Isolate(side) => format!("isolate {}", join_with_and(side)),
-            _ => format!("{verb}: the selected message"),
+            _ => format!("{verb} the selected message"),
         };
         vec![
             KeyHint::labeled(Intent::Confirm, label),
@@ -316,7 +316,7 @@ impl TargetPrompt {
         let suggestion = self.suggestion();
         let description = match &suggestion {
             Injection::OnNode(NodeOperation::Preempt, leader) => {
-                format!("a rival of {leader} runs for office with a higher ballot.")
+                format!("another leader starts an election with a ballot above {leader}'s.")
             }
             Injection::OnNode(NodeOperation::WipeDisk, acceptor) => {
                 format!("{acceptor} restarts with an empty disk.")

@@ -16,6 +16,24 @@ use crate::sim::{Action, next_request};
 
 use super::{App, ClickTarget, Effect};
 
+/// A key that probably belongs to the previous input, and is ignored if it comes next.
+#[derive(Clone, Copy)]
+pub(super) enum TrailingKey {
+    /// The rest of a node's name that was typed without an action.
+    Digit,
+    /// The confirmation of a target that needed none.
+    Enter,
+}
+
+impl TrailingKey {
+    const fn matches(self, key: Key) -> bool {
+        matches!(
+            (self, key),
+            (Self::Digit, Key::Char('0'..='9')) | (Self::Enter, Key::Enter)
+        )
+    }
+}
+
 impl App {
     /// Handles a key press.
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
@@ -28,12 +46,21 @@ impl App {
         if std::mem::take(&mut self.is_blank) {
             return Vec::new();
         }
-        if self.is_skipping_node_name && matches!(key, Key::Char('0'..='9')) {
+        if self
+            .trailing_key
+            .take()
+            .is_some_and(|trailing| trailing.matches(key))
+        {
             return Vec::new();
         }
         self.update(|app| match &mut app.overlay {
             Some(overlay) => {
                 let response = overlay.handle_key(key);
+                if let (Overlay::Prompt(_), Key::Char(_), Response::Select(_)) =
+                    (&overlay, key, &response)
+                {
+                    app.trailing_key = Some(TrailingKey::Enter);
+                }
                 app.handle_response(response)
             }
             None => match Intent::of(key) {
@@ -81,7 +108,7 @@ impl App {
     /// Runs `handler` for one input, applies its transition, and saves what has changed.
     pub(super) fn update(&mut self, handler: impl FnOnce(&mut Self) -> Transition) -> Vec<Effect> {
         self.notice = None;
-        self.is_skipping_node_name = false;
+        self.trailing_key = None;
         let step_before = self.step_number();
         let transition = handler(self);
         let mut effects = self.apply(transition);
@@ -103,7 +130,7 @@ impl App {
         if matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'))
             && self.screen().accepts_injections()
         {
-            self.is_skipping_node_name = true;
+            self.trailing_key = Some(TrailingKey::Digit);
             return Transition::notify(
                 "Type the action first, then the node. For example, c A2 crashes A2.",
             );

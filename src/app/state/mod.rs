@@ -96,8 +96,7 @@ pub struct App {
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
     is_blank: bool,
-    /// Whether the last key looked like the start of a node's name, so that a digit must not deliver.
-    is_skipping_node_name: bool,
+    trailing_key: Option<input::TrailingKey>,
     /// The time since the app was created.
     uptime: Duration,
     animation_start: Option<Duration>,
@@ -119,7 +118,7 @@ impl App {
             preferences: Preferences::default(),
             command_history: Vec::new(),
             is_blank: false,
-            is_skipping_node_name: false,
+            trailing_key: None,
             uptime: Duration::ZERO,
             animation_start: None,
             last_file_poll: Duration::ZERO,

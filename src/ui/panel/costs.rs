@@ -97,7 +97,7 @@ pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, 
     {
         Line::from(format!("{} ms, {cost:.0} msgs/cmd", latency.as_millis()))
     } else {
-        Line::styled("no response yet", DIM)
+        Line::styled("measuring…", DIM)
     };
     line.render(figures, buf);
 }

@@ -79,7 +79,7 @@ impl RunScreen {
             && self.run.next_action() != Some(&action)
             && self.run.next_timed().is_some_and(|(_, due)| due == action);
         let result = if is_due {
-            self.run.step_timed().map(|_| ())
+            self.run.step_timed().map(|_| self.forget_steps_ahead())
         } else {
             self.apply(&action)
         };
@@ -95,6 +95,9 @@ impl RunScreen {
             None => self.run.apply(action.clone())?,
         }
         self.autoplay.waited = Duration::ZERO;
+        if !is_recorded {
+            self.forget_steps_ahead();
+        }
         if !is_recorded && matches!(self.mode, RunMode::Demo { .. }) {
             self.mode = RunMode::Scratch;
         }
@@ -114,6 +117,13 @@ impl RunScreen {
             self.reveal(action);
         }
         Ok(())
+    }
+
+    /// A new step may coincide with one of an earlier run, whose continuation must not come back.
+    fn forget_steps_ahead(&mut self) {
+        if matches!(self.mode, RunMode::Sandbox) {
+            self.run.clear_redo();
+        }
     }
 
     /// Makes the processes and the kind of message that `action` involves visible.
@@ -200,10 +210,10 @@ impl RunScreen {
         if !matches!(self.mode, RunMode::Sandbox) {
             return self.go_to_step(first_step);
         }
-        self.navigate(|run| {
-            run.jump_to_start();
-            run.clear_redo();
-        });
+        let timing = self.run.clock().map(|clock| clock.settings().clone());
+        self.run.jump_to_start();
+        self.run.clear_redo();
+        self.set_timing(timing);
         Transition::notify("Reset to step 0. The earlier run is in the jump list (j).")
     }
 
