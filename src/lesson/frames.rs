@@ -310,7 +310,8 @@ impl PageFrames<'_> {
         }
         let is_answer = matches!(kind, FrameKind::Answer(_));
         let next = self.lesson.pages.get(self.index + 1);
-        let is_hidden_on_next_page = next.is_some_and(|next| next.hides_chosen);
+        let is_hidden_on_next_page =
+            next.is_some_and(|next| next.hides_chosen && next.start.is_none());
         if self.page().hides_chosen && !is_answer || is_hidden_on_next_page {
             view.hide(Concept::Chosen);
         }

@@ -110,7 +110,7 @@ impl Task {
         }
         let reason = match deliveries_left {
             Some(0) => "You have no deliveries left.",
-            Some(_) => "The goal needs more deliveries than are left.",
+            Some(_) => "You don't have enough deliveries left to reach the goal.",
             None if self.is_search_exhaustive() => {
                 "No order of deliveries can reach the goal from here."
             }

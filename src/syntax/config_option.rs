@@ -52,7 +52,7 @@ impl ConfigOption {
         ),
         Self::new(
             "start",
-            "Whether a leader runs for office as soon as it starts.",
+            "Whether a leader starts an election on startup.",
             Values::Listed(|| variants(OptionChange::Start)),
         )
         .fixed_at_start(),

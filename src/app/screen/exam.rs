@@ -270,7 +270,7 @@ impl ExamScreen {
             hidden_messages: BTreeSet::new(),
             ..self.question.view.clone()
         };
-        let conclusion = "This is the state that the question shows.".to_owned();
+        let conclusion = "This is the state shown in the question.".to_owned();
         Transition::Push(
             RunScreen::demo("The run behind the question", run, view, conclusion).into(),
         )

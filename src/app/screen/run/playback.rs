@@ -37,9 +37,7 @@ impl RunScreen {
             };
             let transition = self.take(action);
             self.autoplay.waited = left;
-            if !matches!(transition, Transition::Stay)
-                || !self.run.state().monitor.new_violations().is_empty()
-            {
+            if !matches!(transition, Transition::Stay) || self.shows_new_violation() {
                 self.autoplay.is_playing = false;
                 self.autoplay.waited = Duration::ZERO;
                 return transition;
@@ -47,6 +45,12 @@ impl RunScreen {
         }
         self.autoplay.waited = Duration::ZERO;
         Transition::Stay
+    }
+
+    /// A restricted view doesn't mention every invariant, and must not pause for no visible reason.
+    fn shows_new_violation(&self) -> bool {
+        let violations = self.run.state().monitor.new_violations();
+        !violations.is_empty() && self.view_model().new_violation().is_some()
     }
 
     /// Returns the virtual time, including what has passed since the last step.
