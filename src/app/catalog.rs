@@ -1,4 +1,4 @@
-//! The lists of lessons, saved runs, bugs and pseudocode lines.
+//! Pickers for lessons, saved runs, bugs and pseudocode lines.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use super::injection::Injection;
 use super::library::Library;
 use super::overlay::{Picker, PickerEntry, Selection};
 
-/// Returns the lessons by track, with the suggested one selected.
+/// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(super) fn lesson_picker(library: &Library) -> Picker {
     let is_custom = |lesson: &Arc<Lesson>| {
         library
@@ -64,7 +64,7 @@ pub(super) fn saved_run_picker(library: &Library) -> Picker {
     Picker::new("Saved runs, newest first", entries.collect())
 }
 
-/// Returns the injectable bugs. Picking one turns it on or off.
+/// Returns a picker of the injectable bugs. Picking a bug toggles it.
 pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
     let entries = Bug::ALL.iter().map(|bug| {
         let (change, status) = if config.has_bug(*bug) {
@@ -81,7 +81,7 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
     Picker::new("Turn a bug on or off", entries.collect()).with_filter()
 }
 
-/// Returns the pseudocode. Each line leads to the lesson page that shows why it is needed.
+/// Returns a picker of pseudocode lines. Each links to the lesson page that shows why it is needed.
 pub(super) fn pseudocode_picker(run: &RunTree) -> Picker {
     let mut role = "";
     let mut entries = Vec::new();

@@ -15,11 +15,11 @@ const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
 const TOPICS_GROUP: &str = "Topics";
 const SEARCH_GROUP: &str = "Can it happen that…?";
-/// The answer about chosen commands lists only the newest slots.
+/// Maximum number of slots listed in the answer about chosen commands. The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
-/// Returns the FAQ. `model` is the run on screen, and `suggested` holds the titles of the entries
-/// that the current lesson page lists first.
+/// Returns the FAQ picker. `model` is the view model of the current run, and `suggested` holds the
+/// titles of the entries to list first for the current lesson page.
 pub(super) fn faq_picker(
     library: &Library,
     model: Option<&RunViewModel<'_>>,

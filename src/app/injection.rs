@@ -1,4 +1,4 @@
-//! Faults and other operations that the user injects into a run, and the actions they stand for.
+//! Faults and other operations that the user injects into a run, and the actions they expand to.
 
 use std::collections::BTreeSet;
 
@@ -13,13 +13,13 @@ use crate::timeline::RunTree;
 pub enum NodeOperation {
     /// Stop the node. It keeps only what is in stable storage.
     Crash,
-    /// Start a crashed node again.
+    /// Restart a crashed node.
     Restart,
     /// Restart an acceptor with an empty disk.
     WipeDisk,
-    /// Make the node send its unanswered requests again.
+    /// Make the node retransmit its unanswered requests.
     Resend,
-    /// Have a rival leader adopted with a higher ballot.
+    /// Make a rival leader get a higher ballot adopted.
     Preempt,
     /// Make a leader start phase 1.
     Elect,
@@ -38,7 +38,7 @@ pub enum MessageOperation {
     CutLink,
 }
 
-/// Something that the user does to a run.
+/// A fault or other operation that the user injects into a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Injection {
     /// Applies the operation to a node.
@@ -47,11 +47,11 @@ pub(super) enum Injection {
     OnMessage(MessageOperation, Envelope),
     /// Cuts these machines off from all other machines except clients.
     Isolate(BTreeSet<Machine>),
-    /// Applies these actions, which are undone together.
+    /// Applies these actions as one undo group.
     Actions(Vec<Action>),
 }
 
-/// The reason why an injection is not possible.
+/// The reason an injection was rejected.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum InjectionError {
     #[error("{0} is not a leader")]
@@ -72,10 +72,10 @@ pub(super) enum InjectionError {
     NotEnabled(#[from] NotEnabled),
 }
 
-/// The actions that an injection stands for.
+/// The actions that an injection expands to.
 #[derive(Default)]
 pub(super) struct Plan {
-    /// Applied at once.
+    /// Applied immediately.
     pub(super) immediate: Vec<Action>,
     /// Applied afterward, one per step.
     pub(super) queued: Vec<Action>,
@@ -102,7 +102,7 @@ impl Injection {
 }
 
 impl NodeOperation {
-    /// Returns the machines to which the operation applies, the most interesting first.
+    /// Returns the machines that the operation can target, most relevant first.
     pub(super) fn targets(self, world: &World) -> Vec<Machine> {
         let mut machines: Vec<Machine> = match self {
             Self::Crash | Self::Restart | Self::WipeDisk => Machine::all(world.cluster()).collect(),
@@ -151,7 +151,7 @@ impl NodeOperation {
         }
     }
 
-    /// Returns the sentence for when [`Self::targets`] is empty.
+    /// Returns the message to show when [`Self::targets`] is empty.
     pub(super) const fn why_no_target(self) -> &'static str {
         match self {
             Self::Crash => "Every node is already down.",
@@ -186,7 +186,7 @@ fn node_actions(
 const AMNESIA_ON: Action = Action::SetOption(OptionChange::Bugs(SetChange::Add(Bug::Amnesia)));
 const AMNESIA_OFF: Action = Action::SetOption(OptionChange::Bugs(SetChange::Remove(Bug::Amnesia)));
 
-/// Returns a restart with the amnesia bug turned on for that step only.
+/// Returns the actions that restart `machine` with the amnesia bug enabled for that step only.
 fn disk_wipe(machine: Machine, world: &World) -> Result<Vec<Action>, InjectionError> {
     if !has_acceptor(machine) {
         return Err(InjectionError::NotAnAcceptor(machine));

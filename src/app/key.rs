@@ -40,7 +40,7 @@ pub enum Key {
     PageDown,
 }
 
-/// The error for a name that is not a key.
+/// The error returned when parsing an unrecognized key name.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("unknown key `{0}`: expected a character or a name such as `space`, `left` or `ctrl-c`")]
 pub struct UnknownKey(String);
@@ -84,7 +84,7 @@ impl fmt::Display for Key {
 impl FromStr for Key {
     type Err = UnknownKey;
 
-    /// Parses a character, a key's name or its label. Names and labels ignore case.
+    /// Parses a character, a key name or a key label. Names and labels are case-insensitive.
     fn from_str(text: &str) -> Result<Self, UnknownKey> {
         for (key, name, label) in NAMED_KEYS {
             if text.eq_ignore_ascii_case(name) || text.eq_ignore_ascii_case(label) {

@@ -1,14 +1,14 @@
-//! The binding table. Key handling, the key bar, the fault menu and the help all read it.
+//! The key binding table, shared by key handling, the key bar, the fault menu and the help.
 
 use super::injection::{MessageOperation, NodeOperation};
 use super::key::Key;
 
-/// The meaning of a key. It is the same on every screen, though a screen may not support it.
+/// The command that a key is bound to. Bindings are global, but a screen may not support them all.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Intent {
     /// Take the next step, or show the next frame.
     Step,
-    /// Like `Step`, but never wait for a choice, so that a clicker alone can present.
+    /// Like `Step`, but never wait for a choice, so that a presenter needs only a clicker.
     Advance,
     /// Go back one step, or decrease the selected value.
     Back,
@@ -28,33 +28,33 @@ pub enum Intent {
     Last,
     /// Open the list of steps, branches or pages.
     Jump,
-    /// Start over, keeping what was recorded.
+    /// Return to the start, keeping the recorded steps.
     Reset,
-    /// Start or pause autoplay.
+    /// Toggle autoplay.
     Autoplay,
     /// Double the autoplay speed.
     Faster,
     /// Halve the autoplay speed.
     Slower,
-    /// Turn timed mode on or off.
+    /// Toggle timed mode.
     Timed,
     /// Switch to the next back-off policy.
     BackOff,
     /// Open the fault menu.
     FaultMenu,
-    /// Ask for a node to apply the operation to.
+    /// Prompt for a node to apply the operation to.
     OnNode(NodeOperation),
-    /// Ask for a message to apply the operation to.
+    /// Prompt for a message to apply the operation to.
     OnMessage(MessageOperation),
-    /// Ask for the nodes on one side of a partition.
+    /// Prompt for the nodes on one side of a partition.
     Partition,
     /// Restore all links.
     Heal,
     /// Open the list of injectable bugs.
     BugMenu,
-    /// Replay the first faulty step in correct Paxos.
+    /// Replay the first faulty step with all bugs disabled.
     ReplayWithoutBug,
-    /// Ask for a client command to submit.
+    /// Prompt for a client command to submit.
     Submit,
     /// Show the next hint of a task.
     Hint,
@@ -64,7 +64,7 @@ pub enum Intent {
     PreviousPanel,
     /// Maximize or restore the panel.
     Maximize,
-    /// Switch between notation and plain English.
+    /// Toggle between notation and plain English.
     Wording,
     /// Blank the screen until the next key.
     Blank,
@@ -123,13 +123,13 @@ impl KeyGroup {
 pub struct KeyBinding {
     /// The key.
     pub key: Key,
-    /// Its meaning.
+    /// The intent that the key is bound to.
     pub intent: Intent,
     /// Its heading in the help.
     pub group: KeyGroup,
-    /// The word or two that the key bar shows.
+    /// The short label shown in the key bar.
     pub label: &'static str,
-    /// The description in the help and the fault menu. If empty, the help leaves the key out.
+    /// The description in the help and the fault menu. If empty, the help omits the key.
     pub help: &'static str,
 }
 
@@ -195,7 +195,7 @@ pub const BINDINGS: &[KeyBinding] = {
 };
 
 impl Intent {
-    /// Returns the meaning of `key`, or `None` if it is not bound.
+    /// Returns the intent that `key` is bound to, or `None` if it is unbound.
     pub fn of(key: Key) -> Option<Self> {
         if let Key::Char(digit @ '1'..='9') = key {
             return Some(Self::Digit(digit as u8 - b'0'));
@@ -220,7 +220,7 @@ impl Intent {
 }
 
 impl KeyBinding {
-    /// Returns the key as the screen shows it. The digits and the two arrows each share an entry.
+    /// Returns the display text for the key. The digits share one entry, as do the two arrows.
     pub fn key_text(&self) -> String {
         match self.intent {
             Intent::Digit(_) => "1-9".to_owned(),
@@ -233,34 +233,34 @@ impl KeyBinding {
 /// An entry of the key bar.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct KeyHint {
-    /// The meaning of the key.
+    /// The intent that the key is bound to.
     pub intent: Intent,
     /// The key, or range of keys, as shown in brackets.
     pub keys: String,
     /// The text next to the key.
     pub label: String,
-    /// Whether the key can do anything now.
+    /// Whether the key is currently enabled.
     pub availability: Availability,
 }
 
 /// The state of a key in the key bar.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Availability {
-    /// The key works.
+    /// The key is enabled.
     Available,
-    /// The key is dimmed. Pressing it gives the reason.
+    /// The key is disabled and dimmed. Pressing it shows the reason.
     Unavailable,
-    /// The key is dimmed, and the first to be left out of a narrow key bar.
+    /// The key is dimmed, and is dropped first when the key bar runs out of space.
     Irrelevant,
 }
 
 impl KeyHint {
-    /// Returns the hint with the label from the binding table.
+    /// Creates a hint with the default label from the binding table.
     pub fn new(intent: Intent) -> Self {
         Self::labeled(intent, intent.binding().label)
     }
 
-    /// Returns the hint with a label that says what the key does on this screen.
+    /// Creates a hint with a screen-specific label.
     pub fn labeled(intent: Intent, label: impl Into<String>) -> Self {
         Self {
             intent,
@@ -293,7 +293,7 @@ impl KeyHint {
         self
     }
 
-    /// Returns the key that a click on the hint presses, or `None` if it stands for several keys.
+    /// Returns the key that a click on the hint sends, or `None` if the hint covers several keys.
     pub fn key(&self) -> Option<Key> {
         match self.intent {
             Intent::Digit(_) | Intent::Up => None,

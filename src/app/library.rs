@@ -16,14 +16,14 @@ pub struct SavedRun {
     pub file_stem: String,
     /// Its title.
     pub title: String,
-    /// The step at which it was left.
+    /// The step at which the user left off.
     pub step: u32,
-    /// The text of its file.
+    /// The contents of its file.
     pub contents: String,
 }
 
 impl SavedRun {
-    /// Describes the file `file_stem`, which holds `contents` and parses as `scenario`.
+    /// Creates an entry for the file `file_stem`. `scenario` is the parsed form of `contents`.
     pub fn new(file_stem: String, scenario: &Scenario, contents: String) -> Self {
         let cluster = scenario.setup.cluster;
         let title = match scenario.title.as_str() {
@@ -52,7 +52,7 @@ pub struct Library {
     /// Lessons loaded from files, in addition to the built-in ones.
     custom_lessons: Vec<Arc<Lesson>>,
     progress: BTreeMap<String, Progress>,
-    /// The id of the lesson that was read last.
+    /// The id of the most recently read lesson.
     latest_lesson: Option<String>,
 }
 
@@ -95,9 +95,10 @@ impl Library {
         self.all_lessons().find(|lesson| lesson.id.text == id)
     }
 
-    /// Adds `lesson`, replacing a custom lesson with the same id, and returns it.
+    /// Adds `lesson`, replacing any custom lesson with the same id, and returns it.
     ///
-    /// If a built-in lesson has that id, the new one gets another, so that their progress is separate.
+    /// If the id collides with a built-in lesson, the new lesson gets a different id, so that their
+    /// progress is tracked separately.
     pub fn add_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
         if built_in_lessons()
             .iter()
@@ -116,10 +117,10 @@ impl Library {
         self.progress.get(&lesson.id.text)
     }
 
-    /// Returns the page, from 1, at which `lesson` resumes.
+    /// Returns the 1-based page at which `lesson` resumes.
     ///
-    /// Returns `None` if it starts over: it was never opened, or was left at its end. A lecture always
-    /// resumes.
+    /// Returns `None` if the lesson starts over, because it was never opened or the user left off
+    /// at its end. A lecture always resumes.
     pub fn resume_page(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.progress(lesson)?;
         let index = lesson
@@ -130,8 +131,8 @@ impl Library {
         (lesson.track == Some(Track::Lecture) || !is_over).then_some(index + 1)
     }
 
-    /// Returns the lesson to suggest: the one read last if it can be resumed, or else the next one
-    /// that is not finished.
+    /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise
+    /// the next unfinished one.
     pub fn suggested_lesson(&self) -> Option<&Arc<Lesson>> {
         let lessons = self
             .listed_lessons()
@@ -151,7 +152,7 @@ impl Library {
         self.saved_runs.iter().find(|run| run.step > 0)
     }
 
-    /// Records `data`, and merges into it the progress that was already known.
+    /// Merges the previously known progress into `data`, and records the result.
     pub(super) fn record(&mut self, data: &mut SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {

@@ -12,7 +12,7 @@ pub enum PanelTab {
     /// One line per step.
     #[default]
     Events,
-    /// The steps on lifelines.
+    /// The sequence diagram.
     Sequence,
     /// The pseudocode that the last step ran.
     Code,
@@ -24,13 +24,13 @@ pub enum PanelTab {
     Log,
 }
 
-/// The amount of room that the panel asks for.
+/// The requested size of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PanelSize {
-    /// Shown only in a run, and only where the cluster can spare the room.
+    /// Shown only in a run, and only if the cluster leaves enough space.
     #[default]
     Automatic,
-    /// Shown even if the cluster has to fold into tables.
+    /// Shown even if the cluster has to collapse into tables.
     Open,
     /// As large as possible.
     Maximized,
@@ -41,13 +41,13 @@ pub enum PanelSize {
 pub struct Panel {
     /// The selected tab.
     pub tab: PanelTab,
-    /// The room that it asks for.
+    /// The requested size.
     pub size: PanelSize,
     /// The node in the State tab. `None` follows the node that acted last.
     pub inspected: Option<ProcessId>,
-    /// Lines scrolled down from the tab's default position. Negative values scroll up.
+    /// Scroll offset in lines from the tab's default position. Negative values scroll up.
     ///
-    /// Only the widget knows how many lines there are, so it clamps the value when it draws.
+    /// Only the widget knows the line count, so it clamps the offset when it draws.
     pub scroll: Cell<isize>,
 }
 

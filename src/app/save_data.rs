@@ -1,7 +1,7 @@
-//! The user's work, as it is saved.
+//! The user's work in its saved form.
 //!
-//! Another window may have saved more of the same work in the meantime, so new data is always merged
-//! with the existing file and never simply written over it.
+//! Another window may have saved to the same file in the meantime, so new data is always merged
+//! with the existing file instead of overwriting it.
 
 use crate::coursework::exam::PracticeHistory;
 use crate::lesson::Progress;
@@ -13,7 +13,7 @@ pub const DEFAULT_RUN_TITLE: &str = "Sandbox";
 /// The contents of one saved file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SaveData {
-    /// A run, after the stem of its file name.
+    /// A run, with its file stem.
     Run(String, Scenario),
     /// The progress in one lesson.
     LessonProgress(Progress),
@@ -21,7 +21,7 @@ pub enum SaveData {
     ExamPractice(PracticeHistory),
 }
 
-/// The identity of a saved file.
+/// Identifies a saved file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SaveKey {
     /// The run with this file stem.
@@ -33,7 +33,7 @@ pub enum SaveKey {
 }
 
 impl SaveData {
-    /// Returns the identity of the file in which the data belongs.
+    /// Returns the key of the file that stores this data.
     pub fn key(&self) -> SaveKey {
         match self {
             Self::Run(file, _) => SaveKey::Run(file.clone()),
@@ -42,7 +42,7 @@ impl SaveData {
         }
     }
 
-    /// Returns the text of a new file.
+    /// Serializes the data as the contents of a new file.
     pub fn to_ron(&self) -> String {
         match self {
             Self::Run(_, run) => run.to_ron(),
@@ -51,7 +51,7 @@ impl SaveData {
         }
     }
 
-    /// Returns a text that holds both this data and all of `saved`, the existing file.
+    /// Merges this data with `saved`, the contents of the existing file, and serializes the result.
     ///
     /// Returns `None` if `saved` doesn't parse, or is a run of a different cluster.
     pub fn merged_with(&self, saved: &str) -> Option<String> {

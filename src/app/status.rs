@@ -7,16 +7,16 @@ use crate::protocol::CommandId;
 
 use super::view_model::RunViewModel;
 
-/// A sentence below the cluster.
+/// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StatusLine {
-    /// The source of the sentence, which determines its label and style.
+    /// The kind of line, which determines its label and style.
     pub kind: StatusKind,
-    /// The sentence.
+    /// The text, without its label.
     pub text: String,
 }
 
-/// The source of a [`StatusLine`].
+/// The kind of a [`StatusLine`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StatusKind {
     /// The last step.
@@ -27,18 +27,18 @@ pub enum StatusKind {
     Violation,
     /// The step that Space takes.
     Next,
-    /// A remark on the state, such as the lack of a quorum.
+    /// A note about the state, such as the lack of a quorum.
     Note,
     /// A note that has been on screen before, and is shown only if there is room.
     Reminder,
     /// The explanation of an open menu or prompt.
     Explanation,
-    /// The answer to the last key press.
+    /// Feedback on the last key press.
     Notice,
 }
 
 impl StatusKind {
-    /// Returns the word in front of the sentence, or an empty string.
+    /// Returns the label that prefixes the line, or an empty string.
     pub const fn label(self) -> &'static str {
         match self {
             Self::Last | Self::Chosen(_) | Self::Violation => "Last",

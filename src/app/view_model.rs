@@ -1,4 +1,4 @@
-//! Everything the widgets need to know about a run, without keys or layout.
+//! The view model: everything the widgets need to draw a run, independent of input and layout.
 
 use std::time::Duration;
 
@@ -14,12 +14,13 @@ use crate::timeline::{InFlightMessage, RunTree};
 
 use super::injection::restart_of_disk_wipe;
 
-/// No screen has room for more messages, and an election in a long run sends thousands.
+/// Maximum number of messages to draw. No screen fits more, and an election in a long run can send
+/// thousands.
 const MAX_MESSAGES: usize = 120;
 /// No box has room for more of a replica's state.
 const MAX_KEY_VALUE_PAIRS: usize = 12;
 
-/// A run as the screen shows it.
+/// The view model for a run.
 #[derive(Clone)]
 #[allow(
     clippy::struct_excessive_bools,
@@ -32,7 +33,7 @@ pub struct RunViewModel<'a> {
     pub view: ViewOptions,
     /// The messages to draw, oldest first.
     pub messages: Vec<MessageView>,
-    /// The number of stale messages that were left out of `messages`.
+    /// Number of stale messages omitted from `messages`.
     pub hidden_stale_count: usize,
     /// The action that Space applies.
     pub next_action: Option<Action>,
@@ -42,19 +43,19 @@ pub struct RunViewModel<'a> {
     pub now: Option<Duration>,
     /// Whether the last step is narrated and highlighted.
     pub shows_last_step: bool,
-    /// Whether the user drives the run, rather than paging through a lesson.
+    /// Whether the user controls the run, rather than paging through a lesson.
     pub is_interactive: bool,
     /// Whether messages show their digits.
     pub shows_digits: bool,
     /// Whether the vote grid may be shown.
     pub shows_votes: bool,
-    /// The amount that may be revealed about what happens next.
+    /// How much may be revealed about what happens next.
     pub spoiler_level: SpoilerLevel,
     /// The processes whose boxes show what a student's program last returned.
     pub student_processes: Vec<ProcessId>,
-    /// The legal targets of the operation that is waiting for a node.
+    /// The valid targets of the pending node operation.
     pub targets: Vec<Machine>,
-    /// The targets that Enter would take.
+    /// The targets that Enter would confirm.
     pub selected_targets: Vec<Machine>,
 }
 
@@ -73,7 +74,7 @@ pub struct MessageView {
     pub state: MessageState,
 }
 
-/// The state of a message, from the most to the least worth showing.
+/// The state of a message, in descending order of display priority.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum MessageState {
     /// The last step dropped it.
@@ -88,7 +89,7 @@ pub enum MessageState {
     Stale,
 }
 
-/// The state of a node in a word, for its title.
+/// A one-word status badge for a node's title.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NodeBadge {
     /// The node is down.
@@ -116,7 +117,7 @@ pub struct ClientActivity {
 }
 
 impl NodeBadge {
-    /// Returns the text for the border of a box.
+    /// Returns the label shown on the border of the node's box.
     pub const fn label(self) -> &'static str {
         match self {
             Self::Crashed => "✗ CRASHED",
@@ -128,7 +129,7 @@ impl NodeBadge {
         }
     }
 
-    /// Returns the mark for a narrow table.
+    /// Returns the symbol that replaces the label in a narrow table.
     pub const fn symbol(self) -> &'static str {
         match self {
             Self::Crashed => "✗",
@@ -176,7 +177,7 @@ impl MessageView {
 }
 
 impl<'a> RunViewModel<'a> {
-    /// Returns the view model of a run that the user only watches.
+    /// Creates the view model for a non-interactive run.
     pub fn new(run: &'a RunTree, view: &ViewOptions, next_action: Option<Action>) -> Self {
         let selected = next_action.as_ref().and_then(Action::message);
         let last_message = run.last_action().and_then(Action::message);
@@ -199,7 +200,7 @@ impl<'a> RunViewModel<'a> {
         }
     }
 
-    /// Adds the messages that the last step removed, so that a viewer sees what it reacted to.
+    /// Adds the messages that the last step consumed or dropped, so that they can still be drawn.
     pub(super) fn add_removed_messages(&mut self) {
         if !self.shows_last_step {
             return;
@@ -247,12 +248,12 @@ impl<'a> RunViewModel<'a> {
         self.run.world()
     }
 
-    /// Returns the message that the next action concerns.
+    /// Returns the message that the next action targets.
     pub fn selected_message(&self) -> Option<&Envelope> {
         self.next_action.as_ref().and_then(Action::message)
     }
 
-    /// Returns `true` if `message` is the one that the next action concerns.
+    /// Returns `true` if the next action targets `message`.
     pub fn is_selected(&self, message: &MessageView) -> bool {
         message.is_in_flight() && self.selected_message() == Some(&message.envelope)
     }
@@ -274,8 +275,8 @@ impl<'a> RunViewModel<'a> {
         }
     }
 
-    /// Keeps the `capacity` most relevant of `messages`, in order. Returns the removed ones that
-    /// are in flight.
+    /// Truncates `messages` to the `capacity` most relevant, preserving their order. Returns the
+    /// removed messages that are still in flight.
     pub fn keep_most_relevant<'m>(
         &self,
         messages: &mut Vec<&'m MessageView>,
@@ -296,7 +297,7 @@ impl<'a> RunViewModel<'a> {
         removed.filter(|message| message.is_in_flight()).collect()
     }
 
-    /// Returns `true` if `envelope` is a rejection and its label may say so.
+    /// Returns `true` if `envelope` is a rejection and may be labeled as one.
     pub fn is_marked_as_rejection(&self, envelope: &Envelope) -> bool {
         let message = &envelope.message;
         let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
@@ -320,17 +321,17 @@ impl<'a> RunViewModel<'a> {
         !self.visible_processes().is_empty()
     }
 
-    /// Returns `true` if clients get a line, given the room.
+    /// Returns `true` if clients are shown, space permitting.
     pub fn shows_clients(&self) -> bool {
         self.view.shows_everything() && self.world().cluster().clients > 0
     }
 
-    /// Returns `true` if links are cut and the screen should say so.
+    /// Returns `true` if there is a partition to display.
     pub fn shows_partition(&self) -> bool {
         self.world().partition().is_some()
     }
 
-    /// Returns `true` if fields in stable storage are tagged, given the room.
+    /// Returns `true` if fields in stable storage are tagged, space permitting.
     pub fn shows_disk_tags(&self) -> bool {
         self.is_interactive && self.view.shows_everything()
     }
@@ -434,7 +435,7 @@ impl<'a> RunViewModel<'a> {
         ]
     }
 
-    /// Returns the word for the title of the box of `process`.
+    /// Returns the status badge for `process`.
     pub fn badge(&self, process: ProcessId) -> Option<NodeBadge> {
         if !self.world().is_up(process) {
             return Some(NodeBadge::Crashed);
@@ -622,7 +623,7 @@ pub fn format_seconds(duration: Duration) -> String {
     format!("{:.1} s", duration.as_secs_f64())
 }
 
-/// Returns the visible messages in flight. `selected` is among them however many there are.
+/// Returns the visible messages in flight. `selected` is included even if the list is truncated.
 fn messages_in_flight(
     run: &RunTree,
     view: &ViewOptions,

@@ -77,13 +77,13 @@ pub fn ensure_terminal() -> io::Result<()> {
     ))
 }
 
-/// Shows `app` full screen until the user quits or a signal ends the program.
+/// Runs `app` full screen until the user quits or a signal terminates the program.
 ///
-/// `run_effect` performs the effects that need the file system, and returns any that follow.
+/// `run_effect` performs the effects that need the file system, and returns any follow-up effects.
 ///
 /// # Errors
 ///
-/// Fails if there is no terminal, or if reading from it or writing to it fails.
+/// Fails if there is no terminal, or on a terminal I/O error.
 pub fn run(
     app: &mut App,
     display: DisplayOptions,
@@ -244,7 +244,8 @@ fn handle_queued_events(
     Ok(())
 }
 
-/// Performs `effects` and those that follow from them. Breaks if one of them quits the program.
+/// Performs `effects` and their follow-up effects. Returns `Break` if one of them quits the
+/// program.
 fn run_effects(
     app: &mut App,
     effects: Vec<Effect>,
@@ -298,7 +299,7 @@ fn handle_event(app: &mut App, event: &Event, click_areas: &ClickAreas) -> Vec<E
     }
 }
 
-/// Returns the app's equivalent of `key`, or `None` if the app has no use for it.
+/// Converts a crossterm key event to a [`Key`], or returns `None` if it is unsupported.
 fn translate_key(key: &KeyEvent) -> Option<Key> {
     // AltGr arrives as Ctrl+Alt, together with the character that it produced.
     let is_ctrl =

@@ -14,7 +14,7 @@ const SIGHUP: i32 = 1;
 /// Flags that record the signals received so far.
 #[derive(Default)]
 pub(super) struct Signals {
-    /// Number of the signal that asked the program to end, or 0.
+    /// The termination signal received, or 0 if there was none.
     termination: Arc<AtomicI32>,
     suspend_requested: Arc<AtomicBool>,
     resumed: Arc<AtomicBool>,
@@ -28,7 +28,7 @@ impl Signals {
         Ok(signals)
     }
 
-    /// Returns the signal that asked the program to end, if any.
+    /// Returns the termination signal received, if any.
     ///
     /// A closed terminal counts as `SIGHUP`, which only processes in its session receive.
     pub(super) fn termination_signal(&self) -> Option<i32> {
@@ -103,8 +103,8 @@ mod platform {
         Ok(kill_current_process_group(Signal::STOP)?)
     }
 
-    /// Returns `true` if another process group has the terminal. Using it now would stop this
-    /// process, even while it is trying to exit.
+    /// Returns `true` if another process group is in the foreground. Accessing the terminal would
+    /// then stop this process, even while it is trying to exit.
     pub(crate) fn is_in_background() -> bool {
         tcgetpgrp(io::stdin()).is_ok_and(|foreground| foreground != getpgrp())
     }

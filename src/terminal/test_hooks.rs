@@ -2,7 +2,7 @@
 
 use std::{env, io, thread};
 
-/// Fails in the way that `PAXOSCOPE_TEST_FAULT` names: `error`, `panic`, `thread` (a panic in
+/// Injects the failure selected by `PAXOSCOPE_TEST_FAULT`: `error`, `panic`, `thread` (a panic in
 /// another thread) or `hang`.
 #[allow(clippy::panic)]
 pub(super) fn inject_failure() -> io::Result<()> {

@@ -1,4 +1,4 @@
-//! The tree as a list of branches, and their names.
+//! Listing and naming the branches of a run tree.
 
 use super::node::{NodeId, ROOT};
 use super::tree::RunTree;
@@ -18,7 +18,7 @@ pub struct BranchInfo {
     pub length: u32,
     /// Number of forks between the first branch and this one.
     pub depth: usize,
-    /// Whether the run that the user is on ends in this branch.
+    /// Whether the current run ends in this branch.
     pub is_current: bool,
 }
 

@@ -15,7 +15,7 @@ pub struct FixedReplay {
     pub run: RunTree,
     /// The action of the faulty step, followed by any action needed to see the difference.
     pub actions: Vec<Action>,
-    /// The rule of Paxos that the bug violated, or an empty string if no bug was enabled.
+    /// The Paxos rule that the bug violated, or an empty string if no bug was enabled.
     pub restored_rule: &'static str,
 }
 

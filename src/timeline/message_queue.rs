@@ -1,9 +1,9 @@
-//! The order and the digits of the messages in flight.
+//! Ordering of the messages in flight, and assignment of their digit keys.
 //!
-//! The network is an unordered multiset, so a message's age and digit are tracked here. The queue
-//! of a state is derived from that of the previous state, and shares most of its memory. An
-//! ordinary step looks only at the messages that it sent and at the ends of the queue, however
-//! many are in flight.
+//! The network is an unordered multiset, so a message's age and digit are tracked here. Each
+//! state's queue is derived from the previous one and shares most of its memory. An ordinary step
+//! examines only the messages that it sent and the ends of the queue, no matter how many messages
+//! are in flight.
 
 use std::sync::Arc;
 
@@ -67,7 +67,7 @@ impl Position {
 pub(super) struct MessageQueue {
     queue: OrdMap<Position, Arc<Envelope>>,
     positions: OrdMap<Arc<Envelope>, Position>,
-    /// The message of each digit, starting with 1.
+    /// The message assigned to each digit, starting with 1.
     digits: [Option<Arc<Envelope>>; DIGIT_COUNT],
 }
 
@@ -121,7 +121,7 @@ impl MessageQueue {
         envelopes.map(|envelope| self.in_flight_message(envelope, world))
     }
 
-    /// Returns the message of each digit, starting with 1.
+    /// Returns the message assigned to each digit, starting with 1.
     pub(super) fn digits(&self) -> [Option<&Envelope>; DIGIT_COUNT] {
         self.digits.each_ref().map(Option::as_deref)
     }
@@ -223,8 +223,8 @@ impl MessageQueue {
         }
     }
 
-    /// Moves messages that are no longer live away from the two places where
-    /// [`Self::newest_live`] starts to search, so that it doesn't pass them again and again.
+    /// Moves messages that are no longer live away from the two positions where
+    /// [`Self::newest_live`] starts its search, so that it doesn't rescan them on every call.
     fn trim_live_lane(&mut self, world: &World) {
         let end = Position::first(Lane::Early, 0);
         let queue = self.queue.clone();
@@ -298,8 +298,8 @@ impl MessageQueue {
         oldest
     }
 
-    /// Frees digits until `needed` are free. Otherwise stale messages, which users rarely deliver,
-    /// would end up with all of them.
+    /// Reclaims digits from stale messages until `needed` are free. Otherwise stale messages, which
+    /// users rarely deliver, would end up holding every digit.
     fn take_digits_from_stale_messages(&mut self, needed: usize) {
         for index in 0..DIGIT_COUNT {
             if self.free_digits() >= needed {
@@ -333,7 +333,7 @@ fn receiver_that_may_be_ready(step: &Step) -> Option<ProcessId> {
     may_be_ready.then_some(receiver)
 }
 
-/// Returns `true` if `action` can hold, release, discard or revive messages that it doesn't name.
+/// Returns `true` if `action` can hold, release, discard or revive messages that it doesn't target.
 fn affects_all_messages(action: &Action) -> bool {
     matches!(
         action,

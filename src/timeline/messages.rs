@@ -61,8 +61,8 @@ impl RunTree {
         })
     }
 
-    /// Returns the digits for a page that shows only the messages in `view` and numbers them afresh
-    /// at `first_step`.
+    /// Returns the digit assignment for a page that shows only the messages in `view` and renumbers
+    /// them at `first_step`.
     ///
     /// If that differs from the numbering of [`Self::messages`], this takes time proportional to
     /// the number of steps since `first_step`.

@@ -28,15 +28,15 @@ pub(super) enum UndoGroupPosition {
 pub(super) struct Node {
     /// The root is its own parent.
     pub(super) parent: NodeId,
-    /// In the order in which they were first reached.
+    /// In creation order.
     pub(super) children: Vec<NodeId>,
-    /// The child that was visited last.
+    /// The most recently visited child.
     pub(super) redo_child: Option<NodeId>,
     /// Distance from the root.
     pub(super) step_number: u32,
     /// `None` for the root.
     pub(super) step: Option<Arc<Step>>,
-    /// The step's line in a saved run, formatted once because a run is saved after every key.
+    /// The step's line in a saved run, cached because a run is saved after every key press.
     pub(super) line: Arc<SourceLine>,
     pub(super) undo_position: UndoGroupPosition,
     /// Number of events since the root.
@@ -45,7 +45,7 @@ pub(super) struct Node {
     pub(super) costs_checkpoint: Option<Arc<Costs>>,
     /// The clock after `step`, or `None` if the step is untimed.
     pub(super) clock: Option<Arc<Clock>>,
-    /// The clock for new steps from here. It is `clock`, unless the timing was changed here.
+    /// The clock for new steps from this node. Equal to `clock` unless the timing was changed here.
     pub(super) next_clock: Option<Arc<Clock>>,
     pub(super) message_queue: OnceLock<MessageQueue>,
 }
@@ -68,7 +68,7 @@ impl Node {
         }
     }
 
-    /// Returns the node that `step` leads to at `time` from this one, whose id is `id`.
+    /// Creates the child node that `step` leads to at `time`. `id` is this node's id.
     pub(super) fn child(&self, id: NodeId, time: Duration, step: Arc<Step>) -> Self {
         let mut line = format_action(&step.action, &step.before.world);
         let mut clock = self.next_clock.clone();

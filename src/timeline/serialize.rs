@@ -45,11 +45,11 @@ impl RunTree {
     }
 
     /// Like [`Self::from_scenario`], but stops before an action that can't be applied, and returns
-    /// the tree so far together with that error.
+    /// the partial tree along with that error.
     ///
     /// # Errors
     ///
-    /// Returns a [`FileError`] for the other problems, and if the very first action fails.
+    /// Returns a [`FileError`] for any other problem, or if the first action fails.
     pub fn from_scenario_until_error(
         file: &str,
         scenario: &Scenario,

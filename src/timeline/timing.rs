@@ -8,8 +8,8 @@ use crate::sim::{Action, Clock, InvalidTiming, NotEnabled, TimingSettings};
 use super::tree::RunTree;
 
 impl RunTree {
-    /// Turns timed mode on, changes its settings, or with `None` turns it off, for the steps taken
-    /// from the current state on. Steps that are already recorded keep their timing.
+    /// Enables timed mode or changes its settings, or disables it if `settings` is `None`. This
+    /// affects new steps from the current state; recorded steps keep their timing.
     ///
     /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
     ///

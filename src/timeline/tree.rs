@@ -19,11 +19,11 @@ const NEARBY_STEPS: u32 = 100;
 /// The number of steps between two nodes that store their costs.
 const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
 
-/// The limit on the steps of one run, which keeps it within about 300 MB.
+/// Maximum number of steps in a run, which limits it to about 300 MB.
 const MAX_STEPS: u32 = 25_000;
 
-/// The limit on the events of one run. A typical step has three, but a single election or resend
-/// can have thousands.
+/// Maximum number of events in a run. A typical step has three, but a single election or resend can
+/// have thousands.
 const MAX_EVENTS: usize = 250_000;
 
 /// All runs tried from one initial state, and the current position among them.
@@ -56,9 +56,9 @@ pub struct RunTree {
     current_branch: Vec<NodeId>,
     /// The marks of the current branch, in order.
     marks: Vec<Mark>,
-    /// The result of [`Self::in_flight`] for the current state.
+    /// Caches [`Self::in_flight`] for the current state.
     pub(super) in_flight_cache: OnceLock<Vec<InFlightMessage>>,
-    /// The result of [`Self::costs`] for the current state.
+    /// Caches [`Self::costs`] for the current state.
     costs_cache: OnceLock<Costs>,
     /// The first node of the undo group that was undone last.
     pub(super) last_undone_group: Option<NodeId>,
@@ -90,7 +90,7 @@ impl RunTree {
     }
 
     /// Creates a tree whose only run is `steps`, positioned at its end. Use this for steps that
-    /// their actions alone don't reproduce; such a run can be viewed but not saved.
+    /// can't be reproduced by replaying their actions; such a run can be viewed but not saved.
     ///
     /// # Errors
     ///
@@ -136,7 +136,7 @@ impl RunTree {
         Ok(())
     }
 
-    /// Makes `actions` the steps ahead of the current state, without moving.
+    /// Queues `actions` as the steps ahead of the current state, without changing the position.
     ///
     /// # Errors
     ///
@@ -369,7 +369,7 @@ impl RunTree {
         self.state_at(self.branch_end()).is_chosen_final()
     }
 
-    /// Returns the states one step after the current one, in the order in which they were created.
+    /// Returns the children of the current node, in creation order.
     pub fn children(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.node(self.current).children.iter().copied()
     }
@@ -405,7 +405,7 @@ impl RunTree {
         self.jump(self.branch_end());
     }
 
-    /// Moves to the state after step `number` of the current branch, or to its end if it is shorter.
+    /// Moves to the state after step `number` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, number: u32) {
         self.jump(self.ancestor_at_step(self.branch_end(), number));
     }

@@ -1,6 +1,6 @@
-//! Groups of steps that are undone and redone as one.
+//! Groups of steps that are undone and redone as a unit.
 //!
-//! Some user actions take several steps. Losing a disk, for example, changes an option, restarts
+//! Some user actions take several steps. Wiping a disk, for example, changes an option, restarts
 //! the acceptor and changes the option back. Groups survive saving and loading.
 
 use std::sync::Arc;

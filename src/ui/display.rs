@@ -1,4 +1,4 @@
-//! Adapts a finished frame to what the terminal, or the user, can display.
+//! Post-processes a rendered frame for terminal capabilities and accessibility.
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};

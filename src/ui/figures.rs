@@ -9,17 +9,17 @@ use super::display::DisplayOptions;
 use super::text::draw_lines;
 use super::{cluster, grids, sequence_diagram};
 
-/// A sequence diagram shows at most this many steps, the newest.
+/// Maximum number of steps in a sequence diagram. The newest are kept.
 const MAX_DIAGRAM_STEPS: u32 = 200;
 
-/// Returns the whole screen at `size`, in columns and rows.
+/// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
     let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
     super::draw(app, display, buf.area, &mut buf);
     buf
 }
 
-/// Returns the cluster, laid out for `size` and then cropped.
+/// Renders the cluster at `size`, and crops the result.
 pub fn render_cluster(
     model: &RunViewModel<'_>,
     display: DisplayOptions,

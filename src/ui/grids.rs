@@ -59,7 +59,7 @@ pub(super) fn log_grid(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static
     lines
 }
 
-/// Returns the rows of the log grid, including its `chosen` line and its legend.
+/// Returns the height of the log grid, including its `chosen` line and its legend.
 pub(super) fn log_grid_height(model: &RunViewModel<'_>) -> u16 {
     u16::from(model.world().cluster().replicas) + 3
 }
@@ -89,7 +89,7 @@ fn visible_log(model: &RunViewModel<'_>, width: u16) -> LogGrid {
     LogGrid::current(model.state(), slots.max(1).into())
 }
 
-/// Explains the first cell of a log grid of `width` columns whose meaning isn't obvious.
+/// Returns a legend for the first non-obvious cell in a log grid of `width` columns.
 pub(super) fn log_legend(model: &RunViewModel<'_>, width: u16) -> Option<Line<'static>> {
     let grid = visible_log(model, width);
     if let Some(legend) = reconfiguration_legend(model, &grid) {
@@ -137,7 +137,7 @@ fn centered(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
     [Span::styled(text, style), Span::raw(" ")]
 }
 
-/// Returns the smallest size in which the whole of `table` fits.
+/// Returns the minimum size that fits all of `table`.
 pub(super) fn vote_grid_size(model: &RunViewModel<'_>, table: &VoteTable) -> Size {
     let acceptors = model.world().cluster().acceptors().count() as u16;
     let width = vote_label_width(model, table) + acceptors * 4 + VERDICT_WIDTH;

@@ -14,10 +14,10 @@ use crate::timeline::{Mark, MarkKind};
 use super::text::{columns, highlight, highlight_prose, truncate};
 use super::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
 
-/// A lesson's title must leave this many columns for its page number.
+/// Minimum width reserved for the page number next to a lesson's title.
 pub(super) const MIN_POSITION_WIDTH: u16 = 13;
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// A column of the timeline shows the most important of at most this many marks.
+/// Maximum number of marks examined per timeline column. The most important one is shown.
 const MAX_MARKS_PER_COLUMN: usize = 16;
 
 pub(super) fn draw(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
@@ -67,7 +67,7 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Bu
     right.render(right_area, buf);
 }
 
-/// Draws the title, and at the right as much of the state and the position as fits.
+/// Draws the title and, right-aligned, as much of the status and position as fits.
 fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let heading = app.screen().heading();
     let title = Line::from(highlight_prose(&truncate(&heading.title, area.width), BOLD));
@@ -113,7 +113,7 @@ fn position(model: &RunViewModel<'_>) -> String {
     }
 }
 
-/// Returns the labels for enabled bugs and for a failure to save.
+/// Returns the warning labels for enabled bugs and save errors.
 fn warnings(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     let mut spans = Vec::new();
     let context = model.world().context();

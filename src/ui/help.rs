@@ -1,4 +1,4 @@
-//! The pages of the help. Each fits on an 80x24 screen.
+//! The help pages. Each fits on an 80x24 screen.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
@@ -21,7 +21,7 @@ const KEY_COLUMNS: [&[KeyGroup]; 3] = [
     ],
     &[KeyGroup::View, KeyGroup::General],
 ];
-/// The narrowest area that has room for all three columns of keys.
+/// Minimum width for the three-column key list.
 const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
 
 const KEYS_FOOTER: &str =

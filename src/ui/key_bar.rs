@@ -1,4 +1,4 @@
-//! The key bar, and the input line that takes its place while the user types.
+//! The key bar, and the input field that replaces it while the user types.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
@@ -45,7 +45,7 @@ pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
     }
 }
 
-/// Draws the keys of the panel, for the last row of the side column.
+/// Draws the panel's key hints in the last row of the side column.
 pub(super) fn draw_panel_keys(area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let hints = [Intent::NextPanel, Intent::Maximize, Intent::Jump].map(KeyHint::new);
     draw_row(hints.into(), area, buf, clicks);
@@ -67,7 +67,7 @@ pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
     ])
 }
 
-/// Draws as many hints as fit. The ways out are always kept, at the right.
+/// Draws as many hints as fit. Help, Quit and Cancel are always shown, right-aligned.
 fn draw_row(hints: Vec<KeyHint>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let is_way_out =
         |hint: &KeyHint| matches!(hint.intent, Intent::Help | Intent::Quit | Intent::Cancel);

@@ -1,4 +1,4 @@
-//! The areas of a screen that shows a run.
+//! The layout of a screen that shows a run.
 
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
 
@@ -11,26 +11,26 @@ const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 const MAX_SIDE_COLUMN_WIDTH: u16 = 63;
 /// The cluster gets this many columns before the side column grows.
 const PREFERRED_CLUSTER_WIDTH: u16 = 107;
-/// From this height on, blank rows separate the header and the key bar from the rest.
+/// Minimum screen height for blank rows below the header and above the key bar.
 const MIN_HEIGHT_FOR_MARGINS: u16 = 34;
-/// From this height on, a screen without a side column shows the panel below the cluster.
+/// Minimum screen height for showing the panel below the cluster when there is no side column.
 const MIN_HEIGHT_FOR_BOTTOM_PANEL: u16 = 44;
 const MIN_PANEL_ROWS: u16 = 7;
 const PREFERRED_PANEL_ROWS: u16 = 10;
 
-/// The room that the panel, or a menu in its place, asks for.
+/// The space requested by the panel, or by a menu that replaces it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Dock {
     Hidden,
-    /// Only room that the cluster can spare.
+    /// Only space that the cluster doesn't need.
     IfRoom,
-    /// Room even if the cluster has to fold into tables.
+    /// Enough space to be shown, even if the cluster has to collapse into tables.
     Required,
-    /// Everything but the folded cluster.
+    /// All space except what the collapsed cluster needs.
     Maximized,
 }
 
-/// The rows that the parts below the cluster need.
+/// The heights required by the areas below the cluster.
 pub(super) struct Rows {
     pub(super) status: u16,
     pub(super) text: u16,
@@ -116,7 +116,8 @@ impl ScreenLayout {
     }
 }
 
-/// Returns the width of the side column, including its rule, or `None` if the boxes need the room.
+/// Returns the width of the side column, including its separator, or `None` if the boxes need the
+/// space.
 pub(super) fn side_column_width(model: &RunViewModel<'_>, screen_width: u16) -> Option<u16> {
     let cluster = model.world().cluster();
     let widest_row =

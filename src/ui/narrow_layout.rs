@@ -1,6 +1,7 @@
-//! The screen as separate sections, for a phone and for screen readers.
+//! The screen as separate sections, for phones and screen readers.
 //!
-//! The cluster remains a picture. Everything else is text that the host lays out and scrolls.
+//! The cluster is still drawn as a diagram. Everything else is text that the host lays out and
+//! scrolls.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
@@ -17,13 +18,13 @@ use super::{
     text_panel,
 };
 
-/// No section has more rows.
+/// Maximum height of a section.
 const MAX_ROWS: u16 = 200;
 /// The width of a section whose lines the host wraps.
 const UNWRAPPED_WIDTH: u16 = 600;
 const PANEL_ROWS: u16 = 24;
 
-/// A part of the text.
+/// A section of text in the narrow layout.
 pub struct NarrowSection {
     /// Its rows.
     pub rows: Buffer,

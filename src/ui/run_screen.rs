@@ -13,7 +13,7 @@ use super::text_panel::TextPanelLayout;
 use super::theme::{DIM, PLAIN};
 use super::{ClickAreas, cluster, grids, header, key_bar, menu, panel, status, text_panel};
 
-/// From this height on, the narration has a third line.
+/// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_NOTE: u16 = 30;
 /// The width of the grids next to the boxes, for up to three acceptors.
 const INSET_GRID_WIDTH: u16 = 25;
@@ -176,7 +176,7 @@ fn draw_inset_grids(model: &RunViewModel<'_>, upper: Rect, lower: Rect, buf: &mu
     }
 }
 
-/// Draws the open menu or the panel, in the side column or below the cluster.
+/// Draws the open menu or the panel, either in the side column or below the cluster.
 fn draw_dock(
     app: &App,
     model: &RunViewModel<'_>,

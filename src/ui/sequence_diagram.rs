@@ -20,7 +20,7 @@ const MAX_PITCH: usize = 10;
 const PREFERRED_CAPTION_WIDTH: usize = 24;
 const MIN_CAPTION_WIDTH: usize = 9;
 
-/// Returns the names of the lifelines, then one row for each of the steps `numbers`.
+/// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
 pub(super) fn panel_lines(
     model: &RunViewModel<'_>,
     numbers: RangeInclusive<u32>,
@@ -64,7 +64,7 @@ pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
     Span::styled(format!("{number:>width$}"), style)
 }
 
-/// The columns of the lifelines, and the room for the captions to their right.
+/// The layout of a sequence diagram: the lifeline columns, and the caption area to their right.
 pub(super) struct SequenceDiagram<'a> {
     model: &'a RunViewModel<'a>,
     lifelines: Vec<(ProcessId, usize)>,
@@ -75,7 +75,7 @@ pub(super) struct SequenceDiagram<'a> {
 type Cells = Vec<(&'static str, Style)>;
 
 impl<'a> SequenceDiagram<'a> {
-    /// Fits the diagram into `width` columns. Clients, then replicas, give way if they must.
+    /// Fits the diagram into `width` columns, omitting clients and then replicas if necessary.
     pub(super) fn new(model: &'a RunViewModel<'a>, width: usize, caption_width: usize) -> Self {
         let mut processes: Vec<ProcessId> = model.world().cluster().processes().collect();
         processes.retain(|process| {
@@ -114,7 +114,7 @@ impl<'a> SequenceDiagram<'a> {
         names
     }
 
-    /// Groups consecutive `steps` that can share a row: a broadcast, or like replies to one.
+    /// Groups consecutive `steps` that can share a row: a broadcast, or matching replies to one.
     pub(super) fn group<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<Vec<&'s Step>> {
         let mut groups: Vec<Vec<&Step>> = Vec::new();
         for step in steps {

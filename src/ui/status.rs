@@ -71,7 +71,7 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, b
     }
 }
 
-/// Draws the answer to a key on a screen that has no narration.
+/// Draws the notice on a screen that has no narration.
 pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
     if let Some(notice) = notice {
         Clear.render(area, buf);
@@ -100,10 +100,10 @@ fn corner_hint(model: &RunViewModel<'_>, layout: &ScreenLayout) -> String {
     parts.join("  ")
 }
 
-/// Returns the number of rows for each line.
+/// Returns the number of rows allocated to each line.
 ///
-/// Notices and explanations come first and may use `borrowed` rows beyond the `reserved` ones. Then
-/// each other line gets one row, in order of importance, and long ones share the rest.
+/// Notices and explanations have priority and may use `borrowed` rows beyond the `reserved` ones.
+/// Every other line then gets one row, in order of importance, and long lines share the rest.
 fn allot_rows(
     lines: &[StatusLine],
     width: u16,
@@ -159,7 +159,7 @@ fn wrap(line: &StatusLine, width: u16, shows_labels: bool) -> Vec<String> {
     rows.into_iter().map(String::from).collect()
 }
 
-/// Returns `line` in at most `max_rows` rows.
+/// Formats `line` in at most `max_rows` rows.
 fn format_line(
     model: &RunViewModel<'_>,
     line: &StatusLine,
@@ -202,7 +202,7 @@ pub(super) fn styled_text(model: &RunViewModel<'_>, kind: StatusKind, text: &str
     }
 }
 
-/// Returns as many whole sentences of `text` as fit in `width`, or else its truncated beginning.
+/// Returns as many whole sentences of `text` as fit in `width`, truncating the first if none fits.
 fn whole_sentences(text: &str, width: u16) -> String {
     let prefixes = text.match_indices(". ").map(|(end, _)| &text[..=end]);
     let longest = prefixes

@@ -126,7 +126,7 @@ pub(super) fn pad_to(line: &mut Line<'_>, width: u16) {
     line.push_span(" ".repeat(missing));
 }
 
-/// Returns a section heading: a title, then a rule up to `width` columns.
+/// Returns a section heading: a title followed by a horizontal rule, `width` columns in total.
 pub(super) fn heading(title: &str, width: u16) -> Line<'static> {
     if title.is_empty() {
         return Line::styled("─".repeat(width.into()), DIM);

@@ -12,15 +12,15 @@ use super::text::{columns, draw_lines, heading, markdown_lines, nth_row, wrapped
 use super::theme::{BOLD, PLAIN, SELECTED};
 use super::{ClickAreas, grids};
 
-/// The rule and four lines. Most pages fit in that, so the boxes stay put from page to page.
+/// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
 const MIN_HEIGHT: u16 = 5;
-/// The vote grid stays beside the text as long as the panel need not be higher than this.
+/// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
-/// Longer lines are hard to read.
+/// Maximum text width, for readability.
 const MAX_PAGE_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
-/// The rows that a title page puts above its text.
+/// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
 
 pub(super) struct TextPanelLayout {
@@ -30,7 +30,7 @@ pub(super) struct TextPanelLayout {
 }
 
 impl TextPanelLayout {
-    /// Returns the height of the panel on a screen of `size`.
+    /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(28) / 3;
         let grid = model
@@ -89,7 +89,7 @@ pub(super) fn draw(
     draw_body(text, body, buf, clicks);
 }
 
-/// Draws a page that has no cluster: a question in the middle, or else a title page.
+/// Draws a page that has no cluster, as either a centered question or a title page.
 pub(super) fn draw_page(
     title: &str,
     text: &TextPanel,
@@ -158,7 +158,7 @@ fn body_width(panel_width: u16) -> u16 {
     panel_width.saturating_sub(2).clamp(1, MAX_TEXT_WIDTH)
 }
 
-/// Returns the height of a panel of `width` columns, including its rule.
+/// Returns the height of a panel of `width` columns, including its separator.
 fn needed_height(text: &TextPanel, width: u16) -> u16 {
     body_height(text, body_width(width)).saturating_add(1)
 }

@@ -1,8 +1,8 @@
-//! Colors and text styles, named for what they mean.
+//! Semantic colors and text styles.
 //!
-//! The colors are fixed entries of the 256-color palette. The 16 themeable colors cannot do the
-//! job: most of them are unreadable on either a light or a dark background. Every color here has
-//! a contrast of at least 3:1 on both, and no state is shown by color alone.
+//! The colors are fixed entries of the 256-color palette, because most of the 16 themeable colors
+//! are unreadable on either a light or a dark background. Every color here has a contrast ratio of
+//! at least 3:1 on both, and no state is conveyed by color alone.
 
 use ratatui::style::{Color, Modifier, Style};
 
@@ -18,7 +18,7 @@ pub(super) const RED: Color = Color::Indexed(167);
 pub(super) const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
 const WHITE: Color = Color::Indexed(231);
-/// Background of a safety violation, and of nothing else.
+/// Background color reserved for safety violations.
 pub(super) const ALARM: Color = Color::Indexed(160);
 
 pub(super) const FAULT: Style = Style::new().fg(RED);
@@ -29,7 +29,7 @@ pub(super) const SUCCESS: Style = filled(WHITE, GREEN);
 const LEADER_COLORS: [u8; 5] = [33, 170, 166, 30, 99];
 const COMMAND_COLORS: [u8; 4] = [221, 116, 150, 250];
 
-/// Returns a style that looks the same whatever it is drawn over.
+/// Returns a style that sets both colors, so that it looks the same on any background.
 const fn filled(foreground: Color, background: Color) -> Style {
     BOLD.remove_modifier(Modifier::DIM.union(Modifier::REVERSED))
         .fg(foreground)

@@ -1,4 +1,4 @@
-//! The command line, for any action of the action language.
+//! The command line, which accepts any action in the action language.
 
 use crate::app::injection::Injection;
 use crate::app::key::Key;
@@ -8,15 +8,15 @@ use crate::syntax::parse_actions;
 use super::text_input::TextInput;
 use super::{Response, Selection};
 
-/// A line for typed actions, with history.
+/// The command line for entering actions, with input history.
 pub struct CommandLine {
     input: TextInput,
-    /// The text that Enter takes if nothing is typed.
+    /// The default text, which Enter submits if the input is empty.
     suggestion: Option<String>,
     world: World,
-    /// Earlier lines, oldest first.
+    /// Previously entered lines, oldest first.
     history: Vec<String>,
-    /// The index in `history` of the line on display, or its length for a new line.
+    /// Index of the recalled line in `history`, or `history.len()` when editing a new line.
     history_index: usize,
 }
 
@@ -35,12 +35,12 @@ impl CommandLine {
         }
     }
 
-    /// Returns the line that is being typed.
+    /// Returns the input field.
     pub const fn input(&self) -> &TextInput {
         &self.input
     }
 
-    /// Returns the text that Enter takes while the line is empty.
+    /// Returns the default text, which Enter submits if the input is empty.
     pub fn suggestion(&self) -> Option<&str> {
         self.suggestion.as_deref()
     }

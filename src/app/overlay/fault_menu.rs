@@ -7,9 +7,9 @@ use crate::app::view_model::RunViewModel;
 
 use super::{Response, Selection};
 
-/// The list of faults, with one selected.
+/// The state of the fault menu: its rows and the current selection.
 pub struct FaultMenu {
-    /// Each binding, with the reason why it is unavailable now.
+    /// Each binding, with the reason it is disabled, if it is.
     pub rows: Vec<(&'static KeyBinding, Option<&'static str>)>,
     /// The index of the selected row.
     pub selected: usize,
@@ -52,7 +52,7 @@ impl FaultMenu {
     }
 }
 
-/// Returns the reason why `intent` can do nothing to the run now, or `None` if it can.
+/// Returns the reason `intent` is currently unavailable, or `None` if it is available.
 pub(in crate::app) fn why_unavailable(
     intent: Intent,
     model: &RunViewModel<'_>,

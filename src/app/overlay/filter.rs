@@ -3,12 +3,12 @@
 use nucleo_matcher::pattern::{Atom, AtomKind, CaseMatching, Normalization};
 use nucleo_matcher::{Config, Matcher, Utf32Str};
 
-/// Endings that are dropped from a typed word, so that "crashes" finds "crash".
+/// Suffixes stripped from query words, so that "crashes" matches "crash".
 const INFLECTIONS: [&str; 6] = ["ing", "ies", "es", "ed", "s", "e"];
 const MIN_STEM_LEN: usize = 4;
 
-/// The words of a query. Each matches the words that begin with it, so "read" finds "reads" but
-/// not "already".
+/// A search query. Each word is matched as a word prefix, so "read" matches "reads" but not
+/// "already".
 pub(super) struct Filter {
     terms: Vec<Atom>,
     matcher: Matcher,

@@ -1,4 +1,4 @@
-//! The pages of the help.
+//! The help pages.
 
 use strum::VariantArray;
 
@@ -6,7 +6,7 @@ use crate::app::key::Key;
 
 use super::Response;
 
-/// A page of the help.
+/// A help page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
 pub enum HelpPage {
     /// The binding table.

@@ -1,4 +1,4 @@
-//! Menus and prompts. At most one is open at a time, it takes all keys, and Esc closes it.
+//! Menus and prompts. At most one is open at a time. It captures all key input, and Esc closes it.
 
 mod command_line;
 mod fault_menu;
@@ -46,15 +46,15 @@ pub enum Overlay {
         /// The text, which fits on one screen.
         markdown: String,
     },
-    /// The list of faults.
+    /// The fault menu.
     FaultMenu(FaultMenu),
-    /// The request for the target of an operation.
+    /// A prompt for the target of an operation.
     Prompt(TargetPrompt),
     /// A list to pick from.
     Picker(Picker),
-    /// The line for typed actions.
+    /// The command line for entering actions.
     CommandLine(CommandLine),
-    /// The options.
+    /// The options menu.
     Options(Box<OptionsMenu>),
     /// A "Can it happen that…?" search.
     Search(Box<Search>),
@@ -64,7 +64,7 @@ pub enum Overlay {
 pub(super) enum Response {
     /// The overlay stays open.
     Stay,
-    /// The overlay stays open and shows the reason.
+    /// The input was rejected. The overlay stays open and shows the reason.
     Reject(String),
     /// The overlay closes without a result.
     Close,
@@ -77,9 +77,9 @@ pub(super) enum Response {
 /// The result of an overlay.
 #[derive(Clone)]
 pub(super) enum Selection {
-    /// Act as if the key with this meaning had been pressed.
+    /// Handle this intent as if its key had been pressed.
     Intent(Intent),
-    /// Change the run.
+    /// Apply this injection to the run.
     Inject(Injection),
     /// Show a node in the State tab.
     Inspect(ProcessId),
@@ -87,9 +87,9 @@ pub(super) enum Selection {
     Step(u32),
     /// Go to a state on any branch.
     Node(NodeId),
-    /// Go to a frame of the lesson, counted from 0.
+    /// Go to the lesson frame with this 0-based index.
     Frame(usize),
-    /// Open a lesson where it was left.
+    /// Resume a lesson where the user left off.
     Lesson(Arc<Lesson>),
     /// Open a lesson at its first page.
     FirstPage(Arc<Lesson>),
@@ -97,11 +97,11 @@ pub(super) enum Selection {
     Exam,
     /// List the pseudocode.
     Pseudocode,
-    /// Open one page of a lesson, counted from 1, as the answer to a question.
+    /// Open a single lesson page (1-based) as an FAQ answer.
     Answer(Arc<Lesson>, usize),
     /// Resume a saved run.
     SavedRun(SavedRun),
-    /// Search for a run that reaches the goal, which the text describes.
+    /// Search for a run that reaches the goal. The string describes the goal.
     Search(String, Goal),
     /// Apply new options.
     Options(Box<Options>),
@@ -109,12 +109,12 @@ pub(super) enum Selection {
     SaveAs(String),
     /// Give the run this title.
     Rename(String),
-    /// Show this sentence.
+    /// Show this notice.
     Notice(String),
 }
 
 impl Overlay {
-    /// Returns the line that the user is typing, if there is one.
+    /// Returns the overlay's input field, if it has one.
     pub fn input(&self) -> Option<&TextInput> {
         match self {
             Self::Picker(picker) => picker.input(),
@@ -188,7 +188,7 @@ impl Overlay {
         hints
     }
 
-    /// Returns the sentences that take the place of the narration while the overlay is open.
+    /// Returns the explanatory text that replaces the narration while the overlay is open.
     pub(super) fn explanation(&self) -> Vec<String> {
         match self {
             Self::Help(_) | Self::Text { .. } | Self::Picker(_) => Vec::new(),

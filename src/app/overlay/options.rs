@@ -14,14 +14,14 @@ use crate::syntax::ConfigOption;
 
 use super::{Response, Selection};
 
-/// The menu offers clusters that fit on the smallest screen. Flags allow larger ones.
+/// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
 const MAX_PER_OTHER_ROLE: u8 = 5;
 
 /// Display settings that apply to every screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(in crate::app) struct Preferences {
-    /// The wording that the user switched to. `None` leaves it to the lesson.
+    /// The user's wording override, or `None` to use the lesson's default.
     pub wording: Option<Wording>,
     /// Whether the Next line reveals the outcome of the step.
     pub shows_outcome: bool,
@@ -36,7 +36,7 @@ pub(in crate::app) struct Options {
     pub cluster: Cluster,
     /// The protocol variants.
     pub config: ProtocolConfig,
-    /// Whether the virtual clock picks the steps.
+    /// Whether timed mode is on, so that the virtual clock schedules the steps.
     pub is_timed: bool,
     /// The settings of timed mode, which are remembered while it is off.
     pub timing: TimingSettings,
@@ -46,7 +46,7 @@ pub(in crate::app) struct Options {
     pub preferences: Preferences,
 }
 
-/// A line of the options menu.
+/// A row of the options menu.
 pub struct OptionRow {
     /// The heading above it.
     pub group: &'static str,
@@ -56,7 +56,7 @@ pub struct OptionRow {
     pub value: String,
 }
 
-/// The options menu, with changes that have not been applied yet.
+/// The options menu, including its pending changes.
 pub struct OptionsMenu {
     /// The index of the selected row.
     pub selected: usize,
@@ -114,7 +114,7 @@ impl OptionsMenu {
         }
     }
 
-    /// Returns the lines of the menu.
+    /// Returns the rows of the menu.
     pub fn rows(&self) -> Vec<OptionRow> {
         let row = |setting: &Setting| OptionRow {
             group: setting.group(),
@@ -255,7 +255,7 @@ impl Setting {
         }
     }
 
-    /// Moves the value one notch up (`direction` 1) or down (-1).
+    /// Increments (`direction` 1) or decrements (-1) the value by one step.
     fn adjust(self, options: &mut Options, direction: i8) {
         let Options {
             cluster,
@@ -399,7 +399,7 @@ impl Setting {
     }
 }
 
-/// Returns `true` if `option` picks one of a few values and may change during a run.
+/// Returns `true` if `option` has a small set of values and can be changed during a run.
 fn is_variant(option: &ConfigOption) -> bool {
     let first = option.possible_changes().first().copied();
     !option.is_fixed_at_start()
@@ -415,13 +415,13 @@ fn is_in_effect(change: OptionChange, config: &ProtocolConfig) -> bool {
     changed == *config
 }
 
-/// Returns the neighbor of the current item of `items`, wrapping around.
+/// Returns the item before or after the current one in `items`, wrapping around.
 fn cycle<T: Copy>(items: &[T], is_current: impl Fn(&T) -> bool, direction: i8) -> T {
     let index = items.iter().position(is_current).unwrap_or(0) + items.len();
     items[index.saturating_add_signed(direction.into()) % items.len()]
 }
 
-/// Returns the nearest of `notches`, in milliseconds, above or below `value`.
+/// Returns the next preset above or below `value`. `notches` holds the presets in milliseconds.
 fn next_notch(value: Duration, notches: &[u64], direction: i8) -> Duration {
     let mut notches = notches.iter().map(|millis| Duration::from_millis(*millis));
     let next = if direction > 0 {

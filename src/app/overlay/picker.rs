@@ -22,7 +22,7 @@ pub struct Picker {
     filter: Option<TextInput>,
     outcome: FilterOutcome,
     open_folder: Option<String>,
-    /// Makes an entry of a typed number. It is listed before all others.
+    /// Builds an entry from a number typed into the filter. That entry is listed first.
     number_entry: Option<fn(u32) -> PickerEntry>,
     typed_entry: Option<PickerEntry>,
 }
@@ -30,13 +30,13 @@ pub struct Picker {
 /// The result of filtering a [`Picker`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FilterOutcome {
-    /// No word has been typed.
+    /// The query is empty.
     Unfiltered,
-    /// The visible entries match every typed word.
+    /// The visible entries match every word of the query.
     Matches,
-    /// No entry matches both typed words. The visible entries match one of them.
+    /// No entry matches both words of the query. The visible entries match one of them.
     PartialMatches,
-    /// Nothing matches, so the list is shown as if nothing had been typed.
+    /// Nothing matches, so the list is shown unfiltered.
     NoMatch,
 }
 
@@ -47,11 +47,11 @@ pub struct PickerEntry {
     pub label: String,
     /// The heading above it. Consecutive entries of one group share the heading.
     pub group: String,
-    /// A short text at the right, such as the progress in a lesson.
+    /// A short right-aligned status, such as the progress in a lesson.
     pub status: String,
     /// Markdown that is shown while the entry is selected.
     pub detail: String,
-    /// Further words that the filter finds.
+    /// Additional search keywords for the filter.
     keywords: String,
     /// The label of the folder that contains the entry.
     pub folder: Option<String>,
@@ -67,7 +67,7 @@ impl PickerEntry {
         }
     }
 
-    /// Returns an entry that shows or hides the entries that are [`Self::in_folder`] `label`.
+    /// Creates a folder that expands to show the entries added to it with [`Self::in_folder`].
     pub(in crate::app) fn new_folder(label: impl Into<String>) -> Self {
         Self {
             label: label.into(),
@@ -80,7 +80,7 @@ impl PickerEntry {
         }
     }
 
-    /// Returns `true` if picking the entry shows or hides other entries.
+    /// Returns `true` if the entry is an expandable folder.
     pub const fn is_folder(&self) -> bool {
         self.selection.is_none()
     }
@@ -151,7 +151,8 @@ impl Picker {
         &self.entries
     }
 
-    /// Returns the entries that match the filter, or, if none does, all outside closed folders.
+    /// Returns the entries that match the filter. If none match, returns all entries that are not
+    /// in a collapsed folder.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
         let mut visible: Vec<&PickerEntry> = self.typed_entry.iter().collect();
         if self.is_filtered() {
@@ -164,7 +165,7 @@ impl Picker {
         visible
     }
 
-    /// Returns `true` if the visible entries are ordered by how well they match, not by group.
+    /// Returns `true` if the visible entries are ranked by relevance instead of grouped.
     pub fn is_filtered(&self) -> bool {
         !self.matches.is_empty() || self.typed_entry.is_some()
     }
@@ -174,7 +175,7 @@ impl Picker {
         self.outcome
     }
 
-    /// Returns `true` if `entry` is the folder whose contents are listed.
+    /// Returns `true` if `entry` is the expanded folder.
     pub fn is_open(&self, entry: &PickerEntry) -> bool {
         entry.is_folder() && self.open_folder.as_ref() == Some(&entry.label)
     }
@@ -217,7 +218,7 @@ impl Picker {
         Response::Stay
     }
 
-    /// Opens or closes the folder `name`, and selects it. Only one folder is open at a time.
+    /// Expands or collapses the folder `name`, and selects it. At most one folder is expanded.
     fn toggle_folder(&mut self, name: &str) {
         let was_open = self.open_folder.as_deref() == Some(name);
         self.open_folder = (!was_open).then(|| name.to_owned());

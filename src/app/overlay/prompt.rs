@@ -1,4 +1,4 @@
-//! The second half of "action first, then target": picking a node, a message or a side.
+//! The prompt for an operation's target: a node, a message or one side of a partition.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ pub struct TargetPrompt {
     request: Request,
     /// The index of the suggested target.
     selected: usize,
-    /// The part of a node's name that has been typed.
+    /// The partial node name typed so far.
     typed: String,
     state: State,
     view: ViewOptions,
@@ -34,7 +34,7 @@ enum Request {
 }
 
 impl TargetPrompt {
-    /// Returns the prompt for `intent`, or `None` if it takes no target or has no legal one.
+    /// Returns the prompt for `intent`, or `None` if it takes no target or has no valid target.
     pub(in crate::app) fn new(intent: Intent, model: &RunViewModel<'_>) -> Option<Self> {
         let visible_first = |mut machines: Vec<Machine>| {
             machines.sort_by_key(|machine| !model.view.shows_machine(*machine));
@@ -80,7 +80,7 @@ impl TargetPrompt {
         (prompt.target_count() > 0).then_some(prompt)
     }
 
-    /// Marks the legal targets and the suggested one in `model`.
+    /// Marks the valid targets and the suggested one in `model`.
     pub(in crate::app) fn mark_targets(&self, model: &mut RunViewModel<'_>) {
         match &self.request {
             Request::Node(_, targets) => {
@@ -122,7 +122,7 @@ impl TargetPrompt {
         Some(response)
     }
 
-    /// Takes `process`, or the server that hosts it, as the target.
+    /// Selects `process`, or the server that hosts it, as the target.
     pub(in crate::app) fn pick_process(&mut self, process: ProcessId) -> Response {
         self.pick_node(process.into())
     }
@@ -225,7 +225,7 @@ impl TargetPrompt {
         }
     }
 
-    /// Returns the typed side of the partition, or else the suggested node.
+    /// Returns the partition side typed so far, defaulting to the suggested node.
     fn side(&self) -> BTreeSet<Machine> {
         match &self.request {
             Request::Side {

@@ -15,9 +15,9 @@ use crate::timeline::RunTree;
 
 use super::search_summary::describe_unsuccessful_search;
 
-/// The units of work per slice of a search, which take a few milliseconds.
+/// Work budget for one time slice of a search. A slice takes a few milliseconds.
 pub(in crate::app) const STEPS_PER_SLICE: usize = 4_000;
-/// The number of states that a class can wait for.
+/// Maximum number of states to explore, so that a search is quick enough to run in class.
 const MAX_STATES: usize = 40_000;
 /// Random walks start once the breadth-first search has visited this many states.
 const STATES_BEFORE_RANDOM_WALKS: usize = 10_000;
@@ -26,7 +26,7 @@ const RANDOM_WALKS_PER_SLICE: usize = 40;
 /// Goals are suggested for this many of the newest commands.
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
-/// Messages that no election needs.
+/// Message kinds that play no part in an election.
 const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
     MessageKind::Request,
     MessageKind::Response,
@@ -43,18 +43,18 @@ const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
 pub struct Search {
     /// The goal as a clause, such as "L1 becomes active".
     goal_text: String,
-    /// The final answer, unless it is a run.
+    /// The final answer, if the search ended without finding a run.
     answer: Option<String>,
     run: RunTree,
     view: ViewOptions,
     breadth_first: BreadthFirstSearch,
-    /// The unrestricted search, which follows a search of elections alone.
+    /// The unrestricted search to fall back on after the election-only search.
     fallback: Option<BreadthFirstSearch>,
     random_walk: RandomWalk,
     random_walks_left: usize,
-    /// The reason why the protocol rules the goal out, if it does.
+    /// The reason the protocol makes the goal unreachable, if it does.
     unreachable_reason: Option<String>,
-    /// The beginning of a negative answer: "No", or "Not while A1 is down".
+    /// The prefix of a negative answer, such as "No" or "Not while A1 is down".
     negative_verdict: String,
 }
 
@@ -120,7 +120,7 @@ impl Search {
         }
     }
 
-    /// Returns `true` until there is an answer.
+    /// Returns `true` while the search is in progress.
     pub const fn is_running(&self) -> bool {
         self.answer.is_none()
     }
@@ -130,7 +130,7 @@ impl Search {
         vec![self.answer.clone().unwrap_or_else(searching)]
     }
 
-    /// Searches for a few milliseconds. Returns a run as soon as one reaches the goal.
+    /// Runs the search for one time slice. Returns a witness as soon as one is found.
     pub(in crate::app) fn run_slice(&mut self) -> Option<Witness> {
         if !self.is_running() {
             return None;
@@ -249,7 +249,7 @@ fn command_is_chosen(view: &ViewOptions, slot: Slot, command: CommandId) -> (Str
     )
 }
 
-/// Returns the requests that the search may make: one, or two if it takes two to expose a bug.
+/// Returns the client requests that the search may submit: one, or two if a bug needs two to show.
 fn search_workload(world: &World) -> Vec<ClientRequest> {
     let Some(first) = next_request(world) else {
         return Vec::new();

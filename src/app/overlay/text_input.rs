@@ -4,10 +4,10 @@ use tui_input::{Input, InputRequest};
 
 use crate::app::key::Key;
 
-/// Limits the length in bytes, so that a huge paste cannot slow the program down.
+/// Maximum input length in bytes, so that a huge paste cannot slow the program down.
 const MAX_INPUT_LEN: usize = 4_000;
 
-/// A line of text with a cursor.
+/// A single-line text field with a cursor.
 #[derive(Default)]
 pub struct TextInput(Input);
 

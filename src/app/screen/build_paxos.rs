@@ -28,7 +28,7 @@ const VISIBLE_ITEMS: [ViewItem; 7] = [
     ViewItem::GroupField(ProcessGroup::Acceptors, ProcessField::Accepted),
 ];
 
-/// The progress of the exercise.
+/// The current stage of the exercise.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BuildStage {
     /// The learner is repairing the rules.
@@ -66,11 +66,11 @@ enum Direction {
 
 /// The state of the Build Paxos exercise.
 ///
-/// Its text form, which links and the command line use, is that of its [`RuleSet`].
+/// In links and on the command line, it is serialized as its [`RuleSet`].
 #[derive(Clone, Copy, Debug)]
 pub struct BuildPaxosScreen {
     rule_set: RuleSet,
-    /// The learner's own rules, which are restored after a look at the solution.
+    /// The learner's own rules, which are restored after viewing the solution.
     saved_rule_set: RuleSet,
     /// The rule whose example is displayed, or `None` if all rules are correct.
     blamed_rule: Option<usize>,
@@ -80,7 +80,7 @@ pub struct BuildPaxosScreen {
 }
 
 impl BuildPaxosScreen {
-    /// The row below the rules, which shows the solution or returns from it.
+    /// The row below the rules, which toggles the solution.
     pub const SOLUTION_ROW: usize = RULE_COUNT;
 
     /// Starts the exercise with the given rules.
@@ -119,7 +119,7 @@ impl BuildPaxosScreen {
         self.selected_row
     }
 
-    /// Returns the progress of the exercise.
+    /// Returns the current stage of the exercise.
     pub const fn stage(&self) -> BuildStage {
         self.stage
     }
@@ -131,7 +131,7 @@ impl BuildPaxosScreen {
 
     /// Returns `true` if the arrow keys can change the selected rule.
     ///
-    /// During the repair, a rule that is correct stays correct.
+    /// During the repair stage, correct rules are locked.
     pub fn can_change_selected_rule(&self) -> bool {
         let Some(rule) = self.selected_rule() else {
             return false;
@@ -249,7 +249,8 @@ impl BuildPaxosScreen {
         self.blamed_rule.is_none()
     }
 
-    /// Returns `true` if another variant of the selected rule cannot prevent the displayed run.
+    /// Returns `true` if the selected rule is not at fault: changing it cannot prevent the
+    /// displayed run.
     fn is_selected_rule_cleared(&self) -> bool {
         self.stage == BuildStage::Repairing(RepairFeedback::WrongRule)
             || !self.can_change_selected_rule()

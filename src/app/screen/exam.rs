@@ -13,9 +13,9 @@ use crate::timeline::RunTree;
 use super::run::RunScreen;
 use super::{ChoiceRow, Exit, Heading, TextPanel, Transition};
 
-/// The key that inspects a node elsewhere inspects the learner's progress here.
+/// The key that inspects a node on other screens shows the learner's progress here.
 const SHOW_PROGRESS: Intent = Intent::OnNode(NodeOperation::Inspect);
-/// A box has room for this many entries of a list on the smallest screen.
+/// Maximum number of list entries that fit in a box on the smallest screen.
 const MAX_DRAWN_ENTRIES: usize = 2;
 
 const READY: &str = "You can answer questions like these. Your exam may also ask why quorums must \
@@ -25,11 +25,11 @@ const READY: &str = "You can answer questions like these. Your exam may also ask
 pub struct ExamScreen {
     history: PracticeHistory,
     question: ExamQuestion,
-    /// The run that leads to the state in question.
+    /// The run that leads to the state that the question asks about.
     run: RunTree,
     selected_choice: Option<usize>,
     is_answered: bool,
-    /// The number of the question within a mock exam, from 1.
+    /// The 1-based question number within a mock exam.
     mock_exam_number: Option<usize>,
 }
 
@@ -235,7 +235,8 @@ impl ExamScreen {
         }
     }
 
-    /// Returns the misconception behind the learner's wrong answer, or else behind another one.
+    /// Returns the misconception behind the learner's wrong answer, falling back to that of another
+    /// choice.
     fn misconception(&self) -> Option<Misconception> {
         let choices = &self.question.choices;
         let picked = self.selected_choice.map(|index| &choices[index]);

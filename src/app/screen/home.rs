@@ -34,10 +34,10 @@ Run these in a terminal. `paxoscope --help` lists everything.
 - `paxoscope new-lesson mine.ron` writes a template for your own lesson.
 - `paxoscope export slides/31` draws a slide as an SVG figure.";
 
-/// An entry of the home screen. Its digit is its position.
+/// A home menu item. Its position determines its number key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
 pub enum HomeItem {
-    /// Free play.
+    /// The free-play sandbox.
     Sandbox,
     /// The lecture slides.
     Slides,
@@ -61,7 +61,7 @@ pub enum HomeItem {
 }
 
 impl HomeItem {
-    /// The number of entries that get a line of their own.
+    /// Number of featured items, each of which gets its own line.
     pub const FEATURED: usize = 3;
 
     /// Returns a one-line description.
@@ -78,7 +78,7 @@ impl HomeItem {
         }
     }
 
-    /// Returns the entry from which `lesson` is opened.
+    /// Returns the menu item that opens `lesson`.
     pub(in crate::app) fn of_lesson(lesson: &Lesson) -> Self {
         let mut items = Self::VARIANTS.iter().copied();
         items
@@ -94,7 +94,7 @@ impl HomeItem {
         }
     }
 
-    /// Returns the actions and the visible fields of the picture that previews the entry.
+    /// Returns the actions and visible fields for the item's preview.
     const fn preview(self) -> (&'static str, &'static str) {
         match self {
             Self::Slides | Self::Exam => (
@@ -147,12 +147,12 @@ impl HomeScreen {
         }
     }
 
-    /// Returns the selected entry.
+    /// Returns the selected item.
     pub const fn selected(&self) -> HomeItem {
         self.selected
     }
 
-    /// Returns the picture that previews the selected entry.
+    /// Returns the view model for the selected item's preview.
     pub fn preview(&self) -> RunViewModel<'_> {
         let (run, view) = &self.preview;
         let mut model = RunViewModel::new(run, view, None);

@@ -19,11 +19,11 @@ use super::build_paxos::BuildPaxosScreen;
 use super::run::{RunMode, RunScreen};
 use super::{ChoiceRow, Exit, Heading, Screen, TextPanel, Transition};
 
-/// The title of a page, and the number of frames into it. Unlike a frame's index, it survives
-/// most edits of the lesson.
+/// A page title and a frame offset within that page. Unlike a frame index, it survives most edits
+/// to the lesson.
 type Position = (String, usize);
 
-/// A lesson with one of its frames on screen.
+/// An open lesson and its current frame.
 #[derive(Clone)]
 pub struct LessonScreen {
     frames: Vec<LessonFrame>,
@@ -37,7 +37,7 @@ pub struct LessonScreen {
     is_showing_linked_screen: bool,
     /// The steps of unfinished tasks and scratch runs, to be replayed when their frame is shown.
     attempts: BTreeMap<Position, Vec<String>>,
-    /// The frame to return to after a look at the first page.
+    /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
     /// The steps that solved each task, by page title.
     solutions: BTreeMap<String, Vec<String>>,
@@ -63,7 +63,7 @@ impl LessonScreen {
         })
     }
 
-    /// Opens `lesson` where `progress` left it. Progress that no longer fits the lesson is ignored.
+    /// Resumes `lesson` from `progress`. Progress that no longer matches the lesson is ignored.
     ///
     /// # Errors
     ///
@@ -92,7 +92,7 @@ impl LessonScreen {
         Ok(screen)
     }
 
-    /// Opens only `page`, counted from 1, without the frame that poses its question.
+    /// Opens only `page` (1-based), skipping the frame that poses its question.
     pub(in crate::app) fn faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
         let mut screen = Self::new(&Arc::new(lesson.pruned_to_page(page - 1)))?;
         screen.frames.retain(|frame| {
@@ -107,29 +107,29 @@ impl LessonScreen {
         &self.frames
     }
 
-    /// Returns the frame on screen.
+    /// Returns the current frame.
     pub fn current_frame(&self) -> &LessonFrame {
         &self.frames[self.frame_index]
     }
 
-    /// Returns the index of the frame on screen.
+    /// Returns the index of the current frame.
     pub const fn frame_index(&self) -> usize {
         self.frame_index
     }
 
-    /// Shows frame `index`, or the last frame if there are fewer.
+    /// Moves to frame `index`, clamped to the last frame.
     pub fn seek_to_frame(&mut self, index: usize) {
         self.set_frame(index.min(self.frames.len() - 1));
     }
 
-    /// Shows `page`, counted from 1. Returns `false` if there is no such page.
+    /// Moves to `page` (1-based). Returns `false` if there is no such page.
     pub fn go_to_page(&mut self, page: usize) -> bool {
         let index = self.frames.iter().position(|frame| frame.page == page);
         self.frame_index = index.unwrap_or(self.frame_index);
         index.is_some()
     }
 
-    /// Shows the first page, and remembers the current frame until the user leaves that page.
+    /// Shows the first page, and bookmarks the current frame until the user leaves that page.
     pub fn show_first_page(&mut self) {
         if self.current_frame().page > 1 {
             self.bookmark = Some(self.frame_index);
@@ -142,7 +142,7 @@ impl LessonScreen {
         matches!(self.current_frame().kind, FrameKind::Question(_))
     }
 
-    /// Returns the run of the current frame.
+    /// Returns the view model for the current frame.
     pub fn view_model(&self) -> RunViewModel<'_> {
         let frame = self.current_frame();
         let mut model = RunViewModel::new(&frame.run, &frame.view, self.next_action().cloned());
@@ -311,7 +311,7 @@ impl LessonScreen {
         }
     }
 
-    /// Returns a copy of the frame's run to experiment with. Outside the story, it shows everything.
+    /// Returns a scratch copy of the frame's run. Except in the story, its view is unrestricted.
     pub(super) fn scratch_run(&self) -> RunScreen {
         let frame = self.current_frame();
         let mut view = frame.view.clone();
@@ -322,8 +322,8 @@ impl LessonScreen {
         RunScreen::scratch(&frame.run, view)
     }
 
-    /// Opens what belongs on top of the current frame: its task, its linked screen, or the scratch
-    /// run that was open when the lesson was left.
+    /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
+    /// the scratch run that was open when the user left the lesson.
     pub(in crate::app) fn open_linked_screen(&mut self) -> Transition {
         let attempt = match self.bookmark {
             Some(_) => Vec::new(),
@@ -358,7 +358,7 @@ impl LessonScreen {
         Transition::Push(run.into())
     }
 
-    /// Keeps the state of a task that was left. A scratch run is forgotten.
+    /// Stores the attempt when a task is closed. A scratch run is discarded.
     pub(in crate::app) fn on_run_closed(&mut self, screen: &RunScreen) {
         let is_task = matches!(screen.mode(), RunMode::Task(_));
         if let Some(lines) = screen.attempted_lines() {
@@ -371,7 +371,7 @@ impl LessonScreen {
         }
     }
 
-    /// Continues after the screen or menu on top was left.
+    /// Resumes the lesson after the screen or menu on top of it closes.
     pub(in crate::app) fn on_return(&mut self, exit: Exit) -> Transition {
         let was_linked = std::mem::take(&mut self.is_showing_linked_screen);
         match (exit, &self.current_frame().kind) {
@@ -475,7 +475,7 @@ impl LessonScreen {
         )
     }
 
-    /// Returns the action that leads to the next frame, unless the class is to predict it.
+    /// Returns the action that leads to the next frame, unless the class is asked to predict it.
     fn next_action(&self) -> Option<&Action> {
         let frame = self.current_frame();
         if matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_)) {

@@ -26,7 +26,7 @@ pub enum Screen {
     Home(Box<HomeScreen>),
     /// A lesson, the slides, or an answer from the FAQ.
     Lesson(Box<LessonScreen>),
-    /// A run that the user drives: the sandbox, a task or a demonstration.
+    /// An interactive run: the sandbox, a task or a demonstration.
     Run(Box<RunScreen>),
     /// The Build Paxos exercise.
     BuildPaxos(BuildPaxosScreen),
@@ -38,26 +38,26 @@ pub enum Screen {
 
 /// The result of handling an [`Intent`].
 pub(super) enum Transition {
-    /// The screen has handled it.
+    /// The intent was handled, and the screen stays open.
     Stay,
-    /// The screen has no use for it.
+    /// The screen does not support the intent.
     Unsupported,
-    /// Tell the user this.
+    /// Show this notice.
     Notify(String),
-    /// Open a screen on top.
+    /// Push a screen onto the stack.
     Push(Screen),
     /// Return to the screen below.
     Pop(Exit),
-    /// Open a menu.
+    /// Open an overlay.
     Open(Overlay),
-    /// Act as if a menu had returned this.
+    /// Handle this selection as if a menu had returned it.
     Select(Selection),
 }
 
-/// The way in which a screen or an overlay was left.
+/// How a screen or overlay was exited.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Exit {
-    /// The user left it, or it reached its end.
+    /// The user closed it, or it reached its end.
     Closed,
     /// The user stepped back past its beginning.
     WentBack,
@@ -65,7 +65,7 @@ pub(super) enum Exit {
     Solved,
 }
 
-/// The two ends of the header line.
+/// The left and right parts of the header line.
 #[derive(Default)]
 pub struct Heading {
     /// The title, at the left.
@@ -118,7 +118,7 @@ impl Transition {
         Self::Notify(sentence.to_owned())
     }
 
-    /// Shows `error` as a sentence.
+    /// Returns a transition that shows `error` as a notice.
     pub(super) fn error(error: &impl ToString) -> Self {
         let text = error.to_string();
         let mut symbols = text.chars();
@@ -138,7 +138,7 @@ impl TextPanel {
 }
 
 impl Screen {
-    /// Returns the run that the screen shows, if it shows one.
+    /// Returns the view model for the screen's run, if it has one.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
         match self {
             Self::Lesson(lesson) => Some(lesson.view_model()),

@@ -12,7 +12,7 @@ use crate::app::view_model::RunViewModel;
 
 use super::{Exit, Transition};
 
-/// Shows the statuses that a background test sends, and steps through a counterexample.
+/// Shows status updates from a background test, and lets the user step through a counterexample.
 pub struct StudentTestScreen {
     file_name: String,
     is_template: bool,
@@ -20,7 +20,7 @@ pub struct StudentTestScreen {
     status: TestStatus,
     /// Number of versions of the file whose test has started.
     versions: u32,
-    /// The counterexample at the step being viewed, or else an idle cluster.
+    /// The counterexample at the step being viewed, or an idle cluster if there is none.
     run: RunTree,
 }
 
@@ -77,7 +77,7 @@ impl StudentTestScreen {
         }
     }
 
-    /// Returns the file's name, and which version of it this is.
+    /// Returns the file name and its version number.
     pub fn title(&self) -> String {
         let name = &self.file_name;
         let file = match self.versions {
@@ -124,7 +124,7 @@ impl StudentTestScreen {
         text
     }
 
-    /// Returns the cluster to draw. Replicas play no part in a test.
+    /// Returns the view model for the cluster. Replicas play no part in a test.
     pub(super) fn view_model(&self) -> RunViewModel<'_> {
         let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
         let fields = groups.into_iter().flat_map(ProcessGroup::items);
@@ -174,7 +174,7 @@ impl StudentTestScreen {
         Transition::Stay
     }
 
-    /// Moves to the next mistake, or from the last one to the first.
+    /// Moves to the next mistake, wrapping around.
     fn next_mistake(&mut self) {
         let steps = self.counterexample().into_iter();
         let steps: Vec<_> = steps

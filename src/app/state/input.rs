@@ -1,4 +1,4 @@
-//! Keys, clicks and pasted text: from the input to a [`Transition`].
+//! Input handling: turns keys, clicks and pasted text into [`Transition`]s.
 
 use crate::app::catalog::bug_picker;
 use crate::app::faq::faq_picker;
@@ -91,14 +91,14 @@ impl App {
         })
     }
 
-    /// Inserts pasted text into the line that is being typed, if there is one.
+    /// Inserts pasted text into the active input field, if there is one.
     pub fn paste(&mut self, text: &str) {
         if let Some(overlay) = &mut self.overlay {
             overlay.edit_input(|input| input.insert(text));
         }
     }
 
-    /// Replaces the line that is being typed, if there is one.
+    /// Replaces the contents of the active input field, if there is one.
     pub fn set_input_text(&mut self, text: &str) {
         if let Some(overlay) = &mut self.overlay {
             overlay.edit_input(|input| input.replace(text));
@@ -207,7 +207,7 @@ impl App {
         }
     }
 
-    /// Handles the intents that change only what is shown.
+    /// Handles the intents that affect only the view.
     fn handle_view_intent(&mut self, intent: Intent) -> Option<Transition> {
         let has_panel = self.screen().accepts_injections();
         let is_panel_hidden =

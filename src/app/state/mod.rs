@@ -1,4 +1,4 @@
-//! The application state, and what the widgets can ask of it.
+//! The application state, and the accessors that the widgets use.
 
 mod input;
 mod saving;
@@ -23,39 +23,39 @@ use super::screen::{RunMode, Screen, Transition};
 use super::status::{StatusKind, StatusLine, narration_lines};
 use super::view_model::RunViewModel;
 
-/// The time that the wire of the next message takes to grow after a step.
+/// Duration of the animation that draws the next message's wire after a step.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
-/// The time between two [`Effect::PollFiles`].
+/// Interval between [`Effect::PollFiles`] effects.
 const FILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A request to the caller, for something that needs files or the terminal.
+/// A side effect for the caller to perform, because it needs the file system or the terminal.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
     /// Merge this into the user's saved work.
     Save(Box<SaveData>),
-    /// Write the text (second) to the file that the user named (first), and report the result in
-    /// [`App::notice`].
+    /// Write the contents (second field) to a user-supplied path (first field), and report the
+    /// result in [`App::notice`].
     WriteFile(String, String),
     /// Retry failed saves, and pass the open lesson to [`App::reload_lesson`] if its file changed.
     PollFiles,
-    /// The user wants to quit. Answer with [`Effect::Quit`], or warn about unsaved work.
+    /// The user wants to quit. Respond with [`Effect::Quit`], or warn about unsaved work.
     RequestQuit,
-    /// Draw a frame, although there was no input.
+    /// Draw a frame even though there was no input.
     Redraw,
     /// Redraw every cell, not only those that changed.
     RepaintAll,
-    /// Stop the process until the shell continues it.
+    /// Suspend the process until the shell resumes it.
     Suspend,
-    /// End the program.
+    /// Exit the program.
     Quit,
 }
 
-/// The thing under a mouse click or a tap.
+/// The target of a mouse click or a tap.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ClickTarget {
-    /// Something that stands for a key press.
+    /// An element that acts as a key press when clicked.
     Key(Key),
-    /// A row of the open menu, counted from 0.
+    /// A row of the open menu, by 0-based index.
     Row(usize),
     /// A tab of the panel.
     Tab(PanelTab),
@@ -70,11 +70,11 @@ pub enum ClickTarget {
 pub struct Settings {
     /// Turns the step animation off.
     pub no_animation: bool,
-    /// Whether the program, rather than the terminal, handles the mouse.
+    /// Whether the program captures the mouse instead of leaving it to the terminal.
     pub mouse_enabled: bool,
-    /// A prefix for the names of saved runs that no other window uses.
+    /// A prefix, unique to this window, for the file names of saved runs.
     pub window_id: String,
-    /// The directory in which the files that the user names are written.
+    /// The base directory for user-supplied file names.
     pub working_dir: PathBuf,
 }
 
@@ -84,9 +84,9 @@ pub struct App {
     pub library: Library,
     /// The settings from the command line.
     pub settings: Settings,
-    /// A sentence that is shown until the next key.
+    /// A message that is shown until the next key press.
     pub notice: Option<String>,
-    /// The reason why saving fails at the moment.
+    /// The error message, if saving is currently failing.
     pub save_error: Option<String>,
     /// The open screens. The first is the home screen, which is never closed.
     screens: Vec<Screen>,
@@ -165,7 +165,8 @@ impl App {
         &self.panel
     }
 
-    /// Returns the tab and size in which the panel is shown. A lesson page may call for the costs.
+    /// Returns the panel's effective tab and size. A lesson page can override them to show the
+    /// costs.
     pub fn panel_request(&self) -> (PanelTab, PanelSize) {
         match self.screen() {
             Screen::Lesson(lesson)
@@ -181,7 +182,8 @@ impl App {
         }
     }
 
-    /// Returns the run on screen, with the user's preferences and the open prompt applied.
+    /// Returns the view model for the current run, with the user's preferences and any open prompt
+    /// applied.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
         let mut model = self.screen().view_model()?;
         model.view.wording_override = self.preferences.wording.or(model.view.wording_override);
@@ -204,7 +206,7 @@ impl App {
         Some(model)
     }
 
-    /// Returns the sentences below the cluster, in order. `model` is [`Self::view_model`].
+    /// Returns the status lines below the cluster, in order. `model` is [`Self::view_model`].
     pub fn status_lines(&self, model: Option<&RunViewModel<'_>>) -> Vec<StatusLine> {
         let explanation = self
             .overlay
@@ -240,8 +242,8 @@ impl App {
         }
     }
 
-    /// Returns `true` if the screen changes without input, so that [`Self::tick`] is needed for
-    /// every frame.
+    /// Returns `true` if the screen is updating without input, so that [`Self::tick`] must be
+    /// called every frame.
     pub fn needs_frequent_ticks(&self) -> bool {
         self.animation_start.is_some()
             || match (&self.overlay, self.screen()) {
@@ -252,7 +254,7 @@ impl App {
             }
     }
 
-    /// Lets `elapsed` pass. Autoplay and searches advance, and long runs are saved.
+    /// Advances time by `elapsed`, which drives autoplay, searches and the autosave of long runs.
     pub fn tick(&mut self, elapsed: Duration) -> Vec<Effect> {
         self.uptime += elapsed;
         let uptime = self.uptime;

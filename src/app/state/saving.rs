@@ -1,4 +1,4 @@
-//! Deciding when the open work is saved.
+//! Autosave: decides when the user's open work is saved.
 
 use std::time::Duration;
 
@@ -7,8 +7,8 @@ use crate::app::screen::Screen;
 
 use super::{App, Effect};
 
-/// Runs up to this many steps are saved after every key. Saving takes time in proportion to the
-/// run, so longer ones are saved between keys.
+/// Runs up to this many steps are saved after every key press. Saving takes time linear in the
+/// length of the run, so saves of longer runs are deferred.
 const MAX_STEPS_FOR_IMMEDIATE_SAVE: u32 = 300;
 /// The minimum time between two saves of a long run, and of any run during autoplay.
 const SAVE_INTERVAL: Duration = Duration::from_secs(1);
@@ -18,7 +18,7 @@ pub(super) struct SaveState {
     /// The lesson progress or exam history as it was when it was opened or last saved.
     baseline: Option<SaveData>,
     last_run_save: Duration,
-    /// The number of runs to which this window has given a file.
+    /// Number of run files that this window has allocated.
     run_count: usize,
 }
 
@@ -30,7 +30,7 @@ impl App {
         effects
     }
 
-    /// Returns the name under which the open work is saved.
+    /// Returns the save key of the open run, lesson or exam practice.
     pub fn open_work(&self) -> Option<SaveKey> {
         match self.screens.get(1)? {
             Screen::Run(run) => run.file.clone().map(SaveKey::Run),
@@ -78,7 +78,8 @@ impl App {
         Some(self.record(data))
     }
 
-    /// Saves the lesson progress or exam history if it has changed. Opening changes nothing.
+    /// Saves the lesson progress or exam history if it has changed. Merely opening it is not a
+    /// change.
     fn save_progress(&mut self) -> Option<Effect> {
         let current = match &self.screens[1..] {
             [Screen::Exam(exam), ..] => Some(SaveData::ExamPractice(exam.history().clone())),

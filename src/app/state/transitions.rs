@@ -1,4 +1,4 @@
-//! Opening and closing screens, and acting on the result of a menu.
+//! Opening and closing screens, and handling menu selections.
 
 use std::sync::Arc;
 
@@ -21,12 +21,12 @@ impl App {
         self.update(|_| Transition::Push(screen.into()))
     }
 
-    /// Opens exam practice where it was left.
+    /// Resumes exam practice where the user left off.
     pub fn open_exam(&mut self) -> Vec<Effect> {
         self.update(|_| Transition::Select(Selection::Exam))
     }
 
-    /// Opens `lesson` where it was left.
+    /// Resumes `lesson` where the user left off.
     pub fn open_lesson(&mut self, lesson: Arc<Lesson>) -> Vec<Effect> {
         self.update(|_| Transition::Select(Selection::Lesson(lesson)))
     }
@@ -134,7 +134,7 @@ impl App {
         lesson.on_return(exit)
     }
 
-    /// Selects the entry that reopens `screen`, so that a stray `q` is undone by Space.
+    /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
     fn select_on_home_screen(&mut self, screen: &Screen) {
         let item = match screen {
             Screen::Lesson(lesson) if lesson.progress(None).is_some() => {
@@ -237,7 +237,8 @@ impl App {
         history
     }
 
-    /// Opens a scenario. Changes go to `file_stem`, unless part of the scenario could not be run.
+    /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
+    /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> Transition {
         match RunScreen::load(name, text) {
             Ok((mut run, error)) => {

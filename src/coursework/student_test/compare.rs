@@ -1,7 +1,7 @@
-//! Compares what a student's code returned with what the paper's returns.
+//! Compares the return values of a student's code with those of the paper's algorithm.
 //!
 //! The comparison only explains a failure; it never decides the verdict. Calls and return values
-//! are written as Python, so that students recognize them.
+//! are formatted as Python, so that students recognize them.
 
 use std::collections::BTreeMap;
 
@@ -10,18 +10,18 @@ use crate::protocol::{AcceptorId, Ballot, CommandId, PValue};
 use super::execute::{Delivery, Pick, TestFailure};
 use super::program::{AcceptorReply, AcceptorRequest, CallTrace};
 
-/// One call of the student's code, next to the paper's behavior.
+/// A call to the student's code, with its actual and expected results.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CallComparison {
     /// The call, such as `p1a((0, 1))`.
     pub call: String,
     /// The value that the student's code returned.
     pub returned: String,
-    /// The value that the paper's code returns after the same promises and votes.
+    /// The expected value: what the paper's code returns after the same promises and votes.
     pub expected: String,
     /// An explanation of the difference, if the student's code follows a known variant of Paxos.
     pub remark: Option<&'static str>,
-    /// The line that the call returned from, and what it printed.
+    /// The line that the call returned from, and its captured output.
     pub trace: CallTrace,
     /// The reason the returned value is wrong, or `None` if it is acceptable.
     pub mistake: Option<String>,
@@ -165,7 +165,8 @@ impl Commitments {
     }
 }
 
-/// Describes a refusal of `blocked`, a request that the paper's acceptor always grants.
+/// Describes the mistake if `delivery` rejects `blocked`, a request that the paper's acceptor
+/// always grants.
 fn needless_refusal(delivery: &Delivery, blocked: AcceptorRequest) -> Option<String> {
     if delivery.request != blocked || delivery.is_granted() {
         return None;

@@ -1,4 +1,4 @@
-//! A failing run, ready to be shown.
+//! A failing run, prepared for display.
 
 use std::fmt;
 
@@ -20,16 +20,16 @@ pub struct StudentCounterexample {
     notes: Vec<StepNote>,
 }
 
-/// One line of plain text about a step. It displays with its label.
+/// One line of a step's plain-text report. Its `Display` output includes the label.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReportLine {
-    /// The subject of the line.
+    /// The kind of line.
     pub kind: ReportLineKind,
     /// The line without its label.
     pub text: String,
 }
 
-/// The subject of a [`ReportLine`].
+/// The kind of a [`ReportLine`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReportLineKind {
     /// An event in the cluster.
@@ -38,14 +38,14 @@ pub enum ReportLineKind {
     Student,
     /// Output that the student's code printed.
     Printed,
-    /// The paper's return value, where it differs.
+    /// The expected return value, if it differs from the actual one.
     Paper,
     /// An explanation of the student's mistake.
     Mistake,
 }
 
 impl ReportLineKind {
-    /// Returns the label that precedes such a line. Events have none.
+    /// Returns the label that prefixes this kind of line, or `None` for events.
     pub fn label(self) -> Option<&'static str> {
         match self {
             Self::Event => None,
@@ -147,7 +147,7 @@ impl StudentCounterexample {
         self.note(step).map_or(&[], |note| &note.calls)
     }
 
-    /// Describes `step`, with the student's behavior next to the paper's. Step 0 has no lines.
+    /// Returns the report for `step`, comparing actual and expected behavior. Step 0 has no lines.
     pub fn report_lines(&self, step: u32) -> Vec<ReportLine> {
         let Some(note) = self.note(step) else {
             return Vec::new();

@@ -34,7 +34,7 @@ impl TestFailure {
 /// The result of running a schedule.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Execution {
-    /// The events that took place. It ends early if agreement is violated.
+    /// The events that were executed. Execution stops early if agreement is violated.
     pub(super) schedule: Schedule,
     /// One entry for each event of `schedule`.
     pub(super) outcomes: Vec<Outcome>,
@@ -81,7 +81,7 @@ pub(super) struct Pick {
     pub(super) trace: CallTrace,
 }
 
-/// A student's program in one role. The paper plays the other.
+/// The program under test and its role. The paper's implementation plays the other role.
 pub(super) struct Subject<'a> {
     pub(super) program: &'a mut dyn StudentProgram,
     pub(super) role: StudentRole,
@@ -147,7 +147,7 @@ struct Adoption {
 struct Run<'a> {
     schedule: &'a Schedule,
     remaining: &'a [Event],
-    /// The object number of acceptor 0.
+    /// The object id of acceptor 0.
     first_object: usize,
     leaders: BTreeMap<LeaderId, Leader>,
     adoption: Option<Adoption>,

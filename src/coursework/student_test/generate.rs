@@ -1,8 +1,8 @@
 //! Generates random schedules.
 //!
 //! A run is a series of elections whose messages are lost, duplicated, or delayed past later
-//! elections. Every run draws its own parameters (swarm testing), because most bugs need one kind
-//! of trouble in quantity and are masked by the others.
+//! elections. Every run draws its own parameters (swarm testing), because most bugs need many
+//! faults of one kind and are masked by other kinds.
 
 use std::collections::BTreeMap;
 
@@ -13,26 +13,26 @@ use super::schedule::{Event, EventKind, Schedule};
 
 /// Ticks from one election to the next. Unless they are delayed, both phases fit in between.
 const ELECTION_TICKS: usize = 100;
-/// Maximum number of ticks that a message takes unless it is delayed.
+/// Maximum latency, in ticks, of a message that is not delayed.
 const LATENCY_TICKS: usize = 15;
 
-/// Slots that collide in a table of fixed size, or sort differently as text.
+/// Slot numbers that collide in a fixed-size table, or sort differently as strings.
 const DISTANT_SLOTS: [u32; 14] = [2, 3, 4, 5, 6, 9, 10, 11, 17, 33, 65, 101, 257, 1025];
 
 /// The acceptor that is singled out unless quorums are [`Quorums::Uniform`].
 const PIVOT: AcceptorId = AcceptorId(0);
 
-/// The way in which a run picks its quorums.
+/// The strategy for picking a run's quorums.
 ///
-/// A faulty reply matters only if its sender is the sole overlap of two majorities, and
-/// chance rarely arranges that. So the last contested election may use the pivot with the *low*
-/// acceptors, and the elections around it the pivot with the *high* ones.
+/// A faulty reply matters only if its sender is the only acceptor in the intersection of two
+/// majorities, which rarely happens by chance. So the last contested election may use the pivot
+/// plus the *low* acceptors, and the elections around it the pivot plus the *high* ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Quorums {
     /// Every quorum is random. This covers whatever the other two don't anticipate.
     Uniform,
     /// The pivot takes no part in phase 1, so it collects votes for different commands that no
-    /// leader hears of until the end. This tests what it reports, and what `choose` makes of it.
+    /// leader learns of until the end. This tests what it reports, and how `choose` handles that.
     HiddenVotes,
     /// Early ballots lack only the pivot's vote, and their p2a messages reach it at the very end.
     /// This tests whether it keeps its promises.
@@ -187,7 +187,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Delivers a p2a, and perhaps again.
+    /// Delivers a p2a, and possibly a duplicate.
     fn deliver_p2a(&mut self, sent_at: usize, ballot: Ballot, acceptor: AcceptorId, slot: Slot) {
         let kind = EventKind::P2a { acceptor, slot };
         let is_held = self.profile.quorums == Quorums::LateVotes
@@ -205,7 +205,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Delivers a p1a at `tick`, and perhaps again. Returns the tick of the first reply that
+    /// Delivers a p1a at `tick`, and possibly a duplicate. Returns the tick of the first reply that
     /// reaches the scout.
     fn deliver_p1a(&mut self, tick: usize, ballot: Ballot, acceptor: AcceptorId) -> usize {
         let p1a = |reply_lost| EventKind::P1a {

@@ -30,7 +30,7 @@ pub use status::{TestPass, TestProgress, TestStatus};
 use execute::Subject;
 use search::{find_failure, refuses_silently};
 
-/// Number of runs per role unless the user asks for another.
+/// Default number of runs per role.
 pub const DEFAULT_RUNS: usize = 12_000;
 
 /// The settings for testing a student's program.

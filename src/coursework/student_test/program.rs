@@ -38,7 +38,7 @@ pub enum AcceptorRequest {
 }
 
 impl AcceptorRequest {
-    /// Returns the sender's ballot. A reply that carries the same ballot means yes.
+    /// Returns the sender's ballot. A reply with the same ballot grants the request.
     pub fn ballot(self) -> Ballot {
         match self {
             Self::P1a(ballot) => ballot,
@@ -50,7 +50,7 @@ impl AcceptorRequest {
 /// A call of `p1a` or `p2a` on one acceptor object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AcceptorCall {
-    /// Identifies the object. The first call with a new number creates it.
+    /// The object id. The first call with a new id creates the object.
     pub object: usize,
     /// The method and its arguments.
     pub request: AcceptorRequest,
@@ -140,19 +140,20 @@ pub enum ProgramError {
          variable), and don't use random numbers or the time"
     )]
     Nondeterministic,
-    /// The overall time limit passed.
+    /// The overall time limit was exceeded.
     #[error(
         "the test did not finish within {} seconds, so there is no verdict. Make the code faster, \
          or raise --time-limit",
         .0.as_secs()
     )]
     TimeLimit(Duration),
-    /// The result is no longer needed.
+    /// The test was canceled because its result is no longer needed.
     #[error("the test was canceled")]
     Canceled,
 }
 
-/// The paper's acceptor (Fig. 4) and `pmax`. They play the role that is not being tested.
+/// The reference implementation: the paper's acceptor (Fig. 4) and `pmax`. It plays the role that
+/// is not under test.
 #[derive(Debug, Default)]
 pub(super) struct Paper {
     acceptors: BTreeMap<usize, (Option<Ballot>, BTreeSet<PValue>)>,

@@ -11,7 +11,7 @@ use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram
 use super::schedule::Schedule;
 use super::shrink::{Complexity, shrink};
 
-/// Size of the first batch. It is small so that a broken program is reported at once.
+/// Size of the first batch. It is small so that a broken program fails fast.
 const MIN_BATCH_SIZE: usize = 8;
 const MAX_BATCH_SIZE: usize = 256;
 /// Number of runs that are tried after the first failure, in the hope of a simpler one.
@@ -90,8 +90,8 @@ fn simplify(
     Ok(())
 }
 
-/// Returns `true` if the acceptor sends no reply when it refuses a lower ballot. That is safe, but
-/// it hides from a leader that it has been preempted.
+/// Returns `true` if the acceptor rejects lower ballots without replying. That is safe, but the
+/// leader doesn't learn that it has been preempted.
 pub(super) fn refuses_silently(program: &mut dyn StudentProgram) -> Result<bool, ProgramError> {
     let [lower, higher] = [0, 1].map(|leader| Ballot {
         seqnum: 0,

@@ -12,7 +12,7 @@ use super::schedule::{Event, EventKind, Schedule};
 /// Number of candidates that are run in one batch.
 const BATCH_SIZE: usize = 24;
 
-/// Each pass lists simpler variants of a schedule. Those that remove the most come first.
+/// The shrinking passes, most aggressive first. Each returns simpler variants of a schedule.
 const PASSES: [fn(&Schedule) -> Vec<Schedule>; 7] = [
     without_a_slot,
     without_an_election,
@@ -100,14 +100,14 @@ fn find_simpler(
     Ok(None)
 }
 
-/// Returns a copy of `schedule` after `edit` has changed its events.
+/// Returns a copy of `schedule` with `edit` applied to its event list.
 fn edited(schedule: &Schedule, edit: impl FnOnce(&mut Vec<Event>)) -> Schedule {
     let mut schedule = schedule.clone();
     edit(&mut schedule.events);
     schedule
 }
 
-/// Returns a copy of `schedule` after `edit` has changed each of its events.
+/// Returns a copy of `schedule` with `edit` applied to each event.
 fn mapped(schedule: &Schedule, mut edit: impl FnMut(&mut Event)) -> Schedule {
     edited(schedule, |events| {
         for event in events {
@@ -182,7 +182,7 @@ fn receiver(event: &mut Event) -> Option<&mut AcceptorId> {
     }
 }
 
-/// Removes one delivery, or loses the reply to one p1a.
+/// Removes one delivery, or drops the reply to one p1a.
 fn without_a_delivery(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
     for (index, event) in schedule.events.iter().enumerate().rev() {
@@ -198,7 +198,7 @@ fn without_a_delivery(schedule: &Schedule) -> Vec<Schedule> {
     candidates
 }
 
-/// Removes a restart or a proposal, or hands a ballot to another leader.
+/// Removes a restart or a proposal, or reassigns a ballot to another leader.
 fn with_a_simpler_election(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
     for (index, slot, _) in proposals(schedule) {

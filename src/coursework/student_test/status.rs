@@ -1,4 +1,4 @@
-//! The state of a test, as data and as text.
+//! The status of a test, and its text formatting.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -50,7 +50,7 @@ pub struct TestPass {
     pub runs: usize,
     /// The seed of the runs.
     pub seed: u64,
-    /// Whether the acceptor refuses lower ballots without replying.
+    /// Whether the acceptor rejects lower ballots without replying.
     pub refuses_silently: bool,
 }
 

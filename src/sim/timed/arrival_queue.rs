@@ -22,7 +22,7 @@ struct Arrival {
 /// One entry for each copy of each message in flight.
 #[derive(Clone, Debug)]
 pub(super) struct ArrivalQueue {
-    /// Keyed by arrival time, then by the order of sending.
+    /// Keyed by arrival time, then by send order.
     queue: OrdMap<(Duration, u64), Arc<Arrival>>,
     sent: u64,
     rng: Rng,
@@ -98,7 +98,7 @@ impl ArrivalQueue {
         Some(*key)
     }
 
-    /// Returns the next arrival. A message that meets a crashed node or a cut link is dropped.
+    /// Returns the next arrival. A message to a crashed node or over a cut link is dropped.
     pub(super) fn next(&self, world: &World) -> Option<(Duration, Action)> {
         let ((time, _), arrival) = self.queue.get_min()?;
         let envelope = arrival.envelope.clone();

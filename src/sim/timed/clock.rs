@@ -24,7 +24,7 @@ use super::settings::{InvalidTiming, TimingSettings, whole_millis};
 pub struct Clock {
     now: Duration,
     settings: Arc<TimingSettings>,
-    /// The leaders that have yet to run for office at startup, as in Figure 7.
+    /// The leaders that have yet to start their initial election, as in Figure 7.
     starting: OrdSet<LeaderId>,
     arrivals: ArrivalQueue,
     detectors: FailureDetectors,
@@ -34,7 +34,7 @@ pub struct Clock {
 
 impl Clock {
     /// Starts a clock at time zero. The messages in flight in `world` count as just sent. If there
-    /// has been no election yet, all leaders run for office.
+    /// has been no election yet, every leader starts one.
     ///
     /// # Errors
     ///
@@ -142,7 +142,7 @@ impl Clock {
         Some((self.now.max(time), action))
     }
 
-    /// Returns a startup election, or the next command of a client that is not waiting for one.
+    /// Returns a startup election, or the next command of a client with no outstanding request.
     fn immediate_action(&self, world: &World) -> Option<Action> {
         if let Some(&leader) = self.starting.get_min() {
             return Some(Action::StartElection(leader));

@@ -20,7 +20,7 @@ const MAX_AIMD_FACTOR: u32 = 64;
 pub struct FailureDetector {
     /// The leader that it pings, or `None` if it knows no rival and pings all its peers.
     pub rival: Option<LeaderId>,
-    /// The number of times that it has pinged since the last pong.
+    /// Number of pings sent since the last pong.
     pub unanswered_pings: u32,
     /// The full length of the countdown.
     pub timeout: Duration,
@@ -29,7 +29,7 @@ pub struct FailureDetector {
 }
 
 impl FailureDetector {
-    /// Returns the remaining length of the countdown at time `now`.
+    /// Returns the time remaining until the deadline, as of `now`.
     pub fn time_left(&self, now: Duration) -> Duration {
         self.deadline.saturating_sub(now)
     }
@@ -39,7 +39,7 @@ impl FailureDetector {
 struct Watch {
     rival: Option<Ballot>,
     unanswered_pings: u32,
-    /// The time of the last pong, or else the time at which the watch began.
+    /// The time of the last pong, or the time monitoring began if there has been none.
     last_heard: Duration,
     last_ping: Option<Duration>,
 }
@@ -105,7 +105,7 @@ impl FailureDetectors {
         events.min_by_key(|(time, _)| *time)
     }
 
-    /// Starts, redirects or ends the watch of `leader` to match its state.
+    /// Starts, retargets or stops the failure detector of `leader` to match its state.
     pub(super) fn sync(&mut self, leader: LeaderId, now: Duration, world: &World) {
         let state = world.leader_state(leader);
         let watched = self.watches.get(&leader).map(|watch| watch.rival);
@@ -124,7 +124,7 @@ impl FailureDetectors {
         }
     }
 
-    /// Forgets the volatile state of a leader that crashes or restarts.
+    /// Clears the volatile state of a leader that crashes or restarts.
     pub(super) fn reset(&mut self, leader: LeaderId) {
         self.watches.remove(&leader);
         self.timeouts.remove(&leader);
@@ -137,7 +137,7 @@ impl FailureDetectors {
         }
     }
 
-    /// Takes in a branch that `leader` executed. Call this before [`Self::sync`].
+    /// Records a protocol branch that `leader` executed. Call this before [`Self::sync`].
     pub(super) fn observe_branch(
         &mut self,
         leader: LeaderId,

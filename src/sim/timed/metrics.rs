@@ -28,15 +28,15 @@ pub enum TimeMark {
 /// Measurements since the clock started, or since the back-off policy last changed.
 ///
 /// A command is complete when its client receives the first response. Methods that take `now`
-/// accept any time from that of the last step on, so a screen can animate between steps.
+/// accept any time at or after the last step, so a screen can animate between steps.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Metrics {
     started: Duration,
     /// The submission time of each command that is not yet complete.
     submitted: OrdMap<CommandId, Duration>,
-    /// For each time at which a command completed, the number of commands completed by then.
+    /// Cumulative number of completed commands, keyed by completion time.
     completed: OrdMap<Duration, u32>,
-    /// The number of commands with each latency.
+    /// Latency histogram: the number of commands with each latency.
     latencies: OrdMap<Duration, u32>,
     longest_gap: Duration,
     messages: u64,
@@ -79,7 +79,7 @@ impl Metrics {
         (commands > 0).then(|| self.messages as f64 / f64::from(commands))
     }
 
-    /// Returns the time since the last command completed, or else since measuring began.
+    /// Returns the time since the last command completed, or since measuring began if none has.
     pub fn time_since_last_response(&self, now: Duration) -> Duration {
         let last = self.completed.get_max().map(|(time, _)| *time);
         now.saturating_sub(last.unwrap_or(self.started))

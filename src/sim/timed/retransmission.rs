@@ -88,7 +88,7 @@ fn awaited_by(world: &World, process: ProcessId) -> Option<Awaited> {
     }
 }
 
-/// Returns the command that `client` waits for, not counting those that it has given up on.
+/// Returns the outstanding command of `client`, ignoring any that it has abandoned.
 fn awaited_command(world: &World, client: ClientId) -> Option<CommandId> {
     let state = &world.client(client)?.state;
     let last_answered = state.responses.keys().next_back();
@@ -99,10 +99,10 @@ fn awaited_command(world: &World, client: ClientId) -> Option<CommandId> {
     command_to_retry(world, client).or(latest.copied())
 }
 
-/// Returns what happens when the timer of `process` fires.
+/// Returns the action to take when the timer of `process` fires.
 ///
-/// Some losses cannot be repaired by retransmitting, but only by a new election. A real system
-/// would find that out by trying; here the timer looks at the whole cluster.
+/// Some losses can be repaired only by a new election, not by retransmission. A real system would
+/// find that out by trying; here the timer inspects the global state.
 pub(super) fn retry_action(world: &World, process: ProcessId) -> Action {
     let retry = match process {
         ProcessId::Client(client) => Some(match command_to_retry(world, client) {

@@ -23,7 +23,7 @@ const MAX_MILLIS: u128 = 60_000;
 )]
 #[strum(serialize_all = "kebab-case", ascii_case_insensitive)]
 pub enum BackOff {
-    /// Immediately, as in Figure 7.
+    /// Retry immediately, as in Figure 7.
     AtOnce,
     /// Retry once the rival has been silent for the base timeout.
     #[default]
@@ -52,15 +52,15 @@ pub struct TimingSettings {
     pub seed: u64,
     /// The mean one-way delay of a message.
     pub delay: Duration,
-    /// The most by which a delay differs from the mean. Delays are uniformly distributed.
+    /// The maximum deviation from the mean delay. Delays are uniformly distributed.
     pub jitter: Duration,
     /// The probability that a message is lost, in percent.
     pub loss_percent: u8,
-    /// The time between two pings of a passive leader.
+    /// The interval between a passive leader's pings.
     pub ping_interval: Duration,
     /// The base timeout: how long a monitored leader may be silent before it is suspected.
     pub timeout: Duration,
-    /// The policy of preempted leaders.
+    /// The back-off policy for preempted leaders.
     pub back_off: BackOff,
     /// The nodes whose messages, in both directions, take [`Self::SLOWDOWN`] times as long.
     pub slow: BTreeSet<Machine>,
@@ -95,7 +95,7 @@ pub enum InvalidTiming {
         /// The mean delay.
         delay: Duration,
     },
-    /// The loss is above 100%.
+    /// The loss rate is above 100%.
     #[error("the loss must be from 0 to 100%, not {0}%")]
     Loss(u8),
     /// The ping interval is zero, too long, or not a whole number of milliseconds.
@@ -114,7 +114,7 @@ impl TimingSettings {
     ///
     /// # Errors
     ///
-    /// Returns the first setting that is not.
+    /// Returns [`InvalidTiming`] for the first setting that is out of range.
     pub fn validate(&self) -> Result<(), InvalidTiming> {
         let Self { delay, jitter, .. } = *self;
         if !is_millis_in(delay, 1..=MAX_MILLIS) {

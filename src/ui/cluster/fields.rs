@@ -1,4 +1,4 @@
-//! The fields of a process in the slides' notation, fitted to the room they have.
+//! Formats the fields of a process in the slides' notation, to fit the available space.
 
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -8,9 +8,10 @@ use crate::narration::VisibleField;
 use crate::ui::text::{columns, first_fitting, highlight, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
-/// Returns `name: value` in at most `max_rows` lines of `width` columns.
+/// Formats `name: value` in at most `max_rows` lines of `width` columns.
 ///
-/// A list that doesn't fit keeps its newest entries and counts the rest. No tuple is split.
+/// A list that doesn't fit shows its newest entries and a count of the rest. Tuples are never
+/// split.
 pub(super) fn field_lines(
     model: &RunViewModel<'_>,
     field: &VisibleField,
@@ -80,7 +81,7 @@ fn list_lines(
     vec![Line::from(format!("{}[+{count}]", label.trim_end()))]
 }
 
-/// Returns the entries of a list without the oldest `skipped`, and with a count of those left out.
+/// Returns the entries of a list, with the oldest `skipped` replaced by a count.
 fn entries(
     model: &RunViewModel<'_>,
     field: &VisibleField,

@@ -1,4 +1,4 @@
-//! The label of a message in flight, at the longest length that fits.
+//! Labels for messages in flight, using the longest form that fits.
 
 use ratatui::style::Style;
 use ratatui::text::Line;
@@ -73,7 +73,7 @@ fn mark_and_style(state: MessageState, is_selected: bool, arrows: &Arrows) -> (c
     }
 }
 
-/// Returns the ways to write the message, the longest first.
+/// Returns the candidate label texts for the message, longest first.
 fn texts(model: &RunViewModel<'_>, envelope: &Envelope) -> Vec<String> {
     let mut texts = Vec::new();
     if model.view.is_plain_english() {

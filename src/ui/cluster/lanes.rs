@@ -31,10 +31,10 @@ const LEAVING: Arrows = Arrows {
     held: '▵',
 };
 
-/// A lane at least this high keeps its top row free for wires.
+/// Minimum lane height for reserving the top row for wires.
 const MIN_ROWS_FOR_WIRE_ROW: u16 = 5;
 
-/// A message that overflows its lane needs this many columns below its other end.
+/// Minimum width needed to draw an overflowing message below its other end.
 const MIN_SPILL_WIDTH: u16 = 20;
 
 /// Draws the messages. Returns their wires, which are drawn over the boxes' borders, and for each

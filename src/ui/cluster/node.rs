@@ -16,9 +16,9 @@ use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 use super::fields::field_lines;
 
-/// From this width on, a box has room for a margin inside its border.
+/// Minimum box width for padding inside the border.
 const MIN_PADDED_WIDTH: u16 = 22;
-/// From this width on, fields in stable storage are tagged.
+/// Minimum box width for tagging the fields in stable storage.
 pub(super) const MIN_TAGGED_WIDTH: u16 = 33;
 const DISK_TAG: &str = " disk";
 
@@ -43,7 +43,7 @@ pub(super) struct NodeBox<'a> {
 #[derive(Default)]
 struct Contents {
     lines: Vec<Line<'static>>,
-    /// Text that found no line of its own and goes on the bottom border.
+    /// Overflow text, which is drawn on the bottom border.
     footer: Option<String>,
 }
 

@@ -1,4 +1,4 @@
-//! The cluster folded into one table per role, for large clusters and short areas.
+//! The cluster collapsed into one table per role, for large clusters and short areas.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
@@ -29,9 +29,9 @@ const LEAVING: Arrows = Arrows {
     held: '▹',
 };
 
-/// A cell of this width still shows a name, a ballot and a short message.
+/// Minimum cell width that fits a name, a ballot and a short message.
 const MIN_CELL_WIDTH: u16 = 26;
-/// From this width on, a cell has room for full badges and column titles.
+/// Minimum cell width for full badges and column titles.
 const MIN_WIDE_CELL_WIDTH: u16 = 70;
 const MAX_LIST_ENTRIES: usize = 12;
 
@@ -39,7 +39,7 @@ const MAX_LIST_ENTRIES: usize = 12;
 #[derive(Clone, Copy)]
 enum Entry {
     Node(ProcessId),
-    /// The wall between two sides of a partition.
+    /// The divider between two sides of a partition.
     Wall,
 }
 
@@ -264,7 +264,7 @@ impl RoleTable {
     }
 }
 
-/// Draws the most relevant of the `messages` of `process`, and counts the others.
+/// Draws the most relevant of the `messages` of `process`, and a count of the others.
 fn draw_message(
     model: &RunViewModel<'_>,
     process: ProcessId,

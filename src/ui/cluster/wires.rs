@@ -10,7 +10,7 @@ use ratatui::widgets::Borders;
 use crate::protocol::ProcessId;
 use crate::ui::theme::{self, PLAIN};
 
-/// The distance from the left edge of a box to the point where its wires leave.
+/// Offset from the left edge of a box to the point where its wires start.
 const TRUNK_OFFSET: u16 = 4;
 
 #[derive(Default)]
@@ -40,7 +40,7 @@ impl Wires {
         };
     }
 
-    /// Leaves out any wire that would run through `label`.
+    /// Removes any wire that would cross `label`.
     pub(super) fn avoid(&mut self, label: Rect) {
         self.obstacles.push(label);
     }

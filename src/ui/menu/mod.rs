@@ -17,9 +17,9 @@ use list::{GroupedList, ListRow};
 
 pub(super) use faults::draw_compact_fault_menu;
 
-/// A side column has room for labels up to this width.
+/// Maximum label width that fits in the side column.
 const MAX_SIDE_COLUMN_LABEL_WIDTH: u16 = 36;
-/// From this width on, the selected entry's details go beside the list instead of below it.
+/// Minimum width for showing the selected entry's details beside the list instead of below it.
 const MIN_WIDTH_FOR_DETAILS_BESIDE: u16 = 76;
 const DETAIL_ROWS: u16 = 4;
 const MAX_OPTIONS_WIDTH: u16 = 48;
@@ -93,7 +93,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
         .render(detail_area, buf);
 }
 
-/// Draws the list alone, for a touch screen, where a tap picks at once.
+/// Draws only the list, for touch screens, where a tap picks an entry immediately.
 pub(super) fn draw_without_details(
     overlay: &Overlay,
     area: Rect,

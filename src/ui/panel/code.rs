@@ -1,4 +1,4 @@
-//! The Code tab: the pseudocode that the last step ran, with the values that it saw.
+//! The Code tab: the pseudocode that the last step executed, annotated with variable values.
 
 use ratatui::text::{Line, Span};
 
@@ -9,7 +9,7 @@ use crate::sim::{Action, Step};
 use crate::ui::text::{columns, heading, highlight, pad_to, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
-/// The column of the values, where there is room for them beside the code.
+/// Column at which values start, if they fit beside the code.
 const VALUE_COLUMN: u16 = 44;
 const MIN_VALUE_WIDTH: u16 = 14;
 

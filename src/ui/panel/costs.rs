@@ -14,9 +14,9 @@ use crate::ui::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The virtual time that the plot covers.
 const PLOT_SPAN: Duration = Duration::from_secs(10);
-/// A command takes six message delays at best.
+/// The best-case latency of a command, in message delays.
 const MESSAGE_DELAYS_PER_COMMAND: f64 = 6.0;
-/// From this width on, the figures go beside the plot.
+/// Minimum width for showing the statistics beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
 const FIGURES_WIDTH: u16 = 34;
 
@@ -75,7 +75,7 @@ pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffe
     }
 }
 
-/// Draws the plot and one line of figures, for the room next to the leaders.
+/// Draws the plot and one line of statistics in the space next to the leaders.
 pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let (Some(clock), Some(now)) = (model.run.clock(), model.now) else {
         return;

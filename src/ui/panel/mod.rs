@@ -21,11 +21,11 @@ use super::{ClickAreas, grids, sequence_diagram};
 
 pub(super) use costs::draw_compact_metrics;
 
-/// From this width on, the log grid and the vote grid are side by side.
+/// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
-/// The vote grid has room for three ballots.
+/// Height of the vote grid, which fits three ballots.
 const VOTE_GRID_ROWS: u16 = 5;
-/// A panel this high keeps the code open below the other tabs.
+/// Minimum panel height for keeping the code visible below the other tabs.
 const MIN_HEIGHT_FOR_CODE: u16 = 28;
 const CODE_ROWS: u16 = 12;
 /// The number of slots whose votes the Log tab lists.
@@ -88,7 +88,7 @@ pub(super) fn draw(
     );
 }
 
-/// Returns the rows that [`draw_grids`] takes at the top of the side column `area`.
+/// Returns the height that [`draw_grids`] occupies at the top of the side column `area`.
 pub(super) fn grids_height(model: &RunViewModel<'_>, area: Rect) -> u16 {
     let log_rows = grids::log_grid_height(model);
     if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
@@ -161,7 +161,8 @@ fn step_window(
     (last - rows + 1).max(1) as u32..=last as u32
 }
 
-/// Returns the `rows` lines at the scroll position. The last one counts those below it.
+/// Returns the `rows` lines visible at the scroll position. If more follow, the last line shows how
+/// many.
 fn scrolled(
     mut lines: Vec<Line<'static>>,
     scroll: &std::cell::Cell<isize>,

@@ -8,7 +8,7 @@ use crate::sim::{FieldValue, Invariant, process_fields};
 use crate::ui::text::{heading, highlight};
 use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
-/// Longer lists show only their newest entries.
+/// Maximum number of list entries shown. The newest are kept.
 const MAX_LIST_ENTRIES: usize = 24;
 
 pub(super) fn lines(

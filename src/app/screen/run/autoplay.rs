@@ -1,4 +1,4 @@
-//! The pace of autoplay.
+//! Autoplay timing and speed.
 
 use std::fmt;
 use std::time::Duration;
@@ -19,7 +19,7 @@ impl Autoplay {
     /// The time between two steps at normal speed, outside timed mode.
     pub(super) const STEP_INTERVAL: Duration = Duration::from_secs(1);
 
-    /// Doubles the speed if `change` is 1, and halves it if it is -1.
+    /// Doubles the speed if `change` is 1, or halves it if `change` is -1.
     pub(super) fn change_speed(&mut self, change: i32) {
         self.speed_exponent =
             (self.speed_exponent + change).clamp(*SPEED_EXPONENTS.start(), *SPEED_EXPONENTS.end());

@@ -9,7 +9,7 @@ use crate::timeline::{Mark, MarkKind};
 
 use super::{RunMode, RunScreen};
 
-/// Older events are reached by their step number.
+/// Maximum number of events in the jump list. Older ones are reachable by step number.
 const MAX_LISTED_MARKS: usize = 200;
 
 impl RunScreen {
@@ -117,7 +117,7 @@ impl RunScreen {
         hints
     }
 
-    /// Returns the keys, other than delivery, that make a legal move of the task now.
+    /// Returns the operations other than delivery that the task currently allows.
     fn allowed_operations(&self, model: &RunViewModel<'_>) -> Vec<Intent> {
         use crate::app::injection::Injection;
         let is_allowed = |injection: Injection| {
@@ -151,7 +151,7 @@ impl RunScreen {
         intents
     }
 
-    /// Returns the list of events on this branch, of other branches, and of other saved runs.
+    /// Returns a picker of the events on this branch, the other branches and the other saved runs.
     pub(super) fn jump_list(&self, library: &Library) -> Picker {
         let marks = self.run.marks().iter().rev().take(MAX_LISTED_MARKS).rev();
         let mut entries = vec![
@@ -230,7 +230,7 @@ fn fault_hints(model: &RunViewModel<'_>) -> Vec<KeyHint> {
     ]
 }
 
-/// Returns a hint that a narrow key bar shows only while it is of use.
+/// Returns a hint that a narrow key bar may drop while its intent is unavailable.
 fn contextual(intent: Intent, model: &RunViewModel<'_>) -> KeyHint {
     KeyHint::new(intent).relevant_if(why_unavailable(intent, model).is_none())
 }

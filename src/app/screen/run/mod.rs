@@ -1,4 +1,4 @@
-//! A run that the user drives: the sandbox, a scratch copy of a slide, a task or a demonstration.
+//! An interactive run: the sandbox, a scratch copy of a slide, a task or a demonstration.
 
 mod autoplay;
 mod hints;
@@ -32,14 +32,14 @@ pub struct RunScreen {
     run: RunTree,
     view: ViewOptions,
     mode: RunMode,
-    /// The step behind which the user cannot go back.
+    /// The earliest step that the user can rewind to.
     first_step: u32,
     /// The action that Space applies.
     next_action: Option<Action>,
-    /// The rest of a preemption. Any other action cancels it.
+    /// The remaining actions of a preemption. Any other action cancels them.
     queued: VecDeque<Action>,
     autoplay: Autoplay,
-    /// The settings with which timed mode is turned on.
+    /// The settings to use when timed mode is turned on.
     timing: TimingSettings,
     /// The stem of the file to which the run is saved, once it has one.
     pub(in crate::app) file: Option<String>,
@@ -90,7 +90,7 @@ impl RunScreen {
         screen
     }
 
-    /// Creates a sandbox in which nothing has happened yet.
+    /// Creates a sandbox in its initial state.
     ///
     /// # Errors
     ///
@@ -118,13 +118,14 @@ impl RunScreen {
         ))
     }
 
-    /// Opens the scenario `text` in the sandbox, at the step where it was left.
+    /// Loads the scenario `text` into the sandbox, at its saved step.
     ///
-    /// If one of its actions fails, the run ends before that action, and the error is returned too.
+    /// If one of its actions fails, the run is truncated before that action and returned along with
+    /// the error.
     ///
     /// # Errors
     ///
-    /// Returns a [`FileError`], which names `file`, if no part of the scenario can be run.
+    /// Returns a [`FileError`] that names `file` if no part of the scenario can be run.
     pub fn load(file: &str, text: &str) -> Result<(Self, Option<FileError>), FileError> {
         let scenario = Scenario::parse(file, text)?;
         let (run, error) = RunTree::from_scenario_until_error(file, &scenario)?;
@@ -145,9 +146,9 @@ impl RunScreen {
         Self::new(title, run, view, RunMode::Demo { end, conclusion })
     }
 
-    /// Creates a copy of `run` to experiment with.
+    /// Creates a scratch copy of `run`.
     ///
-    /// A lone leader gets a rival, so that crashing or preempting it leads somewhere.
+    /// If there is only one leader, a second is added to take over after a crash or preemption.
     pub(super) fn scratch(run: &RunTree, view: ViewOptions) -> Self {
         let needs_rival = run.world().cluster().leaders == 1 && !view.shows_seats();
         let with_rival = needs_rival.then(|| with_second_leader(run)).flatten();
@@ -191,12 +192,12 @@ impl RunScreen {
         self.run.to_scenario(&self.title, &self.view)
     }
 
-    /// Returns `true` if the user has moved the run past the step at which it began.
+    /// Returns `true` if the user has advanced the run past its first step.
     pub fn has_progressed(&self) -> bool {
         self.run.step_number() > self.first_step
     }
 
-    /// Moves to `step` of the current branch, or to its end if it is shorter.
+    /// Moves to `step` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, step: u32) {
         self.run.jump_to_step(step.max(self.first_step));
         self.queued.clear();
@@ -238,7 +239,7 @@ impl RunScreen {
         }
     }
 
-    /// Returns the run as the screen shows it.
+    /// Returns the view model for this run.
     pub fn view_model(&self) -> RunViewModel<'_> {
         let hides_outcomes = match &self.mode {
             RunMode::Task(attempt) => !attempt.reveals_outcomes(),
@@ -313,7 +314,7 @@ impl RunScreen {
         }
     }
 
-    /// Applies `injection`. If it is not a move of the task, applies it to a scratch copy instead.
+    /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
     pub(super) fn inject(&mut self, injection: &Injection) -> Transition {
         let plan = match injection.plan(self.run.world()) {
             Ok(plan) => plan,
@@ -358,7 +359,7 @@ impl RunScreen {
         self.with_autoplay()
     }
 
-    /// Replays `lines` of the action language from the first step, as far as they still apply.
+    /// Replays the action `lines` from the first step, stopping at the first one that fails.
     pub(super) fn replay(&mut self, lines: &[String]) {
         if !lines.is_empty() {
             self.run.jump_to_step(self.first_step);
@@ -368,7 +369,7 @@ impl RunScreen {
         self.refresh();
     }
 
-    /// Returns the steps taken since the first, or `None` if none were ever taken.
+    /// Returns the user's steps as action lines, or `None` if the user never took a step.
     pub(super) fn attempted_lines(&self) -> Option<Vec<String>> {
         (self.has_progressed() || self.run.steps_ahead() > 0)
             .then(|| self.run.lines_since(self.first_step))
@@ -449,7 +450,7 @@ impl RunScreen {
     }
 }
 
-/// Returns `run` replayed with a second leader that has only listened, if that is possible.
+/// Replays `run` with an additional, passive leader. Returns `None` if that is not possible.
 fn with_second_leader(run: &RunTree) -> Option<RunTree> {
     let mut scenario = run.to_scenario("", &ViewOptions::default());
     if scenario.setup.cluster.is_colocated {

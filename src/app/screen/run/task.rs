@@ -6,7 +6,8 @@ use crate::lesson::Task;
 use crate::sim::Action;
 use crate::timeline::RunTree;
 
-/// A task, with the hints given so far and the search for whether it can still be solved.
+/// The state of a task attempt: the hints given so far, and a search that checks whether the task
+/// is still solvable.
 pub struct TaskAttempt {
     pub(super) task: Task,
     instructions: String,
@@ -35,12 +36,12 @@ impl TaskAttempt {
         self.search.is_some()
     }
 
-    /// Returns `true` once a hint or a mistake has made it fair to say what messages would do.
+    /// Returns `true` if message outcomes may be shown, which is after a hint or at a dead end.
     pub(super) const fn reveals_outcomes(&self) -> bool {
         self.hints_given > 0 || self.is_at_dead_end()
     }
 
-    /// Returns `true` if each of `actions` is a legal move and they concern at most one message.
+    /// Returns `true` if the task allows all of `actions` and they involve at most one message.
     pub(super) fn allows(&self, run: &RunTree, actions: &[Action]) -> bool {
         let message = actions.first().and_then(Action::message);
         actions.iter().all(|action| {
@@ -48,13 +49,13 @@ impl TaskAttempt {
         })
     }
 
-    /// Starts to find out whether the task can be solved from the current state of `run`.
+    /// Starts a search that checks whether the task is solvable from the current state of `run`.
     pub(super) fn restart_search(&mut self, run: &RunTree) {
         self.dead_end = None;
         self.search = Some(self.task.search_for_solution(run));
     }
 
-    /// Continues that search for a few milliseconds.
+    /// Runs the solvability search for one time slice.
     pub(super) fn advance_search(&mut self, run: &RunTree) {
         let outcome = self
             .search
