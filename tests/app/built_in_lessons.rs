@@ -45,7 +45,7 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
 }
 
 #[test]
-fn clicker_gets_through_every_lesson() {
+fn every_lesson_can_be_completed_with_a_clicker() {
     for lesson in built_in_lessons() {
         let mut session = Session::lesson(lesson);
         session.press_until("page-down", 2_000, is_finished);

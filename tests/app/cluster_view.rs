@@ -150,7 +150,7 @@ fn oversized_cluster_is_drawn_on_the_smallest_screen() {
 }
 
 #[test]
-fn screen_that_is_too_small_says_what_is_needed() {
+fn undersized_screen_shows_the_minimum_size() {
     let text = sandbox().resize(79, 24).text();
     assert_eq!(text.trim(), "Paxoscope needs 80 columns and 22 rows.");
 }

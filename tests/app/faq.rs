@@ -33,7 +33,7 @@ fn listed(session: &Session) -> Vec<String> {
 }
 
 #[test]
-fn keywords_put_the_expected_entry_near_the_top_of_a_short_list() {
+fn keyword_search_ranks_the_expected_entry_near_the_top() {
     let mut misses = Vec::new();
     for line in include_str!("faq_queries.txt").lines() {
         if line.starts_with('#') {
@@ -50,7 +50,7 @@ fn keywords_put_the_expected_entry_near_the_top_of_a_short_list() {
 }
 
 #[test]
-fn a_question_that_matches_nothing_leaves_all_topics_on_screen() {
+fn query_without_matches_shows_all_topics() {
     let mut session = search("could my toaster take part in an election");
     session
         .shows("No match")
@@ -60,7 +60,7 @@ fn a_question_that_matches_nothing_leaves_all_topics_on_screen() {
 }
 
 #[test]
-fn two_words_without_a_common_entry_list_the_matches_of_the_rarer_one() {
+fn two_word_query_without_matches_falls_back_to_the_rarer_word() {
     let mut session = search("leader byzantine");
     assert_eq!(picker(&session).outcome(), FilterOutcome::PartialMatches);
     assert_eq!(listed(&session), ["What if a node lies?"]);
@@ -84,7 +84,7 @@ fn opening_a_topic_lists_its_questions_and_closes_the_previous_topic() {
 }
 
 #[test]
-fn an_answer_plays_to_its_end_and_returns_to_the_page() {
+fn answer_plays_to_its_end_and_returns_to_the_page() {
     let mut session = Session::pages(r#"Say(title: "My page", say: "Text.")"#);
     let page = session.text();
     session.enter("/", "amnesia").shows("It must not rejoin");
@@ -118,7 +118,7 @@ fn questions_related_to_the_page_come_first() {
 }
 
 #[test]
-fn what_is_chosen_is_answered_for_the_current_state() {
+fn chosen_commands_entry_reflects_the_current_state() {
     let mut session = search("chosen yet");
     session.press("enter").shows("Not yet");
     session.enter(":", "propose L0 1 Put x 1; elect L0; deliver all");
@@ -126,7 +126,7 @@ fn what_is_chosen_is_answered_for_the_current_state() {
 }
 
 #[test]
-fn what_is_chosen_is_withheld_until_the_question_is_answered() {
+fn chosen_commands_are_hidden_until_the_question_is_answered() {
     let mut session = Session::pages(
         r#"Ask(
             title: "Predict",
@@ -142,7 +142,7 @@ fn what_is_chosen_is_withheld_until_the_question_is_answered() {
 }
 
 #[test]
-fn a_leader_can_be_crashed_from_the_faq() {
+fn leader_can_be_crashed_from_the_faq() {
     let mut session = sandbox();
     session
         .enter(":", "elect L0; deliver all")

@@ -64,7 +64,7 @@ fn node_name_without_an_action_changes_nothing() {
 }
 
 #[test]
-fn impossible_faults_are_refused_with_a_reason() {
+fn impossible_faults_are_rejected_with_a_reason() {
     for (keys, reason) in [
         ("r", "No node is down."),
         ("h", "No link is cut."),
@@ -127,7 +127,7 @@ fn partition_shows_which_side_has_a_quorum_until_it_heals() {
 }
 
 #[test]
-fn cut_links_add_up_and_are_restored_one_by_one() {
+fn cut_links_accumulate_and_are_restored_individually() {
     let mut session = sandbox_after("elect L0");
     session.press("x 1 x 2").shows("Links cut");
     assert_eq!(reachable_from_l0(&session), ["A2"]);
@@ -147,7 +147,7 @@ fn wiping_a_disk_is_one_undoable_step() {
 }
 
 #[test]
-fn fault_menu_takes_a_selection_or_a_key() {
+fn fault_menu_accepts_a_selection_or_a_shortcut_key() {
     for keys in ["f enter A 2", "f c A 2"] {
         assert!(!sandbox().press(keys).is_up("A2"), "{keys}");
     }

@@ -20,7 +20,7 @@ pub(super) fn was_key_rejected(session: &Session) -> bool {
 }
 
 #[test]
-fn each_key_has_one_meaning() {
+fn no_key_is_bound_twice() {
     for binding in BINDINGS {
         let rows = BINDINGS.iter().filter(|other| other.key == binding.key);
         assert_eq!(rows.count(), 1, "{} is bound twice", binding.key);
@@ -99,7 +99,7 @@ fn q_leaves_screens_and_never_closes_an_overlay() {
 }
 
 #[test]
-fn every_screen_shows_a_way_out() {
+fn every_screen_shows_its_exit_key() {
     for (name, open) in EVERY_SCREEN {
         let session = open();
         let way_out = if session.app.overlay().is_some() {

@@ -86,7 +86,7 @@ fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy() {
 }
 
 #[test]
-fn click_areas_lie_on_the_screen() {
+fn click_areas_are_within_the_screen_bounds() {
     for (name, open) in EVERY_SCREEN {
         let frame = Frame::of(&open());
         for (area, target) in &frame.clicks {

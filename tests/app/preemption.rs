@@ -113,7 +113,7 @@ fn preempt_can_be_typed_on_the_command_line() {
 }
 
 #[test]
-fn refusal_states_its_reason() {
+fn impossible_preemption_is_rejected_with_a_reason() {
     for (fault, keys, reason) in [
         ("crash A0", "p 1", "L1 is neither active nor in phase 1"),
         ("crash L1", "p 0", "No other leader is up"),

@@ -27,7 +27,7 @@ fn badges_follow_a_leader_through_its_election() {
 }
 
 #[test]
-fn digit_delivers_the_message_that_shows_it() {
+fn digit_delivers_the_message_labeled_with_it() {
     let mut session = sandbox_after("elect L0");
     session.shows("3▾ L0→A2 p1a(0.0)");
     session.press("3").shows("A2 adopts");
@@ -82,7 +82,7 @@ fn new_branch_keeps_the_old_one() {
 }
 
 #[test]
-fn reset_starts_afresh_and_keeps_the_old_run() {
+fn reset_starts_over_and_keeps_the_old_run() {
     let mut session = sandbox_after("crash A0; crash A1");
     session.press("z space");
     assert!(session.is_up("A0"));
@@ -132,7 +132,7 @@ fn plus_and_minus_change_the_autoplay_speed() {
 }
 
 #[test]
-fn paused_screen_needs_no_frames() {
+fn paused_screen_needs_no_redraws() {
     let mut session = sandbox();
     session.app.settings.no_animation = false;
     session.press("space");

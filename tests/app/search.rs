@@ -77,7 +77,7 @@ fn chosen_command_is_not_final_after_a_wiped_disk() {
 }
 
 #[test]
-fn condition_in_a_no_unless_answer_makes_the_goal_reachable() {
+fn goal_becomes_reachable_once_the_stated_condition_is_met() {
     let all_decided = run_of("put k v; elect L0; deliver all");
     let missed = "put k v; crash R1; elect L0; deliver all; drop C0>R1; drop L0>R1; restart R1";
     for mut run in [all_decided, sandbox_after(missed).run_tree().clone()] {
@@ -139,7 +139,7 @@ fn escape_cancels_a_running_search() {
 
 /// The search says "that is final" if `is_chosen_final` holds. Only a new bug may overturn that.
 #[test]
-fn choice_that_is_called_final_never_changes_in_random_runs() {
+fn command_reported_as_final_never_changes_in_random_runs() {
     const STEPS: usize = 100;
     let mut claims = 0;
     for seed in 0..rounds(40) {

@@ -97,7 +97,7 @@ fn typed_number_jumps_to_that_slide() {
 }
 
 #[test]
-fn space_undoes_a_stray_q() {
+fn space_reopens_the_slide_after_an_accidental_quit() {
     let mut session = slides();
     let page = session.enter("j", "10").press("page-down").text();
     assert_eq!(session.press("q space").text(), page);

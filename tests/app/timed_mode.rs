@@ -45,7 +45,7 @@ fn timed_mode_starts_playing_and_plots_throughput() {
 }
 
 #[test]
-fn second_t_returns_to_untimed_stepping() {
+fn pressing_t_again_turns_timed_mode_off() {
     let mut session = steady_state();
     let step = session.press("t").step_number();
     assert!(session.run_tree().clock().is_none());

@@ -92,7 +92,7 @@ fn full_disk_leaves_no_partial_files() {
 
 /// Opening a pipe would block until another process opens its other end.
 #[test]
-fn saving_to_a_named_pipe_is_refused() {
+fn saving_to_a_named_pipe_is_rejected() {
     let dir = populated_dir();
     assert!(
         Command::new("mkfifo")

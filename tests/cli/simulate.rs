@@ -25,7 +25,7 @@ fn json_output_matches_the_reference_metrics() {
 }
 
 #[test]
-fn saved_run_has_the_crash_and_passes_check() {
+fn saved_run_includes_the_crash_and_passes_check() {
     let directory = tempfile::tempdir().unwrap();
     let flags = "--seconds 4 --crash-leader-at 1.5 --save run.ron";
     let output = paxoscope(directory.path(), &arguments(flags));

@@ -72,7 +72,7 @@ const fn ruled_out(title: &'static str, goal: &'static str, budget: &'static str
 
 /// By default the longest searches are cut short; `ROUNDS=100` raises the limit.
 #[test]
-fn outcomes_that_the_faq_calls_impossible_are_not_reached() {
+fn outcomes_described_as_impossible_are_not_reached() {
     let frames = lesson_frames(&lesson("faq")).unwrap();
     for RuledOut {
         title,

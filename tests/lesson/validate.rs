@@ -282,7 +282,7 @@ fn error_text_after_edit(old: &str, new: &str) -> String {
 }
 
 #[test]
-fn errors_say_what_was_expected() {
+fn errors_state_the_expected_input() {
     const NOTES: &str = "notes: \"For the lecturer only: what to tell or ask the class.\",";
     for (old, new, expected) in [
         (

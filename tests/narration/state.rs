@@ -101,7 +101,7 @@ fn stuck_hint_explains_why_there_is_no_progress() {
 }
 
 #[test]
-fn leader_is_called_stale_once_a_quorum_has_moved_on() {
+fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
     let remark = |run: &Run| stale_leader_remark(&notation(), &run.state.world);
     let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; elect L1; deliver L1>A0"));
     assert_eq!(remark(&run), None);

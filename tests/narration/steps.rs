@@ -171,7 +171,7 @@ fn conflicting_pvalues_are_compared_by_ballot() {
 }
 
 #[test]
-fn long_lists_are_abbreviated_to_a_count() {
+fn long_lists_are_summarized_as_a_count() {
     let proposals: Vec<String> = (1..=12).map(|slot| format!("\"L0 {slot} noop\"")).collect();
     let mut run = Run::new(
         &format!("proposals: [{}]", proposals.join(", ")),

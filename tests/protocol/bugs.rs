@@ -188,7 +188,7 @@ fn each_bug_violates_the_invariants_that_the_reference_lists() {
 }
 
 #[test]
-fn counterexamples_violate_nothing_without_their_bug() {
+fn counterexamples_violate_no_invariant_without_their_bug() {
     let liveness_scenarios = ["no_repropose", "lower_p2b_exit"];
     for name in ROWS.iter().map(|row| row.name).chain(liveness_scenarios) {
         let scenario = without_bugs(scenario(name));

@@ -131,7 +131,7 @@ fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
 }
 
 #[test]
-fn suggestion_replaces_a_crashed_member() {
+fn suggested_reconfiguration_replaces_a_crashed_acceptor() {
     let mut run = Run::new("cluster: (standby: 1)");
     run.apply("crash A1");
     let suggestion = run.state.world.suggested_reconfiguration().unwrap();
@@ -214,7 +214,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
 }
 
 #[test]
-fn log_export_refuses_a_run_with_a_reconfiguration() {
+fn log_export_rejects_a_run_with_a_reconfiguration() {
     let mut tree = tree_of("cluster: (standby: 1)");
     apply_and_settle(&mut tree, "put k A");
     assert!(!export_log(&tree).unwrap().contains("A3"));

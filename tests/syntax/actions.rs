@@ -144,7 +144,7 @@ fn invalid_actions_report_their_column_and_cause() {
 }
 
 #[test]
-fn identical_looking_p2bs_are_told_apart_by_command() {
+fn ambiguous_p2bs_are_distinguished_by_command() {
     let world = world_after(
         r#"(format: 1, rules: (stable: ["acceptor.ballot_num", "acceptor.accepted"]), actions: [
             "request C0 put k1 v1", "request C0 put k2 v2",

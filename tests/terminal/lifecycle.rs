@@ -386,7 +386,7 @@ fn save_is_retried_after_a_full_disk() {
 }
 
 #[test]
-fn named_runs_stay_listed_among_many_unnamed_ones() {
+fn named_runs_remain_listed_among_many_unnamed_runs() {
     let (data, mut terminal) = start_sandbox();
     terminal.type_keys(":name Two leaders\r\x03");
     terminal.ends(0);

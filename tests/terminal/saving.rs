@@ -60,7 +60,7 @@ fn solved_tasks(data: &Path) -> Vec<String> {
 }
 
 #[test]
-fn kill_loses_nothing_that_was_on_screen() {
+fn killing_the_process_loses_no_displayed_work() {
     for _ in 0..3 {
         let data = tempdir().unwrap();
         let mut terminal = open_lesson(data.path());

@@ -25,7 +25,7 @@ fn new_action_in_an_earlier_state_keeps_the_old_branch() {
 }
 
 #[test]
-fn action_that_is_not_enabled_changes_nothing() {
+fn disabled_action_leaves_the_tree_unchanged() {
     let mut run = run_after("");
     let before = run.world().clone();
     assert_eq!(run.apply(Action::Heal), Err(NotEnabled::NotPartitioned));

@@ -148,7 +148,7 @@ fn any_quorum_of_promises_can_justify_a_proposal() {
 }
 
 #[test]
-fn chosen_command_may_be_proposed_whatever_the_promises_report() {
+fn chosen_command_may_be_proposed_regardless_of_the_promises() {
     let log = split_vote_reported()
         .promise("A0", [2, 1], &[([0, 0], 1, "A")])
         .promise("A2", [2, 1], &[])

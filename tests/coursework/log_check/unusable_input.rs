@@ -33,7 +33,7 @@ fn assert_unusable(log: impl AsRef<[u8]>, expected: &str) {
 }
 
 #[test]
-fn malformed_event_is_an_input_error() {
+fn malformed_event_is_rejected() {
     let cases = [
         (
             r#"{"event": "decide", "node": "L0", "slo"#,
@@ -97,7 +97,7 @@ fn malformed_event_is_an_input_error() {
 }
 
 #[test]
-fn invalid_cluster_is_an_input_error() {
+fn invalid_cluster_is_rejected() {
     let cases = [
         (r#""acceptors": []"#, "no acceptors"),
         (r#""acceptors": ["A0", "A1", "A1"]"#, "A1 is listed twice"),
@@ -124,13 +124,13 @@ fn invalid_cluster_is_an_input_error() {
 }
 
 #[test]
-fn log_without_a_cluster_is_an_input_error() {
+fn log_without_a_cluster_is_rejected() {
     let log = Log::with_cluster("starting").promise("A0", [0, 0], &[]);
     assert_unusable(log.0, "the first event must be `cluster`");
 }
 
 #[test]
-fn promise_or_vote_from_an_unknown_acceptor_is_an_input_error() {
+fn promise_or_vote_from_an_unknown_acceptor_is_rejected() {
     let log = Log::new().elect().propose("L0", [0, 0], 1, "A");
     assert_unusable(
         log.clone().promise("a2", [0, 0], &[]).0,
@@ -143,7 +143,7 @@ fn promise_or_vote_from_an_unknown_acceptor_is_an_input_error() {
 }
 
 #[test]
-fn log_without_events_is_an_input_error() {
+fn log_without_events_is_rejected() {
     assert_unusable(CLUSTER, "no events after `cluster`");
     for log in ["", "hello\n"] {
         let output = with_stdin(
