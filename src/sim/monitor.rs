@@ -26,7 +26,8 @@ pub struct Monitor {
     newly_chosen: Option<PValue>,
     /// Whether `state_violations` is out of date, so that the next check can't be incremental.
     has_unchecked_steps: bool,
-    /// Whether every step so far is one that correct Paxos would have taken.
+    /// Whether every step so far is one that correct Paxos would have taken. An enabled bug
+    /// clears this only when it has an effect. Unmonitored steps are not compared.
     pub(crate) followed_correct_paxos: bool,
 }
 
@@ -99,7 +100,6 @@ impl Monitor {
         self.newly_chosen = events.iter().find_map(accepted_pvalue).filter(|vote| {
             self.history.is_command_chosen(*vote) && !old_history.is_command_chosen(*vote)
         });
-        self.followed_correct_paxos &= after.context().is_correct_paxos();
 
         self.step_violations = check_step(before, after, events);
         let violated = self

@@ -61,7 +61,7 @@ impl State {
     /// message that is not in flight.
     pub fn step(&self, action: Action) -> Result<Step, NotEnabled> {
         let mut after = self.clone();
-        let events = after.apply(&action)?;
+        let events = after.apply_and_check(&action)?;
         let mut step = Step {
             before: self.clone(),
             action,
@@ -82,6 +82,17 @@ impl State {
     ///
     /// Returns [`NotEnabled`] if `action` can't be applied. The state is then unchanged.
     pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
+        if self.monitor.followed_correct_paxos && !self.world.context().is_correct_paxos() {
+            // It takes a whole `Step` to tell whether a bug has had an effect.
+            let step = self.step(action.clone())?;
+            *self = step.after;
+            return Ok(step.events);
+        }
+        self.apply_and_check(action)
+    }
+
+    /// Applies `action` and checks the invariants, but does not compare it with correct Paxos.
+    fn apply_and_check(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
         let before = self.world.clone();
         let events = self.world.apply(action)?;
         Arc::make_mut(&mut self.monitor).observe(&before, &self.world, &events);

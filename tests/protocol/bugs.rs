@@ -264,3 +264,14 @@ fn accept_lower_accepts_lower_ballots_but_not_higher_ones() {
         .collect();
     assert_eq!(accepted, [0, 1, 0]);
 }
+
+#[test]
+fn apply_and_step_reach_equal_states_with_a_bug_enabled() {
+    let scenario = scenario("ignore_pvals");
+    for step in Playback::new(&scenario).unwrap() {
+        let step = step.unwrap();
+        let mut state = step.before.clone();
+        state.apply(&step.action).unwrap();
+        assert_eq!(state, step.after);
+    }
+}
