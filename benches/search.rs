@@ -16,12 +16,12 @@ use paxoscope::syntax::{Scenario, parse_ron};
 use serde::{Deserialize, Serialize};
 use stateright::{Checker, Model, Property};
 
-/// In each case, two leaders compete for one slot, and messages are delivered in every order.
+/// In each case, two leaders compete for the same slots, and messages are delivered in every order.
 const CASES: [(&str, &str); 2] = [
     (
         "small",
-        r#"(format: 1, rules: (start: run), cluster: (clients: 0, replicas: 1),
-            proposals: ["L0 1 put k A", "L1 1 put k B"])"#,
+        r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0, acceptors: 2),
+            proposals: ["L0 1 put k A", "L1 1 put k B", "L0 2 put k C", "L1 2 put k D"])"#,
     ),
     (
         "large",
