@@ -67,7 +67,9 @@ fn list_lines(
     width: u16,
     max_rows: u16,
 ) -> Vec<Line<'static>> {
-    for skipped in 0..=field.values.len() {
+    let room = usize::from(width) * usize::from(max_rows);
+    let min_skipped = field.values.len() - max_fitting_entries(field, room);
+    for skipped in min_skipped..=field.values.len() {
         for spacing in [Spacing::Normal, Spacing::Compact] {
             let entries = entries(model, field, skipped, spacing);
             let lines = pack(label, entries, spacing, width);
@@ -79,6 +81,23 @@ fn list_lines(
     }
     let count = field.omitted + field.values.len();
     vec![Line::from(format!("{}[+{count}]", label.trim_end()))]
+}
+
+/// Returns an upper bound on how many of the newest entries fit in `room` cells. Laying out entries
+/// is slow, so longer lists are not tried.
+fn max_fitting_entries(field: &VisibleField, room: usize) -> usize {
+    let mut used = 0;
+    for (count, (value, _)) in field.values.iter().rev().enumerate() {
+        used += usize::from(columns(&compact(value))) + ",".len();
+        if used > room {
+            return count;
+        }
+    }
+    field.values.len()
+}
+
+fn compact(value: &str) -> String {
+    value.replace(", ", ",")
 }
 
 /// Returns the entries of a list, with the oldest `skipped` replaced by a count.
@@ -99,7 +118,7 @@ fn entries(
     for (value, is_new) in &field.values[skipped..] {
         let text = match spacing {
             Spacing::Normal => value.clone(),
-            Spacing::Compact => value.split(", ").collect::<Vec<_>>().join(","),
+            Spacing::Compact => compact(value),
         };
         entries.push(highlight(model, &text, emphasis(*is_new)));
     }
