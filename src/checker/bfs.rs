@@ -177,7 +177,9 @@ impl BreadthFirstSearch {
             return Some(SearchOutcome::LimitReached(LimitKind::Depth));
         }
         let SearchNode { state, budget } = self.current();
-        let mut actions = state.world.enabled();
+        let mut actions = state.world.enabled_where(|kind| {
+            matches!(kind, ActionKind::Deliver | ActionKind::Restart) || budget.allows(kind)
+        });
         if budget.allows(ActionKind::Restart) {
             // Restarting a running machine crashes and restarts it in one step.
             let machines = Machine::all(state.world.cluster());

@@ -11,15 +11,34 @@ impl World {
     /// [`World::apply`] accepts more than these: any request, partition or option change, for
     /// example.
     pub fn enabled(&self) -> Vec<Action> {
+        self.enabled_where(|_| true)
+    }
+
+    /// Like [`Self::enabled`], but only for the kinds of action that are `wanted`.
+    pub(crate) fn enabled_where(&self, wanted: impl Fn(ActionKind) -> bool) -> Vec<Action> {
         let mut actions = Vec::new();
-        self.push_message_actions(&mut actions);
+        let mut add = |action: Action| {
+            if wanted(action.kind()) {
+                actions.push(action);
+            }
+        };
+        for (envelope, _) in self.network.distinct() {
+            if self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to) {
+                add(Action::Deliver(envelope.clone()));
+            }
+            let wants_fault = wanted(ActionKind::Drop) || wanted(ActionKind::Duplicate);
+            if wants_fault && !envelope.is_local(self.cluster()) {
+                add(Action::Drop(envelope.clone()));
+                add(Action::Duplicate(envelope.clone()));
+            }
+        }
         for (process, state) in self.processes() {
-            push_process_actions(self.cluster(), process, state, &mut actions);
+            add_process_actions(self.cluster(), process, state, &mut add);
         }
         if let Some(next) = self.next_workload_request()
             && self.is_up(next.client.into())
         {
-            actions.push(Action::Request(next.client, next.op.clone()));
+            add(Action::Request(next.client, next.op.clone()));
         }
         actions
     }
@@ -39,11 +58,7 @@ impl World {
             }
             // Includes the machines that are up.
             ActionKind::Restart => Machine::all(self.cluster()).map(Action::Restart).collect(),
-            _ => {
-                let mut actions = self.enabled();
-                actions.retain(|action| action.kind() == kind);
-                actions
-            }
+            _ => self.enabled_where(|other| other == kind),
         }
     }
 
@@ -52,47 +67,35 @@ impl World {
         let messages = self.network.all_copies();
         messages.filter(|envelope| self.can_deliver(envelope).is_ok())
     }
-
-    fn push_message_actions(&self, actions: &mut Vec<Action>) {
-        for (envelope, _) in self.network.distinct() {
-            if self.can_deliver(envelope).is_ok() {
-                actions.push(Action::Deliver(envelope.clone()));
-            }
-            if !envelope.is_local(self.cluster()) {
-                actions.push(Action::Drop(envelope.clone()));
-                actions.push(Action::Duplicate(envelope.clone()));
-            }
-        }
-    }
 }
 
-/// Appends the actions of one process. Those of a server are listed with its first process.
-fn push_process_actions(
+/// Calls `add` with each action of `process`. Those of a server are listed with its first process.
+fn add_process_actions(
     cluster: Cluster,
     process: ProcessId,
     state: ProcessRef<'_>,
-    actions: &mut Vec<Action>,
+    add: &mut impl FnMut(Action),
 ) {
     let machine = Machine::hosting(process, cluster);
     let is_first = machine.processes().next() == Some(process);
     if !state.is_up() {
         if is_first {
-            actions.push(Action::Restart(machine));
+            add(Action::Restart(machine));
         }
         return;
     }
     if let ProcessId::Leader(leader) = process {
-        actions.push(Action::StartElection(leader));
+        add(Action::StartElection(leader));
     }
     if is_first {
-        actions.push(Action::Crash(machine));
+        add(Action::Crash(machine));
     }
     if !matches!(process, ProcessId::Acceptor(_)) {
-        actions.push(Action::Resend(process));
+        add(Action::Resend(process));
     }
     if let ProcessRef::Leader(leader) = state
         && leader.state.preempted_by.is_some()
     {
-        actions.push(Action::Timeout(leader.state.id));
+        add(Action::Timeout(leader.state.id));
     }
 }
