@@ -352,7 +352,7 @@ pub fn fixed_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
     before.narrates_last_step = false;
 
     let mut after = before.clone();
-    after.text = format!("That is why Paxos has this rule: {rule}.");
+    after.text = format!("The rule that prevents this failure: {rule}.");
     after.narrates_last_step = true;
     for action in replay.actions {
         // These actions were enabled with the bug, and removing it disables none of them.

@@ -16,7 +16,7 @@ const MAX_COMMANDER_LINES: usize = 5;
 pub enum ProcessStatus {
     /// The process has crashed.
     Down,
-    /// A scout or commander is counting replies: `scout 1.0: 1 of 2 needed`.
+    /// A scout or commander is counting replies: `scout 1.0: has 1, needs 2`.
     Tally(String),
     /// A replica or client is blocked: `slot 1 pending`.
     Waiting(String),
@@ -164,7 +164,7 @@ fn commander_name(view: &ViewOptions, leader: &Leader, pvalue: PValue) -> String
     }
 }
 
-/// Returns `1 of 2 needed`, counting only the replies that have reached the leader.
+/// Returns `has 1, needs 2`, counting only the replies that have reached the leader.
 fn tally(view: &ViewOptions, world: &World, phase: Phase, waitfor_len: usize) -> String {
     let received = usize::from(world.cluster().acceptors) - waitfor_len;
     let context = world.context();
@@ -173,5 +173,5 @@ fn tally(view: &ViewOptions, world: &World, phase: Phase, waitfor_len: usize) ->
     if needed != context.quorum_size(phase) && view.conceals_bug(context) {
         return format!("{received} so far");
     }
-    format!("{received} of {needed} needed")
+    format!("has {received}, needs {needed}")
 }

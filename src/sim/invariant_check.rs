@@ -432,7 +432,7 @@ impl<'a> InvariantCheck<'a> {
         let commanders = leader.commanders.keys().map(|pvalue| pvalue.ballot);
         let ahead = scouts.chain(commanders).find(|ballot| *ballot > current)?;
         Some(format!(
-            "{id} has ballot_num {current} but a scout or commander of {ahead}"
+            "{id} has a scout or commander for ballot {ahead}, but its ballot_num is {current}"
         ))
     }
 

@@ -258,7 +258,7 @@ fn assert_lists_shown(frame: &Frame, world: &World) {
         let accepted = node.state.accepted.iter();
         let entries =
             accepted.map(|vote| format!("⟨{},{},{}⟩", vote.ballot, vote.slot, name(vote.command)));
-        assert_list_shown(frame, id.into(), "accepted", &Vec::from_iter(entries));
+        assert_list_shown(frame, id.into(), "accepted", &entries.collect::<Vec<_>>());
     }
     for node in world.leaders().iter().filter(|node| node.up) {
         let proposals = node.state.proposals.iter();
@@ -267,7 +267,7 @@ fn assert_lists_shown(frame: &Frame, world: &World) {
             frame,
             node.state.id.into(),
             "proposals",
-            &Vec::from_iter(entries),
+            &entries.collect::<Vec<_>>(),
         );
     }
 }

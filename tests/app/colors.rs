@@ -1,7 +1,5 @@
 //! Contrast, and the monochrome, high-contrast and ASCII display options.
 
-use std::collections::HashMap;
-
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
@@ -70,7 +68,7 @@ fn contrast(cell: &Cell, (default_foreground, default_background): (Rgb, Rgb)) -
 
 #[test]
 fn every_style_is_readable_on_dark_and_light_backgrounds() {
-    let mut examples = HashMap::new();
+    let mut examples = rustc_hash::FxHashMap::default();
     for session in gallery() {
         let buf = render(&session, DisplayOptions::default());
         for cell in buf.content.iter().filter(|cell| cell.symbol() != " ") {

@@ -38,7 +38,8 @@ enum Input {
 }
 
 fn input() -> impl Strategy<Value = Input> {
-    let bound = select(Vec::from_iter(BINDINGS.iter().map(|binding| binding.key)));
+    let keys: Vec<_> = BINDINGS.iter().map(|binding| binding.key).collect();
+    let bound = select(keys);
     let other = prop_oneof![
         any::<char>().prop_map(Key::Char),
         select(vec![

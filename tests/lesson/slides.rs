@@ -25,7 +25,8 @@ fn assert_costs_slide_says(frames: &[LessonFrame], phrase: &str) {
 fn measure(metric: &str, flags: &str) -> f64 {
     let directory = tempfile::tempdir().unwrap();
     let command = format!("simulate --json --clients 1 --jitter-ms 0 {flags}");
-    let output = paxoscope(directory.path(), &Vec::from_iter(command.split(' ')));
+    let arguments: Vec<&str> = command.split(' ').collect();
+    let output = paxoscope(directory.path(), &arguments);
     let report: Value = serde_json::from_str(&output.out).unwrap();
     report[metric].as_f64().unwrap()
 }

@@ -36,14 +36,14 @@ fn status_counts_only_replies_that_have_arrived() {
         RIVALS,
         "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0",
     );
-    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: 1 of 2 needed");
-    assert_eq!(status(&run, &story(), "L0"), "promises: 1 of 2 needed");
+    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: has 1, needs 2");
+    assert_eq!(status(&run, &story(), "L0"), "promises: has 1, needs 2");
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "commander slot 1: 0 of 2 needed"
+        "commander slot 1: has 0, needs 2"
     );
-    assert_eq!(status(&run, &story(), "L0"), "votes: 0 of 2 needed");
+    assert_eq!(status(&run, &story(), "L0"), "votes: has 0, needs 2");
     assert_eq!(status(&run, &story_showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
     assert_eq!(status(&run, &notation(), "L0"), "");
@@ -56,13 +56,13 @@ fn status_does_not_count_standby_acceptors_as_replies() {
         "cluster: (standby: 2)",
         "request C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
     );
-    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: 0 of 2 needed");
+    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: has 0, needs 2");
     run.play("deliver L0>A0; deliver A0>L0");
-    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: 1 of 2 needed");
+    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: has 1, needs 2");
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "commander slot 1: 0 of 2 needed"
+        "commander slot 1: has 0, needs 2"
     );
 }
 

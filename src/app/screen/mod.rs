@@ -37,6 +37,10 @@ pub enum Screen {
 }
 
 /// The result of handling an [`Intent`].
+#[allow(
+    clippy::large_enum_variant,
+    reason = "it is returned once per key, and never stored"
+)]
 pub(super) enum Transition {
     /// The intent was handled, and the screen stays open.
     Stay,

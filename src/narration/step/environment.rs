@@ -211,7 +211,7 @@ pub(super) fn resend(phrases: Phrases<'_>, step: &Step, process: ProcessId) -> D
     };
     let count = pluralize(step.sent().count(), "message", "messages");
     let summary = format!("{process} resends {count}");
-    let counted = format!("{process} resends {count} to get the replies it is waiting for.");
+    let counted = format!("{process} times out and resends {count}.");
     if step.sent().any(|other| other.message != first.message) {
         return same_in_both(counted, summary);
     }

@@ -33,7 +33,7 @@ impl RunScreen {
             return self.navigate(|run| _ = run.redo());
         }
         match attempt.task.suggest_action(&self.run) {
-            Some(action) => self.take(action),
+            Some(action) => self.take(&action),
             None => self.reset(),
         }
     }

@@ -443,7 +443,7 @@ impl RunScreen {
         if let Err(error) = run.queue_actions(actions) {
             return Transition::error(&error);
         }
-        let conclusion = format!("That is the purpose of this rule: {restored_rule}.");
+        let conclusion = format!("The rule that prevents this failure: {restored_rule}.");
         Transition::Push(
             Self::demo("Replay without the bug", run, self.view.clone(), conclusion).into(),
         )

@@ -35,7 +35,7 @@ impl RunScreen {
                 self.autoplay.is_playing = false;
                 break;
             };
-            let transition = self.take(action);
+            let transition = self.take(&action);
             self.autoplay.waited = left;
             if !matches!(transition, Transition::Stay) || self.shows_new_violation() {
                 self.autoplay.is_playing = false;

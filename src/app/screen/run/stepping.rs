@@ -51,7 +51,7 @@ impl RunScreen {
             return Transition::Stay;
         }
         if let Some(action) = self.next_action.clone() {
-            return self.take(action);
+            return self.take(&action);
         }
         let hint = stuck_hint(&self.view, self.run.world());
         match self.mode {
@@ -66,22 +66,22 @@ impl RunScreen {
     }
 
     /// Applies one action as the next step of the run.
-    pub(super) fn take(&mut self, action: Action) -> Transition {
+    pub(super) fn take(&mut self, action: &Action) -> Transition {
         if let Some(Err(error)) = self
             .attempt()
-            .map(|attempt| attempt.task.check_allowed(&self.run, &action))
+            .map(|attempt| attempt.task.check_allowed(&self.run, action))
         {
             return Transition::error(&error);
         }
-        let rest_of_queue = (self.queued.pop_front().as_ref() == Some(&action))
+        let rest_of_queue = (self.queued.pop_front().as_ref() == Some(action))
             .then(|| std::mem::take(&mut self.queued));
         let is_due = rest_of_queue.is_none()
-            && self.run.next_action() != Some(&action)
-            && self.run.next_timed().is_some_and(|(_, due)| due == action);
+            && self.run.next_action() != Some(action)
+            && self.run.next_timed().is_some_and(|(_, due)| due == *action);
         let result = if is_due {
             self.run.step_timed().map(|_| self.forget_steps_ahead())
         } else {
-            self.apply(&action)
+            self.apply(action)
         };
         self.queued = rest_of_queue.unwrap_or_default();
         self.finish(result)
@@ -224,14 +224,14 @@ impl RunScreen {
             .iter()
             .find(|message| message.digit == Some(digit))
         {
-            Some(message) => self.take(Action::Deliver(message.envelope.clone())),
+            Some(message) => self.take(&Action::Deliver(message.envelope.clone())),
             None => Transition::Notify(format!("No message has the digit {digit}.")),
         }
     }
 
     pub(in crate::app) fn deliver(&mut self, envelope: Envelope) -> Transition {
         self.autoplay.is_playing = false;
-        self.take(Action::Deliver(envelope))
+        self.take(&Action::Deliver(envelope))
     }
 
     pub(super) fn select_message(&mut self, intent: Intent) -> Transition {
