@@ -352,7 +352,7 @@ mod tests {
     #[test]
     fn student_handout_has_questions_and_diagrams_but_no_answers() {
         let text = printed(Audience::Student);
-        let (_, question) = text.split_once("What will A0 do?").unwrap();
+        let (_, question) = text.split_once("What will it do?").unwrap();
         let (diagram, choices) = question.split_once("</pre>").unwrap();
         assert!(diagram.contains("ballot_num: 0"), "{diagram}");
         assert!(choices.contains("<li>It promises 0.0.</li>"), "{choices}");

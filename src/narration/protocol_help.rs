@@ -133,7 +133,7 @@ impl Bug {
             Self::PmaxMostReported => "the highest ballot wins, not the most reports",
             Self::NewestLog => "pmax is taken separately for each slot",
             Self::AdoptLower => "an acceptor never adopts a lower ballot",
-            Self::AcceptLower => "an acceptor never accepts in a lower ballot",
+            Self::AcceptLower => "an acceptor never accepts below its promise",
             Self::AcceptNoRaise => "an acceptor accepts only in a ballot it has adopted",
             Self::KeepFirstAccepted => "an acceptor may vote again in a higher ballot",
             Self::RejectionIsVote => "a rejection is not a vote",

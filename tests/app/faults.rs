@@ -163,7 +163,9 @@ fn bug_violates_agreement_and_its_replay_does_not() {
     session.does_not_show("invariants hold");
 
     session.press("F").shows("Replay without the bug");
-    session.press("end").shows("purpose of this rule");
+    session
+        .press("end")
+        .shows("rule that prevents this failure");
     assert!(
         session
             .run_tree()

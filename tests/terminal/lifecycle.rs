@@ -286,6 +286,7 @@ fn extreme_window_sizes_do_not_crash() {
 fn large_paste_is_treated_as_text_not_keys() {
     let (_data, mut terminal) = start_sandbox();
     terminal.type_keys(":");
+    terminal.wait_for("[Enter] run");
     terminal.type_keys(&format!(
         "\x1b[200~{}\x1b[201~",
         "crash A1\rq\x03".repeat(10_000)
