@@ -32,14 +32,14 @@ impl SearchNode {
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
         let events = next.state.apply_unmonitored(action).ok()?;
-        if !self.is_exempt_from_budget(action) {
+        if !self.is_free_action(action) {
             next.budget = next.budget.spend(action.kind());
         }
         Some((next, events))
     }
 
     /// Returns `true` for a delivery, and for the restart of a machine that is down.
-    fn is_exempt_from_budget(&self, action: &Action) -> bool {
+    fn is_free_action(&self, action: &Action) -> bool {
         match action {
             Action::Deliver(_) => true,
             Action::Restart(machine) => !self.state.world.is_machine_up(*machine),
@@ -218,7 +218,7 @@ impl BreadthFirstSearch {
         match action {
             Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
             Action::Drop(_) => self.goal_observes_network && remaining.allows(ActionKind::Drop),
-            Action::Restart(_) if self.current().is_exempt_from_budget(action) => {
+            Action::Restart(_) if self.current().is_free_action(action) => {
                 initial.allows(ActionKind::Crash) || initial.allows(ActionKind::Restart)
             }
             _ => remaining.allows(action.kind()),

@@ -31,7 +31,10 @@ pub(crate) struct LectureArgs {
     notes: bool,
 }
 
-pub(crate) fn open_lesson(args: LessonArgs, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn run_lesson_command(
+    args: LessonArgs,
+    options: &Options,
+) -> Result<ExitCode, CliError> {
     let Some(name) = args.name else {
         return list_lessons();
     };

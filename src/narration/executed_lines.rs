@@ -108,7 +108,7 @@ mod tests {
     use crate::sim::{Envelope, Setup, State};
 
     #[test]
-    fn condition_overruled_by_a_bug_shows_the_real_values() {
+    fn annotation_shows_actual_values_when_a_bug_bypasses_the_check() {
         let mut setup = Setup::default();
         setup.config.bugs.insert(Bug::AdoptLower);
         let mut state = State::new(&setup).unwrap();

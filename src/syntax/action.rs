@@ -65,7 +65,7 @@ fn parse_verb(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
     if is_operation_name(lexer.peek()) {
         return Ok(ActionKind::Request);
     }
-    let verb = lexer.expect_token("an action, such as `elect L0` or `Put k1 v1`")?;
+    let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
     ActionKind::from_name(&verb.text.to_ascii_lowercase()).ok_or_else(|| {
         let names = ActionKind::names().chain(MULTI_STEP_VERBS);
         verb.unknown_name("action", names.chain(OPERATION_NAMES))
@@ -190,8 +190,8 @@ fn is_operation_name(token: Token<'_>) -> bool {
 }
 
 fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
-    let name = lexer.expect_token("an operation, such as `Put k1 v1`")?;
-    let mut argument = |expected| Ok(lexer.expect_token(expected)?.text.to_owned());
+    let name = lexer.require_next_token("an operation, such as `Put k1 v1`")?;
+    let mut argument = |expected| Ok(lexer.require_next_token(expected)?.text.to_owned());
     Ok(match name.text.to_ascii_lowercase().as_str() {
         "put" => Op::Put {
             key: argument("a key, as in `Put k1 v1`")?,

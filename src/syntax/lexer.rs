@@ -93,7 +93,7 @@ impl<'a> Lexer<'a> {
     }
 
     /// Consumes the next token, or reports that `expected` is missing.
-    pub(super) fn expect_token(&mut self, expected: &str) -> Result<Token<'a>, ActionError> {
+    pub(super) fn require_next_token(&mut self, expected: &str) -> Result<Token<'a>, ActionError> {
         let token = self.next_token();
         if token.text.is_empty() {
             return Err(token.unexpected(expected));

@@ -9,7 +9,7 @@ use super::lexer::Lexer;
 /// Parses the arguments of `rule`: the name of an option and its new value.
 pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
     let option = parse_option_name(lexer)?;
-    let value = lexer.expect_token(&format!("the new value of `{}`", option.name))?;
+    let value = lexer.require_next_token(&format!("the new value of `{}`", option.name))?;
     if let Some(change) = option.parse_value(value.text) {
         return Ok(change);
     }
@@ -27,7 +27,7 @@ fn parse_option_name(lexer: &mut Lexer<'_>) -> Result<&'static ConfigOption, Act
         .filter(|option| !option.is_fixed_at_start())
         .map(|option| option.name);
     let expected = format!("an option: {}", format_alternatives(changeable.clone()));
-    let name = lexer.expect_token(&expected)?;
+    let name = lexer.require_next_token(&expected)?;
     let option = ConfigOption::ALL
         .iter()
         .find(|option| option.name == name.text)

@@ -94,12 +94,12 @@ impl<'de> RonReader<'de> {
             rest: text,
             position: Position::START,
         };
-        reader.advance(0)?;
+        reader.skip_with_trivia(0)?;
         Ok(reader)
     }
 
     /// Consumes `bytes` bytes and any whitespace and comments that follow them.
-    fn advance(&mut self, bytes: usize) -> Result<(), ReadError> {
+    fn skip_with_trivia(&mut self, bytes: usize) -> Result<(), ReadError> {
         self.consume(bytes);
         // `ron` skips whitespace and comments when a deserializer is created.
         let after_comments = self.ron()?.remainder();
@@ -125,7 +125,7 @@ impl<'de> RonReader<'de> {
     ) -> Result<T, ReadError> {
         let mut ron = self.ron()?;
         let value = read(&mut ron).map_err(|error| self.convert_error(&ron.span_error(error)))?;
-        self.advance(self.rest.len() - ron.remainder().len())?;
+        self.skip_with_trivia(self.rest.len() - ron.remainder().len())?;
         Ok(value)
     }
 
@@ -161,7 +161,7 @@ impl<'de> RonReader<'de> {
     fn eat(&mut self, token: char) -> Result<bool, ReadError> {
         let is_next = self.rest.starts_with(token);
         if is_next {
-            self.advance(token.len_utf8())?;
+            self.skip_with_trivia(token.len_utf8())?;
         }
         Ok(is_next)
     }
@@ -187,7 +187,7 @@ impl<'de> RonReader<'de> {
     fn read_struct_name(&mut self, names: &str) -> Result<(), ReadError> {
         let names: Vec<&str> = names.split('|').collect();
         match self.peek_identifier() {
-            Some(found) if names.contains(&found) => self.advance(found.len()),
+            Some(found) if names.contains(&found) => self.skip_with_trivia(found.len()),
             None if names.len() == 1 => Ok(()),
             Some(found) if found.starts_with(char::is_alphabetic) => {
                 Err(de::Error::custom(unknown_name("name", found, &names)))
@@ -248,11 +248,11 @@ impl<'de> Deserializer<'de> for &mut RonReader<'de> {
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
         match self.peek_identifier() {
             Some(keyword @ "None") => {
-                self.advance(keyword.len())?;
+                self.skip_with_trivia(keyword.len())?;
                 visitor.visit_none()
             }
             Some(keyword @ "Some") => {
-                self.advance(keyword.len())?;
+                self.skip_with_trivia(keyword.len())?;
                 self.expect('(')?;
                 let value = visitor.visit_some(&mut *self)?;
                 self.end_element(')')?;
@@ -308,7 +308,7 @@ impl<'de> MapAccess<'de> for RonReader<'de> {
         let key = seed
             .deserialize(BorrowedStrDeserializer::<ReadError>::new(name))
             .map_err(|error| error.or_at(self.position))?;
-        self.advance(name.len())?;
+        self.skip_with_trivia(name.len())?;
         Ok(Some(key))
     }
 

@@ -100,7 +100,7 @@ impl MessageQueue {
             }
         }
         if let Some(receiver) = receiver_that_may_be_ready(step) {
-            let early = self.lane(Lane::Early);
+            let early = self.messages_in_lane(Lane::Early);
             for envelope in early.filter(|envelope| envelope.to == receiver) {
                 next.reexamine(envelope, world);
             }
@@ -171,7 +171,7 @@ impl MessageQueue {
         digits.find_map(|(digit, holder)| (holder == Some(envelope)).then_some(digit))
     }
 
-    fn lane(&self, lane: Lane) -> impl Iterator<Item = &Arc<Envelope>> {
+    fn messages_in_lane(&self, lane: Lane) -> impl Iterator<Item = &Arc<Envelope>> {
         let rest = self.queue.range(Position::first(lane, 0)..);
         rest.map_while(move |(position, envelope)| (position.lane == lane).then_some(envelope))
     }
@@ -250,7 +250,7 @@ impl MessageQueue {
         self.release_undeliverable_digits(world);
         let mut newcomers = self.oldest_pending_without_digit(world);
         self.take_digits_from_stale_messages(newcomers.len());
-        let stale = self.lane(Lane::Stale);
+        let stale = self.messages_in_lane(Lane::Stale);
         let stale = stale.filter(|envelope| self.digit_of(envelope).is_none());
         newcomers.extend(stale.take(DIGIT_COUNT).cloned());
         newcomers.truncate(self.free_digits());
@@ -283,7 +283,10 @@ impl MessageQueue {
         let available = DIGIT_COUNT - kept.count();
         let mut oldest = Vec::new();
         let snapshot = self.clone();
-        for envelope in snapshot.lane(Lane::Live).chain(snapshot.lane(Lane::Early)) {
+        for envelope in snapshot
+            .messages_in_lane(Lane::Live)
+            .chain(snapshot.messages_in_lane(Lane::Early))
+        {
             if oldest.len() == available {
                 break;
             }

@@ -47,7 +47,7 @@ fn assert_on_slide(session: &mut Session, slide: usize, is_shown: impl Fn(&Frame
 }
 
 #[test]
-fn boxes_show_the_values_of_the_deck() {
+fn node_state_matches_the_slide_deck() {
     let mut session = slides();
     for (slide, process, values) in BOXES {
         assert_on_slide(&mut session, *slide, |frame| {

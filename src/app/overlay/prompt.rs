@@ -127,7 +127,7 @@ impl TargetPrompt {
         self.pick_node(process.into())
     }
 
-    pub(in crate::app) fn pick_message(&self, envelope: &Envelope) -> Response {
+    pub(in crate::app) fn on_message_selected(&self, envelope: &Envelope) -> Response {
         match self.request {
             Request::Message(operation, _) => {
                 self.respond(Injection::OnMessage(operation, envelope.clone()))
@@ -154,7 +154,7 @@ impl TargetPrompt {
                 .iter()
                 .find(|(_, target)| digit.is_some() && *target == digit)
             {
-                Some((envelope, _)) => self.pick_message(envelope),
+                Some((envelope, _)) => self.on_message_selected(envelope),
                 None => Response::Reject(format!("No message has the digit {symbol}.")),
             };
         }

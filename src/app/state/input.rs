@@ -82,7 +82,7 @@ impl App {
                     prompt.pick_process(*process)
                 }
                 (Some(Overlay::Prompt(prompt)), ClickTarget::Message(envelope)) => {
-                    prompt.pick_message(envelope)
+                    prompt.on_message_selected(envelope)
                 }
                 (Some(overlay), ClickTarget::Row(row)) => overlay.click_row(*row),
                 (Some(_), _) => Response::Stay,

@@ -182,7 +182,7 @@ impl Generator<'_> {
                 acceptors.sort_by_key(|acceptor| *acceptor == PIVOT);
                 acceptors
             }
-            Quorums::LateVotes if self.is_last_contested() => self.pivot_then_low(),
+            Quorums::LateVotes if self.is_final_election() => self.pivot_then_low(),
             Quorums::LateVotes => self.pivot_then_high(),
         }
     }
@@ -192,7 +192,7 @@ impl Generator<'_> {
         let kind = EventKind::P2a { acceptor, slot };
         let is_held = self.profile.quorums == Quorums::LateVotes
             && acceptor == PIVOT
-            && !self.is_last_contested()
+            && !self.is_final_election()
             && self.chance(75);
         let mut tick = self.arrival(sent_at, self.profile.p2a_delay);
         if is_held {
@@ -230,7 +230,7 @@ impl Generator<'_> {
     /// Picks a bare majority or a minority. The last contested election always gets a majority,
     /// so that there is a chosen command to contradict.
     fn p2a_receivers(&mut self, quorum: &[AcceptorId]) -> Vec<AcceptorId> {
-        let count = if self.is_last_contested() || self.chance(self.profile.p2a_majority) {
+        let count = if self.is_final_election() || self.chance(self.profile.p2a_majority) {
             self.majority()
         } else {
             1 + self.rng.below(self.majority() - 1)
@@ -338,7 +338,7 @@ impl Generator<'_> {
         tick + (self.profile.elections + 3) * ELECTION_TICKS
     }
 
-    fn is_last_contested(&self) -> bool {
+    fn is_final_election(&self) -> bool {
         self.ballots.len() == self.profile.elections
     }
 
