@@ -358,10 +358,20 @@ impl LessonScreen {
         Transition::Push(run.into())
     }
 
+    /// Returns the steps of `run` that belong to the current frame. On a task's frame, those of a
+    /// scratch run must not replace the attempt at the task.
+    fn attempt_in(&self, run: &RunScreen) -> Option<Vec<String>> {
+        let is_at_task = matches!(self.current_frame().kind, FrameKind::Task(_));
+        if is_at_task && !matches!(run.mode(), RunMode::Task(_)) {
+            return None;
+        }
+        run.attempted_lines()
+    }
+
     /// Stores the attempt when a task is closed. A scratch run is discarded.
     pub(in crate::app) fn on_run_closed(&mut self, screen: &RunScreen) {
         let is_task = matches!(screen.mode(), RunMode::Task(_));
-        if let Some(lines) = screen.attempted_lines() {
+        if let Some(lines) = self.attempt_in(screen) {
             // An empty attempt, unlike a missing one, replaces the one in the saved file.
             let lines = if is_task { lines } else { Vec::new() };
             self.attempts.insert(self.position(self.frame_index), lines);
@@ -398,7 +408,7 @@ impl LessonScreen {
         let earlier_attempt = other_attempts.remove(&position);
         let attempt = run_on_top
             .filter(|_| self.bookmark.is_none())
-            .and_then(RunScreen::attempted_lines);
+            .and_then(|run| self.attempt_in(run));
         Some(Progress {
             lesson: self.frames[index].lesson.id.text.clone(),
             page: position.0,
