@@ -126,6 +126,10 @@ impl Monitor {
     pub(super) fn record_unchecked(&mut self, events: &[Event]) {
         self.history.record_events(events);
         self.has_unchecked_steps = true;
+        // These would describe an earlier step.
+        self.newly_chosen = None;
+        self.newly_violated.clear();
+        self.step_violations.clear();
     }
 
     /// Checks the state invariants for every process and every slot of `world`.

@@ -123,8 +123,8 @@ impl State {
 
     /// Checks the state invariants for every process and every slot, and updates the monitor.
     ///
-    /// This is needed only after [`Self::apply_unmonitored`]. The other ways to take a step get the
-    /// same result faster, by checking just what the step could have affected.
+    /// This is needed only after [`Self::apply_unmonitored`]. The other ways to take a step check
+    /// just what it could have affected, and also the invariants about the step itself.
     pub fn check_all_invariants(&mut self) {
         Arc::make_mut(&mut self.monitor).check_all(&self.world);
     }
