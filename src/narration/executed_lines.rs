@@ -18,7 +18,7 @@ const MAX_ITERATIONS: usize = 8;
 pub struct ExecutedLine {
     /// The line as it reads in the protocol variant in use.
     pub text: &'static str,
-    /// The distinct values that it compared or assigned, for the first iterations of a loop.
+    /// Distinct values that the line compared or assigned. In a loop, only the first few are kept.
     pub annotations: Vec<Annotation>,
 }
 

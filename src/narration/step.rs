@@ -55,7 +55,7 @@ fn without_common_sentences<'a>(text: &'a str, other: &str) -> &'a str {
     &text[common_len..]
 }
 
-/// Returns `step` in at most [`SUMMARY_WIDTH`] columns and in standard terms: `A2 adopts 0.0`.
+/// Summarizes `step` in at most [`SUMMARY_WIDTH`] columns, such as `A2 adopts 0.0`.
 pub fn summarize(view: &ViewOptions, step: &Step) -> String {
     let mut summary = describe(view, step).summary;
     if summary.width() <= SUMMARY_WIDTH {

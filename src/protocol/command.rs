@@ -49,8 +49,8 @@ pub enum Op {
     },
     /// Does nothing, but occupies a slot.
     Noop,
-    /// Leaves the state alone, and makes these acceptors decide the slots from `WINDOW` slots after
-    /// its own. There must be as many of them as in the initial configuration.
+    /// If decided in slot `s`, replaces the acceptors from slot `s + WINDOW` on. Their number must
+    /// stay the same. The application state is unchanged.
     Reconfigure(BTreeSet<AcceptorId>),
 }
 

@@ -278,7 +278,7 @@ impl<'a> InvariantCheck<'a> {
             .map(|(pvalue, _)| pvalue);
         let (first, second) = first_pair_with_same_ballot(started)?;
         Some(format!(
-            "under ballot {} commanders were started for both {} and {} in slot {slot}",
+            "in ballot {}, commanders were started for both {} and {} in slot {slot}",
             first.ballot, first.command, second.command
         ))
     }
@@ -404,7 +404,7 @@ impl<'a> InvariantCheck<'a> {
             return None;
         }
         Some(format!(
-            "{id} is active with {ballot}: it needs {quorum_size} acceptors with that or a higher one, and has {count}"
+            "{id} is active, but only {count} of the required {quorum_size} acceptors have adopted {ballot} or higher"
         ))
     }
 

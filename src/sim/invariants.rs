@@ -72,7 +72,7 @@ invariants! {
     BallotsUsedOnce "D7" "ballots_used_once"
         "a leader's ballots are its own, grow, and are used once",
     NoBallotAhead "D8" "no_ballot_ahead"
-        "a leader's scouts and commanders have no higher ballot than it has",
+        "scout and commander ballots never exceed their leader's ballot",
     ProposalsAreSafe "D9" "proposals_are_safe"
         "no leader proposes a command while a lower ballot can choose another",
     OneConfiguration "D10" "one_configuration"

@@ -44,7 +44,7 @@ const LEGEND: &[(&str, &str)] = &[
         "A held message: its receiver is down or its link is cut.",
     ),
     ("⊘", "A message that the network has dropped."),
-    ("+2▾", "Two more messages that have no room here."),
+    ("+2▾", "Two more messages, hidden for lack of space."),
     (
         "ACTIVE",
         "The leader believes its ballot is adopted (heavy border).",

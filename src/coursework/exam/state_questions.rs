@@ -419,8 +419,8 @@ pub(super) fn disk_loss(rng: &mut Rng) -> Option<Draft> {
         ));
     }
     let text = "A command is chosen. Then all messages are lost, and one acceptor restarts with an \
-                empty disk. Losing whose disk could make a new leader, whose own proposal is C, \
-                send a different command?";
+                empty disk. A new leader wants to propose C. Whose lost disk could change the \
+                command that it sends?";
     let choices = to_strings(&["A0's or A1's", "A0's or A2's", "A1's or A2's", NO_DISK]);
     let solve = move |run: &mut RunBuilder| {
         let mut critical = run.acceptor_ids();

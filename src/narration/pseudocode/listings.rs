@@ -435,7 +435,7 @@ static RECONFIGURATION: Listing = Listing {
         )
         .annotated(annotate::new_configuration),
         line(
-            "for a configuration yet to adopt ballot_num:",
+            "if a configuration has not adopted ballot_num:",
             &["leader.scout_configuration", "leader.defer"],
         ),
         line(
