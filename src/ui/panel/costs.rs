@@ -9,7 +9,7 @@ use ratatui::widgets::{Sparkline, Widget};
 
 use crate::app::{RunViewModel, format_seconds};
 use crate::sim::{Clock, Cost, TimeMark};
-use crate::ui::text::{draw_lines, highlight, nth_row, pad_to};
+use crate::ui::text::{columns, draw_lines, first_fitting, highlight, nth_row, pad_to};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The virtual time that the plot covers.
@@ -134,14 +134,10 @@ fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect,
         .style(HEALTHY)
         .render(bars, buf);
     draw_axis(clock, now, axis, buf);
-    draw_lines(
-        [Line::styled(
-            format!("-{} s  ▴ election ✗ crash", PLOT_SPAN.as_secs()),
-            DIM,
-        )],
-        legend,
-        buf,
-    );
+    let start = format!("-{} s", PLOT_SPAN.as_secs());
+    let room = legend.width.saturating_sub(columns(" now"));
+    let text = first_fitting([format!("{start}  ▴ election ✗ crash"), start], room);
+    draw_lines([Line::styled(text, DIM)], legend, buf);
     Line::from(Span::styled("now", DIM))
         .right_aligned()
         .render(nth_row(legend, 0), buf);
