@@ -40,7 +40,7 @@ use signals::Signals;
 /// Time between frames during an animation.
 const FRAME_INTERVAL: Duration = Duration::from_millis(16);
 /// Longest wait for input, so that signals and timers are noticed promptly.
-const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(50);
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Timeout for reading an event that is already queued. With zero, crossterm finds none.
 const PENDING_EVENT_TIMEOUT: Duration = Duration::from_millis(1);
 
