@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::protocol::{Ballot, HandlerBranch, Leader, ProcessId, StableField};
 
-use super::invariant_check::InvariantCheck;
+use super::invariants::InvariantCheck;
 use super::{
     Action, ClientRequest, Envelope, Event, History, Monitor, NotEnabled, Setup, SetupError, World,
 };

@@ -6,8 +6,8 @@ use std::time::Duration;
 use imbl::OrdSet;
 
 use crate::protocol::{LeaderId, ProcessId};
-use crate::sim::recovery::is_before_first_election;
-use crate::sim::workload::{clients_in_turn, next_op};
+use crate::sim::schedule::recovery::is_before_first_election;
+use crate::sim::schedule::workload::{clients_in_turn, next_op};
 use crate::sim::{Action, Envelope, Event, Machine, World};
 
 use super::arrival_queue::ArrivalQueue;

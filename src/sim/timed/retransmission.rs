@@ -7,10 +7,10 @@ use imbl::OrdMap;
 use crate::protocol::{
     Ballot, ClientId, CommandId, LeaderId, Message, PValue, ProcessId, ReplicaId, Slot,
 };
-use crate::sim::recovery::{
+use crate::sim::schedule::recovery::{
     awaits_decision, can_complete_both_phases, current_leader, is_decision_lost, leader_retry,
 };
-use crate::sim::workload::{command_to_retry, next_op};
+use crate::sim::schedule::workload::{command_to_retry, next_op};
 use crate::sim::{Action, World};
 
 /// The oldest reply that a process is waiting for. Its timer restarts when this changes.

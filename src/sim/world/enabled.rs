@@ -1,8 +1,9 @@
 //! Lists the actions that are enabled in a state.
 
 use crate::protocol::{Cluster, ProcessId};
+use crate::sim::{Action, ActionKind, Envelope, Machine, ProcessRef};
 
-use super::{Action, ActionKind, Envelope, Machine, ProcessRef, World};
+use super::World;
 
 impl World {
     /// Returns the enabled actions in a fixed order: those on messages, those of each process, and

@@ -41,15 +41,15 @@ impl World {
 
 // Shorthands for schedulers, which only use ids that they took from the cluster.
 impl World {
-    pub(super) fn leader_state(&self, leader: LeaderId) -> &Leader {
+    pub(crate) fn leader_state(&self, leader: LeaderId) -> &Leader {
         &self.leaders()[usize::from(leader)].state
     }
 
-    pub(super) fn replica_state(&self, replica: ReplicaId) -> &Replica {
+    pub(crate) fn replica_state(&self, replica: ReplicaId) -> &Replica {
         &self.replicas()[usize::from(replica)].state
     }
 
-    pub(super) fn promised_ballot(&self, acceptor: AcceptorId) -> Option<Ballot> {
+    pub(crate) fn promised_ballot(&self, acceptor: AcceptorId) -> Option<Ballot> {
         self.acceptors()[usize::from(acceptor)].state.ballot_num
     }
 }

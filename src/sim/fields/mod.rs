@@ -1,10 +1,14 @@
 //! The variables of each process by name, for display and comparison.
 
+mod value;
+
 use std::fmt;
 
 use crate::protocol::{Acceptor, Client, Leader, ProcessId, Replica};
 
-use super::{Field, FieldValue, ProcessRef, World};
+use super::{ProcessRef, World};
+
+pub use value::{Field, FieldValue};
 
 /// Returns the variables of `process` in a fixed order, starting with `up`. The result is empty if
 /// the process doesn't exist.

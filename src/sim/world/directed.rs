@@ -4,12 +4,13 @@
 //! replica's `propose`, so they preserve the invariants. Searches and random runs never use them.
 
 use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, ReplicaId, Slot};
+use crate::sim::{InitialCommand, InitialProposal, ProcessInput};
 
+use super::World;
 use super::apply::{ApplyResult, NotEnabled};
-use super::{InitialCommand, InitialProposal, ProcessInput, World};
 
 /// The highest round that can be picked. It leaves room for all later elections of a run.
-pub(super) const MAX_ROUND: u32 = 1_000_000;
+pub(crate) const MAX_ROUND: u32 = 1_000_000;
 
 /// The number of empty slots that a direct proposal may leave. Replicas ask about every gap.
 const MAX_SLOT_GAP: u32 = 100;

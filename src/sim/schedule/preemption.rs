@@ -4,9 +4,8 @@
 //! ordinary action and is enabled when its turn comes.
 
 use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
-
-use super::directed::MAX_ROUND;
-use super::{Action, World};
+use crate::sim::world::MAX_ROUND;
+use crate::sim::{Action, World};
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
 const MAX_PLAN_STEPS: usize = 1_000;

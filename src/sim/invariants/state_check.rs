@@ -11,10 +11,11 @@ use crate::protocol::{
     Acceptor, AcceptorId, AppState, Ballot, CommandId, Configuration, Context, LeaderId, Message,
     PValue, Phase, ReplicaId, SharedMap, SharedSet, Slot,
 };
+use crate::sim::format::ballot_num;
+use crate::sim::history::pvalues_in_slot;
+use crate::sim::{History, World, comma_separated};
 
-use super::format::ballot_num;
-use super::history::pvalues_in_slot;
-use super::{History, Invariant, World, comma_separated};
+use super::Invariant;
 
 /// The process or slot for which an invariant is checked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -70,13 +71,13 @@ impl Violations {
 
 /// A state whose invariants can be checked.
 #[derive(Clone, Copy)]
-pub(super) struct InvariantCheck<'a> {
+pub(crate) struct InvariantCheck<'a> {
     pub(super) world: &'a World,
     pub(super) history: &'a History,
 }
 
 impl<'a> InvariantCheck<'a> {
-    pub(super) fn new(world: &'a World, history: &'a History) -> Self {
+    pub(crate) fn new(world: &'a World, history: &'a History) -> Self {
         Self { world, history }
     }
 
@@ -158,7 +159,7 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// Returns `true` if R1 or D2 is violated in any slot.
-    pub(super) fn violates_agreement(&self) -> bool {
+    pub(crate) fn violates_agreement(&self) -> bool {
         let mut slots = self.slots().into_iter();
         slots.any(|slot| {
             let chosen = self.chosen(slot);

@@ -7,8 +7,9 @@ use std::collections::BTreeSet;
 use strum::Display;
 
 use crate::protocol::{AcceptorId, Configuration, Op, Replica, Slot};
+use crate::sim::InvalidReconfiguration;
 
-use super::{InvalidReconfiguration, World};
+use super::World;
 
 /// An acceptor's part in the current configuration. It displays in lowercase.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]

@@ -1,5 +1,8 @@
 //! Predicates on states, used as the goals of lessons and searches.
 
+mod args;
+mod message_pattern;
+
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::{
@@ -7,8 +10,11 @@ use crate::protocol::{
     Slot,
 };
 
-use super::predicate_args::{BallotNum, CountBound, MentionsMachines, Pattern};
-use super::{Envelope, History, Machine, MessagePattern, ProcessRef, SetupError, State, World};
+use super::{Envelope, History, Machine, ProcessRef, SetupError, State, World};
+use args::MentionsMachines;
+
+pub use args::{BallotNum, CountBound, Pattern, PredicateArg};
+pub use message_pattern::MessagePattern;
 
 /// A part of a state. An atomic predicate holds in a state if it holds for any part.
 #[derive(Clone, Copy, Debug)]

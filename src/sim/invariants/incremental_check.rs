@@ -1,6 +1,6 @@
 //! Narrows down what has to be checked after a step, so that its cost doesn't grow with the run.
 //!
-//! The functions here only select scopes; [`super::invariant_check`] alone decides whether an
+//! The functions here only select scopes; [`super::state_check`] alone decides whether an
 //! invariant holds. Selecting too much is harmless. They compare the states before and after the
 //! step instead of trusting the handlers, which may be buggy or a student's. The comparison is
 //! cheap because it skips the memory that both states share.
@@ -11,9 +11,9 @@ use std::sync::Arc;
 use crate::protocol::{
     Acceptor, AcceptorId, Context, HandlerBranch, Leader, Message, Phase, ProcessId, Replica,
 };
+use crate::sim::Event;
 
-use super::event::Event;
-use super::invariant_check::{InvariantCheck, Scope, Violations, perform_decisions};
+use super::state_check::{InvariantCheck, Scope, Violations, perform_decisions};
 
 /// A step, as far as the invariants can see it.
 pub(super) struct Transition<'a> {

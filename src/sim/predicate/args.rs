@@ -10,8 +10,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, LeaderId, MessageKind, ProcessId, ReplicaId, Slot,
 };
+use crate::sim::{Machine, ParseNameError, format};
 
-use super::{Machine, MessagePattern, ParseNameError, format};
+use super::MessagePattern;
 
 /// A specific value, or the wildcard `_`.
 #[derive(Clone, PartialEq, Eq, Debug)]

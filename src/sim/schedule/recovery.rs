@@ -6,9 +6,9 @@
 use crate::protocol::{
     ClientId, CommandId, Leader, LeaderId, Message, P2aRule, Phase, Replica, ReplicaId, Slot,
 };
+use crate::sim::{Action, World};
 
-use super::workload::{clients_in_turn, command_to_retry, next_op};
-use super::{Action, Workload, World};
+use super::workload::{Workload, clients_in_turn, command_to_retry, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
 ///
@@ -55,7 +55,7 @@ pub(crate) fn recovery_action(
         })
 }
 
-pub(super) fn can_complete_both_phases(world: &World, leader: LeaderId) -> bool {
+pub(crate) fn can_complete_both_phases(world: &World, leader: LeaderId) -> bool {
     world.can_reach_quorum(leader, Phase::One) && world.can_reach_quorum(leader, Phase::Two)
 }
 
@@ -73,14 +73,14 @@ fn replicas_between(
 }
 
 /// Returns the leader in `leaders` that is active or scouting with the highest ballot.
-pub(super) fn current_leader<'a>(world: &'a World, leaders: &[LeaderId]) -> Option<&'a Leader> {
+pub(crate) fn current_leader<'a>(world: &'a World, leaders: &[LeaderId]) -> Option<&'a Leader> {
     let states = leaders.iter().map(|&leader| world.leader_state(leader));
     states
         .filter(|leader| leader.is_leading())
         .max_by_key(|leader| leader.ballot_num)
 }
 
-pub(super) fn is_before_first_election(world: &World) -> bool {
+pub(crate) fn is_before_first_election(world: &World) -> bool {
     let mut leaders = world.leaders().iter();
     leaders.all(|node| node.up && !node.state.has_scouted)
 }
@@ -124,7 +124,7 @@ fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
 
 /// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
 /// Those of a retired configuration may never do so.
-pub(super) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
+pub(crate) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
     let ballot = leader.ballot_num;
     let resend = Action::Resend(leader.id.into());
     if let Some(scout) = leader.scouts.get(&ballot)
@@ -182,7 +182,7 @@ fn command_retry(
 /// Returns `true` if `leader` is done with the slot that `replica` waits for, and no replica within
 /// reach knows the decision. A leader ignores a second proposal for a slot, so only a new election
 /// makes it send the decision again.
-pub(super) fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica) -> bool {
+pub(crate) fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica) -> bool {
     let slot = replica.slot_out;
     let mut pvalues = leader.commanders.keys();
     leader.active
@@ -203,7 +203,7 @@ fn can_learn_next_decision(world: &World, replica: &Replica) -> bool {
 }
 
 /// Returns `true` if `replica` has proposed for `slot_out`, or knows a decision beyond it.
-pub(super) fn awaits_decision(replica: &Replica) -> bool {
+pub(crate) fn awaits_decision(replica: &Replica) -> bool {
     let last_decided = replica.decisions.keys().next_back();
     let is_decided = replica.decisions.contains_key(&replica.slot_out);
     !is_decided && (replica.slot_in > replica.slot_out || last_decided > Some(&replica.slot_out))

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use crate::protocol::{Message, Slot};
+use crate::sim::{AnyProcess, Envelope, Event, ProcessInput, ProcessRef};
 
-use super::{AnyProcess, Envelope, Event, ProcessInput, ProcessRef, World};
+use super::World;
 
 /// Whether delivering a message would have an effect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -1,6 +1,14 @@
-//! The invariants of Paxos (paper, sections 2 and 3).
+//! The invariants of Paxos (paper, sections 2 and 3), and the monitor that checks them.
+
+mod incremental_check;
+mod monitor;
+mod state_check;
+mod step_check;
 
 use std::fmt;
+
+pub use monitor::Monitor;
+pub(super) use state_check::InvariantCheck;
 
 /// Generates [`Invariant`] from a table of variants, codes, names and meanings.
 macro_rules! invariants {

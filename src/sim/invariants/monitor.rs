@@ -3,14 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::protocol::{HandlerBranch, PValue, Slot};
+use crate::sim::{Event, History, World};
 
-use super::event::Event;
-use super::history::History;
 use super::incremental_check::Transition;
-use super::invariant_check::{InvariantCheck, Scope, Violations};
-use super::invariants::{Invariant, Violation};
+use super::state_check::{InvariantCheck, Scope, Violations};
 use super::step_check::check_step;
-use super::world::World;
+use super::{Invariant, Violation};
 
 /// The [`History`] of a run and its invariant violations.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -33,7 +31,7 @@ pub struct Monitor {
 
 impl Monitor {
     /// Creates the monitor of a run that starts in `world`, and checks that state.
-    pub(super) fn new(world: &World) -> Self {
+    pub(crate) fn new(world: &World) -> Self {
         let mut history = History::new(world.context());
         history.record_initial_state(world);
         let mut monitor = Self {
@@ -94,7 +92,7 @@ impl Monitor {
     }
 
     /// Records a step, and checks the invariants that it may have affected.
-    pub(super) fn observe(&mut self, before: &World, after: &World, events: &[Event]) {
+    pub(crate) fn observe(&mut self, before: &World, after: &World, events: &[Event]) {
         let old_history = self.history.clone();
         self.history.record_events(events);
         self.newly_chosen = events.iter().find_map(accepted_pvalue).filter(|vote| {
@@ -123,7 +121,7 @@ impl Monitor {
     }
 
     /// Records a step in the history without checking any invariant.
-    pub(super) fn record_unchecked(&mut self, events: &[Event]) {
+    pub(crate) fn record_unchecked(&mut self, events: &[Event]) {
         self.history.record_events(events);
         self.has_unchecked_steps = true;
         // These would describe an earlier step.
@@ -133,7 +131,7 @@ impl Monitor {
     }
 
     /// Checks the state invariants for every process and every slot of `world`.
-    pub(super) fn check_all(&mut self, world: &World) {
+    pub(crate) fn check_all(&mut self, world: &World) {
         let mut scopes = InvariantCheck::new(world, &self.history).scopes();
         scopes.extend(self.state_violations.scopes());
         self.check_scopes(world, scopes);

@@ -1,4 +1,11 @@
-//! The state of the whole cluster.
+//! The state of the whole cluster, the actions that change it, and queries about it.
+
+mod apply;
+mod connectivity;
+mod directed;
+mod enabled;
+mod reconfiguration;
+mod relevance;
 
 use std::sync::Arc;
 
@@ -11,6 +18,11 @@ use super::setup::{
     ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, check_cluster, check_config,
 };
 use super::{Machine, Network, Partition, Process, ProcessInput, ProcessRef};
+
+pub use apply::NotEnabled;
+pub(super) use directed::MAX_ROUND;
+pub use reconfiguration::AcceptorStatus;
+pub use relevance::Relevance;
 
 /// The state of every process and of the network. Cloning is cheap.
 ///

@@ -4,8 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::protocol::{Message, MessageKind};
-
-use super::notation::{ParseNameError, message_tokens};
+use crate::sim::notation::{ParseNameError, message_tokens};
 
 /// Matches either every message of a kind (`p1a`) or one with given fields (`p1a(0.0)`).
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,8 +1,7 @@
 //! The commands that clients submit on their own.
 
 use crate::protocol::{ClientId, CommandId, OnDuplicateRequest, Op};
-
-use super::{ClientRequest, World};
+use crate::sim::{ClientRequest, World};
 
 /// Whether a schedule makes clients submit new commands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -22,13 +21,13 @@ pub fn next_request(world: &World) -> Option<ClientRequest> {
 }
 
 /// Returns all clients, starting with the one whose turn it is.
-pub(super) fn clients_in_turn(world: &World) -> impl Iterator<Item = ClientId> + use<> {
+pub(crate) fn clients_in_turn(world: &World) -> impl Iterator<Item = ClientId> + use<> {
     let count = world.clients().len();
     let submitted = world.context().commands.len();
     (0..count).map(move |offset| ClientId(((submitted + offset) % count) as u8))
 }
 
-pub(super) fn next_op(world: &World) -> Op {
+pub(crate) fn next_op(world: &World) -> Op {
     let number = world.context().commands.len() + 1;
     Op::Put {
         key: "k1".to_owned(),
@@ -40,7 +39,7 @@ pub(super) fn next_op(world: &World) -> Op {
 ///
 /// In Figure 1 a replica responds only when it first performs a command. If all those responses
 /// are lost, retrying is futile unless replicas answer duplicate requests.
-pub(super) fn command_to_retry(world: &World, client: ClientId) -> Option<CommandId> {
+pub(crate) fn command_to_retry(world: &World, client: ClientId) -> Option<CommandId> {
     let answers_duplicates = world.context().config.duplicate_request == OnDuplicateRequest::Answer;
     let is_performed = |command: &CommandId| {
         let mut replicas = world.cluster().replicas();

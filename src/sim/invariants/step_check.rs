@@ -1,11 +1,10 @@
 //! Checks the invariants that constrain a step rather than a state: R4, R5, A1, A2 and part of D7.
 
 use crate::protocol::{Context, HandlerBranch, ProcessId, Replica, StableField};
+use crate::sim::format::ballot_num;
+use crate::sim::{Event, World};
 
-use super::event::Event;
-use super::format::ballot_num;
-use super::invariants::{Invariant, Violation};
-use super::world::World;
+use super::{Invariant, Violation};
 
 /// Returns the violations committed by the step from `before` to `after`.
 pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec<Violation> {

@@ -6,13 +6,14 @@ use crate::protocol::{
     Ballot, ClientId, Command, CommandId, Effects, LeaderId, Op, OptionChange, ProcessId, ServerId,
     Slot,
 };
-
-use super::process::{collect_events, handle_input};
-use super::setup::check_config;
-use super::{
+use crate::sim::process::{collect_events, handle_input};
+use crate::sim::setup::check_config;
+use crate::sim::{
     Action, Envelope, EnvironmentEvent, Event, InvalidReconfiguration, Machine, Partition,
-    ProcessInput, SetupError, World,
+    ProcessInput, SetupError,
 };
+
+use super::World;
 
 /// The reason why an action can't be applied in a state.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
