@@ -41,8 +41,8 @@ impl StatusKind {
     /// Returns the label that prefixes the line, or an empty string.
     pub const fn label(self) -> &'static str {
         match self {
-            Self::Last | Self::Chosen(_) | Self::Violation => "Last",
-            Self::Next => "Next",
+            Self::Last | Self::Chosen(_) | Self::Violation => "Last:",
+            Self::Next => "Next:",
             Self::Note | Self::Reminder => "Note",
             Self::Explanation | Self::Notice => "",
         }

@@ -8,7 +8,6 @@ use ratatui::widgets::Widget;
 
 use crate::app::{App, RunViewModel};
 use crate::narration::{SafetyStatus, safety_status};
-use crate::sim::format::pluralize;
 use crate::timeline::{Mark, MarkKind};
 
 use super::text::{columns, highlight, highlight_prose, truncate};
@@ -120,8 +119,9 @@ fn warnings(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     // In the story of seats, the protocol is not claimed to be Paxos.
     if !context.is_correct_paxos() && !model.view.shows_seats() {
         let text = match context.config.bugs.len() {
-            0 => "UNSAFE SETTINGS".to_owned(),
-            count => format!("{} ON", pluralize(count, "BUG", "BUGS").to_uppercase()),
+            1 if !model.view.is_plain_english() => "bug enabled".to_owned(),
+            count @ 2.. if !model.view.is_plain_english() => format!("{count} bugs enabled"),
+            _ => "unsafe variant".to_owned(),
         };
         spans.extend([Span::raw("  "), Span::styled(text, FAULT.patch(BOLD))]);
     }

@@ -12,7 +12,7 @@ use super::layout::ScreenLayout;
 use super::text::{columns, highlight, highlight_prose, nth_row, truncate};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
-const LABEL_WIDTH: u16 = "Last  ".len() as u16;
+const LABEL_WIDTH: u16 = "Last: ".len() as u16;
 
 pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, buf: &mut Buffer) {
     let lines = app.status_lines(Some(model));
@@ -62,8 +62,8 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, b
         line.render(row, buf);
     }
     if app.overlay().is_none() && layout.text.is_empty() {
-        let hint = corner_hint(model, layout);
-        if last_width + columns(&hint) + 2 <= area.width {
+        let fits = |hint: &String| last_width + columns(hint) + 2 <= area.width;
+        if let Some(hint) = corner_hints(model, layout).into_iter().find(fits) {
             Line::from(Span::styled(hint, DIM))
                 .right_aligned()
                 .render(nth_row(area, area.height - 1), buf);
@@ -80,24 +80,28 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
     }
 }
 
-/// Returns the number of hidden stale messages, and the keys of a panel that has no side column.
-fn corner_hint(model: &RunViewModel<'_>, layout: &ScreenLayout) -> String {
+/// Returns the number of hidden stale messages, and the keys of a panel that has no side column,
+/// in each wording from the longest to the shortest.
+fn corner_hints(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> {
     let key = |hint: KeyHint| hint_line(&hint).to_string();
-    let mut parts = Vec::new();
     if layout.bottom_panel.is_some() {
-        parts.push(key(KeyHint::labeled(Intent::NextPanel, "next")));
-        parts.push(key(KeyHint::labeled(Intent::Cancel, "close")));
-        return parts.join("  ");
+        let next = key(KeyHint::labeled(Intent::NextPanel, "next"));
+        let close = key(KeyHint::labeled(Intent::Cancel, "close"));
+        return vec![format!("{next}  {close}")];
     }
-    match model.hidden_stale_count {
-        0 => {}
-        100.. => parts.push("99+ stale hidden".to_owned()),
-        count => parts.push(format!("{count} stale hidden")),
-    }
-    if layout.side_column.is_none() {
-        parts.push(key(KeyHint::new(Intent::NextPanel)));
-    }
-    parts.join("  ")
+    let panel_key = match layout.side_column {
+        None => format!("  {}", key(KeyHint::new(Intent::NextPanel))),
+        Some(_) => String::new(),
+    };
+    let count = match model.hidden_stale_count {
+        0 => return vec![panel_key.trim_start().to_owned()],
+        100.. => "99+".to_owned(),
+        count => count.to_string(),
+    };
+    vec![
+        format!("stale messages hidden: {count}{panel_key}"),
+        format!("stale: {count}{panel_key}"),
+    ]
 }
 
 /// Returns the number of rows allocated to each line.

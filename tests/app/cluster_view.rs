@@ -14,7 +14,7 @@ use paxoscope::ui;
 use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
-use crate::common::screen::Session;
+use crate::common::screen::{Session, lesson};
 use crate::rounds;
 
 use super::fixtures::{Frame, cluster, sandbox, sandbox_after};
@@ -205,7 +205,7 @@ fn rejection_is_labeled() {
         .unwrap();
     let label = frame.message_label(rejection).unwrap();
     assert!(
-        label.contains("0.1") && label.contains("rejects"),
+        label.contains("0.1") && label.contains("(reject"),
         "{label}"
     );
 }
@@ -358,4 +358,14 @@ fn screen_matches_the_state_in_random_runs() {
             }
         }
     }
+}
+
+#[test]
+fn narrow_box_shows_its_newest_pvalue_instead_of_the_field_name() {
+    let mut session = Session::lesson(&lesson("reconfiguration"));
+    session.resize(80, 24);
+    session.press_until("page-down", 20, |session| {
+        !session.world().acceptors()[0].state.accepted.is_empty()
+    });
+    session.shows("[⟨0.0, 1, A⟩]").does_not_show("[+1]");
 }

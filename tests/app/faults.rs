@@ -156,7 +156,7 @@ fn fault_menu_accepts_a_selection_or_a_shortcut_key() {
 #[test]
 fn bug_violates_agreement_and_its_replay_does_not() {
     let mut session = sandbox();
-    session.enter("!", "ignore_pvals").shows("1 BUG ON");
+    session.enter("!", "ignore_pvals").shows("bug enabled");
     session.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
     session.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
     assert_eq!(session.run_tree().history().chosen(Slot(1)).count(), 2);

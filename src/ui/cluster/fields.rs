@@ -60,6 +60,22 @@ enum Spacing {
     Compact,
 }
 
+/// How the number of omitted entries is written.
+#[derive(Clone, Copy)]
+enum OmittedCount {
+    /// `+3 older`.
+    Explained,
+    /// `+3`.
+    Bare,
+}
+
+/// The ways to write a list, from the most readable to the shortest.
+const LIST_FORMATS: [(Spacing, OmittedCount); 3] = [
+    (Spacing::Normal, OmittedCount::Explained),
+    (Spacing::Compact, OmittedCount::Explained),
+    (Spacing::Compact, OmittedCount::Bare),
+];
+
 fn list_lines(
     model: &RunViewModel<'_>,
     label: &str,
@@ -67,20 +83,36 @@ fn list_lines(
     width: u16,
     max_rows: u16,
 ) -> Vec<Line<'static>> {
+    let fit = |label| fit_newest_entries(model, label, field, width, max_rows);
+    // In a narrow box, the name gives way to the newest entry.
+    fit(label).or_else(|| fit("")).unwrap_or_else(|| {
+        let count = field.omitted + field.values.len();
+        vec![Line::from(format!("{}[+{count}]", label.trim_end()))]
+    })
+}
+
+/// Lays out as many of the newest entries as fit, or returns `None` if not even one does.
+fn fit_newest_entries(
+    model: &RunViewModel<'_>,
+    label: &str,
+    field: &VisibleField,
+    width: u16,
+    max_rows: u16,
+) -> Option<Vec<Line<'static>>> {
     let room = usize::from(width) * usize::from(max_rows);
     let min_skipped = field.values.len() - max_fitting_entries(field, room);
-    for skipped in min_skipped..=field.values.len() {
-        for spacing in [Spacing::Normal, Spacing::Compact] {
-            let entries = entries(model, field, skipped, spacing);
+    let max_skipped = field.values.len().saturating_sub(1);
+    for skipped in min_skipped..=max_skipped {
+        for (spacing, count) in LIST_FORMATS {
+            let entries = entries(model, field, skipped, spacing, count);
             let lines = pack(label, entries, spacing, width);
             let fits = lines.iter().all(|line| line.width() <= width.into());
             if fits && lines.len() <= max_rows.into() {
-                return lines;
+                return Some(lines);
             }
         }
     }
-    let count = field.omitted + field.values.len();
-    vec![Line::from(format!("{}[+{count}]", label.trim_end()))]
+    None
 }
 
 /// Returns an upper bound on how many of the newest entries fit in `room` cells. Laying out entries
@@ -106,14 +138,15 @@ fn entries(
     field: &VisibleField,
     skipped: usize,
     spacing: Spacing,
+    omitted_count: OmittedCount,
 ) -> Vec<Line<'static>> {
     let mut entries = Vec::new();
-    match (field.omitted + skipped, spacing) {
+    match (field.omitted + skipped, omitted_count) {
         (0, _) => {}
-        (count, Spacing::Normal) => {
+        (count, OmittedCount::Explained) => {
             entries.push(Span::styled(format!("+{count} older"), DIM).into());
         }
-        (count, Spacing::Compact) => entries.push(Span::styled(format!("+{count}"), DIM).into()),
+        (count, OmittedCount::Bare) => entries.push(Span::styled(format!("+{count}"), DIM).into()),
     }
     for (value, is_new) in &field.values[skipped..] {
         let text = match spacing {

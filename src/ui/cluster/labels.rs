@@ -45,10 +45,10 @@ pub(super) fn label(
         1 => String::new(),
         copies => format!(" ×{copies}"),
     };
-    let note = note(model, message);
+    let notes = notes(model, message);
     let mut candidates = Vec::new();
     for text in texts(model, &message.envelope) {
-        for note in [note.as_str(), ""] {
+        for note in notes.iter().map(String::as_str).chain([""]) {
             for ends in [&both_ends, &other_end] {
                 candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
             }
@@ -56,7 +56,7 @@ pub(super) fn label(
     }
     if model.is_interactive && model.is_marked_as_rejection(&message.envelope) {
         // That the reply is a rejection matters more than its arguments.
-        candidates.sort_by_key(|candidate| !candidate.ends_with(&*note));
+        candidates.sort_by_key(|candidate| !notes.iter().any(|note| candidate.ends_with(note)));
     }
     highlight(model, &first_fitting(candidates, width), style)
 }
@@ -89,15 +89,16 @@ fn texts(model: &RunViewModel<'_>, envelope: &Envelope) -> Vec<String> {
     texts
 }
 
-fn note(model: &RunViewModel<'_>, message: &MessageView) -> String {
+/// Returns the wordings of the note that follows the message, longest first.
+fn notes(model: &RunViewModel<'_>, message: &MessageView) -> Vec<String> {
     if message.state == MessageState::JustDropped {
-        return " dropped".to_owned();
+        return vec![" (dropped)".to_owned(), " dropped".to_owned()];
     }
     if model.is_marked_as_rejection(&message.envelope) {
-        return " rejects".to_owned();
+        return vec![" (rejection)".to_owned(), " (reject)".to_owned()];
     }
     match model.time_to_arrival(message) {
-        Some(time) if !model.shows_digits => format!(" {} ms", time.as_millis()),
-        _ => String::new(),
+        Some(time) if !model.shows_digits => vec![format!(" {} ms", time.as_millis())],
+        _ => Vec::new(),
     }
 }

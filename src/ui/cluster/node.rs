@@ -11,6 +11,7 @@ use crate::app::{NodeBadge, RunViewModel};
 use crate::narration::{ProcessField, VisibleField};
 use crate::protocol::ProcessId;
 use crate::sim::Machine;
+use crate::sim::format::pluralize;
 use crate::ui::text::{columns, draw_lines, first_fitting, highlight, pad_to, truncate};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
@@ -95,9 +96,8 @@ impl NodeBox<'_> {
             right.push_span(" ");
             right.push_span(badge_span(badge, self.process));
         }
-        let overflow = format!(" +{}▾", self.overflow);
         let room = usize::from(row.width).saturating_sub(name.width() + right.width() + 2);
-        if self.overflow > 0 && usize::from(columns(&overflow)) <= room {
+        if let Some(overflow) = self.overflow_label(room) {
             right.spans.insert(0, Span::raw(overflow));
         }
         let role = format!(" {} ", role_name(self.process));
@@ -111,6 +111,17 @@ impl NodeBox<'_> {
             .title(right.right_aligned())
             .title(left.style(Style::reset()))
             .render(row, buf);
+    }
+
+    /// Counts the messages that don't fit above the box, in at most `room` columns.
+    fn overflow_label(&self, room: usize) -> Option<String> {
+        let count = self.overflow;
+        let labels = [
+            format!(" +{}", pluralize(count, "message", "messages")),
+            format!(" +{count}▾"),
+        ];
+        let fits = |label: &String| usize::from(columns(label)) <= room;
+        labels.into_iter().find(fits).filter(|_| count > 0)
     }
 
     fn running_contents(&self, area: Rect) -> Contents {
@@ -168,7 +179,12 @@ impl NodeBox<'_> {
         if lost.is_empty() {
             return contents;
         }
-        let lost = [", ", ","].map(|comma| format!("lost: {}", lost.join(comma)));
+        let lost = [
+            format!("lost in the crash: {}", lost.join(", ")),
+            format!("state lost: {}", lost.join(", ")),
+            format!("lost: {}", lost.join(", ")),
+            format!("lost: {}", lost.join(",")),
+        ];
         let lost = first_fitting(lost, area.width);
         if contents.lines.len() < area.height.into() {
             contents.lines.push(Line::styled(lost, FAULT));

@@ -95,7 +95,12 @@ pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, 
     } else if let (Some(latency), Some(cost)) =
         (metrics.median_latency(), metrics.messages_per_command())
     {
-        Line::from(format!("{} ms, {cost:.0} msgs/cmd", latency.as_millis()))
+        let latency = format!("latency {} ms", latency.as_millis());
+        let texts = [
+            format!("{latency}, {cost:.0} messages per command"),
+            latency,
+        ];
+        Line::from(first_fitting(texts, figures.width))
     } else {
         Line::styled("measuring…", DIM)
     };
