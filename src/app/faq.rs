@@ -157,7 +157,7 @@ fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
 }
 
 fn describe_chosen(model: &RunViewModel<'_>) -> String {
-    if model.spoiler_level == SpoilerLevel::Nothing && !model.is_interactive {
+    if model.spoiler_level() == SpoilerLevel::Nothing && !model.is_interactive() {
         return "Answer the question on this page first.".to_owned();
     }
     let votes = model.run.deciding_votes().take(MAX_LISTED_SLOTS);
@@ -180,7 +180,7 @@ fn describe_chosen(model: &RunViewModel<'_>) -> String {
 
 /// Returns the reachability questions, unless a search would give away the answer to a task or quiz.
 fn search_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
-    if model.spoiler_level == SpoilerLevel::Nothing {
+    if model.spoiler_level() == SpoilerLevel::Nothing {
         return Vec::new();
     }
     let goals = suggested_goals(model.run, &model.view).into_iter();

@@ -61,23 +61,23 @@ impl StatusLine {
 /// Returns the Last line and, in an interactive run, the Next line and a note.
 pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> Vec<StatusLine> {
     let mut lines = Vec::from_iter(last_line(model));
-    if !model.is_interactive {
+    if !model.is_interactive() {
         return lines;
     }
     let (view, world) = (&model.view, model.world());
-    if let Some(action) = &model.next_action {
+    if let Some(action) = model.next_action() {
         let text = match action.message().map(|envelope| world.can_deliver(envelope)) {
             Some(Err(obstacle)) if matches!(action, crate::sim::Action::Deliver(_)) => {
                 obstacle.to_string()
             }
-            _ if shows_outcome && model.spoiler_level == SpoilerLevel::All => {
+            _ if shows_outcome && model.spoiler_level() == SpoilerLevel::All => {
                 forecast_action(view, model.state(), action)
             }
             _ => describe_action(view, world, action),
         };
         lines.push(StatusLine::new(StatusKind::Next, text));
     }
-    if model.spoiler_level == SpoilerLevel::All && view.shows_everything() {
+    if model.spoiler_level() == SpoilerLevel::All && view.shows_everything() {
         lines.extend(note(model));
     }
     lines
@@ -111,7 +111,7 @@ fn last_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(violation) = model.new_violation() {
         return Some(StatusLine::new(StatusKind::Violation, violation));
     }
-    if model.is_interactive && model.run.step_number() == 0 && model.view.shows_everything() {
+    if model.is_interactive() && model.run.step_number() == 0 && model.view.shows_everything() {
         return Some(StatusLine::new(
             StatusKind::Last,
             "The cluster has just started. Press Space to take a step.",

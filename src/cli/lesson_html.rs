@@ -181,11 +181,7 @@ fn is_for_students(frame: &LessonFrame, frames: &[LessonFrame]) -> bool {
 
 /// Returns the cluster, followed by the vote table, as text.
 fn diagram_text(lesson: &LessonScreen) -> String {
-    let mut model = lesson.view_model();
-    if matches!(lesson.current_frame().kind, FrameKind::Task(_)) {
-        // A written solution refers to messages by number.
-        model.shows_digits = true;
-    }
+    let model = lesson.handout_view_model();
     let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
     let mut text = remove_filler_rows(&ui::buffer_to_string(&cluster));
     if let Some(votes) = ui::render_vote_table(&model, DisplayOptions::default()) {

@@ -102,7 +102,7 @@ fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut
 fn position(model: &RunViewModel<'_>) -> String {
     let (step, last) = (model.run.step_number(), model.run.branch_length());
     let time = model
-        .now
+        .now()
         .map(|now| format!("{:.2} s  ", now.as_secs_f64()))
         .unwrap_or_default();
     if step == last {
@@ -188,7 +188,7 @@ fn mark_symbol(model: &RunViewModel<'_>, mark: &Mark) -> Option<(u8, String, Sty
         MarkKind::Crash(_) => (1, "✗".to_owned(), FAULT),
         MarkKind::Partition => (1, "║".to_owned(), FAULT),
         MarkKind::Election(ballot) => (2, ballot.to_string(), theme::leader(ballot.leader)),
-        MarkKind::Chosen(_) if model.now.is_some() => return None,
+        MarkKind::Chosen(_) if model.now().is_some() => return None,
         MarkKind::Chosen(vote) => (
             3,
             model.view.command_name(vote.command),

@@ -95,7 +95,7 @@ pub fn body_text(app: &App) -> String {
 /// tap doesn't hit another one.
 pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
     let last_digit = model
-        .messages
+        .messages()
         .iter()
         .filter_map(|message| message.digit)
         .max()
@@ -106,7 +106,7 @@ pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
         |area, buf, clicks| {
             for (digit, row) in (1..).zip(area.rows()) {
                 let Some(message) = model
-                    .messages
+                    .messages()
                     .iter()
                     .find(|message| message.digit == Some(digit))
                 else {

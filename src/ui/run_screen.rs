@@ -81,7 +81,7 @@ fn screen_layout(
     let text_size = Size::new(area.width - side_width.unwrap_or(0), area.height);
     let rows = Rows {
         status: match text {
-            Some(_) => 1 + u16::from(model.is_interactive),
+            Some(_) => 1 + u16::from(model.is_interactive()),
             None => 2 + u16::from(is_tall),
         },
         text: text.map_or(0, |text| {
@@ -157,9 +157,7 @@ fn draw_inset_grids(model: &RunViewModel<'_>, upper: Rect, lower: Rect, buf: &mu
     ));
     let footers = [
         grids::log_legend(model, upper.width),
-        model
-            .newest_command()
-            .map(|text| highlight(model, &truncate(&text, upper.width), PLAIN)),
+        newest_command_line(model, upper.width),
     ];
     lines.extend(footers.into_iter().flatten());
     draw_lines(lines, upper, buf);
@@ -174,6 +172,14 @@ fn draw_inset_grids(model: &RunViewModel<'_>, upper: Rect, lower: Rect, buf: &mu
         };
         draw_lines(grids::vote_grid(model, &table, area.as_size()), area, buf);
     }
+}
+
+/// Returns the newest command with its operation, such as `B = put k1 v2`.
+fn newest_command_line(model: &RunViewModel<'_>, width: u16) -> Option<Line<'static>> {
+    let id = model.newest_command()?;
+    let operation = &model.world().context().command(id)?.op;
+    let text = format!("{} = {operation}", model.view.command_name(id));
+    Some(highlight(model, &truncate(&text, width), PLAIN))
 }
 
 /// Draws the open menu or the panel, either in the side column or below the cluster.

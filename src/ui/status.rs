@@ -23,7 +23,7 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, b
         height => height.min(3),
     };
     let width = reserved.width.saturating_sub(2);
-    let shows_labels = model.is_interactive;
+    let shows_labels = model.is_interactive();
     let rows = allot_rows(&lines, width, shows_labels, reserved.height, borrowed);
 
     let height: u16 = rows.iter().sum();
@@ -93,7 +93,7 @@ fn corner_hints(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> 
         None => format!("  {}", key(KeyHint::new(Intent::NextPanel))),
         Some(_) => String::new(),
     };
-    let count = match model.hidden_stale_count {
+    let count = match model.hidden_stale_count() {
         0 => return vec![panel_key.trim_start().to_owned()],
         100.. => "99+".to_owned(),
         count => count.to_string(),

@@ -1,5 +1,7 @@
 //! Text helpers: highlighting, truncation, Markdown and headings.
 
+use std::time::Duration;
+
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
@@ -84,6 +86,11 @@ fn find_command(model: &RunViewModel<'_>, word: &str) -> Option<CommandId> {
     let command: CommandId = word.parse().ok()?;
     let exists = model.world().context().command(command).is_some();
     (exists && model.view.command_name(command) == word).then_some(command)
+}
+
+/// Formats a duration as `0.7 s`.
+pub(super) fn format_seconds(duration: Duration) -> String {
+    format!("{:.1} s", duration.as_secs_f64())
 }
 
 /// Returns the width of `text` in terminal columns.

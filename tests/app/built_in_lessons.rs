@@ -125,7 +125,7 @@ fn frames_draw_their_nodes_and_the_next_message() {
             frame.node_area(*process);
         }
         let next = model
-            .messages
+            .messages()
             .iter()
             .find(|message| model.is_selected(message));
         if let Some(next) = next.filter(|next| nodes.contains(&next.envelope.to)) {

@@ -181,7 +181,7 @@ fn large_screen_draws_every_live_message_of_the_default_run() {
     session.resize(120, 36);
     for _ in 0..36 {
         let frame = Frame::of(session.press("space"));
-        for message in session.app.view_model().unwrap().messages {
+        for message in session.app.view_model().unwrap().messages() {
             let is_drawn = frame.message_label(&message.envelope).is_some();
             assert!(
                 is_drawn || message.state != MessageState::Deliverable,

@@ -102,7 +102,7 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
         ("partition A1", "a partition separates L0 from A1"),
     ] {
         let mut session = sandbox_after(&format!("elect L0; {fault}"));
-        let messages = session.app.view_model().unwrap().messages;
+        let messages = session.app.view_model().unwrap().messages().to_vec();
         let held = messages
             .iter()
             .find(|message| message.state == MessageState::Held);

@@ -64,7 +64,10 @@ pub(in crate::app) fn why_unavailable(
             operation.why_no_target(),
         ),
         Intent::OnMessage(_) => (
-            model.messages.iter().any(|message| message.is_in_flight()),
+            model
+                .messages()
+                .iter()
+                .any(|message| message.is_in_flight()),
             "No message is in flight.",
         ),
         Intent::Heal => (world.partition().is_some(), "No link is cut."),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, KeyHint, move_selection};
-use crate::app::view_model::RunViewModel;
+use crate::app::view_model::{PromptTargets, RunViewModel};
 use crate::narration::{ViewOptions, describe_action, forecast_action, join_with_and};
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Machine, State};
@@ -47,7 +47,7 @@ impl TargetPrompt {
             }
             Intent::OnMessage(operation) => {
                 let in_flight: Vec<_> = model
-                    .messages
+                    .messages()
                     .iter()
                     .filter(|message| message.is_in_flight())
                     .collect();
@@ -80,21 +80,20 @@ impl TargetPrompt {
         (prompt.target_count() > 0).then_some(prompt)
     }
 
-    /// Marks the valid targets and the suggested one in `model`.
-    pub(in crate::app) fn mark_targets(&self, model: &mut RunViewModel<'_>) {
+    /// Returns the targets to mark in the cluster.
+    pub(in crate::app) fn targets(&self) -> PromptTargets {
         match &self.request {
-            Request::Node(_, targets) => {
-                model.targets.clone_from(targets);
-                model.selected_targets = vec![targets[self.selected]];
-            }
+            Request::Node(_, targets) => PromptTargets::Machines {
+                candidates: targets.clone(),
+                selected: vec![targets[self.selected]],
+            },
             Request::Message(_, targets) => {
-                model.next_action = Some(Action::Deliver(targets[self.selected].0.clone()));
-                model.shows_digits = true;
+                PromptTargets::Message(targets[self.selected].0.clone())
             }
-            Request::Side { candidates, .. } => {
-                model.targets.clone_from(candidates);
-                model.selected_targets = self.side().into_iter().collect();
-            }
+            Request::Side { candidates, .. } => PromptTargets::Machines {
+                candidates: candidates.clone(),
+                selected: self.side().into_iter().collect(),
+            },
         }
     }
 

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint, move_selection};
 use crate::app::overlay::Overlay;
-use crate::app::view_model::RunViewModel;
+use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::coursework::exam::{ExamQuestion, Misconception, PracticeHistory, QuestionKind};
-use crate::narration::{SpoilerLevel, ViewOptions, Visibility};
+use crate::narration::{ViewOptions, Visibility};
 use crate::timeline::RunTree;
 
 use super::run::RunScreen;
@@ -67,23 +67,23 @@ impl ExamScreen {
     /// Returns `true` if the cluster view shows everything that the question depends on. Otherwise,
     /// the screen shows the question's own description of the state.
     pub fn is_fully_drawable(&self) -> bool {
-        let model = self.view_model();
+        let model = RunViewModel::from(self.scene());
         let processes = model.visible_processes();
         let mut fields = processes
             .iter()
             .flat_map(|process| model.fields(*process, MAX_DRAWN_ENTRIES));
         let acceptors = self.run.world().cluster().acceptors;
         let has_room =
-            acceptors <= 3 && model.messages.len() <= 3 && fields.all(|field| field.omitted == 0);
+            acceptors <= 3 && model.messages().len() <= 3 && fields.all(|field| field.omitted == 0);
         !processes.is_empty() && has_room
     }
 
-    pub(super) fn view_model(&self) -> RunViewModel<'_> {
-        RunViewModel {
-            shows_last_step: false,
-            shows_votes: false,
-            spoiler_level: SpoilerLevel::Nothing,
-            ..RunViewModel::new(&self.run, &self.question.view, None)
+    pub(super) fn scene(&self) -> Scene<'_> {
+        Scene {
+            run: &self.run,
+            view: self.question.view.clone(),
+            next_action: None,
+            presentation: Presentation::Exam,
         }
     }
 

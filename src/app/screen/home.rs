@@ -6,7 +6,7 @@ use crate::app::catalog::{lesson_picker, saved_run_picker};
 use crate::app::keymap::{Intent, KeyHint, move_selection};
 use crate::app::library::Library;
 use crate::app::overlay::{Overlay, Selection};
-use crate::app::view_model::RunViewModel;
+use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::narration::{ViewItem, ViewOptions};
 use crate::protocol::Cluster;
 use crate::sim::{Action, Setup};
@@ -155,15 +155,15 @@ impl HomeScreen {
     /// Returns the view model for the selected item's preview.
     pub fn preview(&self) -> RunViewModel<'_> {
         let (run, view) = &self.preview;
-        let mut model = RunViewModel::new(run, view, None);
-        model
-            .messages
-            .retain(|message| message.sent_at_step == run.step_number());
-        model.next_action = model
-            .messages
-            .first()
-            .map(|message| Action::Deliver(message.envelope.clone()));
-        model
+        let just_sent = run.messages().find(|message| {
+            message.sent_at_step == run.step_number() && view.shows_message(&message.envelope)
+        });
+        RunViewModel::from(Scene {
+            run,
+            view: view.clone(),
+            next_action: just_sent.map(|message| Action::Deliver(message.envelope)),
+            presentation: Presentation::Preview,
+        })
     }
 
     pub(super) fn key_hints(&self, library: &Library) -> Vec<KeyHint> {

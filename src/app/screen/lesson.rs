@@ -7,7 +7,7 @@ use crate::app::catalog::pseudocode_picker;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint, move_selection};
 use crate::app::overlay::{Overlay, Picker, PickerEntry, Selection};
-use crate::app::view_model::RunViewModel;
+use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::lesson::{
     FrameKind, LessonFrame, Progress, QuizChoice, fixed_replay_frames, lesson_frames,
 };
@@ -142,15 +142,22 @@ impl LessonScreen {
         matches!(self.current_frame().kind, FrameKind::Question(_))
     }
 
-    /// Returns the view model for the current frame.
-    pub fn view_model(&self) -> RunViewModel<'_> {
+    /// Returns the view model for printing the current frame.
+    pub fn handout_view_model(&self) -> RunViewModel<'_> {
+        RunViewModel::from(Scene {
+            presentation: Presentation::Handout(self.current_frame()),
+            ..self.scene()
+        })
+    }
+
+    pub(super) fn scene(&self) -> Scene<'_> {
         let frame = self.current_frame();
-        let mut model = RunViewModel::new(&frame.run, &frame.view, self.next_action().cloned());
-        model.shows_last_step = frame.narrates_last_step;
-        model.shows_votes = frame.shows_vote_table;
-        model.spoiler_level = frame.spoiler_level;
-        model.add_removed_messages();
-        model
+        Scene {
+            run: &frame.run,
+            view: frame.view.clone(),
+            next_action: self.next_action().cloned(),
+            presentation: Presentation::Lesson(frame),
+        }
     }
 
     /// Returns the text of the current frame, with its choices.

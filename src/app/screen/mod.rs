@@ -11,7 +11,7 @@ use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
 use super::library::Library;
 use super::overlay::{Overlay, Selection};
-use super::view_model::RunViewModel;
+use super::view_model::{RunViewModel, Scene};
 
 pub use build_paxos::{BuildPaxosScreen, BuildStage, RepairFeedback};
 pub use exam::ExamScreen;
@@ -142,13 +142,17 @@ impl TextPanel {
 }
 
 impl Screen {
-    /// Returns the view model for the screen's run, if it has one.
+    /// Returns the view model for the screen's run, if it has one, without the user's preferences.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
+        self.scene().map(RunViewModel::from)
+    }
+
+    pub(super) fn scene(&self) -> Option<Scene<'_>> {
         match self {
-            Self::Lesson(lesson) => Some(lesson.view_model()),
-            Self::Run(run) => Some(run.view_model()),
-            Self::Exam(exam) => Some(exam.view_model()),
-            Self::StudentTest(test) => Some(test.view_model()),
+            Self::Lesson(lesson) => Some(lesson.scene()),
+            Self::Run(run) => Some(run.scene()),
+            Self::Exam(exam) => Some(exam.scene()),
+            Self::StudentTest(test) => Some(test.scene()),
             Self::Home(_) | Self::BuildPaxos(_) => None,
         }
     }

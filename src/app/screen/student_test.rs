@@ -8,7 +8,7 @@ use crate::sim::Setup;
 use crate::timeline::RunTree;
 
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::view_model::RunViewModel;
+use crate::app::view_model::{Presentation, Scene};
 
 use super::{Exit, Transition};
 
@@ -124,8 +124,8 @@ impl StudentTestScreen {
         text
     }
 
-    /// Returns the view model for the cluster. Replicas play no part in a test.
-    pub(super) fn view_model(&self) -> RunViewModel<'_> {
+    /// Returns the leaders and acceptors. Replicas play no part in a test.
+    pub(super) fn scene(&self) -> Scene<'_> {
         let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
         let fields = groups.into_iter().flat_map(ProcessGroup::items);
         let view = ViewOptions {
@@ -136,16 +136,13 @@ impl StudentTestScreen {
             self.counterexample()
                 .is_some_and(|run| run.box_label(*process).is_some())
         };
-        RunViewModel {
-            shows_last_step: false,
-            student_processes: self
-                .run
-                .world()
-                .cluster()
-                .processes()
-                .filter(is_students)
-                .collect(),
-            ..RunViewModel::new(&self.run, &view, None)
+        let processes = self.run.world().cluster().processes();
+        let student_processes = processes.filter(is_students).collect();
+        Scene {
+            run: &self.run,
+            view,
+            next_action: None,
+            presentation: Presentation::StudentTest { student_processes },
         }
     }
 

@@ -8,7 +8,6 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::lesson::FrameKind;
-use crate::narration::SpoilerLevel;
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::syntax::LinkedScreen;
@@ -21,7 +20,7 @@ use super::panel::{Panel, PanelSize, PanelTab};
 use super::save_data::SaveData;
 use super::screen::{RunMode, Screen, Transition};
 use super::status::{StatusKind, StatusLine, narration_lines};
-use super::view_model::RunViewModel;
+use super::view_model::{RunViewModel, UserState};
 
 /// Duration of the animation that draws the next message's wire after a step.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
@@ -185,25 +184,21 @@ impl App {
     /// Returns the view model for the current run, with the user's preferences and any open prompt
     /// applied.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
-        let mut model = self.screen().view_model()?;
-        model.view.wording_override = self.preferences.wording.or(model.view.wording_override);
-        // In a lesson or a task, the text may refer to any message.
-        if model.is_interactive
-            && model.spoiler_level == SpoilerLevel::All
-            && !self.is_in_task()
-            && !self.preferences.shows_stale_messages
-        {
-            model.hide_stale_messages();
-        }
-        if let Some(Overlay::Prompt(prompt)) = &self.overlay {
-            prompt.mark_targets(&mut model);
-        }
-        model.animation_progress = self.animation_start.map(|start| {
-            self.uptime
-                .saturating_sub(start)
-                .div_duration_f32(STEP_ANIMATION)
-        });
-        Some(model)
+        let user = UserState {
+            wording: self.preferences.wording,
+            // A task's text may refer to any message.
+            hides_stale_messages: !self.preferences.shows_stale_messages && !self.is_in_task(),
+            prompt: match &self.overlay {
+                Some(Overlay::Prompt(prompt)) => Some(prompt.targets()),
+                _ => None,
+            },
+            animation_progress: self.animation_start.map(|start| {
+                self.uptime
+                    .saturating_sub(start)
+                    .div_duration_f32(STEP_ANIMATION)
+            }),
+        };
+        Some(RunViewModel::new(self.screen().scene()?, user))
     }
 
     /// Returns the status lines below the cluster, in order. `model` is [`Self::view_model`].

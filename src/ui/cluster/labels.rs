@@ -31,7 +31,7 @@ pub(super) fn label(
     let is_selected = model.is_selected(message);
     let (mark, style) = mark_and_style(message.state, is_selected, arrows);
     let digit = match message.digit {
-        Some(digit) if model.shows_digits => digit.to_string(),
+        Some(digit) if model.shows_digits() => digit.to_string(),
         _ => " ".to_owned(),
     };
     let Envelope { from, to, .. } = message.envelope;
@@ -54,7 +54,7 @@ pub(super) fn label(
             }
         }
     }
-    if model.is_interactive && model.is_marked_as_rejection(&message.envelope) {
+    if model.is_interactive() && model.is_marked_as_rejection(&message.envelope) {
         // That the reply is a rejection matters more than its arguments.
         candidates.sort_by_key(|candidate| !notes.iter().any(|note| candidate.ends_with(note)));
     }
@@ -98,7 +98,7 @@ fn notes(model: &RunViewModel<'_>, message: &MessageView) -> Vec<String> {
         return vec![" (rejection)".to_owned(), " (reject)".to_owned()];
     }
     match model.time_to_arrival(message) {
-        Some(time) if !model.shows_digits => vec![format!(" {} ms", time.as_millis())],
+        Some(time) if !model.shows_digits() => vec![format!(" {} ms", time.as_millis())],
         _ => Vec::new(),
     }
 }

@@ -53,7 +53,7 @@ pub(super) fn draw(
     };
     let mut left_over = Vec::new();
     for node in &layout.nodes {
-        let mut messages: Vec<&MessageView> = model.messages.iter().collect();
+        let mut messages: Vec<&MessageView> = model.messages().iter().collect();
         messages.retain(|message| anchor(layout, &message.envelope) == Some(node.process));
         let capacity = node.lane.height - u16::from(node.lane.height >= MIN_ROWS_FOR_WIRE_ROW);
         let removed = model.keep_most_relevant(&mut messages, capacity.into());

@@ -7,7 +7,7 @@ use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
-use crate::app::{NodeBadge, RunViewModel};
+use crate::app::{NodeBadge, PromptTargets, RunViewModel};
 use crate::narration::{ProcessField, VisibleField};
 use crate::protocol::ProcessId;
 use crate::sim::Machine;
@@ -15,6 +15,7 @@ use crate::sim::format::pluralize;
 use crate::ui::text::{columns, draw_lines, first_fitting, highlight, pad_to, truncate};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
+use super::details::{detail_lines, status_lines};
 use super::fields::field_lines;
 
 /// Minimum box width for padding inside the border.
@@ -130,8 +131,8 @@ impl NodeBox<'_> {
         if fields.len() > area.height.into() {
             fields.retain(|field| field.field != ProcessField::Decisions);
         }
-        let mut details = self.model.details(self.process);
-        let mut status = self.model.status(self.process);
+        let mut details = detail_lines(self.model, self.process);
+        let mut status = status_lines(self.model, self.process);
         details.truncate(spare_rows.into());
         spare_rows -= details.len() as u16;
         let hidden_status = status.split_off(status.len().min(spare_rows.into()));
@@ -236,19 +237,27 @@ fn shorten_status(text: &str, width: u16) -> String {
 pub(super) fn name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'static> {
     let machine = Machine::hosting(process, model.world().cluster());
     let is_meant = |target: &Machine| [machine, process.into()].contains(target);
-    let is_selected = if model.targets.is_empty() {
-        model
-            .selected_message()
-            .is_some_and(|message| message.to == process)
-    } else {
-        model.selected_targets.iter().any(is_meant)
+    let (is_candidate, is_selected) = match model.prompt_targets() {
+        Some(PromptTargets::Machines {
+            candidates,
+            selected,
+        }) => (
+            candidates.iter().any(is_meant),
+            selected.iter().any(is_meant),
+        ),
+        _ => (
+            false,
+            model
+                .selected_message()
+                .is_some_and(|message| message.to == process),
+        ),
     };
     let style = if is_selected {
         SELECTED.patch(BOLD)
     } else {
         name_style(process).patch(BOLD)
     };
-    if model.targets.iter().any(is_meant) {
+    if is_candidate {
         Span::styled(format!("[{process}]"), style)
     } else {
         Span::styled(process.to_string(), style)
@@ -261,7 +270,19 @@ pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> 
         NodeBadge::Active | NodeBadge::Scouting => name_style(process).patch(BOLD),
         NodeBadge::Standby | NodeBadge::Retired | NodeBadge::Student => DIM,
     };
-    Span::styled(badge.label(), style)
+    Span::styled(badge_label(badge), style)
+}
+
+/// Returns the label of `badge` on the border of a box.
+const fn badge_label(badge: NodeBadge) -> &'static str {
+    match badge {
+        NodeBadge::Crashed => "✗ CRASHED",
+        NodeBadge::Active => "ACTIVE",
+        NodeBadge::Scouting => "PHASE 1",
+        NodeBadge::Standby => "standby",
+        NodeBadge::Retired => "retired",
+        NodeBadge::Student => "returned",
+    }
 }
 
 fn name_style(process: ProcessId) -> Style {

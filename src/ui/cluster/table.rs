@@ -230,7 +230,7 @@ impl RoleTable {
         clicks: &mut ClickAreas,
     ) {
         let [name_area, first_area, mut second_area, message_area] = self.split_cell(cell);
-        let mut messages: Vec<&MessageView> = model.messages.iter().collect();
+        let mut messages: Vec<&MessageView> = model.messages().iter().collect();
         messages.retain(|message| anchor(model, &message.envelope) == process);
         if messages.is_empty() && cell.width < MIN_WIDE_CELL_WIDTH {
             second_area = second_area.union(message_area);
@@ -240,7 +240,7 @@ impl RoleTable {
         if let Some(badge) = badge {
             let mut span = badge_span(badge, process);
             if cell.width < MIN_WIDE_CELL_WIDTH {
-                span.content = badge.symbol().into();
+                span.content = badge_symbol(badge).into();
             } else {
                 name.push_span(" ");
             }
@@ -299,5 +299,16 @@ fn anchor(model: &RunViewModel<'_>, envelope: &Envelope) -> ProcessId {
         envelope.to
     } else {
         envelope.from
+    }
+}
+
+/// Returns the symbol that replaces the label of `badge` in a narrow table.
+const fn badge_symbol(badge: NodeBadge) -> &'static str {
+    match badge {
+        NodeBadge::Crashed => "✗",
+        NodeBadge::Active => "●",
+        NodeBadge::Scouting => "?",
+        NodeBadge::Standby | NodeBadge::Retired => "-",
+        NodeBadge::Student => "",
     }
 }

@@ -7,9 +7,11 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Sparkline, Widget};
 
-use crate::app::{RunViewModel, format_seconds};
+use crate::app::RunViewModel;
 use crate::sim::{Clock, Cost, TimeMark};
-use crate::ui::text::{columns, draw_lines, first_fitting, highlight, nth_row, pad_to};
+use crate::ui::text::{
+    columns, draw_lines, first_fitting, format_seconds, highlight, nth_row, pad_to,
+};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The virtual time that the plot covers.
@@ -44,7 +46,7 @@ pub(super) fn lines(model: &RunViewModel<'_>, max_rows: u16) -> Vec<Line<'static
 }
 
 pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let (Some(clock), Some(now)) = (model.run.clock(), model.now) else {
+    let (Some(clock), Some(now)) = (model.run.clock(), model.now()) else {
         return;
     };
     let figures = figures(clock, now);
@@ -77,7 +79,7 @@ pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffe
 
 /// Draws the plot and one line of statistics in the space next to the leaders.
 pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let (Some(clock), Some(now)) = (model.run.clock(), model.now) else {
+    let (Some(clock), Some(now)) = (model.run.clock(), model.now()) else {
         return;
     };
     let [plot, figures] =

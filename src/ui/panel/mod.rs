@@ -190,7 +190,7 @@ fn log_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
     let last = model.run.history().last_slot().map_or(0, |slot| slot.0);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
         let table = VoteTable::new(model.state(), Slot(slot));
-        if !table.rows.is_empty() && model.shows_votes {
+        if !table.rows.is_empty() && model.shows_votes() {
             lines.extend(grids::vote_grid(model, &table, size));
         }
     }

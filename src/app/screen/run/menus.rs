@@ -139,7 +139,7 @@ impl RunScreen {
         }
         for operation in [MessageOperation::Drop, MessageOperation::Duplicate] {
             let mut targets = model
-                .messages
+                .messages()
                 .iter()
                 .filter(|message| message.is_in_flight());
             if targets

@@ -14,7 +14,7 @@ use crate::app::keymap::Intent;
 use crate::app::library::Library;
 use crate::app::overlay::{Options, Overlay, Preferences};
 use crate::app::save_data::DEFAULT_RUN_TITLE;
-use crate::app::view_model::RunViewModel;
+use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::lesson::{LessonFrame, Task};
 use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
@@ -241,23 +241,30 @@ impl RunScreen {
 
     /// Returns the view model for this run.
     pub fn view_model(&self) -> RunViewModel<'_> {
+        self.scene().into()
+    }
+
+    pub(super) fn scene(&self) -> Scene<'_> {
         let hides_outcomes = match &self.mode {
             RunMode::Task(attempt) => !attempt.reveals_outcomes(),
             RunMode::Demo { .. } => !self.is_demo_over(),
             RunMode::Sandbox | RunMode::Scratch => false,
         };
-        let mut model = RunViewModel::new(&self.run, &self.view, self.next_action.clone());
-        model.is_interactive = true;
-        model.shows_digits =
-            !self.autoplay.is_playing && !matches!(self.mode, RunMode::Demo { .. });
-        model.spoiler_level = if hides_outcomes {
-            SpoilerLevel::Nothing
-        } else {
-            SpoilerLevel::All
-        };
-        model.now = self.now();
-        model.add_removed_messages();
-        model
+        Scene {
+            run: &self.run,
+            view: self.view.clone(),
+            next_action: self.next_action.clone(),
+            presentation: Presentation::Interactive {
+                shows_digits: !self.autoplay.is_playing
+                    && !matches!(self.mode, RunMode::Demo { .. }),
+                spoiler_level: if hides_outcomes {
+                    SpoilerLevel::Nothing
+                } else {
+                    SpoilerLevel::All
+                },
+                now: self.now(),
+            },
+        }
     }
 
     pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> Transition {

@@ -220,7 +220,7 @@ impl RunScreen {
     pub(super) fn deliver_digit(&mut self, digit: u8) -> Transition {
         let model = self.view_model();
         match model
-            .messages
+            .messages()
             .iter()
             .find(|message| message.digit == Some(digit))
         {
@@ -237,7 +237,7 @@ impl RunScreen {
     pub(super) fn select_message(&mut self, intent: Intent) -> Transition {
         let model = self.view_model();
         let mut messages: Vec<_> = model
-            .messages
+            .messages()
             .iter()
             .filter(|message| message.is_in_flight())
             .collect();

@@ -1,0 +1,267 @@
+//! The messages to draw.
+
+use std::time::Duration;
+
+use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::protocol::MessageKind;
+use crate::sim::{Action, Envelope, Relevance};
+use crate::timeline::{InFlightMessage, RunTree};
+
+use super::RunViewModel;
+use super::scene::{Presentation, Scene, UserState};
+
+/// Maximum number of messages to draw. No screen fits more, and an election in a long run can send
+/// thousands.
+const MAX_MESSAGES: usize = 120;
+
+/// A message to draw.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MessageView {
+    /// The message with its sender and receiver.
+    pub envelope: Envelope,
+    /// The number of identical copies in flight.
+    pub copies: u32,
+    /// The digit that selects it.
+    pub digit: Option<u8>,
+    /// The step that sent it.
+    pub sent_at_step: u32,
+    /// Whether it is in flight, and whether it can be delivered.
+    pub state: MessageState,
+}
+
+/// The state of a message, in descending order of display priority.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum MessageState {
+    /// The last step dropped it.
+    JustDropped,
+    /// It can be delivered.
+    Deliverable,
+    /// The last step delivered it.
+    JustDelivered,
+    /// Its receiver is down, or its link is cut.
+    Held,
+    /// It can be delivered, but would change nothing.
+    Stale,
+}
+
+impl MessageView {
+    /// Returns `true` unless the last step removed the message from the network.
+    pub const fn is_in_flight(&self) -> bool {
+        !matches!(
+            self.state,
+            MessageState::JustDropped | MessageState::JustDelivered
+        )
+    }
+
+    fn from_in_flight_message(message: InFlightMessage) -> Self {
+        let state = match message.relevance {
+            _ if message.is_held => MessageState::Held,
+            Relevance::Stale => MessageState::Stale,
+            Relevance::Live | Relevance::Early => MessageState::Deliverable,
+        };
+        Self {
+            envelope: message.envelope,
+            copies: message.copies,
+            digit: message.digit,
+            sent_at_step: message.sent_at_step,
+            state,
+        }
+    }
+
+    fn removed(envelope: &Envelope, state: MessageState) -> Self {
+        Self {
+            envelope: envelope.clone(),
+            copies: 1,
+            digit: None,
+            sent_at_step: 0,
+            state,
+        }
+    }
+}
+
+pub(super) struct VisibleMessages {
+    oldest_first: Vec<MessageView>,
+    hidden_stale_count: usize,
+}
+
+impl VisibleMessages {
+    pub(super) fn new(scene: &Scene<'_>, user: &UserState) -> Self {
+        let selected = scene.next_action.as_ref().and_then(Action::message);
+        let is_new = |message: &MessageView| message.sent_at_step == scene.run.step_number();
+        let mut messages = just_removed(scene);
+        messages.extend(in_flight(scene.run, &scene.view, selected));
+        if matches!(scene.presentation, Presentation::Preview) {
+            messages.retain(is_new);
+        }
+
+        let count = messages.len();
+        // Until everything is revealed, the text may refer to any message.
+        if user.hides_stale_messages
+            && scene.presentation.is_interactive()
+            && scene.presentation.spoiler_level() == SpoilerLevel::All
+        {
+            messages.retain(|message| {
+                message.state != MessageState::Stale
+                    || is_new(message)
+                    || Some(&message.envelope) == selected
+            });
+        }
+        Self {
+            hidden_stale_count: count - messages.len(),
+            oldest_first: messages,
+        }
+    }
+}
+
+impl RunViewModel<'_> {
+    /// Returns the messages to draw, oldest first.
+    pub fn messages(&self) -> &[MessageView] {
+        &self.messages.oldest_first
+    }
+
+    /// Returns the number of stale messages omitted from [`Self::messages`].
+    pub const fn hidden_stale_count(&self) -> usize {
+        self.messages.hidden_stale_count
+    }
+
+    /// Returns the message that the next action targets.
+    pub fn selected_message(&self) -> Option<&Envelope> {
+        self.next_action().and_then(Action::message)
+    }
+
+    /// Returns `true` if the next action targets `message`.
+    pub fn is_selected(&self, message: &MessageView) -> bool {
+        message.is_in_flight() && self.selected_message() == Some(&message.envelope)
+    }
+
+    /// Returns `true` if a wire leads to `message`: it is the selected message, or part of the same
+    /// broadcast. Without a selection, wires lead to the messages that the last step sent.
+    pub fn has_wire(&self, message: &MessageView) -> bool {
+        if !message.is_in_flight() || message.state == MessageState::Held {
+            return false;
+        }
+        let Envelope {
+            from,
+            message: payload,
+            ..
+        } = &message.envelope;
+        match self.selected_message() {
+            Some(selected) => selected.from == *from && selected.message == *payload,
+            None => {
+                self.presentation.shows_last_step(self.run, &self.view)
+                    && message.sent_at_step == self.run.step_number()
+            }
+        }
+    }
+
+    /// Truncates `messages` to the `capacity` most relevant, preserving their order. Returns the
+    /// removed messages that are still in flight.
+    pub fn keep_most_relevant<'m>(
+        &self,
+        messages: &mut Vec<&'m MessageView>,
+        capacity: usize,
+    ) -> Vec<&'m MessageView> {
+        let mut ranked: Vec<(usize, &MessageView)> = messages.drain(..).enumerate().collect();
+        ranked.sort_by_key(|(_, message)| {
+            (
+                !self.is_selected(message),
+                message.state,
+                message.digit.is_none(),
+            )
+        });
+        let removed = ranked.split_off(capacity.min(ranked.len()));
+        ranked.sort_by_key(|(index, _)| *index);
+        messages.extend(ranked.into_iter().map(|(_, message)| message));
+        let removed = removed.into_iter().map(|(_, message)| message);
+        removed.filter(|message| message.is_in_flight()).collect()
+    }
+
+    /// Returns `true` if `envelope` is a rejection and may be labeled as one.
+    pub fn is_marked_as_rejection(&self, envelope: &Envelope) -> bool {
+        let message = &envelope.message;
+        let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
+        is_reply
+            && message.ballot() > message.request_ballot()
+            && !self.view.is_plain_english()
+            && self.spoiler_level() != SpoilerLevel::Nothing
+    }
+
+    /// Returns the virtual time until `message` arrives, or `None` outside timed mode.
+    pub fn time_to_arrival(&self, message: &MessageView) -> Option<Duration> {
+        let arrival = self.run.clock()?.arrival_time(&message.envelope)?;
+        Some(arrival.saturating_sub(self.now()?))
+    }
+}
+
+/// Returns the messages that the last step dropped or, in a lesson, delivered.
+fn just_removed(scene: &Scene<'_>) -> Vec<MessageView> {
+    let Scene {
+        run,
+        view,
+        presentation,
+        ..
+    } = scene;
+    if !presentation.shows_last_step(run, view) {
+        return Vec::new();
+    }
+    if let Some(Action::Deliver(envelope)) = run.last_action()
+        && !presentation.is_interactive()
+    {
+        return vec![MessageView::removed(envelope, MessageState::JustDelivered)];
+    }
+    // A lesson may drop a whole broadcast in one frame.
+    let max_steps = if presentation.is_interactive() {
+        1
+    } else {
+        usize::MAX
+    };
+    let mut dropped = Vec::new();
+    for (_, step) in run.past_steps().take(max_steps) {
+        let Action::Drop(envelope) = &step.action else {
+            break;
+        };
+        if view.shows_message(envelope) {
+            dropped.push(MessageView::removed(envelope, MessageState::JustDropped));
+        }
+    }
+    dropped.reverse();
+    dropped
+}
+
+/// Returns the visible messages in flight. `selected` is included even if the list is truncated.
+fn in_flight(run: &RunTree, view: &ViewOptions, selected: Option<&Envelope>) -> Vec<MessageView> {
+    let is_displayed = |message: &InFlightMessage| {
+        let to = message.envelope.to;
+        view.shows_message(&message.envelope) && (view.shows_process(to) || run.world().is_up(to))
+    };
+    // The deliverable messages come first and the held ones last, with any number of stale ones between.
+    let mut all = run.messages();
+    let mut sample: Vec<InFlightMessage> = all.by_ref().take(MAX_MESSAGES).collect();
+    sample.extend(all.rev().take(MAX_MESSAGES / 2));
+    let displayed = sample.into_iter().filter(is_displayed);
+    let mut messages: Vec<MessageView> =
+        displayed.map(MessageView::from_in_flight_message).collect();
+    if let Some(selected) = selected
+        && view.shows_message(selected)
+        && run.world().network().contains(selected)
+        && !messages.iter().any(|message| message.envelope == *selected)
+    {
+        messages.push(MessageView {
+            sent_at_step: run.step_number(),
+            ..MessageView::removed(selected, MessageState::Deliverable)
+        });
+    }
+    if !view.shows_everything() || !view.hidden_messages.is_empty() {
+        // Hidden messages must not use up the digits.
+        let digits = run.digits(view, 0);
+        for message in &mut messages {
+            let index = digits
+                .iter()
+                .position(|numbered| *numbered == Some(&message.envelope));
+            let index = index.filter(|_| message.state != MessageState::Held);
+            message.digit = index.map(|index| index as u8 + 1);
+        }
+    }
+    messages.sort_by_key(|message| message.sent_at_step);
+    messages
+}

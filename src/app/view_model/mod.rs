@@ -1,0 +1,130 @@
+//! The view model: everything the widgets need to draw a run, independent of input and layout.
+//!
+//! A screen describes its run as a [`Scene`], and the app adds the [`UserState`]. The model built
+//! from the two answers questions about the messages, the processes and the progress of the run.
+
+mod messages;
+mod processes;
+mod progress;
+mod scene;
+
+use std::time::Duration;
+
+use crate::lesson::FrameKind;
+use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::sim::{Action, Clock, State, Step, World};
+use crate::timeline::RunTree;
+
+pub use messages::{MessageState, MessageView};
+pub use processes::{ClientActivity, CommandProgress, Countdown, NodeBadge};
+pub use scene::PromptTargets;
+pub(super) use scene::{Presentation, Scene, UserState};
+
+use messages::VisibleMessages;
+
+/// The view model for a run.
+pub struct RunViewModel<'a> {
+    /// The run.
+    pub run: &'a RunTree,
+    /// The fields and concepts that are visible, and their wording.
+    pub view: ViewOptions,
+    presentation: Presentation<'a>,
+    next_action: Option<Action>,
+    messages: VisibleMessages,
+    user: UserState,
+}
+
+impl<'a> RunViewModel<'a> {
+    pub(super) fn new(mut scene: Scene<'a>, user: UserState) -> Self {
+        scene.view.wording_override = user.wording.or(scene.view.wording_override);
+        let messages = VisibleMessages::new(&scene, &user);
+        let next_action = match &user.prompt {
+            Some(PromptTargets::Message(envelope)) => Some(Action::Deliver(envelope.clone())),
+            _ => scene.next_action,
+        };
+        Self {
+            run: scene.run,
+            view: scene.view,
+            presentation: scene.presentation,
+            next_action,
+            messages,
+            user,
+        }
+    }
+
+    /// Returns the current state of the run.
+    pub fn state(&self) -> &'a State {
+        self.run.state()
+    }
+
+    /// Returns the cluster in the current state.
+    pub fn world(&self) -> &'a World {
+        self.run.world()
+    }
+
+    /// Returns the action that Space applies, or the delivery of the message that a prompt suggests.
+    pub const fn next_action(&self) -> Option<&Action> {
+        self.next_action.as_ref()
+    }
+
+    /// Returns the targets of the open prompt.
+    pub const fn prompt_targets(&self) -> Option<&PromptTargets> {
+        self.user.prompt.as_ref()
+    }
+
+    /// Returns the progress of the step animation, from 0.0 to 1.0, or `None` if it isn't running.
+    pub const fn animation_progress(&self) -> Option<f32> {
+        self.user.animation_progress
+    }
+
+    /// Returns the virtual time in timed mode. During autoplay it runs ahead of the last step's time.
+    pub fn now(&self) -> Option<Duration> {
+        match self.presentation {
+            Presentation::Interactive { now, .. } => now,
+            _ => self.run.clock().map(Clock::now),
+        }
+    }
+
+    /// Returns `true` if the user controls the run, rather than paging through a lesson.
+    pub const fn is_interactive(&self) -> bool {
+        self.presentation.is_interactive()
+    }
+
+    /// Returns how much may be revealed about what happens next.
+    pub const fn spoiler_level(&self) -> SpoilerLevel {
+        self.presentation.spoiler_level()
+    }
+
+    /// Returns `true` if messages show their digits.
+    pub const fn shows_digits(&self) -> bool {
+        match (&self.user.prompt, &self.presentation) {
+            (Some(PromptTargets::Message(_)), _) => true,
+            (_, Presentation::Interactive { shows_digits, .. }) => *shows_digits,
+            // A written solution refers to messages by number.
+            (_, Presentation::Handout(frame)) => matches!(frame.kind, FrameKind::Task(_)),
+            _ => false,
+        }
+    }
+
+    /// Returns `true` if the vote grid may be shown.
+    pub const fn shows_votes(&self) -> bool {
+        match self.presentation {
+            Presentation::Lesson(frame) | Presentation::Handout(frame) => frame.shows_vote_table,
+            Presentation::Exam => false,
+            _ => true,
+        }
+    }
+
+    /// Returns the last step, if it is narrated and highlighted.
+    fn highlighted_step(&self) -> Option<&'a Step> {
+        let is_shown = self.presentation.shows_last_step(self.run, &self.view);
+        self.run.last_step().filter(|_| is_shown)
+    }
+}
+
+/// Builds the model without any of the user's preferences.
+impl<'a> From<Scene<'a>> for RunViewModel<'a> {
+    fn from(scene: Scene<'a>) -> Self {
+        Self::new(scene, UserState::default())
+    }
+}

@@ -1,0 +1,199 @@
+//! The processes to draw, and what their boxes show.
+
+use std::time::Duration;
+
+use crate::narration::{
+    Concept, ProcessField, ProcessStatus, VisibleField, process_status, visible_fields,
+};
+use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId, StableField};
+use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine};
+
+use super::RunViewModel;
+use super::scene::Presentation;
+
+/// A one-word status badge for a node's title.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeBadge {
+    /// The node is down.
+    Crashed,
+    /// The leader believes that its ballot is adopted.
+    Active,
+    /// The leader's scout is waiting for promises.
+    Scouting,
+    /// The acceptor has not been part of any configuration.
+    Standby,
+    /// A reconfiguration has replaced the acceptor.
+    Retired,
+    /// A student's program implements the node, and the box shows what it last returned.
+    Student,
+}
+
+/// A client's latest command.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ClientActivity {
+    /// The command.
+    pub command: CommandId,
+    /// Whether it has been answered.
+    pub progress: CommandProgress,
+}
+
+/// The progress of a command, as its client sees it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CommandProgress {
+    /// The client is waiting for a response. In timed mode, it has waited this long.
+    Waiting(Option<Duration>),
+    /// The client has a response.
+    Done,
+}
+
+/// A leader's countdown to its next election, in timed mode.
+pub struct Countdown {
+    /// The failure detector that is counting.
+    pub detector: FailureDetector,
+    /// The virtual time until it expires.
+    pub time_left: Duration,
+}
+
+impl RunViewModel<'_> {
+    /// Returns the replicas, leaders and acceptors that have a box.
+    pub fn visible_processes(&self) -> Vec<ProcessId> {
+        let mut processes: Vec<ProcessId> = self.world().cluster().processes().collect();
+        processes.retain(|process| {
+            !matches!(process, ProcessId::Client(_)) && self.view.shows_process(*process)
+        });
+        processes
+    }
+
+    /// Returns `true` if there is a cluster to draw.
+    pub fn has_cluster(&self) -> bool {
+        !self.visible_processes().is_empty()
+    }
+
+    /// Returns `true` if clients are shown, space permitting.
+    pub fn shows_clients(&self) -> bool {
+        self.view.shows_everything() && self.world().cluster().clients > 0
+    }
+
+    /// Returns `true` if fields in stable storage are tagged, space permitting.
+    pub fn shows_disk_tags(&self) -> bool {
+        self.is_interactive() && self.view.shows_everything()
+    }
+
+    /// Returns the processes on each side of the partition, the largest side first.
+    ///
+    /// Returns a single side unless the cut links divide all servers into groups. Clients that reach
+    /// everyone are on the first side.
+    pub fn sides(&self) -> Vec<Vec<ProcessId>> {
+        let cluster = self.world().cluster();
+        let groups = self
+            .world()
+            .partition()
+            .map(|cut| cut.groups_by_size())
+            .unwrap_or_default();
+        let mut sides = vec![Vec::new(); groups.len().max(1)];
+        for process in cluster.processes() {
+            let machine = Machine::hosting(process, cluster);
+            match groups.iter().position(|group| group.contains(&machine)) {
+                Some(side) => sides[side].push(process),
+                None if matches!(process, ProcessId::Client(_))
+                    || !self.view.shows_process(process) =>
+                {
+                    sides[0].push(process);
+                }
+                None => return vec![cluster.processes().collect()],
+            }
+        }
+        sides
+    }
+
+    /// Returns the visible fields of `process`, with the newest `max_entries` entries of each list.
+    pub fn fields(&self, process: ProcessId, max_entries: usize) -> Vec<VisibleField> {
+        let before = self.highlighted_step().map(|step| &step.before.world);
+        visible_fields(&self.view, before, self.world(), process, max_entries)
+    }
+
+    /// Returns what `process` is waiting for, the most important line first.
+    pub fn status(&self, process: ProcessId) -> Vec<ProcessStatus> {
+        let mut status = process_status(&self.view, self.world(), process);
+        status.retain(|status| *status != ProcessStatus::Down);
+        status
+    }
+
+    /// Returns the countdown of `leader`, if its failure detector is running.
+    pub fn countdown(&self, leader: LeaderId) -> Option<Countdown> {
+        let detector = self.run.clock()?.failure_detector(leader)?;
+        let time_left = detector.time_left(self.now()?);
+        Some(Countdown {
+            detector,
+            time_left,
+        })
+    }
+
+    /// Returns the status badge for `process`.
+    pub fn badge(&self, process: ProcessId) -> Option<NodeBadge> {
+        if !self.world().is_up(process) {
+            return Some(NodeBadge::Crashed);
+        }
+        if let Presentation::StudentTest { student_processes } = &self.presentation
+            && student_processes.contains(&process)
+        {
+            return Some(NodeBadge::Student);
+        }
+        match process {
+            ProcessId::Leader(id) if self.view.shows(Concept::Ballots) => {
+                let leader = &self.world().leader(id)?.state;
+                let scouting = leader.is_scouting().then_some(NodeBadge::Scouting);
+                leader.active.then_some(NodeBadge::Active).or(scouting)
+            }
+            ProcessId::Acceptor(id) => match self.world().acceptor_status(id) {
+                AcceptorStatus::Member => None,
+                AcceptorStatus::Standby => Some(NodeBadge::Standby),
+                AcceptorStatus::Retired => Some(NodeBadge::Retired),
+            },
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if `field` of `process` survives a crash.
+    pub fn is_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
+        let config = &self.world().context().config;
+        config.is_stable(match (process, field) {
+            (ProcessId::Acceptor(_), ProcessField::BallotNum) => StableField::AcceptorBallotNum,
+            (ProcessId::Acceptor(_), ProcessField::Accepted) => StableField::AcceptorAccepted,
+            (ProcessId::Leader(_), ProcessField::BallotNum) => StableField::LeaderBallotNum,
+            (ProcessId::Replica(_), ProcessField::Decisions) => StableField::ReplicaDecisions,
+            (ProcessId::Replica(_), ProcessField::Log) => StableField::ReplicaApp,
+            (ProcessId::Replica(_), _) => return config.keeps_proposals,
+            _ => return false,
+        })
+    }
+
+    /// Returns `true` if `process` handled the last step.
+    pub fn just_acted(&self, process: ProcessId) -> bool {
+        match self.highlighted_step().map(|step| &step.action) {
+            None | Some(Action::Drop(_) | Action::Duplicate(_)) => false,
+            Some(Action::Deliver(envelope)) => envelope.to == process,
+            Some(action) => action.involved_processes().any(|actor| actor == process),
+        }
+    }
+
+    /// Returns the latest command of `client`, or `None` if it has submitted none.
+    pub fn client_activity(&self, client: ClientId) -> Option<ClientActivity> {
+        let client = &self.world().client(client)?.state;
+        let (command, progress) = match client.pending.last() {
+            Some(&command) => (
+                command,
+                CommandProgress::Waiting(self.waiting_time(command)),
+            ),
+            None => (*client.responses.last_key_value()?.0, CommandProgress::Done),
+        };
+        Some(ClientActivity { command, progress })
+    }
+
+    fn waiting_time(&self, command: CommandId) -> Option<Duration> {
+        self.run
+            .clock()?
+            .metrics()
+            .waiting_time(command, self.now()?)
+    }
+}

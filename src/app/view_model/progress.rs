@@ -1,0 +1,104 @@
+//! The progress of the run: the last step, the votes and the chosen commands.
+
+use crate::app::injection::restart_of_disk_wipe;
+use crate::narration::{
+    Concept, ProcessField, VoteTable, describe_violation, join_with_and, narrate,
+};
+use crate::protocol::{CommandId, MessageKind, Slot};
+use crate::sim::{Action, Invariant};
+
+use super::RunViewModel;
+
+impl RunViewModel<'_> {
+    /// Returns the narration of the last step, unless the view hides that step.
+    pub fn narration(&self) -> Option<String> {
+        let mut step = self.highlighted_step()?;
+        if let Some(restart) = restart_of_disk_wipe(self.run) {
+            step = restart;
+        }
+        let is_hidden = match &step.action {
+            Action::SetOption(_) => !self.is_interactive() && !self.view.shows(Concept::Rules),
+            action => action.message().is_some_and(|envelope| {
+                self.view.hidden_messages.contains(&envelope.message.kind())
+            }),
+        };
+        (!is_hidden).then(|| narrate(&self.view, step))
+    }
+
+    /// Describes the invariant that the last step violated. A restricted view mentions only
+    /// agreement, because it hasn't introduced the other invariants.
+    pub fn new_violation(&self) -> Option<String> {
+        self.highlighted_step()?;
+        let violations = self.state().monitor.new_violations();
+        let violation = violations.iter().find(|violation| {
+            self.view.shows_everything()
+                || matches!(
+                    violation.invariant,
+                    Invariant::OneCommandChosen | Invariant::SameDecisions
+                )
+        })?;
+        Some(describe_violation(&self.view, self.state(), violation))
+    }
+
+    /// Returns the command that became chosen in the last step, if the view may reveal it.
+    pub fn newly_chosen(&self) -> Option<CommandId> {
+        let vote = self.highlighted_step()?.after.monitor.newly_chosen()?;
+        self.view.shows(Concept::Chosen).then_some(vote.command)
+    }
+
+    /// Returns a headline such as `slot 1: A is chosen` for the slot that was chosen last.
+    pub fn chosen_headline(&self) -> Option<String> {
+        let vote = self
+            .run
+            .deciding_votes()
+            .next()
+            .filter(|_| self.view.shows(Concept::Chosen))?;
+        let chosen = self.run.history().chosen(vote.slot);
+        let names: Vec<String> = chosen
+            .map(|(command, _)| self.view.command_name(command))
+            .collect();
+        let verb = if names.len() > 1 { "are" } else { "is" };
+        Some(format!(
+            "slot {}: {} {verb} chosen",
+            vote.slot,
+            join_with_and(&names)
+        ))
+    }
+
+    /// Returns the votes for the slot of the selected or last message, or else for the newest slot.
+    ///
+    /// Returns `None` before phase 2 has begun, and if the view hides what acceptors accept.
+    pub fn vote_table(&self) -> Option<VoteTable> {
+        let mut acceptors = self.world().cluster().acceptors();
+        let shows_accepted =
+            acceptors.any(|id| self.view.shows_field(id.into(), ProcessField::Accepted));
+        if !self.shows_votes()
+            || !shows_accepted
+            || self.view.hidden_messages.contains(&MessageKind::P2a)
+        {
+            return None;
+        }
+        let mut messages = [
+            self.selected_message(),
+            self.run.last_action().and_then(Action::message),
+        ];
+        if !self.is_interactive() {
+            // A lesson's text is about the last step.
+            messages.reverse();
+        }
+        let message_slots = messages
+            .into_iter()
+            .flatten()
+            .filter_map(|envelope| envelope.message.slot());
+        let slots = message_slots.chain(self.run.history().last_slot());
+        slots
+            .map(|slot: Slot| VoteTable::new(self.state(), slot))
+            .find(|table| !table.rows.is_empty())
+    }
+
+    /// Returns the command that was submitted last.
+    pub fn newest_command(&self) -> Option<CommandId> {
+        let index = self.world().context().commands.len().checked_sub(1)?;
+        Some(CommandId(index as u16))
+    }
+}

@@ -1,0 +1,64 @@
+//! The lines of a box that follow its fields.
+
+use crate::app::{Countdown, RunViewModel};
+use crate::protocol::ProcessId;
+use crate::ui::text::format_seconds;
+
+/// No box has room for more of a replica's state.
+const MAX_KEY_VALUE_PAIRS: usize = 12;
+const GAUGE_WIDTH: usize = 8;
+
+/// Returns the state of `process` that the slides leave out, the most useful line first.
+pub(super) fn detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
+    let replica = match process {
+        ProcessId::Replica(id) if model.view.shows_everything() => model.world().replica(id),
+        _ => None,
+    };
+    let Some(replica) = replica.map(|node| &node.state) else {
+        return Vec::new();
+    };
+    let pairs = replica.app.iter().take(MAX_KEY_VALUE_PAIRS);
+    let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
+    let state = if pairs.is_empty() {
+        "empty".to_owned()
+    } else {
+        pairs.join(" ")
+    };
+    vec![
+        format!("state: {state}"),
+        format!(
+            "slot_in: {}  slot_out: {}",
+            replica.slot_in, replica.slot_out
+        ),
+    ]
+}
+
+/// Returns what `process` is waiting for, the most important line first.
+pub(super) fn status_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let ProcessId::Leader(leader) = process
+        && let Some(countdown) = model.countdown(leader)
+    {
+        lines.extend(countdown_lines(&countdown));
+    }
+    lines.extend(model.status(process).iter().map(ToString::to_string));
+    lines
+}
+
+fn countdown_lines(
+    Countdown {
+        detector,
+        time_left,
+    }: &Countdown,
+) -> [String; 2] {
+    let fraction_left = time_left.div_duration_f64(detector.timeout).min(1.0);
+    let filled = (fraction_left * GAUGE_WIDTH as f64).ceil() as usize;
+    let gauge = "█".repeat(filled) + &"░".repeat(GAUGE_WIDTH - filled);
+    let rival = detector
+        .rival
+        .map_or("peers".to_owned(), |rival| rival.to_string());
+    [
+        format!("timeout {gauge} {}", format_seconds(*time_left)),
+        format!("ping {rival}: {} unanswered", detector.unanswered_pings),
+    ]
+}
