@@ -6,9 +6,9 @@ use std::sync::Arc;
 use super::acceptor::AcceptorRecord;
 use super::chosen::ChosenCommands;
 use super::cluster::ClusterConfig;
-use super::diagnostic::{name, quoted};
+use super::diagnostic::{NoteKind, name, quoted};
 use super::error::{CheckResult, LogError, LogRule};
-use super::event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
+use super::event::{EventKind, LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
 use super::leader::QuorumCheck;
 use super::line::LogLine;
 use super::replica::ReplicaRecords;
@@ -75,7 +75,7 @@ impl Checker {
                 accepted,
                 from_slot,
             } => {
-                let acceptor = self.acceptor(&node, "promise", line)?;
+                let acceptor = self.acceptor(&node, EventKind::Promise, line)?;
                 acceptor.promise(ballot, &accepted, from_slot.unwrap_or(0), line)
             }
             LogEvent::Propose {
@@ -112,7 +112,7 @@ impl Checker {
     fn acceptor(
         &mut self,
         node: &str,
-        kind: &str,
+        kind: EventKind,
         line: &LogLine,
     ) -> Result<&mut AcceptorRecord, LogError> {
         let acceptor = self.acceptors.get_mut(node);
@@ -155,7 +155,9 @@ impl Checker {
 
     fn vote(&mut self, node: &str, pvalue: &LogPValue, line: &LogLine) -> CheckResult {
         let &LogPValue(ballot, slot, ref command) = pvalue;
-        let is_new = self.acceptor(node, "vote", line)?.vote(pvalue, line)?;
+        let is_new = self
+            .acceptor(node, EventKind::Vote, line)?
+            .vote(pvalue, line)?;
         let proposal = match self.proposals.get_mut(&(slot, ballot)) {
             Some(proposal) if proposal.command == *command => proposal,
             other => return Err(not_proposed(node, pvalue, other.as_deref(), line)),
@@ -219,7 +221,7 @@ fn not_proposed(
     match proposal {
         Some(Proposal { line, .. }) => error.evidence(line.field("command"), "the proposal"),
         None => error.note(
-            "help",
+            NoteKind::Help,
             "log `propose` before sending the p2a, and log `vote` only for a p2a that is accepted",
         ),
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::diagnostic::quoted;
+use super::diagnostic::{NoteKind, quoted};
 use super::error::LogError;
 use super::event::{LogSlot, NOOP};
 use super::line::LogLine;
@@ -61,11 +61,12 @@ impl ChosenCommands {
     pub(super) fn cite(&self, slot: LogSlot, error: LogError) -> LogError {
         let Some((command, vote)) = self.by_slot.get(&slot) else {
             return error.note(
-                "note",
+                NoteKind::Note,
                 format!("no command has a quorum of votes for slot {slot} yet"),
             );
         };
-        let label = format!("this vote made {} chosen for slot {slot}", quoted(command));
+        let command = quoted(command);
+        let label = format!("this vote completed the quorum for {command} in slot {slot}");
         error.evidence(vote.field("command"), label)
     }
 

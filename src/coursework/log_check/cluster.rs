@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostic::{name, quoted};
+use super::diagnostic::{NoteKind, name, quoted};
 use super::error::{CheckResult, LogError};
-use super::event::{LogCluster, LogSlot};
+use super::event::{EventKind, LogCluster, LogSlot};
 use super::line::LogLine;
 
 pub(super) struct ClusterConfig {
@@ -20,7 +20,7 @@ impl ClusterConfig {
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
         let invalid = |field, message: String| {
             let error = LogError::unusable(message).at(line.field(field));
-            Err(error.example("cluster"))
+            Err(error.example(EventKind::Cluster))
         };
         let mut acceptors = BTreeSet::new();
         for acceptor in &cluster.acceptors {
@@ -50,7 +50,12 @@ impl ClusterConfig {
                 "quorums of {phase1_quorum} and {phase2_quorum} need not intersect: \
                  `phase1_quorum` + `phase2_quorum` must exceed {size}"
             );
-            return invalid("acceptors", message);
+            // Two majorities intersect, so the log has set at least one of the sizes.
+            let field = match cluster.phase1_quorum {
+                Some(_) => "phase1_quorum",
+                None => "phase2_quorum",
+            };
+            return invalid(field, message);
         }
         let first_slot = cluster.first_slot.unwrap_or(1);
         Ok(Self {
@@ -63,24 +68,20 @@ impl ClusterConfig {
     }
 
     pub(super) fn validate_slot(&self, slot: LogSlot, line: &LogLine) -> CheckResult {
-        let message = if slot < self.first_slot {
-            format!("slot {slot} is below the first slot, {}", self.first_slot)
+        let error = if slot < self.first_slot {
+            let message = format!("slot {slot} is below the first slot, {}", self.first_slot);
+            let help = r#"if your slots start at 0, add "first_slot": 0 to the `cluster` event"#;
+            LogError::unusable(message).note(NoteKind::Help, help)
         } else if slot == LogSlot::MAX {
-            format!("slot {slot} is too large")
+            LogError::unusable(format!("slot {slot} is too large"))
         } else {
             return Ok(());
         };
-        Err(LogError::unusable(message)
-            .at(line.field("slot"))
-            .note(
-                "help",
-                r#"if your slots start at 0, add "first_slot": 0 to the `cluster` event"#,
-            )
-            .example("cluster"))
+        Err(error.at(line.field("slot")).example(EventKind::Cluster))
     }
 
     /// Returns the error for a promise or vote from `node`, which is not an acceptor.
-    pub(super) fn unknown_acceptor(&self, node: &str, kind: &str, line: &LogLine) -> LogError {
+    pub(super) fn unknown_acceptor(&self, node: &str, kind: EventKind, line: &LogLine) -> LogError {
         LogError::unusable(format!(
             "{} logs a {kind}, but is not an acceptor",
             quoted(node)
@@ -96,9 +97,9 @@ impl ClusterConfig {
             .at(line.field("event"))
             .evidence(self.line.field("event"), "the first one")
             .note(
-                "help",
+                NoteKind::Help,
                 "log `cluster` once, and start a new file for each run",
             )
-            .example("cluster")
+            .example(EventKind::Cluster)
     }
 }

@@ -20,6 +20,17 @@ const MAX_MESSAGE_CHARS: usize = 240;
 /// Maximum number of earlier lines that a diagnostic quotes.
 const MAX_EVIDENCE_LINES: usize = 9;
 
+/// The heading of a line at the bottom of a diagnostic.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum NoteKind {
+    Rule,
+    Note,
+    Help,
+    Example,
+    Warning,
+}
+
 /// A description of a problem in a log: the offending line and the earlier lines that prove it.
 ///
 /// `Display` prints the headline; [`render`](Self::render) prints everything.
@@ -28,8 +39,7 @@ pub struct LogDiagnostic {
     message: String,
     offending: Option<Excerpt>,
     evidence: Vec<Excerpt>,
-    /// Footer lines, each with its heading, such as `help`.
-    notes: Vec<(&'static str, String)>,
+    notes: Vec<(NoteKind, String)>,
     /// The command line that prints more on the subject.
     reference: String,
 }
@@ -60,9 +70,8 @@ impl LogDiagnostic {
         }
     }
 
-    pub(super) fn add_note(&mut self, heading: &'static str, text: &str) {
-        self.notes
-            .push((heading, abbreviate(text, MAX_MESSAGE_CHARS)));
+    pub(super) fn add_note(&mut self, kind: NoteKind, text: &str) {
+        self.notes.push((kind, abbreviate(text, MAX_MESSAGE_CHARS)));
     }
 
     /// Returns the number of the offending line, counted from 1, or `None` if the log is empty.
@@ -78,8 +87,8 @@ impl LogDiagnostic {
             Some(offending) => group.element(self.snippet(offending).path(path)),
             None => group.element(Origin::path(path)),
         };
-        for (heading, text) in &self.notes {
-            group = group.element(Level::NOTE.with_name(*heading).message(text));
+        for (kind, text) in &self.notes {
+            group = group.element(Level::NOTE.with_name(kind.to_string()).message(text));
         }
         group = group.element(Level::NOTE.with_name("see").message(&self.reference));
         // Excerpts are already short enough; the renderer must not cut them again.

@@ -2,8 +2,8 @@
 
 use std::io;
 
-use super::diagnostic::LogDiagnostic;
-use super::event::EXAMPLES;
+use super::diagnostic::{LogDiagnostic, NoteKind};
+use super::event::EventKind;
 use super::line::Span;
 
 /// A safety rule of Paxos, stated over logged events. See [`statement`](Self::statement).
@@ -111,7 +111,7 @@ impl LogError {
     pub(super) fn violation(rule: LogRule, message: impl AsRef<str>) -> Self {
         let lesson = format!("paxoscope lesson {}", rule.lesson_id());
         let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
-        Self::Violation(rule, Box::new(diagnostic)).note("rule", rule.statement())
+        Self::Violation(rule, Box::new(diagnostic)).note(NoteKind::Rule, rule.statement())
     }
 
     pub(super) fn unusable(message: impl AsRef<str>) -> Self {
@@ -129,16 +129,13 @@ impl LogError {
         self.edit(|diagnostic| diagnostic.add_evidence(span, label.as_ref()))
     }
 
-    pub(super) fn note(self, heading: &'static str, text: impl AsRef<str>) -> Self {
-        self.edit(|diagnostic| diagnostic.add_note(heading, text.as_ref()))
+    pub(super) fn note(self, kind: NoteKind, text: impl AsRef<str>) -> Self {
+        self.edit(|diagnostic| diagnostic.add_note(kind, text.as_ref()))
     }
 
-    /// Shows a valid event of the given kind, or a `vote` if there is no such kind.
-    pub(super) fn example(self, kind: &str) -> Self {
-        match EXAMPLES.iter().find(|(name, _)| *name == kind) {
-            Some((_, example)) => self.note("example", example),
-            None => self.example("vote"),
-        }
+    /// Shows a valid event of the given kind.
+    pub(super) fn example(self, kind: EventKind) -> Self {
+        self.note(NoteKind::Example, kind.example())
     }
 
     fn edit(mut self, edit: impl FnOnce(&mut LogDiagnostic)) -> Self {

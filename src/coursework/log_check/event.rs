@@ -109,44 +109,55 @@ impl fmt::Display for LogEvent {
 /// The command that may be skipped, and applied in any number of slots.
 pub(super) const NOOP: &str = "noop";
 
-/// A valid line for each kind of event, by name.
-pub(super) const EXAMPLES: [(&str, &str); 7] = [
-    (
-        "cluster",
-        r#"{"event": "cluster", "acceptors": ["A0", "A1", "A2"]}"#,
-    ),
-    (
-        "promise",
-        r#"{"event": "promise", "node": "A0", "ballot": [1, 0], "accepted": [[[0, 1], 1, "A"]]}"#,
-    ),
-    (
-        "propose",
-        r#"{"event": "propose", "node": "L0", "ballot": [1, 0], "slot": 1, "command": "A"}"#,
-    ),
-    (
-        "vote",
-        r#"{"event": "vote", "node": "A0", "ballot": [1, 0], "slot": 1, "command": "A"}"#,
-    ),
-    (
-        "decide",
-        r#"{"event": "decide", "node": "L0", "slot": 1, "command": "A"}"#,
-    ),
-    (
-        "apply",
-        r#"{"event": "apply", "node": "R0", "slot": 1, "command": "A"}"#,
-    ),
-    ("resume", r#"{"event": "resume", "node": "R0", "slot": 1}"#),
-];
+/// The value of a line's `event` field.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, strum::Display, strum::VariantArray)]
+#[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum EventKind {
+    Cluster,
+    Promise,
+    Propose,
+    Vote,
+    Decide,
+    Apply,
+    Resume,
+}
+
+impl EventKind {
+    /// Returns a valid line of this kind.
+    pub(super) const fn example(self) -> &'static str {
+        match self {
+            Self::Cluster => r#"{"event": "cluster", "acceptors": ["A0", "A1", "A2"]}"#,
+            Self::Promise => {
+                r#"{"event": "promise", "node": "A0", "ballot": [1, 0], "accepted": [[[0, 1], 1, "A"]]}"#
+            }
+            Self::Propose => {
+                r#"{"event": "propose", "node": "L0", "ballot": [1, 0], "slot": 1, "command": "A"}"#
+            }
+            Self::Vote => {
+                r#"{"event": "vote", "node": "A0", "ballot": [1, 0], "slot": 1, "command": "A"}"#
+            }
+            Self::Decide => r#"{"event": "decide", "node": "L0", "slot": 1, "command": "A"}"#,
+            Self::Apply => r#"{"event": "apply", "node": "R0", "slot": 1, "command": "A"}"#,
+            Self::Resume => r#"{"event": "resume", "node": "R0", "slot": 1}"#,
+        }
+    }
+}
 
 #[cfg(test)]
 mod tests {
+    use strum::VariantArray;
+
     use super::*;
 
     #[test]
     fn every_example_is_a_valid_event_of_its_kind() {
-        for (kind, example) in EXAMPLES {
-            let event: LogEvent = serde_json::from_str(example).unwrap();
-            assert_eq!(serde_json::to_value(event).unwrap()["event"], kind);
+        for kind in EventKind::VARIANTS {
+            let event: LogEvent = serde_json::from_str(kind.example()).unwrap();
+            assert_eq!(
+                serde_json::to_value(event).unwrap()["event"],
+                kind.to_string()
+            );
         }
     }
 }

@@ -11,7 +11,8 @@ use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
 /// The error returned for a run that the log format can't express.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error(
-    "can't export this run as a log: it has a reconfiguration, and the log format has a fixed set of acceptors"
+    "can't export this run as a log: it includes a reconfiguration, and the log format \
+     assumes a fixed set of acceptors"
 )]
 pub struct HasReconfiguration;
 

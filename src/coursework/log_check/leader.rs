@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::acceptor::{AcceptorRecord, Promise, Vote};
-use super::diagnostic::{name, quoted};
+use super::diagnostic::{NoteKind, name, quoted};
 use super::error::{CheckResult, LogError, LogRule};
-use super::event::{LogBallot, LogPValue, LogSlot};
+use super::event::{EventKind, LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.
@@ -127,7 +127,7 @@ impl QuorumCheck<'_> {
         }
         let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(is_missing) {
-            return unlogged_local_message(error, &name, "promise");
+            return unlogged_local_message(error, &name, EventKind::Promise);
         }
         error
     }
@@ -165,16 +165,16 @@ impl QuorumCheck<'_> {
         }
         let has_voted = best.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
-            return unlogged_local_message(error, &decider, "vote");
+            return unlogged_local_message(error, &decider, EventKind::Vote);
         }
         error
     }
 }
 
 /// Adds a hint for servers that count themselves toward a quorum without sending a message.
-fn unlogged_local_message(error: LogError, server: &str, kind: &str) -> LogError {
+fn unlogged_local_message(error: LogError, server: &str, kind: EventKind) -> LogError {
     error.note(
-        "help",
+        NoteKind::Help,
         format!(
             "{server} is also an acceptor; if it counts its own {kind}, it must log that {kind} too"
         ),

@@ -43,6 +43,8 @@ pub use export::{HasReconfiguration, export_log};
 pub use summary::LogSummary;
 
 use checker::Checker;
+use diagnostic::NoteKind;
+use event::EventKind;
 use parse::EventReader;
 
 /// Checks a log, and returns its event counts if no event breaks a rule.
@@ -60,7 +62,7 @@ pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     // A skipped event can hide a violation or fake one, so every outcome mentions it.
     match (outcome, reader.skipped_event_warning()) {
         (Ok(summary), warning) => Ok(LogSummary { warning, ..summary }),
-        (Err(error), Some(warning)) => Err(error.note("warning", warning)),
+        (Err(error), Some(warning)) => Err(error.note(NoteKind::Warning, warning)),
         (Err(error), None) => Err(error),
     }
 }
@@ -70,9 +72,9 @@ fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, Lo
         Some((LogEvent::Cluster(cluster), line)) => Checker::new(&cluster, line)?,
         Some((_, line)) => {
             let error = LogError::unusable("the first event must be `cluster`");
-            return Err(error.at(line.field("event")).example("cluster"));
+            return Err(error.at(line.field("event")).example(EventKind::Cluster));
         }
-        None => return Err(no_events("the log has no events").example("cluster")),
+        None => return Err(no_events("the log has no events").example(EventKind::Cluster)),
     };
     let mut summary = LogSummary::default();
     while let Some((event, line)) = reader.next_event()? {
@@ -82,7 +84,7 @@ fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, Lo
     if summary.events == 0 {
         let line = checker.cluster_line();
         let error = no_events("the log has no events after `cluster`");
-        return Err(error.at(line.whole()).example("promise"));
+        return Err(error.at(line.whole()).example(EventKind::Promise));
     }
     summary.chosen_slots = checker.chosen_slots();
     summary.first_open_slot = checker.first_open_slot();
@@ -90,5 +92,5 @@ fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, Lo
 }
 
 fn no_events(message: &str) -> LogError {
-    LogError::unusable(message).note("note", "only lines that start with `{` are read")
+    LogError::unusable(message).note(NoteKind::Note, "only lines that start with `{` are read")
 }

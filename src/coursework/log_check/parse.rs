@@ -4,8 +4,9 @@ use std::io::{BufRead, Read};
 
 use serde::de::IgnoredAny;
 
+use super::diagnostic::NoteKind;
 use super::error::LogError;
-use super::event::{LogBallot, LogEvent, LogPValue, LogSlot};
+use super::event::{EventKind, LogBallot, LogEvent, LogPValue, LogSlot};
 use super::line::{LogLine, Span};
 
 /// Maximum length of a line. It bounds memory use on input without newlines.
@@ -70,7 +71,7 @@ impl<R: BufRead> EventReader<R> {
         if length == MAX_LINE_BYTES {
             let (number, mebibytes) = (self.line_number, MAX_LINE_BYTES >> 20);
             let message = format!("line {number} is longer than {mebibytes} MiB");
-            return Err(LogError::unusable(message).example("vote"));
+            return Err(LogError::unusable(message).example(EventKind::Vote));
         }
         Ok(length > 0)
     }
@@ -78,14 +79,14 @@ impl<R: BufRead> EventReader<R> {
 
 /// Explains why `line` is not an event.
 fn explain(line: &LogLine, error: &serde_json::Error) -> LogError {
-    let kind: String = line.field("event").parse().unwrap_or_default();
+    let kind = line.field("event").parse().unwrap_or(EventKind::Vote);
     // Serde stops at the first problem, so a data error can hide a syntax error further on.
     let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
         Err(syntax_error) => invalid_json(line, &syntax_error),
         Ok(_) if !error.is_data() => invalid_json(line, error),
         Ok(_) => invalid_event(line, error),
     };
-    explanation.example(&kind)
+    explanation.example(kind)
 }
 
 fn invalid_json(line: &LogLine, error: &serde_json::Error) -> LogError {
@@ -99,7 +100,9 @@ fn invalid_json(line: &LogLine, error: &serde_json::Error) -> LogError {
     let explanation =
         LogError::unusable(format!("invalid JSON: {}", without_position(error))).at(span);
     if error.is_eof() {
-        return explanation.note("help", "write each event on one line; if the program was killed while writing this line, delete it");
+        let help = "write each event on one line; if the program was killed while writing this \
+                    line, delete it";
+        return explanation.note(NoteKind::Help, help);
     }
     explanation
 }

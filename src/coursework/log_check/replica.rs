@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::chosen::ChosenCommands;
-use super::diagnostic::{name, quoted};
+use super::diagnostic::{NoteKind, name, quoted};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::LogSlot;
 use super::line::LogLine;
@@ -75,7 +75,7 @@ impl ReplicaRecords {
             error = error.evidence(earlier.field("slot"), format!("{name}'s previous event"));
         }
         Err(error.note(
-            "help",
+            NoteKind::Help,
             format!("if {name} restarted or installed a snapshot, log a `resume` event"),
         ))
     }
@@ -113,8 +113,10 @@ fn check_not_duplicate(
     let (name, command) = (name(node), quoted(command));
     let message =
         format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
+    let help = "if these are two different requests, include the client and a sequence number \
+                in each command";
     let error = LogError::violation(LogRule::ApplyOnce, message)
         .at(line.field("command"))
-        .note("help", "if these are two requests, make the strings differ: include the client and a sequence number");
+        .note(NoteKind::Help, help);
     Err(chosen.cite(lowest, error))
 }

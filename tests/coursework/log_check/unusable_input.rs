@@ -123,6 +123,31 @@ fn invalid_cluster_is_rejected() {
     }
 }
 
+fn render_error(log: &Log) -> String {
+    match check_log(log.0.as_bytes()) {
+        Err(LogError::Unusable(diagnostic)) => diagnostic.render("run.log"),
+        other => panic!("the log should be unusable: {other:?}"),
+    }
+}
+
+#[test]
+fn disjoint_quorums_error_points_at_a_quorum_size() {
+    for field in ["phase1_quorum", "phase2_quorum"] {
+        let cluster =
+            format!(r#"{{"event": "cluster", "acceptors": ["A0", "A1", "A2"], "{field}": 1}}"#);
+        let column = cluster.rfind('1').unwrap() + 1;
+        let text = render_error(&Log::with_cluster(&cluster));
+        assert!(text.contains(&format!("run.log:1:{column}")), "{text}");
+    }
+}
+
+#[test]
+fn slot_that_is_too_large_gets_no_advice_about_the_first_slot() {
+    let text = render_error(&Log::new().resume(u64::MAX));
+    assert!(text.contains("too large"), "{text}");
+    assert!(!text.contains("first_slot"), "{text}");
+}
+
 #[test]
 fn log_without_a_cluster_is_rejected() {
     let log = Log::with_cluster("starting").promise("A0", [0, 0], &[]);
