@@ -29,7 +29,7 @@ pub use hints::{stale_leader_remark, stuck_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use messages::{message_sentence, message_text};
 pub use notation::{LabelLength, message_label};
-pub use phrases::{NARRATION_WIDTH, join_with_and};
+pub use phrases::{NARRATION_WIDTH, join_with_and, join_with_or};
 pub use status::{ProcessStatus, leader_phase_label, process_status};
 pub use step::{SUMMARY_WIDTH, forecast, forecast_action, narrate, summarize};
 pub use view_options::{SpoilerLevel, ViewOptions, Wording};

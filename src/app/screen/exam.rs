@@ -223,8 +223,7 @@ impl ExamScreen {
     }
 
     fn next_question(&mut self) -> Transition {
-        let ends_mock_exam = self.mock_exam_number == Some(QuestionKind::ALL.len());
-        let score = self.history.mock_exam_score().filter(|_| ends_mock_exam);
+        let score = self.history.mock_exam_score();
         *self = Self::new(self.history.clone());
         match score {
             Some(score) => Transition::Open(self.mock_exam_report(score)),

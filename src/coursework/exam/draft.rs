@@ -6,7 +6,8 @@
 //! run doesn't make a good question.
 
 use crate::narration::join_with_and;
-use crate::protocol::{MessageKind, ProcessId};
+use crate::protocol::{MessageKind, P2aRule, ProcessId, ProtocolConfig};
+use crate::sim::format::pluralize;
 use crate::sim::rng::Rng;
 
 use super::misconception::Misconception;
@@ -41,6 +42,22 @@ impl Draft {
     pub(super) fn answer_under(&self, misconception: Misconception) -> String {
         (self.solve)(&mut self.run.clone().with_misconception(misconception))
     }
+
+    /// Returns `true` if `misconception` leads to one of the choices other than `correct`.
+    pub(super) fn can_reveal(&self, misconception: Misconception, correct: &str) -> bool {
+        let answer = self.answer_under(misconception);
+        answer != correct && self.choices.contains(&answer)
+    }
+
+    /// Returns the answer in the variant of Paxos where an acceptor accepts a ballot above its
+    /// promise. A fair question has the same answer in both.
+    pub(super) fn answer_if_higher_ballots_are_accepted(&self) -> String {
+        let config = ProtocolConfig {
+            p2a: P2aRule::AtLeast,
+            ..ProtocolConfig::default()
+        };
+        (self.solve)(&mut self.run.clone().with_config(config))
+    }
 }
 
 /// Returns a random subset of at most `count` items, in their original order.
@@ -71,8 +88,8 @@ pub(super) fn describe_most_voted(run: &RunBuilder, accepted: &str) -> String {
         return "No acceptor has accepted anything.".to_owned();
     };
     if voters.len() < majority {
-        let count = voters.len();
-        return format!("No ballot has {majority} votes. The highest count is {count}.");
+        let votes = pluralize(voters.len(), "vote", "votes");
+        return format!("A majority is {majority}, but no ballot has more than {votes}.");
     }
     let (voters, command, ballot) = (join_with_and(voters), pvalue.command, pvalue.ballot);
     format!("{voters} {accepted} {command} in the same ballot, {ballot}.")

@@ -3,6 +3,8 @@
 //! Practice targets the misconceptions that the learner has yet to rule out. Once all are ruled
 //! out, a mock exam follows.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use crate::sim::rng::Rng;
@@ -36,14 +38,25 @@ struct AnswerRecord {
     window_id: u64,
     question_seed: u64,
     kind: QuestionKind,
-    /// The misconceptions behind the other choices, if the answer was correct.
-    avoided: Vec<Misconception>,
-    /// The misconception behind the answer, if it was wrong.
-    revealed: Option<Misconception>,
-    /// Number of mock exam questions answered, including this one; 0 outside a mock exam.
-    mock_exam_answered: usize,
-    /// Number of those that were answered correctly.
-    mock_exam_correct: usize,
+    is_in_mock_exam: bool,
+    outcome: Outcome,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+enum Outcome {
+    /// The answer avoided these misconceptions, which are behind the other choices.
+    Correct(BTreeSet<Misconception>),
+    /// The answer revealed this misconception, unless it was a mere distractor.
+    Wrong(Option<Misconception>),
+    Skipped,
+}
+
+impl AnswerRecord {
+    /// Returns whether the answer was correct, or `None` if it doesn't count toward a mock exam.
+    fn mock_exam_result(&self) -> Option<bool> {
+        let counts = self.is_in_mock_exam && self.outcome != Outcome::Skipped;
+        counts.then_some(matches!(self.outcome, Outcome::Correct(_)))
+    }
 }
 
 /// A learner's standing with respect to one [`Misconception`].
@@ -92,10 +105,9 @@ impl PracticeHistory {
 
     /// Returns `true` if the learner has ever passed a mock exam.
     pub fn has_passed_mock_exam(&self) -> bool {
-        self.answers.iter().any(|answer| {
-            answer.mock_exam_answered == MOCK_EXAM_LEN
-                && Self::is_passing_score(answer.mock_exam_correct)
-        })
+        self.mock_exam_scores()
+            .into_iter()
+            .any(Self::is_passing_score)
     }
 
     /// Returns `true` if enough correct answers have ruled out `misconception`.
@@ -110,11 +122,15 @@ impl PracticeHistory {
             mistakes: 0,
         };
         for answer in &self.answers {
-            if answer.revealed == Some(misconception) {
-                mastery.correct_needed = CORRECT_TO_MASTER_AFTER_MISTAKE;
-                mastery.mistakes = mastery.mistakes.saturating_add(1);
-            } else if answer.avoided.contains(&misconception) {
-                mastery.correct_needed = mastery.correct_needed.saturating_sub(1);
+            match &answer.outcome {
+                Outcome::Wrong(Some(revealed)) if *revealed == misconception => {
+                    mastery.correct_needed = CORRECT_TO_MASTER_AFTER_MISTAKE;
+                    mastery.mistakes = mastery.mistakes.saturating_add(1);
+                }
+                Outcome::Correct(avoided) if avoided.contains(&misconception) => {
+                    mastery.correct_needed = mastery.correct_needed.saturating_sub(1);
+                }
+                _ => {}
             }
         }
         mastery
@@ -122,9 +138,9 @@ impl PracticeHistory {
 
     /// Returns the number of misconceptions that have been ruled out.
     pub fn mastered_count(&self) -> usize {
-        let mut mastered = Misconception::ALL.to_vec();
-        mastered.retain(|misconception| self.is_mastered(*misconception));
-        mastered.len()
+        let all = Misconception::ALL.iter();
+        all.filter(|misconception| self.is_mastered(**misconception))
+            .count()
     }
 
     /// Returns the progress toward the mock exam, from 0 to 100.
@@ -146,18 +162,35 @@ impl PracticeHistory {
     /// Returns the number of questions answered in the current mock exam, or `None` during
     /// practice.
     pub fn mock_exam_position(&self) -> Option<usize> {
-        let answered = match self.answers.last() {
-            Some(last) if last.mock_exam_answered < MOCK_EXAM_LEN => last.mock_exam_answered,
-            _ => 0,
-        };
+        let answered = self.mock_exam_results().len() % MOCK_EXAM_LEN;
         let is_in_progress = answered > 0 || self.mastered_count() == Misconception::ALL.len();
         is_in_progress.then_some(answered)
     }
 
     /// Returns the number of correct answers if the last answer completed a mock exam.
     pub fn mock_exam_score(&self) -> Option<usize> {
-        let last = self.answers.last()?;
-        (last.mock_exam_answered == MOCK_EXAM_LEN).then_some(last.mock_exam_correct)
+        let last_counts = self.answers.last()?.mock_exam_result().is_some();
+        if !last_counts || self.mock_exam_results().len() % MOCK_EXAM_LEN > 0 {
+            return None;
+        }
+        self.mock_exam_scores().pop()
+    }
+
+    /// Returns, for every answer in every mock exam so far, whether it was correct.
+    fn mock_exam_results(&self) -> Vec<bool> {
+        self.answers
+            .iter()
+            .filter_map(AnswerRecord::mock_exam_result)
+            .collect()
+    }
+
+    /// Returns the number of correct answers in each completed mock exam.
+    fn mock_exam_scores(&self) -> Vec<usize> {
+        let score = |exam: &[bool]| exam.iter().filter(|is_correct| **is_correct).count();
+        self.mock_exam_results()
+            .chunks_exact(MOCK_EXAM_LEN)
+            .map(score)
+            .collect()
     }
 
     /// Returns `true` if `correct` correct answers are enough to pass a mock exam.
@@ -178,10 +211,8 @@ impl PracticeHistory {
             let kind = QuestionKind::ALL[answered];
             return ExamQuestion::new(&mut rng, kind, None, Difficulty::Hard);
         }
-        let (kind, mut target) = rng.pick(&self.weakest_topics()).copied().unwrap_or((
-            QuestionKind::LeaderProposal,
-            Misconception::PreferOwnProposal,
-        ));
+        let topics = self.weakest_topics();
+        let (kind, mut target) = topics[rng.below(topics.len())];
         // Summing votes is revealed only when nothing is chosen. Vary the target, so that "none"
         // is not always the answer.
         let other = Misconception::QuorumNeedsAll;
@@ -197,27 +228,24 @@ impl PracticeHistory {
     }
 
     /// Returns the misconceptions that need the most correct answers, each with a kind of question
-    /// that detects it. The kinds of the last two questions are excluded.
+    /// that detects it. The kinds of the last two questions are excluded. Never empty.
     fn weakest_topics(&self) -> Vec<(QuestionKind, Misconception)> {
         let last_two = self.answers.iter().rev().take(2);
         let last_kinds: Vec<QuestionKind> = last_two.map(|answer| answer.kind).collect();
-        let mut max_needed = 0;
         let mut topics = Vec::new();
-        for kind in QuestionKind::ALL {
-            if last_kinds.contains(kind) {
-                continue;
-            }
-            for misconception in kind.detects() {
-                let needed = self.mastery(*misconception).correct_needed;
-                if needed > max_needed {
-                    max_needed = needed;
-                    topics.clear();
-                }
-                if needed == max_needed {
-                    topics.push((*kind, *misconception));
-                }
-            }
+        for &kind in QuestionKind::ALL
+            .iter()
+            .filter(|kind| !last_kinds.contains(kind))
+        {
+            topics.extend(
+                kind.detects()
+                    .iter()
+                    .map(|&misconception| (kind, misconception)),
+            );
         }
+        let needed = |&(_, misconception): &_| self.mastery(misconception).correct_needed;
+        let max_needed = topics.iter().map(needed).max();
+        topics.retain(|topic| Some(needed(topic)) == max_needed);
         topics
     }
 
@@ -225,53 +253,31 @@ impl PracticeHistory {
     ///
     /// A correct answer counts against the misconceptions behind all the other choices.
     pub fn record_answer(&mut self, question: &ExamQuestion, choice: usize) {
-        let is_correct = choice == question.correct_index();
-        let (mock_exam_answered, correct_before) =
-            match (self.mock_exam_position(), self.answers.last()) {
-                (Some(0), _) => (1, 0),
-                (Some(answered), Some(last)) => (answered + 1, last.mock_exam_correct),
-                _ => (0, 0),
-            };
-        let mut answer = AnswerRecord {
-            window_id: self.window_id,
-            question_seed: self.next_seed(),
-            kind: question.kind,
-            avoided: Vec::new(),
-            revealed: None,
-            mock_exam_answered,
-            mock_exam_correct: correct_before,
+        let outcome = if choice == question.correct_index() {
+            let avoided = question
+                .choices
+                .iter()
+                .flat_map(|other| &other.misconceptions);
+            Outcome::Correct(avoided.copied().collect())
+        } else {
+            let picked = question.choices.get(choice);
+            Outcome::Wrong(picked.and_then(|picked| picked.misconceptions.first().copied()))
         };
-        if is_correct {
-            answer.avoided = detected_misconceptions(question);
-            answer.mock_exam_correct += usize::from(mock_exam_answered > 0);
-        } else if let Some(choice) = question.choices.get(choice) {
-            answer.revealed = choice.misconceptions.first().copied();
-        }
-        self.answers.push(answer);
+        self.record(question, outcome);
     }
 
-    /// Moves past [`Self::next_question`] without affecting mastery.
+    /// Moves past [`Self::next_question`] without affecting mastery or the mock exam.
     pub fn skip(&mut self, question: &ExamQuestion) {
-        let last = self.answers.last();
+        self.record(question, Outcome::Skipped);
+    }
+
+    fn record(&mut self, question: &ExamQuestion, outcome: Outcome) {
         self.answers.push(AnswerRecord {
             window_id: self.window_id,
             question_seed: self.next_seed(),
             kind: question.kind,
-            avoided: Vec::new(),
-            revealed: None,
-            mock_exam_answered: last.map_or(0, |last| last.mock_exam_answered),
-            mock_exam_correct: last.map_or(0, |last| last.mock_exam_correct),
+            is_in_mock_exam: self.mock_exam_position().is_some(),
+            outcome,
         });
     }
-}
-
-/// Returns the misconceptions behind the question's wrong choices.
-fn detected_misconceptions(question: &ExamQuestion) -> Vec<Misconception> {
-    let mut misconceptions: Vec<Misconception> = Vec::new();
-    for choice in &question.choices {
-        misconceptions.extend(&choice.misconceptions);
-    }
-    misconceptions.sort_unstable();
-    misconceptions.dedup();
-    misconceptions
 }

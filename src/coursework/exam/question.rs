@@ -1,9 +1,9 @@
 //! Exam questions, and the search for fair ones.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::narration::{Concept, ViewItem, ViewOptions};
-use crate::protocol::{MessageKind, P2aRule, ProcessId, ProtocolConfig};
+use crate::protocol::{MessageKind, ProcessId};
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Setup, SetupError};
 use crate::timeline::RunTree;
@@ -14,13 +14,14 @@ use super::misconception::Misconception;
 
 /// A preference for questions with few or with many facts to keep track of.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
 pub enum Difficulty {
-    /// The simplest of several candidates.
+    /// Prefer questions with few facts.
     Easy,
-    /// The first question found.
+    /// No preference.
     #[default]
     Any,
-    /// The most complex of several candidates.
+    /// Prefer questions with many facts.
     Hard,
 }
 
@@ -118,11 +119,10 @@ impl ExamQuestion {
         difficulty: Difficulty,
     ) -> Self {
         loop {
-            let mut candidates = Self::candidates(rng, kind, target, difficulty);
-            candidates.sort_by_key(Self::fact_count);
+            let candidates = Self::candidates(rng, kind, target, difficulty).into_iter();
             let question = match difficulty {
-                Difficulty::Hard => candidates.pop(),
-                _ => candidates.into_iter().next(),
+                Difficulty::Easy | Difficulty::Any => candidates.min_by_key(Self::fact_count),
+                Difficulty::Hard => candidates.max_by_key(Self::fact_count),
             };
             if let Some(question) = question {
                 return question;
@@ -185,18 +185,9 @@ impl ExamQuestion {
         {
             return None;
         }
-        if let Some(target) = target {
-            let wrong = draft.answer_under(target);
-            if wrong == correct || !draft.choices.contains(&wrong) {
-                return None;
-            }
-        }
-        // The answer must also hold in the variant where an acceptor accepts any higher ballot.
-        let mut variant = draft.run.clone().with_config(ProtocolConfig {
-            p2a: P2aRule::AtLeast,
-            ..ProtocolConfig::default()
-        });
-        if (draft.solve)(&mut variant) != correct {
+        if target.is_some_and(|target| !draft.can_reveal(target, &correct))
+            || draft.answer_if_higher_ballots_are_accepted() != correct
+        {
             return None;
         }
         let choices = annotate_choices(&draft, &correct);
@@ -235,23 +226,19 @@ impl ExamQuestion {
 
 /// Returns the draft's choices, each with the misconceptions that lead to it.
 fn annotate_choices(draft: &Draft, correct: &str) -> Vec<ExamChoice> {
-    let mut choices = Vec::new();
-    for text in &draft.choices {
-        choices.push(ExamChoice {
-            text: text.clone(),
-            is_correct: text == correct,
-            misconceptions: Vec::new(),
-        });
-    }
-    for misconception in Misconception::ALL {
-        let answer = draft.answer_under(*misconception);
-        for choice in &mut choices {
-            if choice.text == answer && !choice.is_correct {
-                choice.misconceptions.push(*misconception);
-            }
+    let mut mistakes: BTreeMap<String, Vec<Misconception>> = BTreeMap::new();
+    for &misconception in Misconception::ALL {
+        let answer = draft.answer_under(misconception);
+        if answer != correct {
+            mistakes.entry(answer).or_default().push(misconception);
         }
     }
-    choices
+    let annotate = |text: &String| ExamChoice {
+        text: text.clone(),
+        is_correct: text == correct,
+        misconceptions: mistakes.get(text).cloned().unwrap_or_default(),
+    };
+    draft.choices.iter().map(annotate).collect()
 }
 
 /// Returns a view of only `processes`, and of messages of one kind.

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use crate::narration::join_with_and;
+use crate::narration::{join_with_and, join_with_or};
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, SharedSet,
     Slot,
@@ -20,8 +20,7 @@ use super::run_builder::{ALL_ELECTIONS, EARLIER_ELECTIONS, NEW_LEADER, RunBuilde
 const MAX_DRAWN_ACCEPTORS: usize = 3;
 
 const NO_QUORUM_YET: &str = "none yet";
-const NO_MESSAGE: &str = "none of them";
-const NO_DISK: &str = "nobody's";
+const NONE_OF_THEM: &str = "none of them";
 
 /// Pvalues for wrong choices about an acceptor that has accepted nothing.
 const DISTRACTOR_PVALUES: [PValue; 2] = [first_pvalue(0), first_pvalue(1)];
@@ -58,15 +57,6 @@ fn acceptor_state_text(run: &RunBuilder, id: AcceptorId) -> String {
 
 fn acceptor_line(run: &RunBuilder, id: AcceptorId) -> String {
     format!("{id}  {}", acceptor_state_text(run, id))
-}
-
-/// Formats a list such as `A, B or C`.
-fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
-    match items.as_slice() {
-        [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
-        _ => items.concat(),
-    }
 }
 
 /// Returns a draft that shows the state of every acceptor.
@@ -203,7 +193,7 @@ fn explain_acceptor_step(run: &RunBuilder, id: AcceptorId, request: &Envelope) -
         }
         (Message::P2a { pvalue }, _) => {
             let command = pvalue.command;
-            format!("{id} accepts {command}, since ballot {ballot} is its ballot_num.")
+            format!("{id} accepts {command}, since ballot {ballot} equals its ballot_num.")
         }
         _ => format!("{id} adopts the higher ballot {ballot} and keeps its accepted set."),
     }
@@ -240,7 +230,7 @@ pub(super) fn leader_proposal(
         // A drawing wouldn't show which acceptors haven't replied.
         visible_processes: Vec::new(),
         visible_messages: None,
-        text: format!("{NEW_LEADER} has received a p1b from each acceptor shown. {question}"),
+        text: format!("{NEW_LEADER} has received the p1b replies shown. {question}"),
         choices: proposal_choices(choice_rng, slots)?,
         solve: Box::new(move |run| {
             for promise in &promises {
@@ -340,11 +330,12 @@ pub(super) fn deciding_message(rng: &mut Rng) -> Option<Draft> {
             after.deliver_with_reply(request);
             describe_most_voted(&after, "would then have accepted")
         }
+        // A p2a above its acceptor's promise would make the question unfair, so none is offered.
         None => "Each one is rejected: its acceptor has promised a higher ballot.".to_owned(),
     };
     let correct = deciding.first().cloned();
     let mut choices: Vec<String> = requests.iter().map(describe_message).collect();
-    choices.push(NO_MESSAGE.to_owned());
+    choices.push(NONE_OF_THEM.to_owned());
     let solve = move |run: &mut RunBuilder| {
         let mut deciding = quorum_completing_messages(run, &requests);
         // If a misconception makes several choices look correct, assume a wrong one is picked.
@@ -353,7 +344,7 @@ pub(super) fn deciding_message(rng: &mut Rng) -> Option<Draft> {
         }
         deciding
             .first()
-            .map_or(NO_MESSAGE.to_owned(), describe_message)
+            .map_or(NONE_OF_THEM.to_owned(), describe_message)
     };
     let text = "Which of these messages, if delivered next, causes a command to be chosen?";
     Some(Draft {
@@ -381,13 +372,14 @@ pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Draft {
     let run = RunBuilder::new(3, 1).random_walk(rng, &EARLIER_ELECTIONS);
     let proposals = run.proposals_by_quorum();
     let commands: BTreeSet<_> = proposals.values().collect();
-    let explanation = if let [command] = Vec::from_iter(commands)[..] {
-        format!("Every quorum leads to {command}.")
-    } else {
-        let sentences = proposals.iter().map(|(quorum, command)| {
-            format!("Promises from {} lead to {command}.", join_with_and(quorum))
-        });
-        sentences.collect::<Vec<_>>().join(" ")
+    let explanation = match commands.first() {
+        Some(command) if commands.len() == 1 => format!("Every quorum leads to {command}."),
+        _ => {
+            let sentences = proposals.iter().map(|(quorum, command)| {
+                format!("Promises from {} lead to {command}.", join_with_and(quorum))
+            });
+            sentences.collect::<Vec<_>>().join(" ")
+        }
     };
     let text = "All leaders crash and all messages are lost. A new leader, whose own proposal is C, \
                 gets promises from two of the acceptors. Which commands might it send in p2a?";
@@ -409,26 +401,26 @@ pub(super) fn disk_loss(rng: &mut Rng) -> Option<Draft> {
         if let Some((quorum, command)) = conflict_after_disk_loss(&run, id, chosen) {
             let quorum = join_with_and(quorum);
             sentences.push(format!(
-                "Without {id}'s disk, promises from {quorum} lead to {command}."
+                "If {id} loses its disk, promises from {quorum} lead to {command}."
             ));
         }
     }
     if sentences.is_empty() {
         sentences.push(format!(
-            "Whichever disk is lost, the highest pvalue in every quorum still has {chosen}."
+            "Whichever disk is lost, every quorum's highest pvalue is still for {chosen}."
         ));
     }
     let text = "A command is chosen. Then all messages are lost, and one acceptor restarts with an \
-                empty disk. A new leader wants to propose C. Whose lost disk could change the \
-                command that it sends?";
-    let choices = to_strings(&["A0's or A1's", "A0's or A2's", "A1's or A2's", NO_DISK]);
+                empty disk. A new leader wants to propose C. Which acceptor's restart could \
+                change the command that the leader sends?";
+    let choices = to_strings(&["A0 or A1", "A0 or A2", "A1 or A2", NONE_OF_THEM]);
     let solve = move |run: &mut RunBuilder| {
         let mut critical = run.acceptor_ids();
         critical.retain(|id| conflict_after_disk_loss(run, *id, chosen).is_some());
         if critical.is_empty() {
-            return NO_DISK.to_owned();
+            return NONE_OF_THEM.to_owned();
         }
-        join_with_or(critical.iter().map(|id| format!("{id}'s")))
+        join_with_or(critical)
     };
     Some(draft_showing_acceptors(
         run,

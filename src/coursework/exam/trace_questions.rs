@@ -53,7 +53,7 @@ pub(super) fn trace_outcome(rng: &mut Rng) -> Option<Draft> {
         let Delivery { kind, ballot, .. } = group[0];
         let acceptors = join_with_and(group.iter().map(|delivery| delivery.to));
         lines.push(format!(
-            "{number}  {kind} of ballot {ballot} reaches {acceptors}"
+            "{number}  {kind} for ballot {ballot} reaches {acceptors}"
         ));
     }
     let deliveries = groups.concat();
@@ -105,13 +105,8 @@ fn is_order_independent(start: &RunBuilder, groups: &[Vec<Delivery>]) -> bool {
 
 /// Explains why the chosen command is not its leader's own proposal, if it isn't.
 fn explain_adopted_proposal(run: &RunBuilder) -> Option<String> {
-    let (
-        PValue {
-            ballot, command, ..
-        },
-        _,
-    ) = run.most_voted()?;
-    let leader = ballot.leader;
+    let (pvalue, _) = run.most_voted()?;
+    let (leader, command) = (pvalue.ballot.leader, pvalue.command);
     let own = CommandId(leader.0.into());
     if run.chosen().is_empty() || command == own {
         return None;

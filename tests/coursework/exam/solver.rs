@@ -346,10 +346,10 @@ pub(super) fn solve(question: &PrintedQuestion) -> BTreeSet<String> {
         };
         let disks: Vec<_> = (0..acceptors.len())
             .filter(is_critical)
-            .map(|id| format!("A{id}'s"))
+            .map(|id| format!("A{id}"))
             .collect();
         if disks.is_empty() {
-            "nobody's".to_owned()
+            "none of them".to_owned()
         } else {
             join(disks, "or")
         }
@@ -527,7 +527,7 @@ fn permutations(ids: &[usize]) -> Vec<Vec<usize>> {
     result
 }
 
-/// Replays lines such as `3  p1a of ballot 0.1 reaches A0 and A2`, with the acceptors in any order.
+/// Replays lines such as `3  p1a for ballot 0.1 reaches A0 and A2`, with the acceptors in any order.
 fn trace_outcomes(
     variant: Variant,
     lines: &[String],
