@@ -1,7 +1,6 @@
 //! Renders screens as SVG images with selectable text.
 
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
@@ -56,7 +55,7 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
         theme.background
     );
     if screens.len() > 1 {
-        out.push_str(&animation_style(screens.len() as u16));
+        out.push_str(&animation_style(screens.len()));
     }
     for (index, screen) in screens.iter().enumerate() {
         let is_last = index + 1 == screens.len();
@@ -65,7 +64,7 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
         } else {
             "<g visibility=\"hidden\">\n"
         });
-        write_screen(&mut out, screen, theme);
+        out.push_str(&screen_elements(screen, theme));
         out.push_str("</g>\n");
     }
     out.push_str("</g>\n</svg>\n");
@@ -74,10 +73,10 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
 
 /// Returns the CSS that shows `count` screens in turn, the last one for twice as long. A viewer
 /// that does not animate shows only the last one.
-fn animation_style(count: u16) -> String {
-    const SECONDS_PER_SCREEN: u16 = 2;
+fn animation_style(count: usize) -> String {
+    const SECONDS_PER_SCREEN: usize = 2;
     let total_seconds = SECONDS_PER_SCREEN * (count + 1);
-    let percent_per_screen = 100.0 / f32::from(count + 1);
+    let percent_per_screen = 100.0 / (count + 1) as f32;
     let mut style = format!(
         "<style>@keyframes show{{0%{{visibility:visible}}{:.3}%{{visibility:hidden}}}}\
          @keyframes last{{0%{{visibility:visible}}{:.3}%{{visibility:hidden}}}}\
@@ -87,8 +86,7 @@ fn animation_style(count: u16) -> String {
     );
     for index in 0..count {
         // A negative delay starts each animation mid-cycle, so no screen waits to begin.
-        let _ = write!(
-            style,
+        style += &format!(
             "g g:nth-of-type({}){{animation-delay:-{}s}}",
             index + 1,
             total_seconds - SECONDS_PER_SCREEN * index
@@ -98,43 +96,48 @@ fn animation_style(count: u16) -> String {
     style
 }
 
-fn write_screen(out: &mut String, buffer: &Buffer, theme: SvgTheme) {
-    let rows = buffer.content.chunks(usize::from(buffer.area.width).max(1));
-    let mut borders = BorderPaths::new();
-    for (y, row) in (0..).zip(rows) {
-        let mut x = 0;
-        for cells in same_style_runs(row) {
-            let area = PixelSpan {
-                left: MARGIN + x * CELL_WIDTH,
-                top: MARGIN + y * CELL_HEIGHT,
-                width: cells.len() as u32 * CELL_WIDTH,
-            };
-            write_span(out, &mut borders, cells, area, theme);
-            x += cells.len() as u32;
+/// Returns the backgrounds, text and borders of one screen.
+fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
+    let mut svg = String::new();
+    // Borders of the same color and thickness share a path, so that joints aren't painted twice.
+    let mut borders = BTreeMap::<_, Vec<Segment>>::new();
+    for (cells, area) in styled_spans(screen) {
+        let (foreground, background) = cell_colors(&cells[0], theme);
+        if background != theme.background {
+            svg += &rect_element(area, &background);
+        }
+        if let Some((sides, is_thick)) = box_drawing_sides(cells[0].symbol()) {
+            let thickness = if is_thick { 3 } else { 1 };
+            let segments = borders.entry((foreground, thickness)).or_default();
+            segments.extend(sides.iter().map(|side| Segment::toward(*side, area)));
+        } else {
+            svg += &text_element(cells, area, &foreground);
         }
     }
-    for ((foreground, is_thick), segments) in borders {
+    for ((color, thickness), segments) in borders {
         let path = path_data(segments);
-        let thickness = if is_thick { 3 } else { 1 };
-        let _ = writeln!(
-            out,
-            "<path d=\"{path}\" stroke=\"{foreground}\" stroke-width=\"{thickness}\" stroke-linecap=\"square\"/>"
+        svg += &format!(
+            "<path d=\"{path}\" stroke=\"{color}\" stroke-width=\"{thickness}\" \
+             stroke-linecap=\"square\"/>\n"
         );
     }
+    svg
 }
 
-/// The segments of box borders, keyed by color and whether the line is thick. Sharing one path
-/// avoids painting joints twice.
-type BorderPaths = BTreeMap<(String, bool), Vec<Segment>>;
-
-/// A horizontal or vertical line, in pixels. Segments of one line sort next to each other.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Segment {
-    is_horizontal: bool,
-    /// The y coordinate of a horizontal segment, or the x coordinate of a vertical one.
-    position: u32,
-    start: u32,
-    end: u32,
+/// Splits each row into spans of cells with the same style, and returns them with their positions.
+fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], PixelSpan)> {
+    let rows = screen.content.chunks(usize::from(screen.area.width).max(1));
+    let mut spans = Vec::new();
+    for (y, row) in (0..).zip(rows) {
+        let top = MARGIN + y * CELL_HEIGHT;
+        let mut left = MARGIN;
+        for cells in same_style_runs(row) {
+            let width = cells.len() as u32 * CELL_WIDTH;
+            spans.push((cells, PixelSpan { left, top, width }));
+            left += width;
+        }
+    }
+    spans
 }
 
 /// The position of adjacent cells in one row, in pixels.
@@ -145,42 +148,55 @@ struct PixelSpan {
     width: u32,
 }
 
-/// Adds a box-drawing character as path segments, because fonts leave gaps between such glyphs.
-fn add_border_segments(segments: &mut Vec<Segment>, sides: &[CellSide], area: PixelSpan) {
-    let x = area.left + area.width / 2;
-    let y = area.top + CELL_HEIGHT / 2;
-    for side in sides {
-        let (is_horizontal, position, start, end) = match side {
-            CellSide::Up => (false, x, area.top, y),
-            CellSide::Down => (false, x, y, area.top + CELL_HEIGHT),
-            CellSide::Left => (true, y, area.left, x),
-            CellSide::Right => (true, y, x, area.left + area.width),
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Axis {
+    Vertical,
+    Horizontal,
+}
+
+/// A piece of a border, in pixels. Segments of one line sort next to each other.
+///
+/// Borders are drawn as paths because fonts leave gaps between box-drawing characters.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Segment {
+    axis: Axis,
+    /// The y coordinate of a horizontal segment, or the x coordinate of a vertical one.
+    position: u32,
+    start: u32,
+    end: u32,
+}
+
+impl Segment {
+    /// Returns the segment from the center of `area` to one of its sides.
+    fn toward(side: CellSide, area: PixelSpan) -> Self {
+        let x = area.left + area.width / 2;
+        let y = area.top + CELL_HEIGHT / 2;
+        let (axis, position, start, end) = match side {
+            CellSide::Up => (Axis::Vertical, x, area.top, y),
+            CellSide::Down => (Axis::Vertical, x, y, area.top + CELL_HEIGHT),
+            CellSide::Left => (Axis::Horizontal, y, area.left, x),
+            CellSide::Right => (Axis::Horizontal, y, x, area.left + area.width),
         };
-        segments.push(Segment {
-            is_horizontal,
+        Self {
+            axis,
             position,
             start,
             end,
-        });
+        }
     }
 }
 
 /// Returns SVG path data for `segments`, joining those that continue each other.
 fn path_data(mut segments: Vec<Segment>) -> String {
     segments.sort_unstable();
-    let continues = |a: &Segment, b: &Segment| {
-        (a.is_horizontal, a.position, a.end) == (b.is_horizontal, b.position, b.start)
-    };
+    let continues =
+        |a: &Segment, b: &Segment| (a.axis, a.position, a.end) == (b.axis, b.position, b.start);
     let mut path = String::new();
     for line in segments.chunk_by(continues) {
-        let Segment {
-            position, start, ..
-        } = line[0];
-        let end = line[line.len() - 1].end;
-        let _ = if line[0].is_horizontal {
-            write!(path, "M{start} {position}H{end}")
-        } else {
-            write!(path, "M{position} {start}V{end}")
+        let (position, start, end) = (line[0].position, line[0].start, line[line.len() - 1].end);
+        path += &match line[0].axis {
+            Axis::Horizontal => format!("M{start} {position}H{end}"),
+            Axis::Vertical => format!("M{position} {start}V{end}"),
         };
     }
     path
@@ -198,45 +214,32 @@ fn cell_colors(cell: &Cell, theme: SvgTheme) -> (String, String) {
     (foreground, background)
 }
 
-/// Writes cells of the same style as one text element, stretched to their width in any font.
-fn write_span(
-    out: &mut String,
-    borders: &mut BorderPaths,
-    cells: &[Cell],
-    area: PixelSpan,
-    theme: SvgTheme,
-) {
-    let Some(first) = cells.first() else { return };
-    let (foreground, background) = cell_colors(first, theme);
-    let PixelSpan { left, top, width } = area;
-    if background != theme.background {
-        let _ = writeln!(
-            out,
-            "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"{CELL_HEIGHT}\" fill=\"{background}\"/>"
-        );
-    }
-    if let Some((sides, is_thick)) = box_drawing_sides(first.symbol()) {
-        let segments = borders.entry((foreground, is_thick)).or_default();
-        add_border_segments(segments, sides, area);
-        return;
-    }
+fn rect_element(PixelSpan { left, top, width }: PixelSpan, color: &str) -> String {
+    format!(
+        "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"{CELL_HEIGHT}\" \
+         fill=\"{color}\"/>\n"
+    )
+}
+
+/// Returns the text of `cells`, stretched to their width in any font, or nothing if they are blank.
+fn text_element(cells: &[Cell], area: PixelSpan, color: &str) -> String {
     let text: String = cells.iter().map(Cell::symbol).collect();
     let trimmed = text.trim();
     if trimmed.is_empty() {
-        return;
+        return String::new();
     }
     let leading_spaces = text.len() - text.trim_start().len();
-    let x = left + leading_spaces as u32 * CELL_WIDTH;
-    let y = top + CELL_HEIGHT - DESCENT;
+    let x = area.left + leading_spaces as u32 * CELL_WIDTH;
+    let y = area.top + CELL_HEIGHT - DESCENT;
     let length = trimmed.width() as u32 * CELL_WIDTH;
-    let is_bold = first.modifier.contains(Modifier::BOLD);
+    let is_bold = cells[0].modifier.contains(Modifier::BOLD);
     let bold = if is_bold { " font-weight=\"bold\"" } else { "" };
     // Some viewers collapse consecutive spaces.
-    let trimmed = escape_xml(trimmed).replace(' ', "\u{a0}");
-    let _ = writeln!(
-        out,
-        "<text x=\"{x}\" y=\"{y}\" fill=\"{foreground}\"{bold} textLength=\"{length}\" lengthAdjust=\"spacingAndGlyphs\">{trimmed}</text>"
-    );
+    let content = escape_xml(trimmed).replace(' ', "\u{a0}");
+    format!(
+        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold} textLength=\"{length}\" \
+         lengthAdjust=\"spacingAndGlyphs\">{content}</text>\n"
+    )
 }
 
 fn css_color(color: Color) -> Option<String> {
