@@ -2,12 +2,14 @@
 //!
 //! The notes follow the lecture by polling the progress that the main window saves.
 
+use std::io;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use crossterm::event::{self, KeyCode};
+use ratatui::DefaultTerminal;
 use ratatui::widgets::{Paragraph, Wrap};
 
+use crate::app::Key;
 use crate::lesson::{Progress, built_in_lessons};
 use crate::syntax::{Track, strip_markdown};
 use crate::terminal;
@@ -16,29 +18,29 @@ use super::output::CliError;
 use super::storage;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const NO_LECTURE: &str = "Open `paxoscope lecture` in another window.";
 
 /// Shows the notes for the most recently saved lecture page until the user quits.
 pub(super) fn run() -> Result<ExitCode, CliError> {
     terminal::ensure_terminal().map_err(CliError::Terminal)?;
-    let shown = ratatui::try_init().and_then(|mut terminal| {
-        loop {
-            let notes = storage::load_progress().iter().find_map(notes_for);
-            let notes =
-                notes.unwrap_or_else(|| "Open `paxoscope lecture` in another window.".to_owned());
-            let notes = Paragraph::new(notes).wrap(Wrap::default());
-            terminal.draw(|frame| frame.render_widget(notes, frame.area()))?;
-            if !event::poll(POLL_INTERVAL)? {
-                continue;
-            }
-            let key = event::read()?.as_key_event();
-            // `c` covers ctrl-c. Any other key was probably meant for the main window.
-            if key.is_some_and(|key| matches!(key.code, KeyCode::Char('q' | 'c') | KeyCode::Esc)) {
-                return Ok(ExitCode::SUCCESS);
-            }
-        }
-    });
+    let outcome = ratatui::try_init().and_then(follow_lecture);
     ratatui::restore();
-    shown.map_err(CliError::Terminal)
+    outcome.map_err(CliError::Terminal)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
+    loop {
+        let notes = storage::load_progress().iter().find_map(notes_for);
+        let text = notes.as_deref().unwrap_or(NO_LECTURE);
+        let paragraph = Paragraph::new(text).wrap(Wrap::default());
+        terminal.draw(|frame| frame.render_widget(paragraph, frame.area()))?;
+        // Any other key was probably meant for the main window.
+        if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = terminal::next_key(POLL_INTERVAL)?
+        {
+            return Ok(());
+        }
+    }
 }
 
 /// Returns the current page's title, notes and correct answer, and the next page's title. Returns

@@ -111,6 +111,16 @@ fn write_five_page_lesson(data: &Path) {
 }
 
 #[test]
+fn every_edit_of_the_open_lesson_is_shown_without_a_key_press() {
+    let data = tempdir().unwrap();
+    let terminal = open_lesson(data.path());
+    for text in ["First edit.", "Second edit."] {
+        fs::write(data.path().join("own.ron"), TASKS.replace("Words.", text)).unwrap();
+        terminal.wait_for(text);
+    }
+}
+
+#[test]
 fn two_windows_on_one_lesson_advance_independently() {
     let data = tempdir().unwrap();
     write_five_page_lesson(data.path());

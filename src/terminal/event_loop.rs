@@ -1,0 +1,150 @@
+//! The loop that draws a frame, waits for input and performs the resulting effects.
+
+use std::collections::VecDeque;
+use std::ops::ControlFlow;
+use std::time::{Duration, Instant};
+use std::{io, thread};
+
+use crate::app::{App, Effect};
+use crate::ui::{self, ClickAreas, DisplayOptions};
+
+use super::input::{handle_event, next_event};
+use super::signals::{self, Signals};
+use super::{CrosstermTerminal, ExitReason, clear, init_terminal, restore_terminal};
+
+/// Time between frames during an animation.
+const FRAME_INTERVAL: Duration = Duration::from_millis(16);
+/// Longest wait for input, so that signals and timers are noticed promptly.
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// Timeout for reading an event that is already queued. With zero, crossterm finds none.
+const PENDING_EVENT_TIMEOUT: Duration = Duration::from_millis(1);
+
+pub(super) struct EventLoop<'a, F> {
+    app: &'a mut App,
+    display: DisplayOptions,
+    signals: &'a Signals,
+    run_effect: F,
+    /// `None` until the first frame, and again after a suspend.
+    terminal: Option<CrosstermTerminal>,
+    click_areas: ClickAreas,
+    last_tick: Instant,
+    needs_redraw: bool,
+}
+
+impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
+    pub(super) fn new(
+        app: &'a mut App,
+        display: DisplayOptions,
+        signals: &'a Signals,
+        run_effect: F,
+    ) -> Self {
+        Self {
+            app,
+            display,
+            signals,
+            run_effect,
+            terminal: None,
+            click_areas: ClickAreas::new(),
+            last_tick: Instant::now(),
+            needs_redraw: true,
+        }
+    }
+
+    pub(super) fn run(mut self) -> io::Result<ExitReason> {
+        loop {
+            if let Some(signal) = self.signals.termination_signal() {
+                return Ok(ExitReason::Signal(signal));
+            }
+            if signals::is_in_background() {
+                thread::sleep(IDLE_POLL_INTERVAL);
+                continue;
+            }
+            if self.signals.take_resumed() {
+                self.terminal = None;
+                self.needs_redraw = true;
+            }
+            if self.needs_redraw || self.app.needs_frequent_ticks() {
+                self.draw()?;
+            }
+            let mut effects = self.tick_and_handle_input()?;
+            if self.signals.take_suspend_request() {
+                effects.push(Effect::Suspend);
+            }
+            if self.run_effects(effects)?.is_break() {
+                return Ok(ExitReason::Quit);
+            }
+        }
+    }
+
+    fn draw(&mut self) -> io::Result<()> {
+        let terminal = match &mut self.terminal {
+            Some(terminal) => terminal,
+            None => self
+                .terminal
+                .insert(init_terminal(self.app.settings.mouse_enabled)?),
+        };
+        terminal.draw(|frame| {
+            self.click_areas = ui::draw(self.app, self.display, frame.area(), frame.buffer_mut());
+        })?;
+        Ok(())
+    }
+
+    /// Waits for input or for the next frame, advances the app's clock, and handles the input.
+    fn tick_and_handle_input(&mut self) -> io::Result<Vec<Effect>> {
+        let is_animating = self.app.needs_frequent_ticks();
+        let timeout = if is_animating {
+            FRAME_INTERVAL
+        } else {
+            IDLE_POLL_INTERVAL
+        };
+        let mut next = next_event(timeout)?;
+        self.needs_redraw = is_animating || next.is_some();
+
+        let now = Instant::now();
+        let mut effects = self.app.tick(now - self.last_tick);
+        self.last_tick = now;
+
+        // Queued events share a frame, so that fast input isn't redrawn key by key.
+        let started = Instant::now();
+        while let Some(event) = next {
+            #[cfg(debug_assertions)]
+            super::test_hooks::inject_failure()?;
+            effects.extend(handle_event(self.app, &event, &self.click_areas));
+            if !effects.is_empty() || started.elapsed() >= FRAME_INTERVAL {
+                break;
+            }
+            next = next_event(PENDING_EVENT_TIMEOUT)?;
+        }
+        Ok(effects)
+    }
+
+    /// Performs `effects` and their follow-up effects. Returns `Break` if one of them quits.
+    fn run_effects(&mut self, effects: Vec<Effect>) -> io::Result<ControlFlow<()>> {
+        let mut queue = VecDeque::from(effects);
+        while let Some(effect) = queue.pop_front() {
+            // A poll that changes anything is followed by `Effect::Redraw`.
+            self.needs_redraw |= effect != Effect::PollFiles;
+            match effect {
+                Effect::Quit => return Ok(ControlFlow::Break(())),
+                Effect::RepaintAll => {
+                    if let Some(terminal) = &mut self.terminal {
+                        clear(terminal)?;
+                    }
+                }
+                Effect::Suspend => self.suspend()?,
+                other => queue.extend((self.run_effect)(self.app, other)),
+            }
+        }
+        Ok(ControlFlow::Continue(()))
+    }
+
+    fn suspend(&mut self) -> io::Result<()> {
+        if !signals::has_job_control() {
+            self.app.notice = Some("Can't suspend: there is no shell to return to.".to_owned());
+            return Ok(());
+        }
+        (self.run_effect)(self.app, Effect::Suspend);
+        restore_terminal();
+        self.signals.suspend()
+    }
+}
