@@ -1,13 +1,12 @@
 //! `paxoscope lesson`, `slides` and `lecture`: the subcommands that open a lesson.
 
-use std::io::Write;
 use std::process::ExitCode;
 
 use crate::app::LessonScreen;
 use crate::lesson::split_page_suffix;
 
 use super::options::Options;
-use super::output::{CliError, sanitized_stdout};
+use super::output::{self, CliError};
 use super::{interactive, load, speaker_notes};
 
 #[derive(clap::Args, Debug)]
@@ -17,37 +16,37 @@ pub(crate) struct LessonArgs {
     name: Option<String>,
 }
 
-#[derive(clap::Args, Clone, Copy, Debug)]
+#[derive(clap::Args, Debug)]
 pub(crate) struct SlidesArgs {
     /// Slide to start at
     #[arg(default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=39))]
     slide: u8,
 }
 
-#[derive(clap::Args, Clone, Copy, Debug)]
+#[derive(clap::Args, Debug)]
 pub(crate) struct LectureArgs {
-    /// Show speaker notes that follow the lecture in another window
+    /// Show speaker notes for a lecture that is open in another window
     #[arg(long)]
     notes: bool,
 }
 
 pub(crate) fn run_lesson_command(
-    args: LessonArgs,
+    args: &LessonArgs,
     options: &Options,
 ) -> Result<ExitCode, CliError> {
-    let Some(name) = args.name else {
+    let Some(name) = &args.name else {
         return list_lessons();
     };
-    let (id, page) = split_page_suffix(&name);
+    let (id, page) = split_page_suffix(name);
     open(id, page, options)
 }
 
-pub(crate) fn open_slides(args: SlidesArgs, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn open_slides(args: &SlidesArgs, options: &Options) -> Result<ExitCode, CliError> {
     open("slides", Some(args.slide.into()), options)
 }
 
 /// Opens the lecture at its first page, from which one key returns to the saved position.
-pub(crate) fn open_lecture(args: LectureArgs, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn open_lecture(args: &LectureArgs, options: &Options) -> Result<ExitCode, CliError> {
     if args.notes {
         return speaker_notes::run();
     }
@@ -70,9 +69,8 @@ fn open(name: &str, page: Option<usize>, options: &Options) -> Result<ExitCode, 
 }
 
 fn list_lessons() -> Result<ExitCode, CliError> {
-    let mut out = sanitized_stdout();
     for lesson in load::load_library().listed_lessons() {
-        writeln!(out, "{:<18} {}", lesson.id.text, lesson.about.text)?;
+        output::print(&format!("{:<18} {}\n", lesson.id.text, lesson.about.text))?;
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -1,11 +1,12 @@
 //! A lesson as a printable HTML page, with the cluster diagram below each passage of text.
 
-use std::fmt::Write;
+use std::ops::Range;
 
 use crate::app::LessonScreen;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice, linked_pseudocode};
 use crate::sim::World;
-use crate::syntax::{Emphasis, LinkedScreen, Paragraph, SourceLine, parse_markdown};
+use crate::sim::format::pluralize;
+use crate::syntax::{Emphasis, LinkedScreen, Paragraph, parse_markdown};
 use crate::ui::{self, DisplayOptions};
 
 /// The intended reader of a handout.
@@ -27,25 +28,20 @@ pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-insid
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li { margin: .2em 0 }";
 
-/// Returns the whole lesson as an HTML document. Leaves `lesson` at its last frame.
-pub(super) fn render(lesson: &mut LessonScreen, audience: Audience) -> String {
-    let title = escape_html(&lesson.current_frame().lesson.title.text);
-    let mut writer = HtmlWriter {
-        body: heading(lesson.current_frame()),
-        audience,
-        presses: 0,
-        last_page: None,
-        last_topic: None,
-        last_text: String::new(),
-        last_diagram: String::new(),
-    };
-    for index in 0..lesson.frames().len() {
-        lesson.seek_to_frame(index);
-        writer.add_frame(lesson, index);
+/// Returns the whole lesson as an HTML document.
+pub(super) fn render(lesson: &LessonScreen, audience: Audience) -> String {
+    let frames = lesson.frames();
+    let mut body = heading(lesson.current_frame());
+    let mut start = 0;
+    for page in frames.chunk_by(|frame, next| frame.page == next.page) {
+        body += &page_heading_html(&page[0], &frames[..start], audience);
+        body += &page_body_html(lesson, start..start + page.len(), audience);
+        start += page.len();
     }
-    let body = writer.body;
+    let title = escape_html(&lesson.current_frame().lesson.title.text);
     format!(
-        "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{title}</title>\n<style>\n{STYLE}\n</style>\n{body}</html>\n"
+        "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{title}</title>\n\
+         <style>\n{STYLE}\n</style>\n{body}</html>\n"
     )
 }
 
@@ -57,130 +53,109 @@ fn key_presses(frame: &LessonFrame) -> usize {
     }
 }
 
-/// Builds the document frame by frame, omitting text and diagrams that repeat the previous frame.
-struct HtmlWriter {
-    body: String,
-    audience: Audience,
-    /// Key presses from the start of the lesson to the current frame.
-    presses: usize,
-    last_page: Option<usize>,
-    last_topic: Option<SourceLine>,
-    last_text: String,
-    last_diagram: String,
+/// Returns the headings and speaker notes of the page that `first` opens, after the frames
+/// `earlier`.
+fn page_heading_html(first: &LessonFrame, earlier: &[LessonFrame], audience: Audience) -> String {
+    let page = first.page();
+    let mut html = String::new();
+    if let Some(topic) = &page.topic
+        && earlier
+            .last()
+            .is_none_or(|previous| previous.page().topic != page.topic)
+    {
+        html += &format!("<h1>{}</h1>\n", escape_html(&topic.text));
+    }
+    html += &format!("<h2>{}. {}", first.page, escape_html(&page.title.text));
+    let presses: usize = earlier.iter().map(key_presses).sum();
+    if audience == Audience::Lecturer && !page.is_faq_entry() && presses > 0 {
+        let presses = pluralize(presses, "key press", "key presses");
+        html += &format!(" <small>· after {presses}</small>");
+    }
+    html += "</h2>\n";
+    if audience == Audience::Lecturer
+        && let Some(notes) = first.speaker_notes()
+    {
+        html += &format!("<blockquote>{}</blockquote>\n", block_html(notes));
+    }
+    html
 }
 
-impl HtmlWriter {
-    fn add_frame(&mut self, lesson: &LessonScreen, index: usize) {
-        let frame = lesson.current_frame();
-        if self.last_page != Some(frame.page) {
-            self.begin_page(frame);
+/// Returns the `frames` of one page, omitting text and diagrams that repeat the previous frame.
+fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audience) -> String {
+    let page = &lesson.frames()[frames.clone()];
+    let mut screen = lesson.clone();
+    let mut html = String::new();
+    let (mut last_text, mut last_diagram) = ("", String::new());
+    for (index, frame) in page.iter().enumerate() {
+        if audience == Audience::Student && !is_for_students(page, index) {
+            continue;
         }
-        if self.audience == Audience::Lecturer || is_for_students(frame, lesson.frames()) {
-            self.add_text(frame);
-            if needs_diagram(frame, lesson.frames().get(index + 1)) {
-                self.add_diagram(lesson);
+        if frame.text != last_text {
+            html += &frame_text_html(frame);
+            last_text = &frame.text;
+        }
+        if needs_diagram(page, index) {
+            screen.seek_to_frame(frames.start + index);
+            let diagram = diagram_text(&screen);
+            if !diagram.trim().is_empty() && diagram != last_diagram {
+                html += &format!("<pre>\n{}</pre>\n", escape_html(&diagram));
+                last_diagram = diagram;
             }
-            self.add_choices(frame);
         }
-        self.presses += key_presses(frame);
+        html += &choice_list_html(frame);
     }
-
-    fn begin_page(&mut self, frame: &LessonFrame) {
-        self.last_page = Some(frame.page);
-        self.last_text.clear();
-        self.last_diagram.clear();
-        let page = frame.page();
-        if let Some(topic) = &page.topic
-            && page.topic != self.last_topic
-        {
-            self.push_line(&format!("<h1>{}</h1>", escape_html(&topic.text)));
-        }
-        self.last_topic.clone_from(&page.topic);
-        let title = escape_html(&page.title.text);
-        let position = if self.audience == Audience::Lecturer && !page.is_faq_entry() {
-            format!(" <small>· press {}</small>", self.presses)
-        } else {
-            String::new()
-        };
-        self.push_line(&format!("<h2>{}. {title}{position}</h2>", frame.page));
-        if let Some(notes) = frame.speaker_notes()
-            && self.audience == Audience::Lecturer
-        {
-            self.push_line(&format!("<blockquote>{}</blockquote>", block_html(notes)));
-        }
-    }
-
-    fn add_text(&mut self, frame: &LessonFrame) {
-        if self.last_text != frame.text {
-            let text = match frame.kind {
-                // The page's introduction has already been printed.
-                FrameKind::Alternative(Some(index)) => {
-                    let alternative = &frame.page().alternatives[index];
-                    format!("**{}:** {}", alternative.name, alternative.say)
-                }
-                _ => frame.text.clone(),
-            };
-            self.push_line(&block_html(&text));
-            self.last_text.clone_from(&frame.text);
-        }
-    }
-
-    fn add_diagram(&mut self, lesson: &LessonScreen) {
-        let diagram = if lesson.current_frame().page().opens == Some(LinkedScreen::Pseudocode) {
-            pseudocode_listing(lesson.current_frame().run.world())
-        } else {
-            diagram_text(lesson)
-        };
-        if !diagram.trim().is_empty() && self.last_diagram != diagram {
-            self.push_line(&format!("<pre>\n{}</pre>", escape_html(&diagram)));
-            self.last_diagram = diagram;
-        }
-    }
-
-    fn add_choices(&mut self, frame: &LessonFrame) {
-        let lines: String = match &frame.kind {
-            FrameKind::Question(choices) => choices.iter().map(choice_html).collect(),
-            FrameKind::Answer(choices) => choices.iter().map(choice_with_feedback_html).collect(),
-            _ => return,
-        };
-        self.push_line(&format!("<ol>\n{lines}</ol>"));
-    }
-
-    fn push_line(&mut self, html: &str) {
-        self.body.push_str(html);
-        self.body.push('\n');
-    }
+    html
 }
 
-/// Returns `true` unless `frame` is part of an FAQ entry, which prints only the end of its run.
-fn needs_diagram(frame: &LessonFrame, next: Option<&LessonFrame>) -> bool {
-    let ends_page = next.is_none_or(|next| next.page != frame.page);
-    !frame.page().is_faq_entry() || (ends_page && frame.run.step_number() > 0)
+fn frame_text_html(frame: &LessonFrame) -> String {
+    let FrameKind::Alternative(Some(index)) = frame.kind else {
+        return block_html(&frame.text);
+    };
+    // The frame's text would repeat the page's introduction.
+    let alternative = &frame.page().alternatives[index];
+    block_html(&format!("**{}:** {}", alternative.name, alternative.say))
 }
 
-/// Returns `true` if `frame` belongs in the student handout.
+fn choice_list_html(frame: &LessonFrame) -> String {
+    let items: String = match &frame.kind {
+        FrameKind::Question(choices) => choices.iter().map(choice_html).collect(),
+        FrameKind::Answer(choices) => choices.iter().map(choice_with_feedback_html).collect(),
+        _ => return String::new(),
+    };
+    format!("<ol>\n{items}</ol>\n")
+}
+
+/// Returns `true` if frame `index` of `page` gets a diagram. An FAQ entry prints only the end of
+/// its run.
+fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
+    let frame = &page[index];
+    !frame.page().is_faq_entry() || (index == page.len() - 1 && frame.run.step_number() > 0)
+}
+
+/// Returns `true` if frame `index` of `page` belongs in the student handout.
 ///
-/// Each page contributes its question or else its first text. A page that consists only of
-/// alternatives contributes all of them.
-fn is_for_students(frame: &LessonFrame, frames: &[LessonFrame]) -> bool {
+/// Each page contributes its question, or else its first text, or else its final state. A page that
+/// consists only of alternatives contributes all of them.
+fn is_for_students(page: &[LessonFrame], index: usize) -> bool {
+    let frame = &page[index];
     if matches!(frame.kind, FrameKind::Alternative(_))
         && !frame.page().has_intro_before_alternatives()
     {
         return true;
     }
-    let mut page = Vec::from_iter(frames);
-    page.retain(|other| other.page == frame.page);
-    let question = page
-        .iter()
-        .find(|other| matches!(other.kind, FrameKind::Question(_)));
-    let first_with_text = page.iter().find(|other| !other.text.is_empty());
-    // For a page without text, print the state after its steps.
-    let printed = question.or(first_with_text).or(page.last());
-    printed.is_some_and(|printed| std::ptr::eq(*printed, frame))
+    let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
+    let question = page.iter().position(is_question);
+    let first_with_text = page.iter().position(|frame| !frame.text.is_empty());
+    index == question.or(first_with_text).unwrap_or(page.len() - 1)
 }
 
-/// Returns the cluster, followed by the vote table, as text.
+/// Returns the cluster, followed by the vote table, as text. A page that opens the pseudocode
+/// shows that instead.
 fn diagram_text(lesson: &LessonScreen) -> String {
+    let frame = lesson.current_frame();
+    if frame.page().opens == Some(LinkedScreen::Pseudocode) {
+        return pseudocode_listing(frame.run.world());
+    }
     let model = lesson.handout_view_model();
     let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
     let mut text = remove_filler_rows(&ui::buffer_to_string(&cluster));
@@ -251,9 +226,9 @@ fn block_html(text: &str) -> String {
                 .iter()
                 .map(|line| format!("<li>{}</li>\n", spans_html(line)))
                 .collect();
-            let _ = write!(html, "<ul>\n{items}</ul>\n");
+            html += &format!("<ul>\n{items}</ul>\n");
         } else {
-            let _ = writeln!(html, "<p>{}</p>", spans_html(&block[0]));
+            html += &format!("<p>{}</p>\n", spans_html(&block[0]));
         }
     }
     html
@@ -297,7 +272,7 @@ mod tests {
     fn printed(audience: Audience) -> String {
         let file =
             Lesson::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
-        render(&mut LessonScreen::new(&Arc::new(file)).unwrap(), audience)
+        render(&LessonScreen::new(&Arc::new(file)).unwrap(), audience)
     }
 
     #[test]
@@ -305,7 +280,7 @@ mod tests {
         let text = printed(Audience::Lecturer);
         for part in [
             "<h1>My lesson</h1>",
-            "2. The first acceptor <small>· press 1</small>",
+            "2. The first acceptor <small>· after 1 key press</small>",
             "For the lecturer only",
             "<b>It promises 0.0.</b> ✓",
             "<b>it is lost:</b>",

@@ -87,5 +87,5 @@ pub(crate) fn load_screen_lenient(name: &str) -> Result<(Screen, Option<FileErro
 /// Returns `true` if `name` refers to a file rather than to a lesson's id.
 fn is_file_name(name: &str) -> bool {
     let path = Path::new(name);
-    name == input::STDIO_PATH || path.extension().is_some() || path.exists()
+    input::is_stdio(path) || path.extension().is_some() || path.exists()
 }

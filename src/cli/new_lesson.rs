@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use super::input;
-use super::output::{CliError, print_error, write_new_file};
+use super::output::{CliError, print_to_stderr, write_new_file};
 
 pub(crate) const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
@@ -16,11 +16,11 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     write_new_file(&args.file, TEMPLATE)?;
-    if args.file.as_os_str() != input::STDIO_PATH {
+    if !input::is_stdio(&args.file) {
         let name = input::display_name(&args.file);
         let argument = input::shell_argument(&args.file);
-        print_error(&format!(
-            "created {name}; open it with `paxoscope lesson {argument}`"
+        print_to_stderr(&format!(
+            "Created {name}. Open it with `paxoscope lesson {argument}`."
         ));
     }
     Ok(ExitCode::SUCCESS)

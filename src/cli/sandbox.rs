@@ -13,15 +13,15 @@ use super::{input, interactive, load};
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Scenario or saved run to open; the file itself is never modified
-    #[arg(conflicts_with_all = ["acceptors", "standby", "leaders", "replicas", "clients", "servers"])]
+    #[arg(conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]
     cluster: ClusterArgs,
 }
 
-pub(crate) fn run(args: Args, options: &Options) -> Result<ExitCode, CliError> {
-    let screen = match args.file {
-        Some(path) => open_run(&path)?,
+pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
+    let screen = match &args.file {
+        Some(path) => open_run(path)?,
         None => RunScreen::sandbox(args.cluster.cluster())?,
     };
     interactive::run_app(load::load_library(), |app| app.open(screen), options)

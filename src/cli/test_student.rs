@@ -3,28 +3,29 @@
 mod driver;
 mod process;
 mod watch;
+mod wire_format;
 
 use std::collections::BTreeSet;
 use std::fs::File;
-use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use clap::builder::RangedU64ValueParser;
 
 use crate::app::StudentTestScreen;
 use crate::coursework::student_test::{
-    DEFAULT_RUNS, ProgramError, StudentRole, TestPlan, TestProgress, TestStatus, test_program,
+    DEFAULT_RUNS, ProgramError, StudentRole, TestPlan, TestProgress, TestVerdict, test_program,
 };
 
 use super::input;
 use super::interactive::run_app;
 use super::load::load_library;
 use super::options::Options;
-use super::output::{CliError, sanitized_stdout, write_new_file};
+use super::output::{self, CliError, write_new_file};
+use super::progress_line::ProgressLine;
 use driver::Driver;
 use watch::Watcher;
 
@@ -33,16 +34,12 @@ pub(crate) const HELP: &str = include_str!("../../assets/student/help.txt");
 const ACCEPTOR_TEMPLATE: &str = include_str!("../../assets/student/acceptor.py");
 const LEADER_TEMPLATE: &str = include_str!("../../assets/student/leader.py");
 
-/// Time between two progress messages of `--once`, on a terminal and in a log.
-const TERMINAL_PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
-const LOG_PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
-
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Args {
-    /// Your acceptor, your leader, or both. It runs with your permissions, without a sandbox
+    /// File that defines your acceptor, your leader, or both (runs with your permissions)
     ///
-    /// A file that doesn't exist is created from the acceptor's template, or with --role leader
-    /// from the leader's, unless --once is given.
+    /// Unless --once is given, a missing file is created from a template. You get the leader
+    /// template with --role leader or a name such as leader.py, and the acceptor template otherwise.
     #[arg(value_name = "FILE.py")]
     file: PathBuf,
     /// Test once and print the result. Exit codes: 0 passed, 1 failed, 2 could not be tested
@@ -51,7 +48,7 @@ pub(crate) struct Args {
     /// Test only this role, and report an error if the file doesn't define it
     #[arg(long)]
     role: Option<StudentRole>,
-    /// Seed of the random runs
+    /// Seed for the random runs
     #[arg(long, value_name = "N", default_value_t = 1)]
     seed: u64,
     /// Number of random runs per role
@@ -103,21 +100,18 @@ fn test_file(
     args: &Args,
     canceled: Arc<AtomicBool>,
     on_progress: &mut dyn FnMut(TestProgress),
-) -> TestStatus {
+) -> Result<TestVerdict, ProgramError> {
     if let Err(error) = File::open(&args.file) {
         let reason = input::describe_io_error(&args.file, &error);
-        return TestStatus::Error(ProgramError::Failed(reason));
+        return Err(ProgramError::Failed(reason));
     }
     let time_limit = Duration::from_secs(args.time_limit);
-    let started = Driver::start(&args.file, args.driver.as_deref(), time_limit, canceled);
-    let (mut driver, defined) = match started {
-        Ok(started) => started,
-        Err(error) => return TestStatus::Error(error),
-    };
+    let (mut driver, defined) =
+        Driver::start(&args.file, args.driver.as_deref(), time_limit, canceled)?;
     let roles = match args.role {
         None => defined,
         Some(role) if defined.contains(&role) => BTreeSet::from([role]),
-        Some(role) => return TestStatus::Error(ProgramError::MissingRole(Some(role))),
+        Some(role) => return Err(ProgramError::MissingRole(Some(role))),
     };
     let plan = TestPlan {
         roles,
@@ -128,65 +122,22 @@ fn test_file(
 }
 
 fn test_once(args: &Args) -> Result<ExitCode, CliError> {
-    let mut progress = ProgressPrinter::new();
-    let status = test_file(args, Arc::default(), &mut |update| progress.print(update));
-    progress.clear();
-    let (report, code) = match &status {
-        TestStatus::Error(error @ ProgramError::NoPython) => {
-            return Err(CliError::Usage(error.to_string()));
+    let mut progress = ProgressLine::new();
+    let outcome = test_file(args, Arc::default(), &mut |update| progress.update(update));
+    drop(progress);
+    match outcome {
+        Ok(TestVerdict::Passed(pass)) => {
+            output::print(&format!("{pass}\n"))?;
+            Ok(ExitCode::SUCCESS)
         }
-        TestStatus::Error(error) => {
+        Ok(TestVerdict::Failed(counterexample)) => {
+            output::print(&format!("{counterexample}\n"))?;
+            Ok(ExitCode::FAILURE)
+        }
+        Err(error @ ProgramError::NoPython) => Err(CliError::Usage(error.to_string())),
+        Err(error) => {
             let name = input::display_name(&args.file);
-            return Err(CliError::Usage(format!("{name}: {error}")));
-        }
-        TestStatus::Failed(counterexample) => (counterexample.to_string(), ExitCode::FAILURE),
-        TestStatus::Passed(_) => {
-            let report = format!("{}\n{}", status.headline(), status.details().join("\n"));
-            (report, ExitCode::SUCCESS)
-        }
-        TestStatus::Running(_) => unreachable!("a finished test has a result"),
-    };
-    match writeln!(sanitized_stdout(), "{report}") {
-        // A reader that stops early must not turn a failure into a pass.
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),
-        _ => Ok(code),
-    }
-}
-
-/// Reports the progress of a long test on standard error. Failures to write are ignored.
-struct ProgressPrinter {
-    is_terminal: bool,
-    printed_at: Instant,
-    /// Width of the message that is on the terminal.
-    width: usize,
-}
-
-impl ProgressPrinter {
-    fn new() -> Self {
-        Self {
-            is_terminal: io::stderr().is_terminal(),
-            printed_at: Instant::now(),
-            width: 0,
-        }
-    }
-
-    fn print(&mut self, progress: TestProgress) {
-        let elapsed = self.printed_at.elapsed();
-        if self.is_terminal && elapsed > TERMINAL_PROGRESS_INTERVAL {
-            self.clear();
-            self.width = progress.to_string().len();
-            let _ = write!(io::stderr(), "{progress}");
-        } else if elapsed > LOG_PROGRESS_INTERVAL {
-            let _ = writeln!(io::stderr(), "{progress}");
-        } else {
-            return;
-        }
-        self.printed_at = Instant::now();
-    }
-
-    fn clear(&self) {
-        if self.width > 0 {
-            let _ = write!(io::stderr(), "\r{}\r", " ".repeat(self.width));
+            Err(CliError::Usage(format!("{name}: {error}")))
         }
     }
 }

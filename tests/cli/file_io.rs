@@ -109,7 +109,7 @@ fn saving_to_a_named_pipe_is_rejected() {
 }
 
 #[test]
-fn handout_exits_zero_when_stdout_closes_early() {
+fn exit_code_is_kept_when_stdout_closes_early() {
     let dir = populated_dir();
     let code = |line: &str| {
         let script = format!("{{ {line}; echo $? >code; }} | head -1");
@@ -125,6 +125,10 @@ fn handout_exits_zero_when_stdout_closes_early() {
             .to_owned()
     };
     assert_eq!(code("\"$0\" handout slides"), "0");
+    // The missing file comes after more output than a pipe can hold.
+    fs::write(dir.path().join("ok.ron"), "(format: 1, actions: [])").unwrap();
+    let files = "ok.ron ".repeat(4000);
+    assert_eq!(code(&format!("\"$0\" check {files} missing.ron")), "2");
 }
 
 #[test]

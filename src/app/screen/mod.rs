@@ -10,7 +10,7 @@ mod student_test;
 use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
 use super::library::Library;
-use super::overlay::{Overlay, Selection};
+use super::overlay::{HelpPage, Overlay, Selection};
 use super::view_model::{RunViewModel, Scene};
 
 pub use build_paxos::{BuildPaxosScreen, BuildStage, RepairFeedback};
@@ -205,6 +205,14 @@ impl Screen {
             Self::Lesson(lesson) => lesson.scratch_run().open_with(injection),
             Self::Run(run) => run.inject(injection),
             _ => Transition::Stay,
+        }
+    }
+
+    /// Returns the overlay that `?` opens.
+    pub(super) fn help(&self) -> Overlay {
+        match self {
+            Self::StudentTest(_) => StudentTestScreen::help(),
+            _ => Overlay::Help(HelpPage::Keys),
         }
     }
 

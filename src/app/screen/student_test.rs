@@ -2,15 +2,30 @@
 
 use std::sync::mpsc::Receiver;
 
-use crate::coursework::student_test::{StudentCounterexample, StudentRole, TestStatus};
+use crate::coursework::student_test::{
+    StudentCounterexample, StudentRole, TestStatus, TestVerdict,
+};
 use crate::narration::{Concept, ProcessGroup, ViewItem, ViewOptions};
 use crate::sim::Setup;
 use crate::timeline::RunTree;
 
 use crate::app::keymap::{Intent, KeyHint};
+use crate::app::overlay::Overlay;
 use crate::app::view_model::{Presentation, Scene};
 
 use super::{Exit, Transition};
+
+const HELP: &str = "\
+Edit your file in another window. Every time you save it, Paxoscope tests it in random runs that \
+drop, delay and duplicate messages.
+If a run fails, you see a shortened version of it, starting at your code's first mistake. Each \
+step compares what your code returned with what the paper's algorithm returns.
+- **Space** or **Right**: next step
+- **Left**: previous step
+- **j**: next mistake
+- **Home** or **End**: first or last step
+- **q**: leave
+Anything your code prints is shown with its step. Run `paxoscope test --help` for the options.";
 
 /// Shows status updates from a background test, and lets the user step through a counterexample.
 pub struct StudentTestScreen {
@@ -51,7 +66,7 @@ impl StudentTestScreen {
                     self.versions += 1;
                     self.run = idle_cluster();
                 }
-                TestStatus::Failed(counterexample) => {
+                TestStatus::Finished(TestVerdict::Failed(counterexample)) => {
                     self.run = counterexample.run().clone();
                     let mistake = counterexample.mistake_steps().next().unwrap_or(u32::MAX);
                     while self.run.step_number() > mistake && self.run.back() {}
@@ -72,7 +87,7 @@ impl StudentTestScreen {
     /// Returns the counterexample, if the test has failed.
     pub fn counterexample(&self) -> Option<&StudentCounterexample> {
         match &self.status {
-            TestStatus::Failed(counterexample) => Some(counterexample),
+            TestStatus::Finished(TestVerdict::Failed(counterexample)) => Some(counterexample),
             _ => None,
         }
     }
@@ -102,8 +117,12 @@ impl StudentTestScreen {
     pub fn text(&self) -> Vec<String> {
         let mut text = self.status.details();
         match &self.status {
-            TestStatus::Failed(counterexample) => return self.step_text(counterexample),
-            TestStatus::Passed(pass) => text.push(pass.next_step().to_owned()),
+            TestStatus::Finished(TestVerdict::Failed(counterexample)) => {
+                return self.step_text(counterexample);
+            }
+            TestStatus::Finished(TestVerdict::Passed(pass)) => {
+                text.push(pass.next_step().to_owned())
+            }
             TestStatus::Running(_) | TestStatus::Error(_) => {}
         }
         text
@@ -134,7 +153,7 @@ impl StudentTestScreen {
         };
         let is_students = |process: &_| {
             self.counterexample()
-                .is_some_and(|run| run.box_label(*process).is_some())
+                .is_some_and(|run| run.is_student_acceptor(*process))
         };
         let processes = self.run.world().cluster().processes();
         let student_processes = processes.filter(is_students).collect();
@@ -143,6 +162,14 @@ impl StudentTestScreen {
             view,
             next_action: None,
             presentation: Presentation::StudentTest { student_processes },
+        }
+    }
+
+    /// Returns this screen's own help, since few of the usual keys apply to it.
+    pub(super) fn help() -> Overlay {
+        Overlay::Text {
+            title: "Testing your code".to_owned(),
+            markdown: HELP.to_owned(),
         }
     }
 

@@ -6,7 +6,7 @@ use crate::app::injection::Injection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::overlay::{
-    CommandLine, FaultMenu, HelpPage, OptionsMenu, Overlay, Response, Selection, TargetPrompt,
+    CommandLine, FaultMenu, OptionsMenu, Overlay, Response, Selection, TargetPrompt,
     why_unavailable,
 };
 use crate::app::panel::{PanelSize, PanelTab};
@@ -213,7 +213,7 @@ impl App {
         let is_panel_hidden =
             self.panel.size == PanelSize::Automatic && self.screen().text_panel().is_some();
         match intent {
-            Intent::Help => return Some(Transition::Open(Overlay::Help(HelpPage::Keys))),
+            Intent::Help => return Some(Transition::Open(self.screen().help())),
             Intent::Faq => return Some(self.open_faq()),
             Intent::Blank => self.is_blank = true,
             Intent::Cancel => self.panel.close(),

@@ -1,35 +1,69 @@
-//! Calls a student's program through a driver process. `assets/student/help.txt` specifies the
-//! protocol.
+//! Calls a student's program through a driver process.
 
 use std::collections::BTreeSet;
-use std::mem;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+use std::{io, mem};
 
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 
 use crate::coursework::student_test::{
-    AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
-    StudentProgram, StudentRole, Traced,
+    AcceptorCall, AcceptorReply, ChooseCall, ProgramError, StudentProgram, StudentRole, Traced,
+    Tracing,
 };
-use crate::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
+use crate::protocol::CommandId;
 
 use super::process::{LineProcess, MAX_LINE_BYTES, NoLine};
+use super::wire_format::{Call, CallResult, ErrorResponse, Greeting, Request, Response};
 
 const PYTHON_DRIVER: &str = include_str!("../../../assets/student/driver.py");
 /// Ways to start Python, in the order in which they are tried.
 const PYTHON_COMMANDS: [&str; 3] = ["python3", "python", "py -3"];
-/// Time between two checks for cancellation and for the time limit.
+/// Interval between checks for cancellation and for the time limit.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// A driver that leaves a line unfinished for this long has forgotten the newline.
 const MAX_PAUSE_IN_LINE: Duration = Duration::from_secs(3);
 /// A driver that has been silent for this long when time is up is stuck rather than slow.
 const MAX_SILENCE: Duration = Duration::from_secs(10);
 const MAX_QUOTED_CHARS: usize = 120;
+
+/// A way in which a driver can fail, or break its protocol.
+#[derive(Debug, thiserror::Error)]
+enum DriverError {
+    #[error("can't start the driver `{program}`: {source}")]
+    Spawn { program: String, source: io::Error },
+    #[error("the driver returned {results} results for {calls} calls")]
+    WrongResultCount { results: usize, calls: usize },
+    #[error(
+        "the driver wrote `{line}`, which is not the expected JSON ({source}); see \
+         `paxoscope test --help`"
+    )]
+    InvalidJson {
+        line: String,
+        source: serde_json::Error,
+    },
+    #[error("the driver wrote `{0}` but no newline")]
+    UnfinishedLine(String),
+    #[error("the driver wrote over {} MiB but no newline", MAX_LINE_BYTES >> 20)]
+    LineTooLong,
+    #[error("the program ended unexpectedly with {0}")]
+    Exited(String),
+    #[error(
+        "no reply for {} seconds. Either the code is very slow or stuck, or the driver isn't \
+         flushing its output",
+        .0.as_secs()
+    )]
+    Unresponsive(Duration),
+}
+
+impl From<DriverError> for ProgramError {
+    fn from(error: DriverError) -> Self {
+        Self::Failed(error.to_string())
+    }
+}
 
 /// A running driver that has loaded the student's file.
 pub(super) struct Driver {
@@ -38,8 +72,8 @@ pub(super) struct Driver {
     time_limit: Duration,
     canceled: Arc<AtomicBool>,
     /// Whether the next request must discard the acceptor objects.
-    reset: bool,
-    trace: bool,
+    needs_reset: bool,
+    tracing: Tracing,
 }
 
 impl Driver {
@@ -55,17 +89,17 @@ impl Driver {
             Some(line) => parse_command(line),
             None => python_driver()?,
         };
-        let process = LineProcess::spawn(command.arg(file)).map_err(|error| {
-            let program = command.get_program().display();
-            ProgramError::Failed(format!("can't start the driver `{program}`: {error}"))
+        let process = LineProcess::spawn(command.arg(file)).map_err(|source| {
+            let program = command.get_program().display().to_string();
+            DriverError::Spawn { program, source }
         })?;
         let mut driver = Self {
             process,
             started: Instant::now(),
             time_limit,
             canceled,
-            reset: false,
-            trace: false,
+            needs_reset: false,
+            tracing: Tracing::Off,
         };
         let greeting: Greeting = driver.receive()?;
         Ok((driver, greeting.roles))
@@ -78,91 +112,73 @@ impl Driver {
             return Ok(Vec::new());
         }
         let request = Request {
-            reset: mem::take(&mut self.reset),
-            trace: self.trace,
+            reset: mem::take(&mut self.needs_reset),
+            trace: self.tracing == Tracing::On,
             calls,
         };
         let line = serde_json::to_vec(&request).expect("a request has no maps or floats");
         self.process.write_line(line);
         let Response { results } = self.receive()?;
         if results.len() != count {
-            let message = format!(
-                "the driver returned {} results for {count} calls",
-                results.len()
-            );
-            return Err(ProgramError::Failed(message));
+            let (results, calls) = (results.len(), count);
+            return Err(DriverError::WrongResultCount { results, calls }.into());
         }
         Ok(results)
     }
 
     fn receive<T: DeserializeOwned>(&mut self) -> Result<T, ProgramError> {
         let line = self.read_line()?;
-        serde_json::from_slice(&line).map_err(|error| {
-            ProgramError::Failed(match serde_json::from_slice::<ErrorResponse>(&line) {
-                Ok(response) => response.describe(),
-                Err(_) => format!(
-                    "the driver wrote `{}`, which is not the expected JSON ({error}); see \
-                     `paxoscope test --help`",
-                    quote(&line)
-                ),
-            })
+        serde_json::from_slice(&line).map_err(|source| {
+            if let Ok(response) = serde_json::from_slice::<ErrorResponse>(&line) {
+                return ProgramError::Failed(response.describe());
+            }
+            let line = quote(&line);
+            DriverError::InvalidJson { line, source }.into()
         })
     }
 
     fn read_line(&mut self) -> Result<Vec<u8>, ProgramError> {
-        let mut last_output = (Instant::now(), 0);
+        let mut last_output_at = Instant::now();
         loop {
-            if self.canceled.load(Ordering::Relaxed) {
-                return Err(ProgramError::Canceled);
-            }
-            let partial = self.process.partial_line();
-            if partial.len() != last_output.1 {
-                last_output = (Instant::now(), partial.len());
-            }
-            let silence = last_output.0.elapsed();
-            if !partial.is_empty() && silence > MAX_PAUSE_IN_LINE {
-                let message = format!("the driver wrote `{}` but no newline", quote(partial));
-                return Err(ProgramError::Failed(message));
-            }
-            if self.started.elapsed() > self.time_limit {
-                return Err(self.time_limit_error(silence));
-            }
-            let message = match self.process.read_line(POLL_INTERVAL) {
+            self.check_limits(last_output_at.elapsed())?;
+            let length_before = self.process.partial_line().len();
+            match self.process.read_line(POLL_INTERVAL) {
                 Ok(line) => return Ok(line),
-                Err(NoLine::Timeout) => continue,
-                Err(NoLine::TooLong) => {
-                    format!(
-                        "the driver wrote over {} MiB but no newline",
-                        MAX_LINE_BYTES >> 20
-                    )
-                }
+                Err(NoLine::Timeout) => {}
+                Err(NoLine::TooLong) => return Err(DriverError::LineTooLong.into()),
                 Err(NoLine::Closed) => {
-                    format!(
-                        "the program ended unexpectedly with {}",
-                        self.process.describe_exit()
-                    )
+                    return Err(DriverError::Exited(self.process.describe_exit()).into());
                 }
-            };
-            return Err(ProgramError::Failed(message));
+            }
+            if self.process.partial_line().len() > length_before {
+                last_output_at = Instant::now();
+            }
         }
     }
 
-    fn time_limit_error(&self, silence: Duration) -> ProgramError {
-        if silence < MAX_SILENCE {
-            return ProgramError::TimeLimit(self.time_limit);
+    /// Fails if there is no point in waiting for a driver that has been quiet for `silence`.
+    fn check_limits(&self, silence: Duration) -> Result<(), ProgramError> {
+        if self.canceled.load(Ordering::Relaxed) {
+            return Err(ProgramError::Canceled);
         }
-        ProgramError::Failed(format!(
-            "no reply for {} seconds. Either the code is very slow or stuck, or its driver doesn't \
-             flush its output",
-            silence.as_secs()
-        ))
+        let partial = self.process.partial_line();
+        if !partial.is_empty() && silence > MAX_PAUSE_IN_LINE {
+            return Err(DriverError::UnfinishedLine(quote(partial)).into());
+        }
+        if self.started.elapsed() <= self.time_limit {
+            return Ok(());
+        }
+        if silence >= MAX_SILENCE {
+            return Err(DriverError::Unresponsive(silence).into());
+        }
+        Err(ProgramError::TimeLimit(self.time_limit))
     }
 }
 
 impl StudentProgram for Driver {
-    fn reset(&mut self, trace: bool) {
-        self.reset = true;
-        self.trace = trace;
+    fn reset(&mut self, tracing: Tracing) {
+        self.needs_reset = true;
+        self.tracing = tracing;
     }
 
     fn call_acceptors(
@@ -215,156 +231,4 @@ fn python_driver() -> Result<Command, ProgramError> {
 fn quote(line: &[u8]) -> String {
     let text = String::from_utf8_lossy(line);
     text.trim().chars().take(MAX_QUOTED_CHARS).collect()
-}
-
-/// `[round, leader]`
-type JsonBallot = (i64, i64);
-
-#[derive(Deserialize)]
-struct Greeting {
-    roles: BTreeSet<StudentRole>,
-}
-
-#[derive(Serialize)]
-struct Request {
-    reset: bool,
-    trace: bool,
-    calls: Vec<Call>,
-}
-
-#[derive(Serialize)]
-#[serde(tag = "call", rename_all = "lowercase")]
-enum Call {
-    P1a {
-        acceptor: usize,
-        ballot: JsonBallot,
-    },
-    P2a {
-        acceptor: usize,
-        ballot: JsonBallot,
-        slot: u32,
-        command: String,
-    },
-    Choose {
-        wanted: Option<String>,
-        accepted: Vec<(JsonBallot, String)>,
-    },
-}
-
-impl From<&AcceptorCall> for Call {
-    fn from(call: &AcceptorCall) -> Self {
-        let acceptor = call.object;
-        let ballot = encode_ballot(call.request.ballot());
-        match call.request {
-            AcceptorRequest::P1a(_) => Self::P1a { acceptor, ballot },
-            AcceptorRequest::P2a(pvalue) => Self::P2a {
-                acceptor,
-                ballot,
-                slot: pvalue.slot.0,
-                command: pvalue.command.to_string(),
-            },
-        }
-    }
-}
-
-impl From<&ChooseCall> for Call {
-    fn from(call: &ChooseCall) -> Self {
-        let pair = |pvalue: &PValue| (encode_ballot(pvalue.ballot), pvalue.command.to_string());
-        Self::Choose {
-            wanted: call.wanted.map(|command| command.to_string()),
-            accepted: call.accepted.iter().map(pair).collect(),
-        }
-    }
-}
-
-#[derive(Deserialize)]
-struct Response {
-    results: Vec<CallResult>,
-}
-
-#[derive(Deserialize, Default)]
-#[serde(default, deny_unknown_fields)]
-struct CallResult {
-    ballot: Option<JsonBallot>,
-    accepted: Vec<(JsonBallot, i64, String)>,
-    command: String,
-    line: Option<u32>,
-    printed: String,
-}
-
-impl CallResult {
-    fn into_reply(self) -> Result<Traced<Option<AcceptorReply>>, ProgramError> {
-        let accepted = self.accepted.iter().map(decode_pvalue);
-        let accepted = accepted.collect::<Result<_, _>>()?;
-        let reply = self.ballot.map(|ballot| AcceptorReply {
-            ballot_num: decode_ballot(ballot),
-            accepted,
-        });
-        Ok((reply, self.into_trace()))
-    }
-
-    fn into_command(self) -> Result<Traced<CommandId>, ProgramError> {
-        let command = self.command.parse().map_err(|_| {
-            let returned = &self.command;
-            ProgramError::Failed(format!(
-                "choose returned '{returned}', which is not a command"
-            ))
-        })?;
-        Ok((command, self.into_trace()))
-    }
-
-    fn into_trace(self) -> CallTrace {
-        CallTrace {
-            line: self.line,
-            printed: self.printed,
-        }
-    }
-}
-
-#[derive(Deserialize)]
-struct ErrorResponse {
-    error: String,
-    /// The imported file that `line` refers to, if it isn't the student's main file.
-    file: Option<String>,
-    line: Option<u32>,
-}
-
-impl ErrorResponse {
-    fn describe(self) -> String {
-        match (self.line, self.file) {
-            (Some(line), Some(file)) => format!("line {line} of {file}, {}", self.error),
-            (Some(line), None) => format!("line {line}, {}", self.error),
-            (None, _) => self.error,
-        }
-    }
-}
-
-fn encode_ballot(ballot: Ballot) -> JsonBallot {
-    (ballot.seqnum.into(), ballot.leader.0.into())
-}
-
-/// Returns `None` for a ballot that no leader can have, such as the initial `[-1, -1]`.
-fn decode_ballot((round, leader): JsonBallot) -> Option<Ballot> {
-    Some(Ballot {
-        seqnum: round.try_into().ok()?,
-        leader: LeaderId(leader.try_into().ok()?),
-    })
-}
-
-fn decode_pvalue(
-    (ballot, slot, command): &(JsonBallot, i64, String),
-) -> Result<PValue, ProgramError> {
-    let pvalue = || {
-        Some(PValue {
-            slot: Slot((*slot).try_into().ok()?),
-            ballot: decode_ballot(*ballot)?,
-            command: command.parse().ok()?,
-        })
-    };
-    pvalue().ok_or_else(|| {
-        ProgramError::Failed(format!(
-            "p1a reported ({ballot:?}, {slot}, '{command}'), which no leader has sent; expected \
-             the ballot, slot and command of an earlier p2a"
-        ))
-    })
 }

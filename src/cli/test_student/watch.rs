@@ -8,7 +8,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use crate::coursework::student_test::{TestProgress, TestStatus};
+use crate::coursework::student_test::{ProgramError, TestProgress, TestStatus, TestVerdict};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -24,7 +24,10 @@ impl Watcher {
     /// must return soon after its flag is set, which means that its result is out of date.
     pub(super) fn start<T>(file: PathBuf, test: T) -> (Self, Receiver<TestStatus>)
     where
-        T: Fn(Arc<AtomicBool>, &mut dyn FnMut(TestProgress)) -> TestStatus + Send + Sync + 'static,
+        T: Fn(Arc<AtomicBool>, &mut dyn FnMut(TestProgress)) -> Result<TestVerdict, ProgramError>
+            + Send
+            + Sync
+            + 'static,
     {
         let (stop, stopped) = channel();
         let (status_sender, statuses) = channel();
@@ -36,7 +39,7 @@ impl Watcher {
             let mut on_progress = |progress| report(TestStatus::Running(Some(progress)));
             let verdict = test(Arc::clone(&canceled), &mut on_progress);
             if !canceled.load(Ordering::Relaxed) {
-                report(verdict);
+                report(verdict.into());
                 let _ = verdict_sender.send(());
             }
         };

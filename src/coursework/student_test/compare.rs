@@ -123,12 +123,12 @@ impl Commitments {
         };
         Some(match earlier {
             AcceptorRequest::P1a(_) => format!(
-                "{did}, but it promised the higher ballot {higher} at step {step}. It must refuse \
+                "{did}, but it promised the higher ballot {higher} at step {step}. It must reject \
                  lower ballots from then on."
             ),
             AcceptorRequest::P2a(_) => format!(
-                "{did}, but it accepted in the higher ballot {higher} at step {step}. That p2a \
-                 had to raise its promise to {higher}, or be refused."
+                "{did}, but it accepted in the higher ballot {higher} at step {step}. It should \
+                 have either rejected that p2a or raised its promise to {higher}."
             ),
         })
     }
@@ -143,19 +143,23 @@ impl Commitments {
 
     /// Only the highest ballot of each slot matters to a leader (PMMC §4.1).
     fn missing_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
-        let highest: BTreeMap<_, _> = self.votes.iter().map(|vote| (vote.0.slot, vote)).collect();
-        let (missing, step) = highest
-            .values()
-            .find(|(vote, _)| !reported.contains(vote))?;
-        let vote = describe_vote(**missing);
-        let describe =
-            |(step, request): (_, &_)| format!("{} at step {step}", python_call(*request));
-        let later: Vec<_> = self.requests.range(**step + 1..).map(describe).collect();
+        let mut highest_by_slot = BTreeMap::new();
+        for (&vote, &step) in &self.votes {
+            highest_by_slot.insert(vote.slot, (vote, step));
+        }
+        let mut highest = highest_by_slot.into_values();
+        let (missing, step) = highest.find(|(vote, _)| !reported.contains(vote))?;
+        let vote = describe_vote(missing);
+        let later: Vec<_> = self
+            .requests
+            .range(step + 1..)
+            .map(|(step, request)| format!("{} at step {step}", python_call(*request)))
+            .collect();
         let cause = if later.is_empty() {
-            "Either p2a didn't store it, or p1a drops it.".to_owned()
+            "Either p2a didn't store it, or p1a leaves it out.".to_owned()
         } else {
             format!(
-                "Either p2a didn't store it, or one of these calls drops it: {}, or this one.",
+                "Either p2a didn't store it, or a later call dropped it: {}, or this p1a.",
                 later.join(", ")
             )
         };
@@ -180,7 +184,7 @@ fn needless_refusal(delivery: &Delivery, blocked: AcceptorRequest) -> Option<Str
     };
     Some(format!(
         "{ballot} is the highest ballot so far, so {id} must {duty} and return that ballot. Any \
-         other reply means no."
+         other reply counts as a rejection."
     ))
 }
 

@@ -124,12 +124,13 @@ impl StudentCounterexample {
                 first.slot, first.command, first.ballot, second.command, second.ballot
             ),
             TestFailure::NotAdopted(ballot) => format!(
-                "{} has the highest ballot, {ballot}, and reaches a majority, but not all of them \
-                 promise.",
+                "{} has the highest ballot, {ballot}, and its p1a reaches a majority of the \
+                 acceptors, but not all of them promise.",
                 ballot.leader
             ),
             TestFailure::NotChosen(pvalue) => format!(
-                "{} has the highest ballot and reaches a majority, but not all of them accept {}.",
+                "{} has the highest ballot, and its p2a reaches a majority of the acceptors, but \
+                 not all of them accept {}.",
                 pvalue.ballot.leader,
                 describe_vote(pvalue)
             ),
@@ -152,52 +153,57 @@ impl StudentCounterexample {
         let Some(note) = self.note(step) else {
             return Vec::new();
         };
-        let mut lines = Vec::new();
-        let mut add = |kind, text| lines.push(ReportLine { kind, text });
-        add(ReportLineKind::Event, note.event.clone());
-        for comparison in &note.calls {
-            let CallComparison {
-                call,
-                returned,
-                expected,
-                remark,
-                trace,
-                mistake,
-            } = comparison;
-            let line = trace
-                .line
-                .map_or(String::new(), |line| format!(" on line {line}"));
-            add(
-                ReportLineKind::Student,
-                format!("{call} returns {returned}{line}"),
-            );
-            for printed in trace.printed.lines() {
-                add(ReportLineKind::Printed, escape_unprintable(printed));
-            }
-            if returned != expected {
-                let remark = remark.map_or(String::new(), |remark| format!("; {remark}"));
-                add(
-                    ReportLineKind::Paper,
-                    format!("{call} returns {expected}{remark}"),
-                );
-            }
-            if let Some(mistake) = mistake {
-                add(ReportLineKind::Mistake, mistake.clone());
-            }
-        }
+        let mut lines = vec![ReportLine {
+            kind: ReportLineKind::Event,
+            text: note.event.clone(),
+        }];
+        lines.extend(note.calls.iter().flat_map(report_lines_for_call));
         lines
     }
 
-    /// Returns a label for the box of `process` if its fields are not its actual state. The tester
-    /// never looks inside a student's acceptor; it only sees what `p1a` and `p2a` return.
-    pub fn box_label(&self, process: ProcessId) -> Option<&'static str> {
-        let is_acceptor = matches!(process, ProcessId::Acceptor(_));
-        (is_acceptor && self.role == StudentRole::Acceptor).then_some("last returned")
+    /// Returns `true` if `process` is one of the student's acceptors. The tester never looks inside
+    /// those, so their fields in [`Self::run`] are only what `p1a` and `p2a` last returned.
+    pub fn is_student_acceptor(&self, process: ProcessId) -> bool {
+        self.role == StudentRole::Acceptor && matches!(process, ProcessId::Acceptor(_))
     }
 
     fn note(&self, step: u32) -> Option<&StepNote> {
         self.notes.get(step.checked_sub(1)? as usize)
     }
+}
+
+fn report_lines_for_call(comparison: &CallComparison) -> Vec<ReportLine> {
+    let CallComparison {
+        call,
+        returned,
+        expected,
+        remark,
+        trace,
+        mistake,
+    } = comparison;
+    let mut lines = Vec::new();
+    let mut add = |kind, text| lines.push(ReportLine { kind, text });
+    let line = trace
+        .line
+        .map_or(String::new(), |line| format!(" on line {line}"));
+    add(
+        ReportLineKind::Student,
+        format!("{call} returns {returned}{line}"),
+    );
+    for printed in trace.printed.lines() {
+        add(ReportLineKind::Printed, escape_unprintable(printed));
+    }
+    if returned != expected {
+        let remark = remark.map_or(String::new(), |remark| format!("; {remark}"));
+        add(
+            ReportLineKind::Paper,
+            format!("{call} returns {expected}{remark}"),
+        );
+    }
+    if let Some(mistake) = mistake {
+        add(ReportLineKind::Mistake, mistake.clone());
+    }
+    lines
 }
 
 impl fmt::Display for StudentCounterexample {

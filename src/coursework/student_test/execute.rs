@@ -9,7 +9,7 @@ use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue, Slot};
 
 use super::program::{
     AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, Paper, ProgramError,
-    StudentProgram, StudentRole, Traced,
+    StudentProgram, StudentRole, Traced, Tracing,
 };
 use super::schedule::{Event, EventKind, Schedule};
 
@@ -92,9 +92,9 @@ impl Subject<'_> {
     pub(super) fn execute(
         &mut self,
         schedules: &[Schedule],
-        trace: bool,
+        tracing: Tracing,
     ) -> Result<Vec<Execution>, ProgramError> {
-        self.program.reset(trace);
+        self.program.reset(tracing);
         let mut paper = Paper::default();
         let (acceptors, leader): (&mut dyn StudentProgram, &mut dyn StudentProgram) =
             match self.role {
@@ -230,24 +230,30 @@ impl<'a> Run<'a> {
                     picks: Vec::new(),
                 }
             });
-            // The rest of the segment's replies must still be taken, as other runs' come next.
-            if self.failure.is_some() {
-                self.remaining = &[];
-                continue;
+            // After a failure the replies are still taken, because those of other runs come next.
+            if self.failure.is_none() {
+                self.apply_event(event, delivery);
             }
-            let outcome = match (&event.kind, delivery) {
-                (
-                    EventKind::Elect {
-                        restart, proposals, ..
-                    },
-                    _,
-                ) => self.elect(event.ballot, *restart, proposals),
-                (_, Some(delivery)) => self.deliver(&event.kind, delivery),
-                (_, None) => continue,
-            };
-            self.events.push(event.clone());
-            self.outcomes.push(outcome);
         }
+        if self.failure.is_some() {
+            self.remaining = &[];
+        }
+    }
+
+    /// Applies an election or a `delivery`. A p2a that was never sent has none, and is skipped.
+    fn apply_event(&mut self, event: &Event, delivery: Option<Delivery>) {
+        let outcome = if let EventKind::Elect {
+            restart, proposals, ..
+        } = &event.kind
+        {
+            self.elect(event.ballot, *restart, proposals)
+        } else if let Some(delivery) = delivery {
+            self.deliver(&event.kind, delivery)
+        } else {
+            return;
+        };
+        self.events.push(event.clone());
+        self.outcomes.push(outcome);
     }
 
     fn elect(&mut self, ballot: Ballot, restart: bool, new: &BTreeMap<Slot, CommandId>) -> Outcome {

@@ -23,9 +23,9 @@ pub use counterexample::{ReportLine, ReportLineKind, StudentCounterexample};
 pub use execute::TestFailure;
 pub use program::{
     AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
-    StudentProgram, StudentRole, Traced,
+    StudentProgram, StudentRole, Traced, Tracing,
 };
-pub use status::{TestPass, TestProgress, TestStatus};
+pub use status::{TestPass, TestProgress, TestStatus, TestVerdict};
 
 use execute::Subject;
 use search::{find_failure, refuses_silently};
@@ -44,21 +44,16 @@ pub struct TestPlan {
     pub runs: usize,
 }
 
-/// Tests `program`, and returns any status but [`TestStatus::Running`]. Calls `on_progress` after
-/// each batch of runs.
+/// Tests `program`, and calls `on_progress` after each batch of runs.
+///
+/// # Errors
+///
+/// Fails if `plan` has no roles, or if the program crashes, hangs or is nondeterministic.
 pub fn test_program(
     program: &mut dyn StudentProgram,
     plan: &TestPlan,
     on_progress: &mut dyn FnMut(TestProgress),
-) -> TestStatus {
-    test_roles(program, plan, on_progress).unwrap_or_else(TestStatus::Error)
-}
-
-fn test_roles(
-    program: &mut dyn StudentProgram,
-    plan: &TestPlan,
-    on_progress: &mut dyn FnMut(TestProgress),
-) -> Result<TestStatus, ProgramError> {
+) -> Result<TestVerdict, ProgramError> {
     if plan.roles.is_empty() {
         return Err(ProgramError::MissingRole(None));
     }
@@ -68,11 +63,11 @@ fn test_roles(
         let mut report = |tried| on_progress(TestProgress { role, tried, total });
         if let Some(failing) = find_failure(&mut subject, plan.seed, total, &mut report)? {
             let counterexample = StudentCounterexample::new(role, &failing);
-            return Ok(TestStatus::Failed(Box::new(counterexample)));
+            return Ok(TestVerdict::Failed(Box::new(counterexample)));
         }
     }
     let has_acceptor = plan.roles.contains(&StudentRole::Acceptor);
-    Ok(TestStatus::Passed(TestPass {
+    Ok(TestVerdict::Passed(TestPass {
         roles: plan.roles.clone(),
         runs: plan.runs,
         seed: plan.seed,

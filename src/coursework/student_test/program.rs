@@ -1,7 +1,6 @@
 //! The interface between the tester and a student's code.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::time::Duration;
 
 use serde::Deserialize;
@@ -9,23 +8,15 @@ use serde::Deserialize;
 use crate::protocol::{Ballot, CommandId, PValue};
 
 /// The part of Paxos that a student implements.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize, strum::Display)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 #[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
 pub enum StudentRole {
     /// The class `Acceptor`, with the methods `p1a` and `p2a`.
     Acceptor,
     /// The function `choose`, which picks a newly elected leader's command for a slot.
     Leader,
-}
-
-impl fmt::Display for StudentRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Acceptor => "acceptor",
-            Self::Leader => "leader",
-        })
-    }
 }
 
 /// A message for an acceptor.
@@ -74,6 +65,14 @@ pub struct ChooseCall {
     pub accepted: Vec<PValue>,
 }
 
+impl ChooseCall {
+    /// Returns the reported pvalue with the highest ballot: the paper's `pmax` for this slot.
+    pub(super) fn highest(&self) -> PValue {
+        let highest = self.accepted.iter().max();
+        *highest.expect("choose is called only for slots with a reported pvalue")
+    }
+}
+
 /// Debugging information about one call of the student's code.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CallTrace {
@@ -81,6 +80,15 @@ pub struct CallTrace {
     pub line: Option<u32>,
     /// The output that the call printed.
     pub printed: String,
+}
+
+/// Whether a program records a [`CallTrace`] for each call, which is slow.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Tracing {
+    /// Traces may be left empty.
+    Off,
+    /// Traces are recorded, to be shown with a counterexample.
+    On,
 }
 
 /// A return value and the trace of its call.
@@ -91,9 +99,8 @@ pub type Traced<T> = (T, CallTrace);
 /// Calls come in batches because a round trip to another process costs far more than a call. Each
 /// method makes its calls in order and returns exactly one result per call.
 pub trait StudentProgram {
-    /// Discards all acceptor objects. Until the next reset, traces may be left empty unless
-    /// `trace` is set.
-    fn reset(&mut self, trace: bool);
+    /// Discards all acceptor objects. `tracing` applies until the next reset.
+    fn reset(&mut self, tracing: Tracing);
 
     /// Calls `p1a` and `p2a`. A result of `None` means that the acceptor sends no reply.
     ///
@@ -122,8 +129,8 @@ pub enum ProgramError {
     Failed(String),
     /// No Python interpreter was found.
     #[error(
-        "Python 3.7 or newer is needed, but none of `python3`, `python` and `py -3` starts it. \
-         Install it from https://www.python.org/downloads/"
+        "Python 3.7 or newer is required, but was not found (tried `python3`, `python` and \
+         `py -3`). Install it from https://www.python.org/downloads/"
     )]
     NoPython,
     /// The file defines no role, or not the one that was asked for.
@@ -137,13 +144,13 @@ pub enum ProgramError {
     #[error(
         "the same calls returned different values when they were repeated on new objects. Keep \
          all state in `self` (set it in `__init__`, not in the class body or in a global \
-         variable), and don't use random numbers or the time"
+         variable), and don't use random numbers or the clock"
     )]
     Nondeterministic,
     /// The overall time limit was exceeded.
     #[error(
         "the test did not finish within {} seconds, so there is no verdict. Make the code faster, \
-         or raise --time-limit",
+         or increase --time-limit",
         .0.as_secs()
     )]
     TimeLimit(Duration),
@@ -181,7 +188,7 @@ impl Paper {
 }
 
 impl StudentProgram for Paper {
-    fn reset(&mut self, _trace: bool) {
+    fn reset(&mut self, _tracing: Tracing) {
         self.acceptors.clear();
     }
 
@@ -199,13 +206,5 @@ impl StudentProgram for Paper {
     ) -> Result<Vec<Traced<CommandId>>, ProgramError> {
         let choose = |call: &ChooseCall| (call.highest().command, CallTrace::default());
         Ok(calls.iter().map(choose).collect())
-    }
-}
-
-impl ChooseCall {
-    /// Returns the reported pvalue with the highest ballot: the paper's `pmax` for this slot.
-    pub(super) fn highest(&self) -> PValue {
-        let highest = self.accepted.iter().max();
-        *highest.expect("choose is called only for slots with a reported pvalue")
     }
 }

@@ -117,9 +117,16 @@ impl Replay {
             Action::StartElectionWith(ballot),
             Some(Substitution::Leader(leader)),
         );
-        let wanted = describe_proposals(proposals.iter());
+        let intention = if proposals.is_empty() {
+            "It has nothing to propose.".to_owned()
+        } else {
+            format!(
+                "It wants to propose {}.",
+                describe_proposals(proposals.iter())
+            )
+        };
         self.note(
-            format!("{id} starts ballot {ballot}. It wants {wanted}."),
+            format!("{id} starts ballot {ballot}. {intention}"),
             Vec::new(),
         );
     }
@@ -129,20 +136,24 @@ impl Replay {
     fn deliver(&mut self, delivery: &Delivery, later: &[Outcome]) {
         let (id, request) = (delivery.acceptor, delivery.request);
         let leader = request.ballot().leader;
-        let (name, message) = match request {
-            AcceptorRequest::P1a(ballot) => ("p1a", Message::P1a { ballot }),
-            AcceptorRequest::P2a(pvalue) => ("p2a", Message::P2a { pvalue }),
+        let message = match request {
+            AcceptorRequest::P1a(ballot) => Message::P1a { ballot },
+            AcceptorRequest::P2a(pvalue) => Message::P2a { pvalue },
         };
+        let kind = message.kind();
         let envelope = Envelope {
             from: leader.into(),
             to: id.into(),
             message,
         };
-        let is_repeat = |outcome: &Outcome| matches!(outcome, Outcome::Delivery(other) if (other.acceptor, other.request) == (id, request));
+        let is_repeat = |outcome: &Outcome| match outcome {
+            Outcome::Delivery(other) => other.acceptor == id && other.request == request,
+            Outcome::Election { .. } => false,
+        };
         if later.iter().any(is_repeat) {
             self.step(Action::Duplicate(envelope.clone()), None);
             self.note(
-                format!("The network duplicates {leader}'s {name} to {id}."),
+                format!("The network duplicates {leader}'s {kind} to {id}."),
                 Vec::new(),
             );
         }

@@ -7,7 +7,7 @@ use crate::sim::rng::Rng;
 
 use super::execute::{Execution, Subject};
 use super::generate::random_schedule;
-use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram};
+use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram, Tracing};
 use super::schedule::Schedule;
 use super::shrink::{Complexity, shrink};
 
@@ -34,8 +34,8 @@ pub(super) fn find_failure(
             .clamp(MIN_BATCH_SIZE, MAX_BATCH_SIZE)
             .min(runs - tried);
         let schedules = random_schedules(&mut rng, size);
-        let mut executions = subject.execute(&schedules, false)?;
-        if tried == 0 && subject.execute(&schedules, false)? != executions {
+        let mut executions = subject.execute(&schedules, Tracing::Off)?;
+        if tried == 0 && subject.execute(&schedules, Tracing::Off)? != executions {
             return Err(ProgramError::Nondeterministic);
         }
         executions.retain(|execution| execution.failure.is_some());
@@ -71,7 +71,7 @@ fn simplify(
         (!is_unsafe, Complexity::of(run))
     };
     failures.push(best.clone());
-    failures.extend(subject.execute(&random_schedules(rng, EXTRA_RUNS), false)?);
+    failures.extend(subject.execute(&random_schedules(rng, EXTRA_RUNS), Tracing::Off)?);
     failures.retain(|execution| execution.failure.is_some());
     failures.sort_by_cached_key(rank);
     for mut failing in failures.into_iter().take(SHRUNK_FAILURES) {
@@ -82,7 +82,7 @@ fn simplify(
         result?;
     }
 
-    let mut traced = subject.execute(slice::from_ref(&best.schedule), true)?;
+    let mut traced = subject.execute(slice::from_ref(&best.schedule), Tracing::On)?;
     *best = traced
         .pop()
         .filter(|traced| traced.failure == best.failure)
@@ -107,7 +107,7 @@ pub(super) fn refuses_silently(program: &mut dyn StudentProgram) -> Result<bool,
         AcceptorRequest::P1a(lower),
         AcceptorRequest::P2a(pvalue),
     ];
-    program.reset(false);
+    program.reset(Tracing::Off);
     let calls = requests.map(|request| AcceptorCall { object: 0, request });
     let replies = program.call_acceptors(&calls)?;
     Ok(replies.iter().any(|(reply, _)| reply.is_none()))

@@ -6,7 +6,7 @@ use std::mem::discriminant;
 use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, Slot};
 
 use super::execute::{Execution, Outcome, Subject};
-use super::program::ProgramError;
+use super::program::{ProgramError, Tracing};
 use super::schedule::{Event, EventKind, Schedule};
 
 /// Number of candidates that are run in one batch.
@@ -91,7 +91,7 @@ fn find_simpler(
     let kind = |execution: &Execution| execution.failure.as_ref().map(discriminant);
     let complexity = Complexity::of(failing);
     for batch in candidates.chunks(BATCH_SIZE) {
-        let mut executions = subject.execute(batch, false)?;
+        let mut executions = subject.execute(batch, Tracing::Off)?;
         executions.retain(|run| kind(run) == kind(failing) && Complexity::of(run) < complexity);
         if let Some(simplest) = executions.into_iter().min_by_key(Complexity::of) {
             return Ok(Some(simplest));
@@ -282,7 +282,7 @@ fn gap_closers(min: u32, used: &BTreeSet<u32>) -> Vec<impl Fn(u32) -> u32 + use<
     closers
 }
 
-/// Moves a run of events next to the previous or the next event of the same ballot.
+/// Moves a group of consecutive events next to the previous or next event of the same ballot.
 fn with_an_event_moved(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
     let mut start = 0;

@@ -14,12 +14,25 @@ use super::program::{ProgramError, StudentRole};
 pub enum TestStatus {
     /// There is no verdict yet. The progress is `None` until the first runs have finished.
     Running(Option<TestProgress>),
+    /// The test ran to completion.
+    Finished(TestVerdict),
+    /// The program could not be tested.
+    Error(ProgramError),
+}
+
+impl From<Result<TestVerdict, ProgramError>> for TestStatus {
+    fn from(outcome: Result<TestVerdict, ProgramError>) -> Self {
+        outcome.map_or_else(Self::Error, Self::Finished)
+    }
+}
+
+/// The result of a test that ran to completion.
+#[derive(Clone, Debug)]
+pub enum TestVerdict {
     /// No run failed.
     Passed(TestPass),
     /// A run violated agreement or made no progress.
     Failed(Box<StudentCounterexample>),
-    /// The program could not be tested.
-    Error(ProgramError),
 }
 
 /// The progress of a running test.
@@ -60,14 +73,8 @@ impl TestStatus {
         match self {
             Self::Running(None) => "Testing your code".to_owned(),
             Self::Running(Some(progress)) => progress.to_string(),
-            Self::Passed(pass) => {
-                let runs = pluralize(pass.runs, "random run", "random runs");
-                match Vec::from_iter(&pass.roles)[..] {
-                    [role] => format!("Your {role} passed {runs}."),
-                    _ => format!("Your acceptor and your leader each passed {runs}."),
-                }
-            }
-            Self::Failed(counterexample) => counterexample.title(),
+            Self::Finished(TestVerdict::Passed(pass)) => pass.headline(),
+            Self::Finished(TestVerdict::Failed(counterexample)) => counterexample.title(),
             Self::Error(_) => "Your code could not be tested.".to_owned(),
         }
     }
@@ -76,8 +83,10 @@ impl TestStatus {
     pub fn details(&self) -> Vec<String> {
         match self {
             Self::Running(_) => Vec::new(),
-            Self::Passed(pass) => pass.details(),
-            Self::Failed(counterexample) => vec![counterexample.conclusion()],
+            Self::Finished(TestVerdict::Passed(pass)) => pass.details(),
+            Self::Finished(TestVerdict::Failed(counterexample)) => {
+                vec![counterexample.conclusion()]
+            }
             Self::Error(error) => format!("Error: {error}")
                 .lines()
                 .map(escape_unprintable)
@@ -96,6 +105,14 @@ impl TestPass {
         }
     }
 
+    fn headline(&self) -> String {
+        let runs = pluralize(self.runs, "random run", "random runs");
+        match self.roles.first() {
+            Some(role) if self.roles.len() == 1 => format!("Your {role} passed {runs}."),
+            _ => format!("Your acceptor and your leader each passed {runs}."),
+        }
+    }
+
     fn details(&self) -> Vec<String> {
         let mut details = vec![format!(
             "No run violated agreement or failed to make progress (seed {}). Testing is not a \
@@ -104,11 +121,18 @@ impl TestPass {
         )];
         if self.refuses_silently {
             details.push(
-                "Your acceptor refuses without replying. That is safe, but the paper's acceptor \
-                 returns its ballot_num, so that the leader learns it has been preempted."
+                "Your acceptor rejects lower ballots without replying. That is safe, but the \
+                 paper's acceptor returns its ballot_num, so that the leader learns it has been \
+                 preempted."
                     .to_owned(),
             );
         }
         details
+    }
+}
+
+impl fmt::Display for TestPass {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}\n{}", self.headline(), self.details().join("\n"))
     }
 }

@@ -20,6 +20,7 @@ const MAX_MILLIS: u128 = 60_000;
     strum::Display,
     strum::EnumString,
     strum::VariantArray,
+    strum::VariantNames,
 )]
 #[strum(serialize_all = "kebab-case", ascii_case_insensitive)]
 pub enum BackOff {

@@ -94,9 +94,12 @@ fn oracle_agrees_with_the_answer_key_on_5000_questions() {
 fn exam_command_prints_the_sheet_and_its_answer_key() {
     let print = |arguments: &[&str]| paxoscope(Path::new("."), arguments).out;
     let sheet = ExamSheet::new("8", Difficulty::Hard);
-    assert_eq!(print(&["exam", "8", "--hard"]), sheet.to_markdown());
     assert_eq!(
-        print(&["exam", "8", "--hard", "--answer-key"]),
+        print(&["exam", "8", "--difficulty=hard"]),
+        sheet.to_markdown()
+    );
+    assert_eq!(
+        print(&["exam", "8", "--difficulty=hard", "--answer-key"]),
         sheet.answer_key()
     );
 }
@@ -173,7 +176,7 @@ fn explanation_covers_each_part_of_a_compound_answer() {
         if !matches!(
             question.kind,
             QuestionKind::DiskLoss | QuestionKind::PossibleProposals
-        ) || correct == "nobody's"
+        ) || correct == "none of them"
         {
             continue;
         }
@@ -209,6 +212,19 @@ fn questions_until_passing(seed: u64, known: usize, max_questions: usize) -> Opt
 fn expert_passes_within_40_questions_and_guesser_does_not() {
     assert!(questions_until_passing(1, 100, 40).is_some());
     assert_eq!(questions_until_passing(1, 0, 40), None);
+}
+
+#[test]
+fn skipping_after_a_mock_exam_does_not_complete_it_again() {
+    let mut practice = PracticeHistory::new(1);
+    while !practice.has_passed_mock_exam() {
+        let question = practice.next_question();
+        practice.record_answer(&question, question.correct_index());
+    }
+    assert_eq!(practice.mock_exam_score(), Some(8));
+    practice.skip(&practice.next_question());
+    assert_eq!(practice.mock_exam_score(), None);
+    assert_eq!(practice.mock_exam_position(), Some(0));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use paxoscope::app::StudentTestScreen;
 use paxoscope::coursework::student_test::{
     AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
     ReportLineKind, StudentCounterexample, StudentProgram, StudentRole, TestFailure, TestPlan,
-    TestStatus, Traced, test_program,
+    TestStatus, TestVerdict, Traced, Tracing, test_program,
 };
 use paxoscope::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue};
 
@@ -50,7 +50,7 @@ fn accepts_everything() -> Program {
 }
 
 impl StudentProgram for Program {
-    fn reset(&mut self, _trace: bool) {
+    fn reset(&mut self, _tracing: Tracing) {
         self.objects.clear();
     }
 
@@ -89,13 +89,13 @@ impl StudentProgram for Program {
 /// Tests both roles of `program`.
 fn test(mut program: Program, seed: u64, runs: usize) -> TestStatus {
     let roles = BTreeSet::from([StudentRole::Acceptor, StudentRole::Leader]);
-    test_program(&mut program, &TestPlan { roles, seed, runs }, &mut |_| ())
+    test_program(&mut program, &TestPlan { roles, seed, runs }, &mut |_| ()).into()
 }
 
 /// Returns the counterexample, after checking that the simulator agrees with it.
 fn counterexample(program: Program, seed: u64) -> StudentCounterexample {
     let status = test(program, seed, 500);
-    let TestStatus::Failed(found) = status else {
+    let TestStatus::Finished(TestVerdict::Failed(found)) = status else {
         panic!("expected a failure: {}", status.headline());
     };
     let last = found.run().last_step().unwrap();
@@ -148,8 +148,8 @@ fn broken_promise_is_reported_as_the_mistake() {
         first_mistake(&found).contains("but it promised the higher ballot"),
         "{found}"
     );
-    assert_eq!(found.box_label(AcceptorId(0).into()), Some("last returned"));
-    assert_eq!(found.box_label(LeaderId(0).into()), None);
+    assert!(found.is_student_acceptor(AcceptorId(0).into()));
+    assert!(!found.is_student_acceptor(LeaderId(0).into()));
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn vote_that_does_not_raise_the_promise_is_reported_as_the_mistake() {
     };
     let found = counterexample(Program { p2a, ..CORRECT }, 1);
     assert!(
-        first_mistake(&found).contains("had to raise its promise"),
+        first_mistake(&found).contains("or raised its promise"),
         "{found}"
     );
 }
@@ -237,4 +237,14 @@ fn screen_opens_at_the_mistake_and_steps_to_the_violation() {
     sender.send(test(CORRECT, 1, 10)).unwrap();
     screen.wait(500);
     screen.shows("passed 10 random runs");
+}
+
+#[test]
+fn help_describes_the_test_screen() {
+    let (_sender, updates) = channel();
+    let test_screen = StudentTestScreen::new("acceptor.py".to_owned(), false, updates);
+    Session::of(test_screen)
+        .press("?")
+        .shows("Edit your file in another window")
+        .shows("j: next mistake");
 }

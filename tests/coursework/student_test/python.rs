@@ -188,7 +188,11 @@ fn a_missing_role_is_an_error() {
 
 fn a_silent_refusal_passes_with_a_remark() {
     let folder = Folder::with(format!("{ACCEPTORS}\nAcceptor = RefusesSilently\n"));
-    folder.expect(&["--runs", "50"], 0, "refuses without replying");
+    folder.expect(
+        &["--runs", "50"],
+        0,
+        "rejects lower ballots without replying",
+    );
 }
 
 fn ordinary_python_passes() {
@@ -350,5 +354,9 @@ fn a_missing_python_is_not_blamed_on_the_file() {
     let folder = Folder::with(CORRECT_LEADER);
     let mut command = folder.command();
     command.arg("--once").env("PATH", folder.0.path());
-    expect(&mut command, 2, "paxoscope: Python 3.7 or newer is needed");
+    expect(
+        &mut command,
+        2,
+        "paxoscope: Python 3.7 or newer is required",
+    );
 }
