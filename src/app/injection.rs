@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::protocol::{Bug, LeaderId, OptionChange, ProcessId, SetChange};
+use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::{
-    Action, CannotPreempt, Envelope, Machine, NotEnabled, Partition, Step, World, plan_preemption,
+    Action, CannotPreempt, Envelope, Machine, NotEnabled, Partition, World, plan_preemption,
 };
-use crate::timeline::RunTree;
 
 /// An operation whose target is a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,8 +55,6 @@ pub(super) enum Injection {
 pub(super) enum InjectionError {
     #[error("{0} is not a leader")]
     NotALeader(Machine),
-    #[error("{0} is not an acceptor")]
-    NotAnAcceptor(Machine),
     #[error("{0} is not down")]
     NotDown(Machine),
     #[error("{0} has nothing to resend")]
@@ -136,7 +133,7 @@ impl NodeOperation {
         match self {
             Self::Crash => is_up && !is_client(machine),
             Self::Restart => !is_up,
-            Self::WipeDisk => has_acceptor(machine),
+            Self::WipeDisk => machine.acceptor().is_some(),
             Self::Resend => {
                 is_up
                     && machine
@@ -175,38 +172,12 @@ fn node_actions(
             return Err(InjectionError::NotDown(machine));
         }
         NodeOperation::Restart => Action::Restart(machine),
-        NodeOperation::WipeDisk => return disk_wipe(machine, world),
+        NodeOperation::WipeDisk => Action::Wipe(machine),
         NodeOperation::Resend => resend(machine, world)?,
         NodeOperation::Elect => Action::StartElection(leader_on(machine)?),
         NodeOperation::Preempt | NodeOperation::Inspect => return Ok(Vec::new()),
     };
     Ok(vec![action])
-}
-
-const AMNESIA_ON: Action = Action::SetOption(OptionChange::Bugs(SetChange::Add(Bug::Amnesia)));
-const AMNESIA_OFF: Action = Action::SetOption(OptionChange::Bugs(SetChange::Remove(Bug::Amnesia)));
-
-/// Returns the actions that restart `machine` with the amnesia bug enabled for that step only.
-fn disk_wipe(machine: Machine, world: &World) -> Result<Vec<Action>, InjectionError> {
-    if !has_acceptor(machine) {
-        return Err(InjectionError::NotAnAcceptor(machine));
-    }
-    let restart = Action::Restart(machine);
-    if world.context().config.has_bug(Bug::Amnesia) {
-        return Ok(vec![restart]);
-    }
-    Ok(vec![AMNESIA_ON, restart, AMNESIA_OFF])
-}
-
-/// Returns the restart, if the last steps of `run` are those of a [`disk_wipe`].
-pub(super) fn restart_of_disk_wipe(run: &RunTree) -> Option<&Step> {
-    let mut newest_first = run.past_steps().map(|(_, step)| step);
-    let (off, restart, on) = (
-        newest_first.next()?,
-        newest_first.next()?,
-        newest_first.next()?,
-    );
-    (on.action == AMNESIA_ON && off.action == AMNESIA_OFF).then_some(restart)
 }
 
 fn resend(machine: Machine, world: &World) -> Result<Action, InjectionError> {
@@ -292,12 +263,6 @@ fn leader_on(machine: Machine) -> Result<LeaderId, InjectionError> {
         _ => None,
     });
     leader.ok_or(InjectionError::NotALeader(machine))
-}
-
-fn has_acceptor(machine: Machine) -> bool {
-    machine
-        .processes()
-        .any(|process| matches!(process, ProcessId::Acceptor(_)))
 }
 
 pub(super) const fn is_client(machine: Machine) -> bool {

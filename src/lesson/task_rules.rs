@@ -233,6 +233,7 @@ fn parse_allowed_actions(
         allowed.extend(ActionKind::ALL.iter().map(|kind| (*kind, None)));
         allowed.remove(&ActionKind::Rule);
         allowed.remove(&ActionKind::Propose);
+        allowed.remove(&ActionKind::Wipe);
     }
     for line in &page.allow {
         let Some((name, limit)) = line.text.split_once('=') else {

@@ -75,6 +75,7 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
             (false, true) => format!("{machine} crashes and restarts"),
             (false, false) => format!("{machine} restarts"),
         },
+        Action::Wipe(machine) => format!("{machine} loses its disk"),
         Action::Resend(process) => format!("The resend timer of {process} fires"),
         Action::Partition(partition) if plain => format!("The network splits: {partition}"),
         Action::Partition(partition) => format!("The network is partitioned: {partition}"),

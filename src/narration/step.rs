@@ -120,6 +120,7 @@ fn describe(view: &ViewOptions, step: &Step) -> Description {
         }
         Action::Crash(machine) => environment::crash(phrases, step, *machine),
         Action::Restart(machine) => environment::restart(phrases, step, *machine),
+        Action::Wipe(machine) => environment::wipe(phrases, step, *machine),
         Action::Resend(process) => environment::resend(phrases, step, *process),
         Action::Partition(partition) => environment::partition(phrases, step, partition),
         Action::Heal => environment::labeled(phrases, step, "The partition heals".to_owned()),

@@ -30,6 +30,8 @@ pub enum Action {
     Crash(Machine),
     /// A machine restarts from stable storage. If it is up, it crashes first, in the same step.
     Restart(Machine),
+    /// A machine restarts, and its acceptor finds an empty disk. Paxos does not tolerate this.
+    Wipe(Machine),
     /// The network is partitioned. This replaces any earlier partition.
     Partition(Partition),
     /// The partition heals.
@@ -56,12 +58,23 @@ impl Action {
             Self::Duplicate(_) => ActionKind::Duplicate,
             Self::Crash(_) => ActionKind::Crash,
             Self::Restart(_) => ActionKind::Restart,
+            Self::Wipe(_) => ActionKind::Wipe,
             Self::Partition(_) => ActionKind::Partition,
             Self::Heal => ActionKind::Heal,
             Self::Resend(_) => ActionKind::Resend,
             Self::Ping(_) => ActionKind::Ping,
             Self::Timeout(_) => ActionKind::Timeout,
             Self::SetOption(_) => ActionKind::Rule,
+        }
+    }
+
+    /// Returns the action as it would happen under the assumptions of Paxos: a wipe becomes a
+    /// restart, and every other action is unchanged.
+    #[must_use]
+    pub fn with_disk_intact(&self) -> Self {
+        match self {
+            Self::Wipe(machine) => Self::Restart(*machine),
+            other => other.clone(),
         }
     }
 
@@ -87,7 +100,9 @@ impl Action {
             Self::Deliver(envelope) => vec![envelope.to, envelope.from],
             Self::Drop(envelope) | Self::Duplicate(envelope) => vec![envelope.from],
             Self::Resend(process) => vec![*process],
-            Self::Crash(machine) | Self::Restart(machine) => machine.processes().collect(),
+            Self::Crash(machine) | Self::Restart(machine) | Self::Wipe(machine) => {
+                machine.processes().collect()
+            }
             Self::Partition(_) | Self::Heal | Self::SetOption(_) => Vec::new(),
         };
         processes.into_iter()
@@ -130,6 +145,8 @@ pub enum ActionKind {
     Crash,
     /// A process or server restarts, after crashing if it is up: `restart A1`.
     Restart,
+    /// An acceptor restarts with an empty disk: `wipe A1`.
+    Wipe,
     /// Messages between the groups are held: `partition L0 A0 | L1 A1 A2`. A process in no group
     /// can still reach all others.
     Partition,

@@ -52,6 +52,14 @@ impl Machine {
         all.into_iter().flatten()
     }
 
+    /// Returns the acceptor on this machine, if there is one.
+    pub fn acceptor(self) -> Option<AcceptorId> {
+        self.processes().find_map(|process| match process {
+            ProcessId::Acceptor(id) => Some(id),
+            _ => None,
+        })
+    }
+
     /// Returns `true` if `cluster` has this process or server.
     pub fn exists_in(self, cluster: Cluster) -> bool {
         match self {

@@ -82,7 +82,9 @@ impl State {
     ///
     /// Returns [`NotEnabled`] if `action` can't be applied. The state is then unchanged.
     pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
-        if self.monitor.followed_correct_paxos && !self.world.context().is_correct_paxos() {
+        if self.monitor.followed_correct_paxos
+            && (!self.world.context().is_correct_paxos() || matches!(action, Action::Wipe(_)))
+        {
             // It takes a whole `Step` to tell whether a bug has had an effect.
             let step = self.step(action.clone())?;
             *self = step.after;
@@ -159,7 +161,7 @@ impl Step {
     pub fn replay_without_bugs(&self) -> Option<Self> {
         let mut before = self.before.clone();
         let context = Arc::make_mut(&mut before.world.context);
-        if context.is_correct_paxos() {
+        if context.is_correct_paxos() && !matches!(self.action, Action::Wipe(_)) {
             return None;
         }
         context.config.bugs.clear();
@@ -168,7 +170,7 @@ impl Step {
         if !context.is_correct_paxos() {
             (context.config.phase1_quorum, context.config.phase2_quorum) = (None, None);
         }
-        let correct = before.step(self.action.clone()).ok()?;
+        let correct = before.step(self.action.with_disk_intact()).ok()?;
         let [correct_world, world] =
             [&correct, self].map(|step| step.after.world.without_reports());
         let is_same = correct.branches().eq(self.branches())

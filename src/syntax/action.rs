@@ -35,7 +35,9 @@ pub fn format_action(action: &Action, world: &World) -> String {
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
         }
-        Action::Crash(machine) | Action::Restart(machine) => format!("{verb} {machine}"),
+        Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
+            format!("{verb} {machine}")
+        }
         Action::Partition(partition) => format!("{verb} {partition}"),
         Action::Heal => verb.to_string(),
         Action::Resend(process) => format!("{verb} {process}"),
@@ -88,6 +90,7 @@ fn parse_arguments(
         ActionKind::Duplicate => Action::Duplicate(parse_envelope(lexer, world)?),
         ActionKind::Crash => Action::Crash(parse_machine(lexer.next_token(), world)?),
         ActionKind::Restart => Action::Restart(parse_machine(lexer.next_token(), world)?),
+        ActionKind::Wipe => Action::Wipe(parse_machine(lexer.next_token(), world)?),
         ActionKind::Resend => Action::Resend(lexer.expect_node("a process, such as `L0`")?),
         ActionKind::Partition => Action::Partition(parse_partition(lexer, world)?),
         ActionKind::Heal => Action::Heal,

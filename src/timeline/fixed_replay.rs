@@ -1,6 +1,6 @@
 //! Replays the first faulty step of a run with its bugs disabled, to show what correct Paxos does.
 
-use crate::protocol::{OptionChange, SetChange, StableField};
+use crate::protocol::{Bug, OptionChange, SetChange, StableField};
 use crate::sim::{Action, World};
 
 use super::tree::RunTree;
@@ -26,8 +26,11 @@ impl FixedReplay {
         let mut run = faulty_run.clone();
         run.jump(faulty_node);
         run.back();
-        let bugs = &run.world().context().config.bugs;
-        let restored_rule = bugs.first().map_or("", |bug| bug.violated_rule());
+        let bug = match faulty_step.action {
+            Action::Wipe(_) => Some(Bug::Amnesia),
+            _ => run.world().context().config.bugs.first().copied(),
+        };
+        let restored_rule = bug.map_or("", Bug::violated_rule);
         // If the bug was enabled just before, go back further instead of disabling it again.
         while matches!(run.last_action(), Some(Action::SetOption(_))) {
             run.back();
@@ -36,7 +39,7 @@ impl FixedReplay {
             run.apply(action).ok()?;
         }
         run.clear_redo();
-        let mut actions = vec![faulty_step.action.clone()];
+        let mut actions = vec![faulty_step.action.with_disk_intact()];
         if let Action::Crash(machine) = faulty_step.action {
             // Only a restart shows what survived the crash.
             actions.push(Action::Restart(machine));

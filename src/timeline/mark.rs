@@ -30,7 +30,7 @@ pub enum MarkKind {
 /// Returns the marks of `step`, which is step `number` of its run.
 pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = Mark> {
     let fault = match step.action {
-        Action::Crash(machine) | Action::Restart(machine)
+        Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine)
             if step.before.world.is_machine_up(machine) =>
         {
             Some(MarkKind::Crash(machine))

@@ -342,6 +342,7 @@ fn affects_all_messages(action: &Action) -> bool {
         action,
         Action::Crash(_)
             | Action::Restart(_)
+            | Action::Wipe(_)
             | Action::Partition(_)
             | Action::Heal
             | Action::SetOption(_)

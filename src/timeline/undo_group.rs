@@ -1,7 +1,7 @@
 //! Groups of steps that are undone and redone as a unit.
 //!
-//! Some user actions take several steps. Wiping a disk, for example, changes an option, restarts
-//! the acceptor and changes the option back. Groups survive saving and loading.
+//! Some user actions take several steps: `phase1 L0 A0 A1`, for example, is four deliveries. Groups
+//! survive saving and loading.
 
 use std::sync::Arc;
 

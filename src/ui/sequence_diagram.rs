@@ -199,7 +199,7 @@ impl<'a> SequenceDiagram<'a> {
                 return self.draw_arrow(envelope, is_rejected(step).then_some("!"), cells);
             }
             Action::Drop(envelope) => return self.draw_arrow(envelope, Some("⊘"), cells),
-            Action::Crash(_) => ("✗", FAULT),
+            Action::Crash(_) | Action::Wipe(_) => ("✗", FAULT),
             _ => ("●", PLAIN),
         };
         for column in step

@@ -154,6 +154,22 @@ fn fault_menu_accepts_a_selection_or_a_shortcut_key() {
 }
 
 #[test]
+fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
+    let mut session = sandbox_after("elect L0; deliver L0>A0");
+    let has_promised =
+        |session: &Session| session.world().acceptors()[0].state.ballot_num.is_some();
+    let before = session.step_number();
+    session.press("w A 0").shows("invariant violated");
+    assert_eq!(session.step_number(), before + 1);
+    assert!(session.is_up("A0") && !has_promised(&session));
+
+    session
+        .press("F end")
+        .shows("an acceptor's state survives a crash");
+    assert!(has_promised(&session));
+}
+
+#[test]
 fn bug_violates_agreement_and_its_replay_does_not() {
     let mut session = sandbox();
     session.enter("!", "ignore_pvals").shows("bug enabled");

@@ -209,7 +209,7 @@ fn actor(action: &Action) -> Option<Machine> {
     match action {
         Action::Deliver(envelope) => Some(envelope.to.into()),
         Action::Request(id, _) | Action::RetryRequest(id, _) => Some((*id).into()),
-        Action::Crash(machine) | Action::Restart(machine) => Some(*machine),
+        Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => Some(*machine),
         Action::Resend(id) => Some((*id).into()),
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => Some((*id).into()),
         _ => None,

@@ -102,6 +102,7 @@ fn faults_and_timers_are_narrated() {
         heal
         rule bugs +amnesia
         restart A0
+        wipe A1
         rule window 3",
     );
     assert_snapshot!(transcript);

@@ -2,8 +2,8 @@
 //!
 //! An acceptor's fields are covered by `amnesia`, `forget_accepted` and `forget_ballot` in `bugs`.
 
-use paxoscope::protocol::{MessageKind, StableField};
-use paxoscope::sim::Invariant;
+use paxoscope::protocol::{Acceptor, MessageKind, ServerId, StableField};
+use paxoscope::sim::{Action, Invariant, Machine};
 
 use super::run::Run;
 
@@ -121,4 +121,22 @@ fn leader_that_loses_its_ballot_reuses_it() {
     assert_eq!(run.violated(), []);
     run.apply("elect L0");
     assert_eq!(run.violated(), [Invariant::BallotsUsedOnce]);
+}
+
+#[test]
+fn wipe_of_a_server_erases_only_its_acceptor() {
+    let mut restarted = Run::new("cluster: (servers: 3)");
+    restarted.apply("elect L0; put k v");
+    restarted.deliver_all();
+    let mut wiped = restarted.state.clone();
+    restarted.apply("restart S0");
+    wiped
+        .apply(&Action::Wipe(Machine::Server(ServerId(0))))
+        .unwrap();
+
+    let (wiped, restarted) = (&wiped.world, &restarted.state.world);
+    assert_eq!(*wiped.acceptors()[0].state, Acceptor::default());
+    assert_ne!(wiped.acceptors()[0], restarted.acceptors()[0]);
+    assert_eq!(wiped.leaders(), restarted.leaders());
+    assert_eq!(wiped.replicas(), restarted.replicas());
 }

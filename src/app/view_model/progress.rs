@@ -1,6 +1,5 @@
 //! The progress of the run: the last step, the votes and the chosen commands.
 
-use crate::app::injection::restart_of_disk_wipe;
 use crate::narration::{
     Concept, ProcessField, VoteTable, describe_violation, join_with_and, narrate,
 };
@@ -12,10 +11,7 @@ use super::RunViewModel;
 impl RunViewModel<'_> {
     /// Returns the narration of the last step, unless the view hides that step.
     pub fn narration(&self) -> Option<String> {
-        let mut step = self.highlighted_step()?;
-        if let Some(restart) = restart_of_disk_wipe(self.run) {
-            step = restart;
-        }
+        let step = self.highlighted_step()?;
         let is_hidden = match &step.action {
             Action::SetOption(_) => !self.is_interactive() && !self.view.shows(Concept::Rules),
             action => action.message().is_some_and(|envelope| {

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, Ballot, Bug, Cluster, CommandId, LeaderId, Message, MessageKind, Op,
-    PValue, Phase, ProcessId, ProtocolConfig, Slot,
+    Acceptor, AcceptorId, Ballot, Cluster, CommandId, LeaderId, Message, MessageKind, Op, PValue,
+    Phase, ProcessId, ProtocolConfig, Slot,
 };
 use crate::sim::rng::Rng;
-use crate::sim::{Action, Envelope, Event, InitialCommand, InitialProposal, Machine, Setup, World};
+use crate::sim::{Action, Envelope, Event, InitialCommand, InitialProposal, Setup, World};
 
 use super::misconception::Misconception;
 
@@ -130,14 +130,10 @@ impl RunBuilder {
         }
     }
 
-    /// Restarts acceptor `id` with no stable storage.
-    pub(super) fn lose_disk(self, id: AcceptorId) -> Self {
-        let config = self.world.context().config.clone();
-        let mut with_amnesia = config.clone();
-        with_amnesia.bugs.insert(Bug::Amnesia);
-        let mut run = self.with_config(with_amnesia);
-        run.apply(Action::Restart(Machine::Process(id.into())));
-        run.with_config(config)
+    /// Restarts acceptor `id` with an empty disk.
+    pub(super) fn lose_disk(mut self, id: AcceptorId) -> Self {
+        self.apply(Action::Wipe(id.into()));
+        self
     }
 
     /// Extends the run at random: a prefix of `leaders` start elections in turn, and their requests

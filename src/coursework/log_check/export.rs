@@ -67,7 +67,7 @@ fn step_events(step: &Step) -> Vec<LogEvent> {
 }
 
 fn resume_events(step: &Step) -> Vec<LogEvent> {
-    let Action::Restart(machine) = step.action else {
+    let (Action::Restart(machine) | Action::Wipe(machine)) = step.action else {
         return Vec::new();
     };
     let replicas = step.after.world.replicas().iter().map(|node| &node.state);

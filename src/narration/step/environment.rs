@@ -145,6 +145,15 @@ pub(super) fn restart(phrases: Phrases<'_>, step: &Step, machine: Machine) -> De
     }
 }
 
+pub(super) fn wipe(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
+    let label = label(phrases, step);
+    Description {
+        notation: format!("{label} and restarts with no ballot_num and no pvalues."),
+        plain: format!("{label} and comes back without its promises and votes."),
+        summary: format!("{machine} loses its disk"),
+    }
+}
+
 /// The portion of its durable state that a restarted machine recovers.
 enum Recovery {
     Complete,

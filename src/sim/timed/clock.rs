@@ -184,7 +184,9 @@ impl Clock {
         match action {
             Action::Deliver(envelope) | Action::Drop(envelope) => self.arrivals.remove(envelope),
             Action::Duplicate(envelope) => self.schedule_arrival(envelope, world),
-            Action::Crash(machine) | Action::Restart(machine) => self.reset_timers(*machine, world),
+            Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
+                self.reset_timers(*machine, world)
+            }
             Action::Ping(leader) => self.detectors.observe_ping(*leader, self.now),
             Action::Resend(process) => self.retransmissions.reset(*process),
             Action::Request(client, _) | Action::RetryRequest(client, _) => {

@@ -24,6 +24,9 @@ pub enum NotEnabled {
     /// The machine to crash is already down.
     #[error("{0} is already crashed")]
     AlreadyDown(Machine),
+    /// The machine to wipe has no acceptor.
+    #[error("{0} is not an acceptor")]
+    NotAnAcceptor(Machine),
     /// A fault names one process of a server instead of the whole server.
     #[error(
         "{process} runs on {server}: only the whole server can crash, restart or be partitioned, as in `crash {server}`"
@@ -142,6 +145,7 @@ impl World {
             Action::Duplicate(envelope) => self.duplicate(envelope),
             Action::Crash(machine) => self.crash(*machine),
             Action::Restart(machine) => self.restart(*machine),
+            Action::Wipe(machine) => self.wipe(*machine),
             Action::Partition(partition) => self.set_partition(partition),
             Action::Heal => self.heal(),
             Action::Resend(process) => self.resend(*process),
@@ -284,6 +288,15 @@ impl World {
     fn restart(&mut self, machine: Machine) -> ApplyResult {
         self.require_machine(machine)?;
         Ok(self.crash_or_restart(machine, &ProcessInput::Restart))
+    }
+
+    fn wipe(&mut self, machine: Machine) -> ApplyResult {
+        self.require_machine(machine)?;
+        let acceptor = machine
+            .acceptor()
+            .ok_or(NotEnabled::NotAnAcceptor(machine))?;
+        self.acceptors[usize::from(acceptor)].state = Arc::default();
+        self.restart(machine)
     }
 
     /// Passes `input` to every process of `machine`. Messages within the machine are lost.
