@@ -18,12 +18,13 @@ use crate::sim::{Action, ActionKind, Envelope, Event, Machine, Predicate, State,
 use super::budget::Budget;
 use super::query::{Assumptions, LimitKind, Query, SearchOutcome};
 use super::reorder::reorder_for_reading;
+use super::search_state::SearchState;
 use super::search_tree::{NodeId, SearchTree};
 
 /// A state in the search, with the budget that is left on the path to it.
 #[derive(Clone, Debug)]
 struct SearchNode {
-    state: State,
+    state: SearchState,
     budget: Budget,
 }
 
@@ -31,7 +32,7 @@ impl SearchNode {
     /// Returns the node that `action` leads to and the events on the way, if `action` is enabled.
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
-        let events = next.state.apply_unmonitored(action).ok()?;
+        let events = next.state.apply(action).ok()?;
         if !self.is_free_action(action) {
             next.budget = next.budget.spend(action.kind());
         }
@@ -80,7 +81,7 @@ impl BreadthFirstSearch {
         let requests = u8::try_from(query.max_requests(start)).ok();
         query.budget = query.budget.with(ActionKind::Request, requests);
         let root = SearchNode {
-            state: start.clone(),
+            state: start.into(),
             budget: query.budget,
         };
         let atoms = query.goal.atoms();
@@ -239,7 +240,7 @@ impl BreadthFirstSearch {
         if self.visited.contains(&fingerprint) {
             return None;
         }
-        if self.query.goal.is_reached_in(&next.state) {
+        if self.query.goal.holds_in(&next.state) {
             let mut schedule = self.schedule_to_current();
             schedule.push(action);
             let actions = reorder_for_reading(&self.start, &self.query.goal, &schedule);
@@ -275,7 +276,7 @@ impl BreadthFirstSearch {
     }
 
     /// Returns `true` if a step from the current node sent nothing and changed no process.
-    fn had_no_effect(&self, events: &[Event], after: &State) -> bool {
+    fn had_no_effect(&self, events: &[Event], after: &SearchState) -> bool {
         let has_sent = events.iter().any(|event| matches!(event, Event::Sent(_)));
         let before = &self.current().state;
         !has_sent && after.world.processes().eq(before.world.processes())
@@ -296,7 +297,7 @@ impl BreadthFirstSearch {
             ..
         } = &node.state.world;
         let processes = (clients, replicas, leaders, acceptors);
-        let history = node.state.history().search_key(self.goal_counts_messages);
+        let history = node.state.history.search_key(self.goal_counts_messages);
         FxBuildHasher.hash_one((processes, network, requests_issued, history, node.budget))
     }
 

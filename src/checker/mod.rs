@@ -12,6 +12,7 @@ mod budget;
 mod query;
 mod random_walk;
 mod reorder;
+mod search_state;
 mod search_tree;
 
 pub use bfs::BreadthFirstSearch;

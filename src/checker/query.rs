@@ -1,9 +1,10 @@
 //! The input and the result of a search.
 
 use crate::protocol::{Bug, ProcessId, StableField};
-use crate::sim::{Action, ActionKind, Event, Predicate, State, World};
+use crate::sim::{Action, ActionKind, Event, Predicate, State, World, violates_agreement};
 
 use super::budget::Budget;
+use super::search_state::SearchState;
 
 /// The kind of state that a search looks for.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -17,9 +18,13 @@ pub enum Goal {
 impl Goal {
     /// Returns `true` if `state` satisfies the goal.
     pub fn is_reached_in(&self, state: &State) -> bool {
+        self.holds_in(&state.into())
+    }
+
+    pub(super) fn holds_in(&self, SearchState { world, history }: &SearchState) -> bool {
         match self {
-            Self::Predicate(predicate) => predicate.holds(state),
-            Self::AgreementViolated => state.violates_agreement(),
+            Self::Predicate(predicate) => predicate.holds_in(world, history),
+            Self::AgreementViolated => violates_agreement(world, history),
         }
     }
 
@@ -33,13 +38,8 @@ impl Goal {
 
     /// Returns `true` if all of `schedule` can be applied to `start` and ends in a goal state.
     pub(super) fn is_reached_by(&self, schedule: &[&Action], start: &State) -> bool {
-        let mut state = start.clone();
-        for action in schedule {
-            if state.apply_unmonitored(action).is_err() {
-                return false;
-            }
-        }
-        self.is_reached_in(&state)
+        let mut state = SearchState::from(start);
+        schedule.iter().all(|action| state.apply(action).is_ok()) && self.holds_in(&state)
     }
 
     /// Returns `true` if reaching the goal may require two commands to be chosen.

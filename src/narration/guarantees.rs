@@ -15,7 +15,7 @@ impl State {
     pub fn is_chosen_final(&self) -> bool {
         let monitor = &self.monitor;
         self.world.context().is_correct_paxos()
-            && monitor.followed_correct_paxos
+            && !monitor.has_deviated()
             && monitor.ever_violated().is_empty()
     }
 

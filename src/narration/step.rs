@@ -30,7 +30,7 @@ pub const SUMMARY_WIDTH: usize = 32;
 /// unless the view hides [`Concept::Rules`].
 pub fn narrate(view: &ViewOptions, step: &Step) -> String {
     let actual = describe(view, step).into_text(view);
-    if !view.shows(Concept::Rules) || !step.before.monitor.followed_correct_paxos {
+    if !view.shows(Concept::Rules) || step.before.monitor.has_deviated() {
         return actual;
     }
     let Some(correct_step) = step.replay_without_bugs() else {

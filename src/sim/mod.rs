@@ -2,8 +2,8 @@
 //!
 //! A [`World`] holds the state of every process and the messages in flight. A [`State`] adds a
 //! [`Monitor`], which remembers all votes and decisions and checks the invariants.
-//! [`World::enabled`] lists the possible [`Action`]s, and [`State::step`] applies one and returns a
-//! [`Step`] that describes what happened.
+//! [`World::enabled`] lists the possible [`Action`]s, and [`State::apply`] applies one.
+//! [`State::step`] does the same to a copy, and returns both states as a [`Step`].
 //!
 //! In timed mode a [`Clock`] picks the actions, in virtual time.
 //!
@@ -36,6 +36,7 @@ pub use costs::{Cost, Costs};
 pub use event::{EnvironmentEvent, Event};
 pub use fields::{Field, FieldChange, FieldValue, changed_fields, comma_separated, process_fields};
 pub use history::{AcceptorSet, History};
+pub(crate) use invariants::violates_agreement;
 pub use invariants::{Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use network::{Envelope, Network};

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{Ballot, HandlerBranch, Leader, ProcessId, StableField};
+use crate::protocol::{Ballot, HandlerBranch, Leader, ProcessId};
 
-use super::invariants::InvariantCheck;
+use super::invariants::violates_agreement;
 use super::{
     Action, ClientRequest, Envelope, Event, History, Monitor, NotEnabled, Setup, SetupError, World,
 };
@@ -51,68 +51,35 @@ impl State {
         World::new(setup).map(Self::from)
     }
 
-    /// Applies `action` to a copy of this state and returns the resulting [`Step`].
+    /// Applies `action`, checks the invariants, and returns the events in order.
     ///
-    /// An invariant violation is not an error: it is recorded in the new state's monitor.
+    /// An invariant violation is not an error: it is recorded in the monitor.
     ///
     /// # Errors
     ///
     /// Returns [`NotEnabled`] if `action` can't be applied, for example because it delivers a
-    /// message that is not in flight.
+    /// message that is not in flight. The state is then unchanged.
+    pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
+        let before = self.world.clone();
+        let events = self.world.apply(action)?;
+        Arc::make_mut(&mut self.monitor).observe(&before, action, &events, &self.world);
+        Ok(events)
+    }
+
+    /// Applies `action` to a copy of this state, and returns both states as a [`Step`].
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied.
     pub fn step(&self, action: Action) -> Result<Step, NotEnabled> {
         let mut after = self.clone();
-        let events = after.apply_and_check(&action)?;
-        let mut step = Step {
+        let events = after.apply(&action)?;
+        Ok(Step {
             before: self.clone(),
             action,
             events,
             after,
-        };
-        // An enabled bug may not have affected this step.
-        Arc::make_mut(&mut step.after.monitor).followed_correct_paxos =
-            self.monitor.followed_correct_paxos && step.replay_without_bugs().is_none();
-        Ok(step)
-    }
-
-    /// Applies `action` in place, checks the invariants, and returns the events in order.
-    ///
-    /// Use [`Self::step`] if you also need the previous state.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`NotEnabled`] if `action` can't be applied. The state is then unchanged.
-    pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
-        if self.monitor.followed_correct_paxos
-            && (!self.world.context().is_correct_paxos() || matches!(action, Action::Wipe(_)))
-        {
-            // It takes a whole `Step` to tell whether a bug has had an effect.
-            let step = self.step(action.clone())?;
-            *self = step.after;
-            return Ok(step.events);
-        }
-        self.apply_and_check(action)
-    }
-
-    /// Applies `action` and checks the invariants, but does not compare it with correct Paxos.
-    fn apply_and_check(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
-        let before = self.world.clone();
-        let events = self.world.apply(action)?;
-        Arc::make_mut(&mut self.monitor).observe(&before, &self.world, &events);
-        Ok(events)
-    }
-
-    /// Applies `action` in place without checking invariants.
-    ///
-    /// This is the fast path for searches and random walks. It still updates the [`History`], so
-    /// goals about chosen and decided commands can be evaluated.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`NotEnabled`] if `action` can't be applied. The state is then unchanged.
-    pub fn apply_unmonitored(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
-        let events = self.world.apply(action)?;
-        Arc::make_mut(&mut self.monitor).record_unchecked(&events);
-        Ok(events)
+        })
     }
 
     /// Returns `true` if agreement is violated in any slot.
@@ -120,15 +87,7 @@ impl State {
     /// That is, two different commands were chosen or two were decided (D2), or two replicas hold
     /// different decisions (the paper's invariant R1).
     pub fn violates_agreement(&self) -> bool {
-        InvariantCheck::new(&self.world, self.history()).violates_agreement()
-    }
-
-    /// Checks the state invariants for every process and every slot, and updates the monitor.
-    ///
-    /// This is needed only after [`Self::apply_unmonitored`]. The other ways to take a step check
-    /// just what it could have affected, and also the invariants about the step itself.
-    pub fn check_all_invariants(&mut self) {
-        Arc::make_mut(&mut self.monitor).check_all(&self.world);
+        violates_agreement(&self.world, self.history())
     }
 
     /// Replaces the remaining workload, from which searches take their requests, with `requests`.
@@ -159,24 +118,15 @@ impl Step {
     /// Returns the step that correct Paxos would take from the same state, or `None` if it is no
     /// different or the action is not enabled there.
     pub fn replay_without_bugs(&self) -> Option<Self> {
-        let mut before = self.before.clone();
-        let context = Arc::make_mut(&mut before.world.context);
-        if context.is_correct_paxos() && !matches!(self.action, Action::Wipe(_)) {
+        let (world, action) = (&self.before.world, &self.action);
+        if !world.step_deviates(action, &self.events, &self.after.world) {
             return None;
         }
-        context.config.bugs.clear();
-        context.config.stable = StableField::ALL.into();
-        // The quorums don't intersect, so fall back to majorities.
-        if !context.is_correct_paxos() {
-            (context.config.phase1_quorum, context.config.phase2_quorum) = (None, None);
-        }
-        let correct = before.step(self.action.with_disk_intact()).ok()?;
-        let [correct_world, world] =
-            [&correct, self].map(|step| step.after.world.without_reports());
-        let is_same = correct.branches().eq(self.branches())
-            && correct.sent().eq(self.sent())
-            && correct_world.processes().eq(world.processes());
-        (!is_same).then_some(correct)
+        let before = State {
+            world: world.without_bugs(),
+            monitor: Arc::clone(&self.before.monitor),
+        };
+        before.step(action.with_disk_intact()).ok()
     }
 
     /// Returns the handler branches that ran, in order.

@@ -52,8 +52,8 @@ impl State {
             }
         };
         let monitor = Arc::make_mut(&mut after.monitor);
-        monitor.observe(&self.world, &after.world, &events);
-        monitor.followed_correct_paxos = false;
+        monitor.record_deviation();
+        monitor.observe(&self.world, &action, &events, &after.world);
         Ok(Step {
             before: self.clone(),
             action,

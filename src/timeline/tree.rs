@@ -301,7 +301,7 @@ impl RunTree {
     /// Returns the first step so far that differs from correct Paxos, with its resulting node.
     pub fn first_faulty_step(&self) -> Option<(NodeId, &Step)> {
         let run = &self.current_branch[..=self.step_number() as usize];
-        let is_correct = |node: &NodeId| self.state_at(*node).monitor.followed_correct_paxos;
+        let is_correct = |node: &NodeId| !self.state_at(*node).monitor.has_deviated();
         let node = *run.get(run.partition_point(is_correct))?;
         Some((node, self.node(node).step.as_deref()?))
     }

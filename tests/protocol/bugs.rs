@@ -266,12 +266,12 @@ fn accept_lower_accepts_lower_ballots_but_not_higher_ones() {
 }
 
 #[test]
-fn apply_and_step_reach_equal_states_with_a_bug_enabled() {
-    let scenario = scenario("ignore_pvals");
-    for step in Playback::new(&scenario).unwrap() {
-        let step = step.unwrap();
-        let mut state = step.before.clone();
-        state.apply(&step.action).unwrap();
-        assert_eq!(state, step.after);
-    }
+fn enabled_bug_is_a_deviation_only_once_it_has_an_effect() {
+    let mut run = Run::new("rules: (bugs: [forget_ballot])");
+    run.apply("elect L0; deliver L0>A0; restart A1");
+    assert!(!run.state.monitor.has_deviated());
+    run.apply("restart A0");
+    assert!(run.state.monitor.has_deviated());
+    run.apply("rule bugs -forget_ballot; deliver L0>A1");
+    assert!(run.state.monitor.has_deviated());
 }

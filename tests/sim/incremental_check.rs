@@ -6,7 +6,7 @@ use paxoscope::protocol::{
     Bug, ClientId, Cluster, Op, OptionChange, ProtocolConfig, SetChange, StableField,
 };
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, ActionKind, Invariant, Machine, Setup, State};
+use paxoscope::sim::{Action, ActionKind, Invariant, Machine, Monitor, Setup, State};
 
 use crate::common::random_run::Schedule;
 use crate::rounds;
@@ -63,13 +63,13 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
         if state.apply(&action).is_err() {
             continue;
         }
-        let mut fully_checked = state.clone();
-        fully_checked.check_all_invariants();
+        let mut fully_checked = Monitor::clone(&state.monitor);
+        fully_checked.check_all(&state.world);
         assert!(
-            state.monitor == fully_checked.monitor,
+            *state.monitor == fully_checked,
             "{bug:?}, seed {seed}, step {step}, {action:?}:\nincremental: {:?}\nfull: {:?}",
             state.monitor.violations(),
-            fully_checked.monitor.violations(),
+            fully_checked.violations(),
         );
     }
     state.monitor.ever_violated().clone()
@@ -87,26 +87,4 @@ fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
     }
     // Otherwise the comparison would prove little.
     assert!(violated.len() >= 16, "the runs violated only {violated:?}");
-}
-
-#[test]
-fn first_checked_step_finds_violations_of_unmonitored_steps() {
-    let config = ProtocolConfig {
-        bugs: [Bug::NoTiebreak].into(),
-        ..ProtocolConfig::default()
-    };
-    let mut state = State::new(&Setup {
-        config,
-        ..Setup::default()
-    })
-    .unwrap();
-    let elections = state.world.enabled_of_kind(ActionKind::Elect);
-    state.apply_unmonitored(&elections[1]).unwrap();
-    assert_eq!(state.monitor.violations(), []);
-    let drops = state.world.enabled_of_kind(ActionKind::Drop);
-    state.apply(&drops[0]).unwrap();
-    assert_eq!(
-        state.monitor.violations()[0].invariant,
-        Invariant::BallotsUsedOnce
-    );
 }

@@ -76,7 +76,7 @@ pub(in crate::app) fn why_unavailable(
             (false, "The replay would give away what this page hides.")
         }
         Intent::ReplayWithoutBug => (
-            !model.state().monitor.followed_correct_paxos,
+            model.state().monitor.has_deviated(),
             "No bug has affected this run so far.",
         ),
         _ => return None,

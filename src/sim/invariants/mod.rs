@@ -8,7 +8,7 @@ mod step_check;
 use std::fmt;
 
 pub use monitor::Monitor;
-pub(super) use state_check::InvariantCheck;
+pub(crate) use state_check::violates_agreement;
 
 /// Generates [`Invariant`] from a table of variants, codes, names and meanings.
 macro_rules! invariants {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::protocol::{HandlerBranch, PValue, Slot};
-use crate::sim::{Event, History, World};
+use crate::sim::{Action, Event, History, World};
 
 use super::incremental_check::Transition;
 use super::state_check::{InvariantCheck, Scope, Violations};
@@ -22,11 +22,7 @@ pub struct Monitor {
     step_violations: Vec<Violation>,
     ever_violated: BTreeSet<Invariant>,
     newly_chosen: Option<PValue>,
-    /// Whether `state_violations` is out of date, so that the next check can't be incremental.
-    has_unchecked_steps: bool,
-    /// Whether every step so far is one that correct Paxos would have taken. An enabled bug
-    /// clears this only when it has an effect. Unmonitored steps are not compared.
-    pub(crate) followed_correct_paxos: bool,
+    has_deviated: bool,
 }
 
 impl Monitor {
@@ -41,8 +37,7 @@ impl Monitor {
             step_violations: Vec::new(),
             ever_violated: BTreeSet::new(),
             newly_chosen: None,
-            has_unchecked_steps: false,
-            followed_correct_paxos: true,
+            has_deviated: false,
         };
         monitor.check_all(world);
         monitor
@@ -56,6 +51,12 @@ impl Monitor {
     /// Returns the vote of the last step if it made its command chosen for the first time.
     pub fn newly_chosen(&self) -> Option<PValue> {
         self.newly_chosen
+    }
+
+    /// Returns `true` if any step so far differs from the one that correct Paxos would have taken.
+    /// Enabling a bug is not enough: it must have had an effect.
+    pub fn has_deviated(&self) -> bool {
+        self.has_deviated
     }
 
     /// Returns the invariants that have been violated at any point of the run so far.
@@ -92,7 +93,15 @@ impl Monitor {
     }
 
     /// Records a step, and checks the invariants that it may have affected.
-    pub(crate) fn observe(&mut self, before: &World, after: &World, events: &[Event]) {
+    pub(crate) fn observe(
+        &mut self,
+        before: &World,
+        action: &Action,
+        events: &[Event],
+        after: &World,
+    ) {
+        self.has_deviated = self.has_deviated || before.step_deviates(action, events, after);
+
         let old_history = self.history.clone();
         self.history.record_events(events);
         self.newly_chosen = events.iter().find_map(accepted_pvalue).filter(|vote| {
@@ -107,10 +116,6 @@ impl Monitor {
         self.ever_violated.extend(violated);
 
         self.newly_violated.clear();
-        if self.has_unchecked_steps {
-            self.check_all(after);
-            return;
-        }
         let transition = Transition {
             before: InvariantCheck::new(before, &old_history),
             after: InvariantCheck::new(after, &self.history),
@@ -120,22 +125,19 @@ impl Monitor {
         self.check_scopes(after, scopes);
     }
 
-    /// Records a step in the history without checking any invariant.
-    pub(crate) fn record_unchecked(&mut self, events: &[Event]) {
-        self.history.record_events(events);
-        self.has_unchecked_steps = true;
-        // These would describe an earlier step.
-        self.newly_chosen = None;
-        self.newly_violated.clear();
-        self.step_violations.clear();
+    /// Records that the run has left correct Paxos in a way that [`Self::observe`] can't detect.
+    pub(crate) fn record_deviation(&mut self) {
+        self.has_deviated = true;
     }
 
     /// Checks the state invariants for every process and every slot of `world`.
-    pub(crate) fn check_all(&mut self, world: &World) {
+    ///
+    /// A step rechecks only what it could have affected, so this should find nothing new. The
+    /// tests use it to verify that.
+    pub fn check_all(&mut self, world: &World) {
         let mut scopes = InvariantCheck::new(world, &self.history).scopes();
         scopes.extend(self.state_violations.scopes());
         self.check_scopes(world, scopes);
-        self.has_unchecked_steps = false;
     }
 
     fn check_scopes(&mut self, world: &World, scopes: BTreeSet<Scope>) {

@@ -69,15 +69,24 @@ impl Violations {
     }
 }
 
+/// Returns `true` if R1 or D2 is violated in any slot.
+pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
+    let check = InvariantCheck::new(world, history);
+    check.slots().into_iter().any(|slot| {
+        let chosen = check.chosen(slot);
+        check.one_command_chosen(slot, &chosen).is_some() || check.same_decisions(slot).is_some()
+    })
+}
+
 /// A state whose invariants can be checked.
 #[derive(Clone, Copy)]
-pub(crate) struct InvariantCheck<'a> {
+pub(super) struct InvariantCheck<'a> {
     pub(super) world: &'a World,
     pub(super) history: &'a History,
 }
 
 impl<'a> InvariantCheck<'a> {
-    pub(crate) fn new(world: &'a World, history: &'a History) -> Self {
+    pub(super) fn new(world: &'a World, history: &'a History) -> Self {
         Self { world, history }
     }
 
@@ -156,15 +165,6 @@ impl<'a> InvariantCheck<'a> {
             (Invariant::ProposalsAreSafe, self.proposals_are_safe(slot)),
             (Invariant::OneConfiguration, self.one_configuration(slot)),
         ]
-    }
-
-    /// Returns `true` if R1 or D2 is violated in any slot.
-    pub(crate) fn violates_agreement(&self) -> bool {
-        let mut slots = self.slots().into_iter();
-        slots.any(|slot| {
-            let chosen = self.chosen(slot);
-            self.one_command_chosen(slot, &chosen).is_some() || self.same_decisions(slot).is_some()
-        })
     }
 
     fn chosen(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {

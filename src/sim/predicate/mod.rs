@@ -202,25 +202,29 @@ impl Predicate {
 
     /// Returns `true` if this predicate holds in `state`.
     pub fn holds(&self, state: &State) -> bool {
-        match self {
-            Self::Not(inner) => !inner.holds(state),
-            Self::All(parts) => parts.iter().all(|part| part.holds(state)),
-            Self::Any(parts) => parts.iter().any(|part| part.holds(state)),
-            _ => self.holds_for_any_part(state),
-        }
+        self.holds_in(&state.world, state.history())
     }
 
-    fn holds_for_any_part(&self, state: &State) -> bool {
-        for (process, found) in state.world.processes() {
-            if self.holds_for(StatePart::Process(process, found)) {
-                return true;
-            }
+    /// Like [`Self::holds`], for callers that have no [`Monitor`](super::Monitor).
+    pub(crate) fn holds_in(&self, world: &World, history: &History) -> bool {
+        match self {
+            Self::Not(inner) => !inner.holds_in(world, history),
+            Self::All(parts) => parts.iter().all(|part| part.holds_in(world, history)),
+            Self::Any(parts) => parts.iter().any(|part| part.holds_in(world, history)),
+            _ => state_parts(world, history).any(|part| self.holds_for(part)),
         }
-        for (envelope, _) in state.world.network().distinct() {
-            if self.holds_for(StatePart::Message(envelope)) {
-                return true;
-            }
-        }
-        self.holds_for(StatePart::History(state.history()))
     }
+}
+
+fn state_parts<'a>(world: &'a World, history: &'a History) -> impl Iterator<Item = StatePart<'a>> {
+    let processes = world
+        .processes()
+        .map(|(id, process)| StatePart::Process(id, process));
+    let messages = world
+        .network()
+        .distinct()
+        .map(|(envelope, _)| StatePart::Message(envelope));
+    processes
+        .chain(messages)
+        .chain([StatePart::History(history)])
 }

@@ -2,6 +2,7 @@
 
 mod apply;
 mod connectivity;
+mod deviation;
 mod directed;
 mod enabled;
 mod reconfiguration;
@@ -228,20 +229,6 @@ impl World {
             ProcessId::Leader(id) => self.leader(id).map(ProcessRef::Leader),
             ProcessId::Acceptor(id) => self.acceptor(id).map(ProcessRef::Acceptor),
         }
-    }
-
-    /// Returns a copy without the scouts' `reports`. Only a bug fills them in, and that alone is
-    /// not yet a deviation from Paxos.
-    pub(super) fn without_reports(&self) -> Self {
-        let mut world = self.clone();
-        for leader in &mut world.leaders {
-            let scouts = &mut leader.state_mut().scouts;
-            for (ballot, mut scout) in scouts.clone() {
-                scout.reports.clear();
-                scouts.insert(ballot, scout);
-            }
-        }
-        world
     }
 
     /// Returns every process with its id, in the order of [`Cluster::processes`].

@@ -1,0 +1,49 @@
+//! Compares a step with the one that correct Paxos would take.
+
+use std::sync::Arc;
+
+use crate::protocol::StableField;
+use crate::sim::{Action, Event};
+
+use super::World;
+
+impl World {
+    /// Returns `true` if correct Paxos would not have produced `events` and `after` from this
+    /// world and `action`. A bug that is enabled but has no effect is not a deviation.
+    pub(crate) fn step_deviates(&self, action: &Action, events: &[Event], after: &Self) -> bool {
+        if self.context.is_correct_paxos() && !matches!(action, Action::Wipe(_)) {
+            return false;
+        }
+        let mut correct = self.without_bugs();
+        let Ok(correct_events) = correct.apply(&action.with_disk_intact()) else {
+            return false;
+        };
+        let (correct, actual) = (correct.without_reports(), after.clone().without_reports());
+        correct_events != events || !correct.processes().eq(actual.processes())
+    }
+
+    /// Returns a copy with no bugs, all fields in stable storage, and quorums that intersect.
+    pub(crate) fn without_bugs(&self) -> Self {
+        let mut world = self.clone();
+        let context = Arc::make_mut(&mut world.context);
+        context.config.bugs.clear();
+        context.config.stable = StableField::ALL.into();
+        // The quorums don't intersect, so fall back to majorities.
+        if !context.is_correct_paxos() {
+            (context.config.phase1_quorum, context.config.phase2_quorum) = (None, None);
+        }
+        world
+    }
+
+    /// Clears the scouts' `reports`. Only a bug fills them in, but that alone changes nothing.
+    fn without_reports(mut self) -> Self {
+        for leader in &mut self.leaders {
+            let scouts = &mut leader.state_mut().scouts;
+            for (ballot, mut scout) in scouts.clone() {
+                scout.reports.clear();
+                scouts.insert(ballot, scout);
+            }
+        }
+        self
+    }
+}
