@@ -10,10 +10,7 @@ const MIN_PREFIX_LEN: usize = 3;
 ///
 /// This is the closest name that differs in at most a third of the typed characters, or else the
 /// first name that starts with `typed`.
-pub(crate) fn did_you_mean<'a>(
-    typed: &str,
-    names: impl IntoIterator<Item = &'a str>,
-) -> Option<&'a str> {
+pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let typed = normalize(typed);
     let names: Vec<&str> = names.into_iter().collect();
     let max_edits = (typed.chars().count() / 3).max(1);

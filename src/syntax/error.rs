@@ -103,7 +103,7 @@ pub(crate) fn quote(text: &str) -> String {
 /// Returns `true` for control characters, invisible characters and bidirectional overrides.
 ///
 /// The zero-width joiner and non-joiner are allowed, because Persian and emoji need them.
-pub(crate) fn is_unprintable(char: char) -> bool {
+pub fn is_unprintable(char: char) -> bool {
     let is_invisible = matches!(
         char,
         '\u{ad}' | '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}'
@@ -114,7 +114,7 @@ pub(crate) fn is_unprintable(char: char) -> bool {
 }
 
 /// Replaces each unprintable character with its `\u{…}` escape.
-pub(crate) fn escape_unprintable(text: &str) -> String {
+pub fn escape_unprintable(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {
         if is_unprintable(char) {
@@ -137,7 +137,7 @@ pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) 
 }
 
 /// Returns the end of an "unknown name" message: the closest of `names`, or else all of them.
-pub(crate) fn suggestion<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
+pub fn suggestion<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     let names: Vec<&str> = names.into_iter().collect();
     match did_you_mean(typed, names.iter().copied()) {
         Some(closest) => format!("; did you mean `{closest}`?"),

@@ -29,9 +29,8 @@ mod timestamp;
 
 pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
-pub(crate) use did_you_mean::did_you_mean;
-pub use error::{ActionError, FileError};
-pub(crate) use error::{escape_unprintable, is_unprintable, suggestion};
+pub use did_you_mean::did_you_mean;
+pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion};
 pub use lesson::{Lesson, Track, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
 pub use message::format_message;
