@@ -8,9 +8,10 @@ use crate::sim::Action;
 use crate::syntax::{Lesson, Track};
 use crate::timeline::RunTree;
 
+use super::AppEvent;
 use super::injection::Injection;
 use super::library::Library;
-use super::overlay::{Picker, PickerEntry, Selection};
+use super::overlay::{Picker, PickerEntry};
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(super) fn lesson_picker(library: &Library) -> Picker {
@@ -38,7 +39,7 @@ pub(super) fn lesson_picker(library: &Library) -> Picker {
             .track
             .filter(|_| !is_custom(lesson))
             .map_or("From your lecturer", track_title);
-        PickerEntry::new(&lesson.title.text, Selection::Lesson(Arc::clone(lesson)))
+        PickerEntry::new(&lesson.title.text, AppEvent::OpenLesson(Arc::clone(lesson)))
             .group(group)
             .status(status)
             .detail(&lesson.about.text)
@@ -58,7 +59,7 @@ const fn track_title(track: Track) -> &'static str {
 
 pub(super) fn saved_run_picker(library: &Library) -> Picker {
     let entries = library.saved_runs.iter().map(|run| {
-        PickerEntry::new(&run.title, Selection::SavedRun(run.clone()))
+        PickerEntry::new(&run.title, AppEvent::OpenSavedRun(run.clone()))
             .status(format!("step {}", run.step))
     });
     Picker::new("Saved runs, newest first", entries.collect())
@@ -73,7 +74,7 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
             (SetChange::Add(*bug), "off")
         };
         let injection = Injection::Actions(vec![Action::SetOption(OptionChange::Bugs(change))]);
-        PickerEntry::new(bug.name(), Selection::Inject(injection))
+        PickerEntry::new(bug.name(), AppEvent::Inject(injection))
             .status(status)
             .detail(bug.help())
             .keywords(bug.help())
@@ -90,7 +91,7 @@ pub(super) fn pseudocode_picker(run: &RunTree) -> Picker {
             role = line.text;
             continue;
         };
-        let entry = PickerEntry::new(line.text, Selection::Answer(Arc::clone(lesson), page));
+        let entry = PickerEntry::new(line.text, AppEvent::OpenFaqAnswer(Arc::clone(lesson), page));
         let detail = format!(
             "Enter shows what goes wrong without this line: {}, page {page}.",
             lesson.title

@@ -1,14 +1,15 @@
 //! The FAQ: questions about the run on screen, then the lesson pages that answer general ones.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::narration::{SpoilerLevel, join_with_and};
 use crate::syntax::{Lesson, SourceLine};
 
+use super::AppEvent;
+use super::catalog::pseudocode_picker;
 use super::injection::{Injection, MessageOperation, NodeOperation};
 use super::library::Library;
-use super::overlay::{Picker, PickerEntry, Selection, suggested_goals};
+use super::overlay::{Overlay, Picker, PickerEntry, suggested_goals};
 use super::view_model::RunViewModel;
 
 const CURRENT_RUN_GROUP: &str = "About this run";
@@ -38,7 +39,7 @@ pub(super) fn faq_picker(
         .map(|answer| answer.entry.group(CURRENT_PAGE_GROUP))
         .collect();
     entries.extend(model.into_iter().flat_map(run_entries));
-    entries.extend(topic_folders(&others));
+    entries.extend(topic_folders(others));
     entries.extend(model.into_iter().flat_map(search_entries));
     Picker::new("Questions: type a keyword, or browse", entries).with_filter()
 }
@@ -66,8 +67,8 @@ fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
             .iter()
             .map(|word| word.text.as_str())
             .collect();
-        let selection = Selection::Answer(Arc::clone(lesson), number);
-        let entry = PickerEntry::new(&page.title.text, selection)
+        let event = AppEvent::OpenFaqAnswer(Arc::clone(lesson), number);
+        let entry = PickerEntry::new(&page.title.text, event)
             .detail(detail)
             .keywords(keywords.join(" "));
         Some(Answer { topic, entry })
@@ -75,15 +76,12 @@ fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
 }
 
 /// Returns a folder for each topic, in order of first appearance, each followed by its questions.
-fn topic_folders(answers: &[Answer<'_>]) -> Vec<PickerEntry> {
-    let mut seen = BTreeSet::new();
-    let topics = answers.iter().map(|answer| answer.topic);
+fn topic_folders(mut answers: Vec<Answer<'_>>) -> Vec<PickerEntry> {
     let mut entries = Vec::new();
-    for topic in topics.filter(|topic| seen.insert(*topic)) {
+    while let Some(&Answer { topic, .. }) = answers.first() {
         let questions: Vec<PickerEntry> = answers
-            .iter()
-            .filter(|answer| answer.topic == topic)
-            .map(|answer| answer.entry.clone().in_folder(topic).group(TOPICS_GROUP))
+            .extract_if(.., |answer| answer.topic == topic)
+            .map(|answer| answer.entry.in_folder(topic).group(TOPICS_GROUP))
             .collect();
         let preview: String = questions
             .iter()
@@ -101,7 +99,7 @@ fn topic_folders(answers: &[Answer<'_>]) -> Vec<PickerEntry> {
 
 fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let experiment = |question: &str, keywords: &str, injection| {
-        PickerEntry::new(question, Selection::Inject(injection))
+        PickerEntry::new(question, AppEvent::Inject(injection))
             .detail("Enter tries it on this run. Space then shows what happens next.")
             .keywords(keywords)
     };
@@ -138,14 +136,14 @@ fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     }
     let answer = describe_chosen(model);
     entries.push(
-        PickerEntry::new("Is anything chosen yet?", Selection::Notice(answer.clone()))
+        PickerEntry::new("Is anything chosen yet?", AppEvent::Notify(answer.clone()))
             .detail(answer)
             .keywords("decided already"),
     );
     entries.push(
         PickerEntry::new(
             "What is the pseudocode of each role?",
-            Selection::Pseudocode,
+            AppEvent::OpenOverlay(Overlay::Picker(pseudocode_picker(model.run))),
         )
         .detail("Enter lists it. Each line leads to a run that shows why it is needed.")
         .keywords("code listing algorithm"),
@@ -187,7 +185,7 @@ fn search_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let entries = goals.map(|(text, goal)| {
         PickerEntry::new(
             format!("Can it happen that {text}?"),
-            Selection::Search(text, goal),
+            AppEvent::Search(text, goal),
         )
         .group(SEARCH_GROUP)
         .detail("Enter searches for a run from here that gets there.")

@@ -101,9 +101,10 @@ impl Injection {
 impl NodeOperation {
     /// Returns the machines that the operation can target, most relevant first.
     pub(super) fn targets(self, world: &World) -> Vec<Machine> {
-        let mut machines: Vec<Machine> = match self {
-            Self::Crash | Self::Restart | Self::WipeDisk => Machine::all(world.cluster()).collect(),
-            _ => world.cluster().processes().map(Machine::from).collect(),
+        let mut machines: Vec<Machine> = if self.affects_whole_machine() {
+            Machine::all(world.cluster()).collect()
+        } else {
+            world.cluster().processes().map(Machine::from).collect()
         };
         machines.retain(|machine| self.applies_to(*machine, world));
         machines.sort_by_key(|machine| {
@@ -125,6 +126,11 @@ impl NodeOperation {
             )
         });
         machines
+    }
+
+    /// Returns `true` if the operation hits all co-located roles of a server together.
+    pub(super) const fn affects_whole_machine(self) -> bool {
+        matches!(self, Self::Crash | Self::Restart | Self::WipeDisk)
     }
 
     fn applies_to(self, machine: Machine, world: &World) -> bool {

@@ -131,6 +131,11 @@ impl Library {
         (lesson.track == Some(Track::Lecture) || !is_over).then_some(index + 1)
     }
 
+    /// Returns the progress from which `lesson` resumes, or `None` if it starts over.
+    pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<&Progress> {
+        self.resume_page(lesson).and(self.progress(lesson))
+    }
+
     /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise
     /// the next unfinished one.
     pub fn suggested_lesson(&self) -> Option<&Arc<Lesson>> {

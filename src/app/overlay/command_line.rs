@@ -1,12 +1,12 @@
 //! The command line, which accepts any action in the action language.
 
-use crate::app::injection::Injection;
+use crate::app::injection::{Injection, NodeOperation};
 use crate::app::key::Key;
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::sim::World;
 use crate::syntax::parse_actions;
 
 use super::text_input::TextInput;
-use super::{Response, Selection};
 
 /// The command line for entering actions, with input history.
 pub struct CommandLine {
@@ -56,14 +56,15 @@ impl CommandLine {
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         match key {
-            Key::Enter => return Some(self.submit()),
+            Key::Enter => return self.submit().map(Some),
             Key::Up => self.recall(self.history_index.saturating_sub(1)),
             Key::Down => self.recall(self.history_index + 1),
-            _ => return self.input.handle_key(key).then_some(Response::Stay),
+            _ if self.input.handle_key(key) => {}
+            _ => return Err(InputError::OverlayIsOpen),
         }
-        Some(Response::Stay)
+        Ok(None)
     }
 
     pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
@@ -76,31 +77,30 @@ impl CommandLine {
         self.input.replace(line);
     }
 
-    fn submit(&self) -> Response {
+    fn submit(&self) -> Result<AppEvent, InputError> {
         let line = match (self.input.text().trim(), &self.suggestion) {
             ("", Some(suggestion)) => suggestion,
-            ("", None) => return Response::Close,
+            ("", None) => return Ok(AppEvent::CloseOverlay(Exit::Closed)),
             (typed, _) => typed,
         };
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
         let argument = argument.trim().to_owned();
         match verb.to_lowercase().as_str() {
-            "save" | "name" if argument.is_empty() => {
-                Response::Reject("Expected a name, as in: save run.ron, or: name My run".to_owned())
+            "save" | "name" if argument.is_empty() => Err(InputError::ExpectedName),
+            "save" => Ok(AppEvent::SaveRunAs(argument)),
+            "name" => Ok(AppEvent::RenameRun(argument)),
+            "preempt" => {
+                let leader = argument.to_uppercase().parse();
+                let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
+                Ok(AppEvent::Inject(Injection::OnNode(
+                    NodeOperation::Preempt,
+                    leader,
+                )))
             }
-            "save" => Response::Select(Selection::SaveAs(argument)),
-            "name" => Response::Select(Selection::Rename(argument)),
-            "preempt" => match argument.to_uppercase().parse() {
-                Ok(machine) => {
-                    let operation = crate::app::NodeOperation::Preempt;
-                    Response::Select(Selection::Inject(Injection::OnNode(operation, machine)))
-                }
-                Err(_) => Response::Reject("Expected a leader, as in: preempt L0".to_owned()),
-            },
-            _ => match parse_actions(line, &self.world) {
-                Ok(actions) => Response::Select(Selection::Inject(Injection::Actions(actions))),
-                Err(error) => Response::Reject(error.to_string()),
-            },
+            _ => {
+                let actions = parse_actions(line, &self.world)?;
+                Ok(AppEvent::Inject(Injection::Actions(actions)))
+            }
         }
     }
 }

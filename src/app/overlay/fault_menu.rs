@@ -4,13 +4,12 @@ use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::key::Key;
 use crate::app::keymap::{BINDINGS, Intent, KeyBinding, KeyGroup, move_selection};
 use crate::app::view_model::RunViewModel;
-
-use super::{Response, Selection};
+use crate::app::{AppEvent, InputError, UpdateResult};
 
 /// The state of the fault menu: its rows and the current selection.
 pub struct FaultMenu {
     /// Each binding, with the reason it is disabled, if it is.
-    pub rows: Vec<(&'static KeyBinding, Option<&'static str>)>,
+    pub rows: Vec<(&'static KeyBinding, Option<String>)>,
     /// The index of the selected row.
     pub selected: usize,
 }
@@ -20,68 +19,67 @@ impl FaultMenu {
         let bindings = BINDINGS
             .iter()
             .filter(|binding| KeyGroup::FAULTS.contains(&binding.group));
+        let rows = bindings.map(|binding| {
+            let obstacle = check_available(binding.intent, model).err();
+            (binding, obstacle.map(|error| error.to_string()))
+        });
         Self {
-            rows: bindings
-                .map(|binding| (binding, why_unavailable(binding.intent, model)))
-                .collect(),
+            rows: rows.collect(),
             selected: 0,
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
-        let intent = match Intent::of(key)? {
-            intent @ (Intent::Up | Intent::Down) => {
-                self.selected = move_selection(Some(self.selected), self.rows.len(), intent)?;
-                return Some(Response::Stay);
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+        let intent = match Intent::of(key) {
+            Some(intent @ (Intent::Up | Intent::Down)) => {
+                self.selected =
+                    move_selection(Some(self.selected), self.rows.len(), intent).unwrap_or(0);
+                return Ok(None);
             }
-            Intent::Confirm | Intent::Step => self.rows[self.selected].0.intent,
-            intent => intent,
+            Some(Intent::Confirm | Intent::Step) => self.rows[self.selected].0.intent,
+            Some(intent) if KeyGroup::FAULTS.contains(&intent.binding().group) => intent,
+            _ => return Err(InputError::OverlayIsOpen),
         };
-        let is_listed = self
-            .rows
-            .iter()
-            .any(|(binding, _)| binding.intent == intent);
-        is_listed.then_some(Response::Select(Selection::Intent(intent)))
+        Ok(Some(AppEvent::Intent(intent)))
     }
 
     pub(super) fn explanation(&self) -> Vec<String> {
-        let (binding, obstacle) = self.rows[self.selected];
+        let (binding, obstacle) = &self.rows[self.selected];
         let second = obstacle
+            .as_deref()
             .unwrap_or("Type its key, then the target. The keys also work without this menu.");
         vec![describe(binding.intent).to_owned(), second.to_owned()]
     }
 }
 
-/// Returns the reason `intent` is currently unavailable, or `None` if it is available.
-pub(in crate::app) fn why_unavailable(
+/// Checks that `intent` has something to act on in the current state.
+pub(in crate::app) fn check_available(
     intent: Intent,
     model: &RunViewModel<'_>,
-) -> Option<&'static str> {
+) -> Result<(), InputError> {
     let world = model.world();
-    let (is_available, reason) = match intent {
-        Intent::OnNode(operation) => (
-            !operation.targets(world).is_empty(),
-            operation.why_no_target(),
-        ),
-        Intent::OnMessage(_) => (
-            model
+    match intent {
+        Intent::OnNode(operation) if operation.targets(world).is_empty() => {
+            Err(InputError::NoTarget(operation))
+        }
+        Intent::OnMessage(_)
+            if !model
                 .messages()
                 .iter()
-                .any(|message| message.is_in_flight()),
-            "No message is in flight.",
-        ),
-        Intent::Heal => (world.partition().is_some(), "No link is cut."),
-        Intent::Submit => (world.cluster().clients > 0, "This cluster has no client."),
-        Intent::ReplayWithoutBug if model.view.conceals_bug(world.context()) => {
-            (false, "The replay would give away what this page hides.")
+                .any(|message| message.is_in_flight()) =>
+        {
+            Err(InputError::NoMessageInFlight)
         }
-        Intent::ReplayWithoutBug => (
-            model.state().monitor.has_deviated(),
-            "No bug has affected this run so far.",
-        ),
-        _ => return None,
-    };
-    (!is_available).then_some(reason)
+        Intent::Heal if world.partition().is_none() => Err(InputError::NoLinkIsCut),
+        Intent::Submit if world.cluster().clients == 0 => Err(InputError::NoClient),
+        Intent::ReplayWithoutBug if model.view.conceals_bug(world.context()) => {
+            Err(InputError::BugIsConcealed)
+        }
+        Intent::ReplayWithoutBug if !model.state().monitor.has_deviated() => {
+            Err(InputError::NoBugToFix)
+        }
+        _ => Ok(()),
+    }
 }
 
 const fn describe(intent: Intent) -> &'static str {

@@ -3,8 +3,7 @@
 use strum::VariantArray;
 
 use crate::app::key::Key;
-
-use super::Response;
+use crate::app::{InputError, UpdateResult};
 
 /// A help page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
@@ -20,13 +19,13 @@ pub enum HelpPage {
 }
 
 impl HelpPage {
-    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         let offset = match key {
             Key::Tab | Key::Right | Key::SPACE => 1,
             Key::BackTab | Key::Left => Self::VARIANTS.len() - 1,
-            _ => return None,
+            _ => return Err(InputError::OverlayIsOpen),
         };
         *self = Self::VARIANTS[(*self as usize + offset) % Self::VARIANTS.len()];
-        Some(Response::Stay)
+        Ok(None)
     }
 }

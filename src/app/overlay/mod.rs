@@ -11,21 +11,14 @@ mod search;
 mod search_summary;
 mod text_input;
 
-use std::sync::Arc;
-
-use crate::checker::Goal;
-use crate::protocol::ProcessId;
-use crate::syntax::Lesson;
-use crate::timeline::NodeId;
-
-use super::injection::Injection;
+use super::click::ClickTarget;
 use super::key::Key;
 use super::keymap::{Intent, KeyHint};
-use super::library::SavedRun;
+use super::{AppEvent, Exit, InputError, UpdateResult};
 
 pub use command_line::CommandLine;
 pub use fault_menu::FaultMenu;
-pub(super) use fault_menu::why_unavailable;
+pub(super) use fault_menu::check_available;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
 pub(super) use options::{Options, Preferences};
@@ -49,68 +42,27 @@ pub enum Overlay {
     /// The fault menu.
     FaultMenu(FaultMenu),
     /// A prompt for the target of an operation.
-    Prompt(TargetPrompt),
+    Prompt(Box<TargetPrompt>),
     /// A list to pick from.
     Picker(Picker),
     /// The command line for entering actions.
-    CommandLine(CommandLine),
+    CommandLine(Box<CommandLine>),
     /// The options menu.
     Options(Box<OptionsMenu>),
     /// A "Can it happen that…?" search.
     Search(Box<Search>),
 }
 
-/// The result of a key press in an overlay.
-pub(super) enum Response {
-    /// The overlay stays open.
-    Stay,
-    /// The input was rejected. The overlay stays open and shows the reason.
-    Reject(String),
-    /// The overlay closes without a result.
-    Close,
-    /// The overlay closes because the clicker's back button was pressed.
-    Retreat,
-    /// The overlay closes with a result.
-    Select(Selection),
+impl From<TargetPrompt> for Overlay {
+    fn from(prompt: TargetPrompt) -> Self {
+        Self::Prompt(Box::new(prompt))
+    }
 }
 
-/// The result of an overlay.
-#[derive(Clone)]
-pub(super) enum Selection {
-    /// Handle this intent as if its key had been pressed.
-    Intent(Intent),
-    /// Apply this injection to the run.
-    Inject(Injection),
-    /// Show a node in the State tab.
-    Inspect(ProcessId),
-    /// Go to a step of the current branch.
-    Step(u32),
-    /// Go to a state on any branch.
-    Node(NodeId),
-    /// Go to the lesson frame with this 0-based index.
-    Frame(usize),
-    /// Resume a lesson where the user left off.
-    Lesson(Arc<Lesson>),
-    /// Open a lesson at its first page.
-    FirstPage(Arc<Lesson>),
-    /// Open exam practice.
-    Exam,
-    /// List the pseudocode.
-    Pseudocode,
-    /// Open a single lesson page (1-based) as an FAQ answer.
-    Answer(Arc<Lesson>, usize),
-    /// Resume a saved run.
-    SavedRun(SavedRun),
-    /// Search for a run that reaches the goal. The string describes the goal.
-    Search(String, Goal),
-    /// Apply new options.
-    Options(Box<Options>),
-    /// Write the run to this file.
-    SaveAs(String),
-    /// Give the run this title.
-    Rename(String),
-    /// Show this notice.
-    Notice(String),
+impl From<CommandLine> for Overlay {
+    fn from(line: CommandLine) -> Self {
+        Self::CommandLine(Box::new(line))
+    }
 }
 
 impl Overlay {
@@ -123,32 +75,38 @@ impl Overlay {
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> Response {
-        let response = match self {
-            _ if key == Key::Esc => Some(Response::Close),
-            Self::Help(page) => page.handle_key(key),
-            Self::FaultMenu(menu) => menu.handle_key(key),
-            Self::Prompt(prompt) => prompt.handle_key(key),
-            Self::Picker(picker) => picker.handle_key(key),
-            Self::CommandLine(line) => line.handle_key(key),
-            Self::Options(menu) => menu.handle_key(key),
-            Self::Text { .. } | Self::Search(_) => {
-                matches!(key, Key::SPACE | Key::Enter).then_some(Response::Close)
+    /// Handles a key press. Returning an event closes the overlay.
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+        match (self, key) {
+            // A presenter with only a clicker must be able to get out of anything.
+            (_, Key::PageUp) => Ok(Some(AppEvent::CloseOverlay(Exit::WentBack))),
+            (_, Key::PageDown | Key::Esc)
+            | (Self::Text { .. } | Self::Search(_), Key::SPACE | Key::Enter) => {
+                Ok(Some(AppEvent::CloseOverlay(Exit::Closed)))
             }
-        };
-        // A presenter with only a clicker must be able to get out of anything.
-        response.unwrap_or_else(|| match key {
-            Key::PageDown => Response::Close,
-            Key::PageUp => Response::Retreat,
-            _ => Response::Reject("Press Esc to close this first.".to_owned()),
-        })
+            (Self::Text { .. } | Self::Search(_), _) => Err(InputError::OverlayIsOpen),
+            (Self::Help(page), _) => page.handle_key(key),
+            (Self::FaultMenu(menu), _) => menu.handle_key(key),
+            (Self::Prompt(prompt), _) => prompt.handle_key(key),
+            (Self::Picker(picker), _) => picker.handle_key(key),
+            (Self::CommandLine(line), _) => line.handle_key(key),
+            (Self::Options(menu), _) => menu.handle_key(key),
+        }
     }
 
-    pub(super) fn click_row(&mut self, row: usize) -> Response {
-        match self {
-            Self::Picker(picker) => picker.pick(row),
-            Self::Options(menu) => menu.click_row(row),
-            _ => Response::Stay,
+    /// Handles a click. Returning an event closes the overlay.
+    pub(super) fn handle_click(&mut self, target: &ClickTarget) -> Option<AppEvent> {
+        match (self, target) {
+            (Self::Prompt(prompt), ClickTarget::Node(process)) => {
+                prompt.pick_node((*process).into())
+            }
+            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => prompt.pick_message(envelope),
+            (Self::Picker(picker), ClickTarget::Row(row)) => picker.pick(*row),
+            (Self::Options(menu), ClickTarget::Row(row)) => {
+                menu.select_row(*row);
+                None
+            }
+            _ => None,
         }
     }
 

@@ -6,13 +6,12 @@ use strum::VariantArray;
 
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, move_selection};
+use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::Wording;
 use crate::protocol::{Cluster, OptionChange, ProtocolConfig, SetChange, StableField};
 use crate::sim::format::pluralize;
 use crate::sim::{BackOff, Machine, TimingSettings};
 use crate::syntax::ConfigOption;
-
-use super::{Response, Selection};
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
@@ -124,27 +123,27 @@ impl OptionsMenu {
         self.settings.iter().map(row).collect()
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         let setting = self.settings[self.selected];
-        match Intent::of(key)? {
-            intent @ (Intent::Up | Intent::Down) => {
-                self.selected = move_selection(Some(self.selected), self.settings.len(), intent)?;
+        match Intent::of(key) {
+            Some(intent @ (Intent::Up | Intent::Down)) => {
+                self.selected =
+                    move_selection(Some(self.selected), self.settings.len(), intent).unwrap_or(0);
             }
-            Intent::Forward | Intent::Step | Intent::Faster => setting.adjust(&mut self.draft, 1),
-            Intent::Back | Intent::Slower => setting.adjust(&mut self.draft, -1),
-            Intent::Confirm => {
-                return Some(Response::Select(Selection::Options(Box::new(
-                    self.draft.clone(),
-                ))));
+            Some(Intent::Forward | Intent::Step | Intent::Faster) => {
+                setting.adjust(&mut self.draft, 1)
             }
-            _ => return None,
+            Some(Intent::Back | Intent::Slower) => setting.adjust(&mut self.draft, -1),
+            Some(Intent::Confirm) => {
+                return Ok(Some(AppEvent::ApplyOptions(Box::new(self.draft.clone()))));
+            }
+            _ => return Err(InputError::OverlayIsOpen),
         }
-        Some(Response::Stay)
+        Ok(None)
     }
 
-    pub(super) fn click_row(&mut self, row: usize) -> Response {
+    pub(super) fn select_row(&mut self, row: usize) {
         self.selected = row.min(self.settings.len() - 1);
-        Response::Stay
     }
 
     pub(super) fn explanation(&self) -> Vec<String> {

@@ -5,10 +5,10 @@ use std::ops::Range;
 
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, move_selection};
+use crate::app::{AppEvent, InputError, UpdateResult};
 
 use super::filter::Filter;
 use super::text_input::TextInput;
-use super::{Response, Selection};
 
 /// A list with one selected entry.
 pub struct Picker {
@@ -24,7 +24,8 @@ pub struct Picker {
     open_folder: Option<String>,
     /// Builds an entry from a number typed into the filter. That entry is listed first.
     number_entry: Option<fn(u32) -> PickerEntry>,
-    typed_entry: Option<PickerEntry>,
+    /// Number of `entries`, not counting the one that `number_entry` appends.
+    fixed_entry_count: usize,
 }
 
 /// The result of filtering a [`Picker`].
@@ -41,7 +42,6 @@ pub enum FilterOutcome {
 }
 
 /// An entry of a [`Picker`].
-#[derive(Clone)]
 pub struct PickerEntry {
     /// The text in the list.
     pub label: String,
@@ -56,13 +56,13 @@ pub struct PickerEntry {
     /// The label of the folder that contains the entry.
     pub folder: Option<String>,
     /// The result of picking the entry, or `None` if it is a folder.
-    selection: Option<Selection>,
+    event: Option<AppEvent>,
 }
 
 impl PickerEntry {
-    pub(in crate::app) fn new(label: impl Into<String>, selection: Selection) -> Self {
+    pub(in crate::app) fn new(label: impl Into<String>, event: AppEvent) -> Self {
         Self {
-            selection: Some(selection),
+            event: Some(event),
             ..Self::new_folder(label)
         }
     }
@@ -76,13 +76,13 @@ impl PickerEntry {
             detail: String::new(),
             keywords: String::new(),
             folder: None,
-            selection: None,
+            event: None,
         }
     }
 
     /// Returns `true` if the entry is an expandable folder.
     pub const fn is_folder(&self) -> bool {
-        self.selection.is_none()
+        self.event.is_none()
     }
 
     pub(in crate::app) fn in_folder(mut self, label: impl Into<String>) -> Self {
@@ -116,13 +116,13 @@ impl Picker {
         Self {
             title: title.into(),
             selected: 0,
+            fixed_entry_count: entries.len(),
             entries,
             matches: Vec::new(),
             filter: None,
             outcome: FilterOutcome::Unfiltered,
             open_folder: None,
             number_entry: None,
-            typed_entry: None,
         }
     }
 
@@ -154,20 +154,24 @@ impl Picker {
     /// Returns the entries that match the filter. If none match, returns all entries that are not
     /// in a collapsed folder.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
-        let mut visible: Vec<&PickerEntry> = self.typed_entry.iter().collect();
+        let indices = self.visible_indices().into_iter();
+        indices.map(|index| &self.entries[index]).collect()
+    }
+
+    fn visible_indices(&self) -> Vec<usize> {
         if self.is_filtered() {
-            visible.extend(self.matches.iter().map(|index| &self.entries[*index]));
-        } else {
-            let is_shown =
-                |entry: &&PickerEntry| entry.folder.is_none() || entry.folder == self.open_folder;
-            visible.extend(self.entries.iter().filter(is_shown));
+            return self.matches.clone();
         }
-        visible
+        let is_shown = |&index: &usize| {
+            let folder = &self.entries[index].folder;
+            folder.is_none() || *folder == self.open_folder
+        };
+        (0..self.entries.len()).filter(is_shown).collect()
     }
 
     /// Returns `true` if the visible entries are ranked by relevance instead of grouped.
     pub fn is_filtered(&self) -> bool {
-        !self.matches.is_empty() || self.typed_entry.is_some()
+        !self.matches.is_empty()
     }
 
     /// Returns the result of applying the filter.
@@ -185,46 +189,45 @@ impl Picker {
         self.visible_entries().get(self.selected).copied()
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         if self
             .filter
             .as_mut()
             .is_some_and(|filter| filter.handle_key(key))
         {
             self.apply_filter();
-            return Some(Response::Stay);
+            return Ok(None);
         }
-        let len = self.visible_entries().len();
-        self.selected = match Intent::of(key)? {
-            intent @ (Intent::Up | Intent::Down) => {
-                move_selection(Some(self.selected), len, intent)?
+        let len = self.visible_indices().len();
+        self.selected = match Intent::of(key) {
+            Some(intent @ (Intent::Up | Intent::Down)) => {
+                move_selection(Some(self.selected), len, intent).unwrap_or(0)
             }
-            Intent::First => 0,
-            Intent::Last => len.checked_sub(1)?,
-            Intent::Confirm | Intent::Step => return Some(self.pick(self.selected)),
-            _ => return None,
+            Some(Intent::First) => 0,
+            Some(Intent::Last) => len.saturating_sub(1),
+            Some(Intent::Confirm | Intent::Step) => return Ok(self.pick(self.selected)),
+            _ => return Err(InputError::OverlayIsOpen),
         };
-        Some(Response::Stay)
+        Ok(None)
     }
 
-    pub(super) fn pick(&mut self, index: usize) -> Response {
-        let Some(entry) = self.visible_entries().get(index).copied() else {
-            return Response::Stay;
-        };
-        if let Some(selection) = &entry.selection {
-            return Response::Select(selection.clone());
+    /// Toggles the folder in `row`, or hands over the event of the entry, which closes the picker.
+    pub(super) fn pick(&mut self, row: usize) -> Option<AppEvent> {
+        let index = *self.visible_indices().get(row)?;
+        if self.entries[index].is_folder() {
+            self.toggle_folder(index);
+            return None;
         }
-        self.toggle_folder(&entry.label.clone());
-        Response::Stay
+        self.entries[index].event.take()
     }
 
-    /// Expands or collapses the folder `name`, and selects it. At most one folder is expanded.
-    fn toggle_folder(&mut self, name: &str) {
-        let was_open = self.open_folder.as_deref() == Some(name);
-        self.open_folder = (!was_open).then(|| name.to_owned());
-        let mut visible = self.visible_entries().into_iter();
-        let row = visible.position(|entry| entry.is_folder() && entry.label == name);
-        self.selected = row.unwrap_or(0);
+    /// Expands or collapses the folder at `index`, and selects it. At most one folder is expanded.
+    fn toggle_folder(&mut self, index: usize) {
+        let folder = &self.entries[index];
+        self.open_folder = (!self.is_open(folder)).then(|| folder.label.clone());
+        self.selected = self
+            .visible_indices()
+            .partition_point(|&other| other < index);
     }
 
     pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
@@ -238,12 +241,11 @@ impl Picker {
         let Some(query) = self.filter.as_ref().map(|filter| filter.text().trim()) else {
             return;
         };
+        self.entries.truncate(self.fixed_entry_count);
         (self.outcome, self.matches) = find_matches(&self.entries, query);
-        self.typed_entry = self
-            .number_entry
-            .zip(query.parse().ok())
-            .map(|(entry, number)| entry(number));
-        if self.typed_entry.is_some() {
+        if let (Some(number_entry), Ok(number)) = (self.number_entry, query.parse()) {
+            self.matches.insert(0, self.entries.len());
+            self.entries.push(number_entry(number));
             self.outcome = FilterOutcome::Matches;
         }
         self.open_folder = None;

@@ -6,11 +6,9 @@ use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_clien
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, KeyHint, move_selection};
 use crate::app::view_model::{PromptTargets, RunViewModel};
+use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::{ViewOptions, describe_action, forecast_action, join_with_and};
-use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Machine, State};
-
-use super::{Response, Selection};
 
 /// An operation that is waiting for its target.
 pub struct TargetPrompt {
@@ -34,50 +32,49 @@ enum Request {
 }
 
 impl TargetPrompt {
-    /// Returns the prompt for `intent`, or `None` if it takes no target or has no valid target.
-    pub(in crate::app) fn new(intent: Intent, model: &RunViewModel<'_>) -> Option<Self> {
-        let visible_first = |mut machines: Vec<Machine>| {
-            machines.sort_by_key(|machine| !model.view.shows_machine(*machine));
-            machines
+    /// Creates a prompt for the target of `operation`, which must have one.
+    pub(in crate::app) fn for_node(operation: NodeOperation, model: &RunViewModel<'_>) -> Self {
+        let targets = visible_first(operation.targets(model.world()), &model.view);
+        Self::new(Request::Node(operation, targets), model)
+    }
+
+    /// Creates a prompt for the target of `operation`. A message must be in flight.
+    pub(in crate::app) fn for_message(
+        operation: MessageOperation,
+        model: &RunViewModel<'_>,
+    ) -> Self {
+        let in_flight = || {
+            model
+                .messages()
+                .iter()
+                .filter(|message| message.is_in_flight())
         };
-        let mut selected = 0;
-        let request = match intent {
-            Intent::OnNode(operation) => {
-                Request::Node(operation, visible_first(operation.targets(model.world())))
-            }
-            Intent::OnMessage(operation) => {
-                let in_flight: Vec<_> = model
-                    .messages()
-                    .iter()
-                    .filter(|message| message.is_in_flight())
-                    .collect();
-                selected = in_flight
-                    .iter()
-                    .position(|message| model.is_selected(message))
-                    .unwrap_or(0);
-                let targets = in_flight
-                    .iter()
-                    .map(|message| (message.envelope.clone(), message.digit));
-                Request::Message(operation, targets.collect())
-            }
-            Intent::Partition => {
-                let mut candidates = NodeOperation::Crash.targets(model.world());
-                candidates.extend(NodeOperation::Restart.targets(model.world()));
-                Request::Side {
-                    candidates: visible_first(candidates),
-                    members: BTreeSet::new(),
-                }
-            }
-            _ => return None,
+        let targets = in_flight().map(|message| (message.envelope.clone(), message.digit));
+        let selected = in_flight().position(|message| model.is_selected(message));
+        Self {
+            selected: selected.unwrap_or(0),
+            ..Self::new(Request::Message(operation, targets.collect()), model)
+        }
+    }
+
+    pub(in crate::app) fn for_partition(model: &RunViewModel<'_>) -> Self {
+        let mut candidates = NodeOperation::Crash.targets(model.world());
+        candidates.extend(NodeOperation::Restart.targets(model.world()));
+        let request = Request::Side {
+            candidates: visible_first(candidates, &model.view),
+            members: BTreeSet::new(),
         };
-        let prompt = Self {
+        Self::new(request, model)
+    }
+
+    fn new(request: Request, model: &RunViewModel<'_>) -> Self {
+        Self {
             request,
-            selected,
+            selected: 0,
             typed: String::new(),
             state: model.state().clone(),
             view: model.view.clone(),
-        };
-        (prompt.target_count() > 0).then_some(prompt)
+        }
     }
 
     /// Returns the targets to mark in the cluster.
@@ -97,42 +94,31 @@ impl TargetPrompt {
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> Option<Response> {
-        let response = match key {
-            Key::Up | Key::Down => {
-                self.selected =
-                    move_selection(Some(self.selected), self.target_count(), Intent::of(key)?)?;
-                Response::Stay
-            }
-            Key::Enter | Key::SPACE if self.typed.len() > 1 => self.take_typed_node(),
-            Key::SPACE | Key::Char(',') if matches!(self.request, Request::Side { .. }) => {
-                Response::Stay
-            }
-            Key::Enter => self.respond(self.suggestion()),
-            Key::SPACE => Response::Stay,
-            Key::Backspace => {
-                self.typed.pop();
-                Response::Stay
-            }
-            Key::Char('q') => return None,
-            Key::Char(symbol) => self.type_symbol(symbol),
-            _ => return None,
-        };
-        Some(response)
-    }
-
-    /// Selects `process`, or the server that hosts it, as the target.
-    pub(in crate::app) fn pick_process(&mut self, process: ProcessId) -> Response {
-        self.pick_node(process.into())
-    }
-
-    pub(in crate::app) fn on_message_selected(&self, envelope: &Envelope) -> Response {
-        match self.request {
-            Request::Message(operation, _) => {
-                self.respond(Injection::OnMessage(operation, envelope.clone()))
-            }
-            _ => Response::Stay,
+    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+        match key {
+            Key::Up => self.move_selection(Intent::Up),
+            Key::Down => self.move_selection(Intent::Down),
+            Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.take_typed_node(),
+            Key::Enter => return Ok(self.event_for(self.suggestion())),
+            Key::SPACE => {}
+            Key::Char(',') if matches!(self.request, Request::Side { .. }) => {}
+            Key::Backspace => _ = self.typed.pop(),
+            Key::Char(symbol) if symbol != 'q' => return self.type_symbol(symbol),
+            _ => return Err(InputError::OverlayIsOpen),
         }
+        Ok(None)
+    }
+
+    fn move_selection(&mut self, intent: Intent) {
+        self.selected =
+            move_selection(Some(self.selected), self.target_count(), intent).unwrap_or(0);
+    }
+
+    pub(super) fn pick_message(&self, envelope: &Envelope) -> Option<AppEvent> {
+        let Request::Message(operation, _) = self.request else {
+            return None;
+        };
+        self.event_for(Injection::OnMessage(operation, envelope.clone()))
     }
 
     fn target_count(&self) -> usize {
@@ -146,34 +132,34 @@ impl TargetPrompt {
         }
     }
 
-    fn type_symbol(&mut self, symbol: char) -> Response {
+    fn type_symbol(&mut self, symbol: char) -> UpdateResult {
         if let Request::Message(_, targets) = &self.request {
             let digit = symbol.to_digit(10).map(|digit| digit as u8);
             return match targets
                 .iter()
                 .find(|(_, target)| digit.is_some() && *target == digit)
             {
-                Some((envelope, _)) => self.on_message_selected(envelope),
-                None => Response::Reject(format!("No message has the digit {symbol}.")),
+                Some((envelope, _)) => Ok(self.pick_message(envelope)),
+                None => Err(InputError::NoSuchDigit(symbol)),
             };
         }
         if "ACLRS".contains(symbol.to_ascii_uppercase()) {
             self.typed = symbol.to_ascii_uppercase().to_string();
-            return Response::Stay;
+            return Ok(None);
         }
         if self.typed.is_empty() {
             self.typed.extend(self.implied_role());
         }
         if self.typed.is_empty() || !symbol.is_ascii_digit() {
             self.typed.clear();
-            return Response::Reject("Type the node's full name, such as A2 or L0.".to_owned());
+            return Err(InputError::IncompleteNodeName);
         }
         self.typed.push(symbol);
         // In a large cluster, A1 may be the beginning of A10.
         let longer = format!("{}0", self.typed).parse::<Machine>();
         if symbol != '0' && longer.is_ok_and(|longer| longer.exists_in(self.state.world.cluster()))
         {
-            return Response::Stay;
+            return Ok(None);
         }
         self.take_typed_node()
     }
@@ -187,40 +173,40 @@ impl TargetPrompt {
         }
     }
 
-    fn take_typed_node(&mut self) -> Response {
+    fn take_typed_node(&mut self) -> UpdateResult {
         let name = std::mem::take(&mut self.typed);
         match name.parse::<Machine>() {
-            Ok(machine) if machine.exists_in(self.state.world.cluster()) => self.pick_node(machine),
-            _ => Response::Reject(format!("This cluster has no {name}.")),
+            Ok(machine) if machine.exists_in(self.state.world.cluster()) => {
+                Ok(self.pick_node(machine))
+            }
+            _ => Err(InputError::NoSuchNode(name)),
         }
     }
 
-    fn pick_node(&mut self, named: Machine) -> Response {
+    /// Picks `named`, or the server that hosts it, as the target.
+    pub(super) fn pick_node(&mut self, named: Machine) -> Option<AppEvent> {
         let host = match named {
             Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
             Machine::Server(_) => named,
         };
-        match &mut self.request {
-            Request::Node(
-                operation @ (NodeOperation::Crash
-                | NodeOperation::Restart
-                | NodeOperation::WipeDisk),
-                _,
-            ) => {
-                let injection = Injection::OnNode(*operation, host);
-                self.respond(injection)
-            }
+        match self.request {
             Request::Node(operation, _) => {
-                let injection = Injection::OnNode(*operation, named);
-                self.respond(injection)
+                let target = if operation.affects_whole_machine() {
+                    host
+                } else {
+                    named
+                };
+                self.event_for(Injection::OnNode(operation, target))
             }
-            Request::Side { members, .. } => {
+            Request::Side {
+                ref mut members, ..
+            } => {
                 if !members.remove(&host) {
                     members.insert(host);
                 }
-                Response::Stay
+                None
             }
-            Request::Message(..) => Response::Stay,
+            Request::Message(..) => None,
         }
     }
 
@@ -248,16 +234,13 @@ impl TargetPrompt {
         }
     }
 
-    fn respond(&self, injection: Injection) -> Response {
-        if let Injection::OnNode(NodeOperation::Inspect, machine) = injection {
-            let process = machine
-                .processes()
-                .find(|process| self.state.world.cluster().contains(*process));
-            return process.map_or(Response::Close, |process| {
-                Response::Select(Selection::Inspect(process))
-            });
-        }
-        Response::Select(Selection::Inject(injection))
+    fn event_for(&self, injection: Injection) -> Option<AppEvent> {
+        let Injection::OnNode(NodeOperation::Inspect, machine) = injection else {
+            return Some(AppEvent::Inject(injection));
+        };
+        let mut processes = machine.processes();
+        let process = processes.find(|process| self.state.world.cluster().contains(*process));
+        process.map(AppEvent::Inspect)
     }
 
     const fn intent(&self) -> Intent {
@@ -349,4 +332,9 @@ impl TargetPrompt {
             _ => describe_action(&self.view, &self.state.world, action),
         }
     }
+}
+
+fn visible_first(mut machines: Vec<Machine>, view: &ViewOptions) -> Vec<Machine> {
+    machines.sort_by_key(|machine| !view.shows_machine(*machine));
+    machines
 }

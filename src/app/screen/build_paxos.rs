@@ -7,6 +7,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::coursework::build_paxos::{
     BUYER_NAMES, Example, Flaw, Outcome, ParseRuleSetError, RULE_COUNT, RuleSet, paxos_example,
     paxos_example_run, rules,
@@ -15,7 +16,6 @@ use crate::narration::{Concept, ProcessField, ProcessGroup, ViewItem, ViewOption
 use crate::protocol::MessageKind;
 
 use super::run::RunScreen;
-use super::{Exit, Transition};
 
 /// The state that an example run displays, limited to what the beginners' story explains.
 const VISIBLE_ITEMS: [ViewItem; 7] = [
@@ -197,18 +197,20 @@ impl BuildPaxosScreen {
         ]
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Quit => return Transition::Pop(Exit::Closed),
+            Intent::Quit => return Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
             Intent::Step | Intent::Confirm | Intent::Advance => {
                 if self.stage == BuildStage::Finished {
-                    return Transition::Pop(Exit::Closed);
+                    return Ok(Some(AppEvent::CloseScreen(Exit::Closed)));
                 }
                 self.advance();
             }
             Intent::Retreat => self.retreat(),
             Intent::Autoplay if self.stage != BuildStage::PredictOutcome => {
-                return Transition::Push(self.example_run().with_autoplay().into());
+                return Ok(Some(AppEvent::OpenScreen(
+                    self.example_run().with_autoplay().into(),
+                )));
             }
             Intent::Digit(digit) if (1..=RULE_COUNT).contains(&digit.into()) => {
                 self.activate_rule(usize::from(digit) - 1);
@@ -225,9 +227,9 @@ impl BuildPaxosScreen {
             Intent::Back if self.can_change_selected_rule() => {
                 self.change_variant(Direction::Previous);
             }
-            _ => return Transition::Unsupported,
+            _ => return Err(InputError::Unsupported(intent)),
         }
-        Transition::Stay
+        Ok(None)
     }
 
     fn selected_rule(&self) -> Option<usize> {

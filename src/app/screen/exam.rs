@@ -6,12 +6,13 @@ use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint, move_selection};
 use crate::app::overlay::Overlay;
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::coursework::exam::{ExamQuestion, Misconception, PracticeHistory, QuestionKind};
 use crate::narration::{ViewOptions, Visibility};
 use crate::timeline::RunTree;
 
 use super::run::RunScreen;
-use super::{ChoiceRow, Exit, Heading, TextPanel, Transition};
+use super::{ChoiceRow, Heading, TextPanel};
 
 /// The key that inspects a node on other screens shows the learner's progress here.
 const SHOW_PROGRESS: Intent = Intent::OnNode(NodeOperation::Inspect);
@@ -149,18 +150,16 @@ impl ExamScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
         let choices = self.question.choices.len();
         match (intent, self.is_answered) {
-            (Intent::Quit, _) => Transition::Pop(Exit::Closed),
-            (SHOW_PROGRESS, _) => Transition::Open(self.progress_report()),
+            (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            (SHOW_PROGRESS, _) => Ok(Some(AppEvent::OpenOverlay(self.progress_report()))),
             (Intent::Step | Intent::Confirm | Intent::Advance, true) => self.next_question(),
             (Intent::Forward, true) => self.show_counterexample(),
             (Intent::Back | Intent::Retreat, true) if self.run.step_number() > 0 => self.replay(),
             (Intent::Step | Intent::Confirm, false) if self.selected_choice.is_none() => {
-                Transition::notify(
-                    "Type the number of your answer, or press PgDn to see the correct one.",
-                )
+                Err(InputError::NoAnswerSelected)
             }
             (Intent::Step | Intent::Confirm, false) => self.answer(self.selected_choice),
             (Intent::Advance, false) => self.answer(None),
@@ -169,21 +168,21 @@ impl ExamScreen {
             }
             (Intent::Up | Intent::Down, false) => {
                 self.selected_choice = move_selection(self.selected_choice, choices, intent);
-                Transition::Stay
+                Ok(None)
             }
-            _ => Transition::Unsupported,
+            _ => Err(InputError::Unsupported(intent)),
         }
     }
 
     /// Records `choice` as the answer. `None` skips the question and reveals the correct answer.
-    fn answer(&mut self, choice: Option<usize>) -> Transition {
+    fn answer(&mut self, choice: Option<usize>) -> UpdateResult {
         match choice {
             Some(index) => self.history.record_answer(&self.question, index),
             None => self.history.skip(&self.question),
         }
         self.selected_choice = choice;
         self.is_answered = true;
-        Transition::Stay
+        Ok(None)
     }
 
     fn feedback(&self) -> String {
@@ -222,15 +221,15 @@ impl ExamScreen {
         )
     }
 
-    fn next_question(&mut self) -> Transition {
+    fn next_question(&mut self) -> UpdateResult {
         let score = self.history.mock_exam_score();
         *self = Self::new(self.history.clone());
         match score {
-            Some(score) => Transition::Open(self.mock_exam_report(score)),
-            None if self.mock_exam_number == Some(1) => {
-                Transition::notify("You have mastered every rule. Now for a mock exam.")
-            }
-            None => Transition::Stay,
+            Some(score) => Ok(Some(AppEvent::OpenOverlay(self.mock_exam_report(score)))),
+            None if self.mock_exam_number == Some(1) => Ok(Some(AppEvent::Notify(
+                "You have mastered every rule. Now for a mock exam.".to_owned(),
+            ))),
+            None => Ok(None),
         }
     }
 
@@ -245,12 +244,12 @@ impl ExamScreen {
             .find_map(|choice| choice.misconceptions.first().copied())
     }
 
-    fn show_counterexample(&self) -> Transition {
+    fn show_counterexample(&self) -> UpdateResult {
         let Some(misconception) = self.misconception() else {
-            return Transition::notify("This question has no counterexample.");
+            return Err(InputError::NoCounterexample);
         };
         let run = misconception.counterexample();
-        Transition::Push(
+        Ok(Some(AppEvent::OpenScreen(
             RunScreen::demo(
                 "Counterexample",
                 run,
@@ -258,10 +257,10 @@ impl ExamScreen {
                 misconception.consequence(),
             )
             .into(),
-        )
+        )))
     }
 
-    fn replay(&self) -> Transition {
+    fn replay(&self) -> UpdateResult {
         let mut run = self.run.clone();
         run.clear_redo();
         run.jump_to_start();
@@ -271,9 +270,9 @@ impl ExamScreen {
             ..self.question.view.clone()
         };
         let conclusion = "This is the state shown in the question.".to_owned();
-        Transition::Push(
+        Ok(Some(AppEvent::OpenScreen(
             RunScreen::demo("The run behind the question", run, view, conclusion).into(),
-        )
+        )))
     }
 
     fn mock_exam_report(&self, score: usize) -> Overlay {

@@ -5,17 +5,19 @@ use strum::VariantArray;
 use crate::app::catalog::{lesson_picker, saved_run_picker};
 use crate::app::keymap::{Intent, KeyHint, move_selection};
 use crate::app::library::Library;
-use crate::app::overlay::{Overlay, Selection};
+use crate::app::overlay::Overlay;
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::narration::{ViewItem, ViewOptions};
 use crate::protocol::Cluster;
 use crate::sim::{Action, Setup};
 use crate::syntax::{Lesson, parse_actions};
 use crate::timeline::RunTree;
 
+use super::Screen;
 use super::build_paxos::BuildPaxosScreen;
+use super::lesson::LessonScreen;
 use super::run::RunScreen;
-use super::{Exit, Screen, Transition};
 
 const COMMAND_LINE_TOOLS: &str = "\
 Run these in a terminal. `paxoscope --help` lists everything.
@@ -185,7 +187,7 @@ impl HomeScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
         let items = HomeItem::VARIANTS;
         match intent {
             Intent::Confirm | Intent::Step | Intent::Advance => self.open(library),
@@ -201,7 +203,7 @@ impl HomeScreen {
                 };
                 let index = move_selection(Some(self.selected as usize), items.len(), direction);
                 *self = Self::new(items[index.unwrap_or(0)]);
-                Transition::Stay
+                Ok(None)
             }
             Intent::Reset if self.selected == HomeItem::Sandbox => new_sandbox(),
             Intent::Reset => match self
@@ -209,18 +211,23 @@ impl HomeScreen {
                 .lesson_id()
                 .and_then(|id| library.find_lesson(id))
             {
-                Some(lesson) => Transition::Select(Selection::FirstPage(lesson.clone())),
-                None => Transition::Unsupported,
+                Some(lesson) => {
+                    let mut screen =
+                        LessonScreen::resume(lesson, library.progress_to_resume(lesson))?;
+                    screen.show_first_page();
+                    Ok(Some(AppEvent::OpenScreen(screen.into())))
+                }
+                None => Err(InputError::Unsupported(intent)),
             },
-            Intent::Quit => Transition::Pop(Exit::Closed),
-            _ => Transition::Unsupported,
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            _ => Err(InputError::Unsupported(intent)),
         }
     }
 
-    fn open(&self, library: &Library) -> Transition {
+    fn open(&self, library: &Library) -> UpdateResult {
         match self.selected {
             HomeItem::Sandbox => match library.latest_run() {
-                Some(run) => Transition::Select(Selection::SavedRun(run.clone())),
+                Some(run) => Ok(Some(AppEvent::OpenSavedRun(run.clone()))),
                 None => new_sandbox(),
             },
             HomeItem::Slides | HomeItem::Lecture => {
@@ -228,33 +235,37 @@ impl HomeScreen {
                     .selected
                     .lesson_id()
                     .and_then(|id| library.find_lesson(id));
-                Transition::Select(Selection::Lesson(lesson.expect("it is built in").clone()))
+                Ok(Some(AppEvent::OpenLesson(
+                    lesson.expect("it is built in").clone(),
+                )))
             }
-            HomeItem::Lessons => Transition::Open(Overlay::Picker(lesson_picker(library))),
-            HomeItem::BuildPaxos => {
-                Transition::Push(Screen::BuildPaxos(BuildPaxosScreen::default()))
-            }
-            HomeItem::Exam => Transition::Select(Selection::Exam),
-            HomeItem::SavedRuns if library.saved_runs.is_empty() => {
-                Transition::notify("There are no saved runs yet.")
-            }
-            HomeItem::SavedRuns => Transition::Open(Overlay::Picker(saved_run_picker(library))),
-            HomeItem::Tools => Transition::Open(Overlay::Text {
+            HomeItem::Lessons => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(lesson_picker(
+                library,
+            ))))),
+            HomeItem::BuildPaxos => Ok(Some(AppEvent::OpenScreen(Screen::BuildPaxos(
+                BuildPaxosScreen::default(),
+            )))),
+            HomeItem::Exam => Ok(Some(AppEvent::OpenExam)),
+            HomeItem::SavedRuns if library.saved_runs.is_empty() => Err(InputError::NoSavedRuns),
+            HomeItem::SavedRuns => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
+                saved_run_picker(library),
+            )))),
+            HomeItem::Tools => Ok(Some(AppEvent::OpenOverlay(Overlay::Text {
                 title: self.selected.to_string(),
                 markdown: COMMAND_LINE_TOOLS.to_owned(),
-            }),
+            }))),
         }
     }
 }
 
-fn new_sandbox() -> Transition {
+fn new_sandbox() -> UpdateResult {
     let cluster = Cluster {
         clients: 2,
         ..Cluster::default()
     };
-    Transition::Push(
+    Ok(Some(AppEvent::OpenScreen(
         RunScreen::sandbox(cluster)
             .expect("the default cluster is valid")
             .into(),
-    )
+    )))
 }

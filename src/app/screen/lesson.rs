@@ -6,8 +6,9 @@ use std::sync::Arc;
 use crate::app::catalog::pseudocode_picker;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint, move_selection};
-use crate::app::overlay::{Overlay, Picker, PickerEntry, Selection};
+use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::lesson::{
     FrameKind, LessonFrame, Progress, QuizChoice, fixed_replay_frames, lesson_frames,
 };
@@ -17,7 +18,7 @@ use crate::syntax::{FileError, Lesson, LinkedScreen};
 
 use super::build_paxos::BuildPaxosScreen;
 use super::run::{RunMode, RunScreen};
-use super::{ChoiceRow, Exit, Heading, Screen, TextPanel, Transition};
+use super::{ChoiceRow, Heading, Screen, TextPanel};
 
 /// A page title and a frame offset within that page. Unlike a frame index, it survives most edits
 /// to the lesson.
@@ -280,15 +281,13 @@ impl LessonScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
         let kind = &self.current_frame().kind;
         match (intent, kind) {
             (Intent::Step | Intent::Confirm, FrameKind::Question(_)) if !self.shows_feedback => {
                 match self.selected_choice {
                     Some(choice) => self.pick_choice(choice),
-                    None => Transition::notify(
-                        "Type the number of your answer, or press PgDn to see the correct one.",
-                    ),
+                    None => Err(InputError::NoAnswerSelected),
                 }
             }
             (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
@@ -299,22 +298,30 @@ impl LessonScreen {
                 self.enter_frame(self.frame_index + 1)
             }
             (Intent::Back | Intent::Retreat, _) => self.back(),
-            (Intent::Digit(digit), _) => self.pick_choice(usize::from(digit) - 1),
+            (Intent::Digit(digit), _) if usize::from(digit) <= self.text_panel().choices.len() => {
+                self.pick_choice(usize::from(digit) - 1)
+            }
             (Intent::Up | Intent::Down, _) => self.select_choice(intent),
             (Intent::Reset, _) if self.bookmark.is_some() => {
                 self.enter_frame(self.bookmark.unwrap_or(0))
             }
             (Intent::Reset | Intent::First, _) => {
                 self.show_first_page();
-                Transition::Stay
+                Ok(None)
             }
             (Intent::Last, _) => self.enter_frame(self.page_frames(self.frames.len() - 1).start),
-            (Intent::Jump, _) => Transition::Open(Overlay::Picker(self.page_list())),
-            (Intent::Autoplay, _) => Transition::Push(self.scratch_run().with_autoplay().into()),
-            (Intent::Timed, _) => Transition::Push(self.scratch_run().with_timed_autoplay().into()),
+            (Intent::Jump, _) => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
+                self.page_list(),
+            )))),
+            (Intent::Autoplay, _) => Ok(Some(AppEvent::OpenScreen(
+                self.scratch_run().with_autoplay().into(),
+            ))),
+            (Intent::Timed, _) => Ok(Some(AppEvent::OpenScreen(
+                self.scratch_run().with_timed_autoplay()?.into(),
+            ))),
             (Intent::ReplayWithoutBug, _) => self.scratch_run().replay_without_bug(),
-            (Intent::Quit, _) => Transition::Pop(Exit::Closed),
-            _ => Transition::Unsupported,
+            (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            _ => Err(InputError::Unsupported(intent)),
         }
     }
 
@@ -331,7 +338,7 @@ impl LessonScreen {
 
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
     /// the scratch run that was open when the user left the lesson.
-    pub(in crate::app) fn open_linked_screen(&mut self) -> Transition {
+    pub(in crate::app) fn open_linked_screen(&mut self) -> UpdateResult {
         let attempt = match self.bookmark {
             Some(_) => Vec::new(),
             None => self
@@ -345,24 +352,30 @@ impl LessonScreen {
         let mut run = match &frame.kind {
             FrameKind::Task(task) => RunScreen::task(task.clone(), frame),
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
-                return Transition::Open(Overlay::Picker(pseudocode_picker(&frame.run)));
+                return Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
+                    pseudocode_picker(&frame.run),
+                ))));
             }
             FrameKind::OpenScreen(LinkedScreen::Build) => {
-                return Transition::Push(Screen::BuildPaxos(BuildPaxosScreen::default()));
+                return Ok(Some(AppEvent::OpenScreen(Screen::BuildPaxos(
+                    BuildPaxosScreen::default(),
+                ))));
             }
             FrameKind::OpenScreen(LinkedScreen::Timed) => {
-                return Transition::Push(self.scratch_run().with_timed_autoplay().into());
+                return Ok(Some(AppEvent::OpenScreen(
+                    self.scratch_run().with_timed_autoplay()?.into(),
+                )));
             }
             FrameKind::OpenScreen(LinkedScreen::Costs) => {
                 // The panel is part of this frame, not something that closes.
                 self.is_showing_linked_screen = false;
-                return Transition::Stay;
+                return Ok(None);
             }
-            _ if attempt.is_empty() => return Transition::Stay,
+            _ if attempt.is_empty() => return Ok(None),
             _ => self.scratch_run(),
         };
         run.replay(&attempt);
-        Transition::Push(run.into())
+        Ok(Some(AppEvent::OpenScreen(run.into())))
     }
 
     /// Returns the steps of `run` that belong to the current frame. On a task's frame, those of a
@@ -389,7 +402,7 @@ impl LessonScreen {
     }
 
     /// Resumes the lesson after the screen or menu on top of it closes.
-    pub(in crate::app) fn on_return(&mut self, exit: Exit) -> Transition {
+    pub(in crate::app) fn on_return(&mut self, exit: Exit) -> UpdateResult {
         let was_linked = std::mem::take(&mut self.is_showing_linked_screen);
         match (exit, &self.current_frame().kind) {
             (Exit::Solved, _) => {
@@ -400,7 +413,7 @@ impl LessonScreen {
             (Exit::Closed, FrameKind::OpenScreen(_)) if was_linked => {
                 self.enter_frame(self.frame_index + 1)
             }
-            _ => Transition::Stay,
+            _ => Ok(None),
         }
     }
 
@@ -429,12 +442,12 @@ impl LessonScreen {
         })
     }
 
-    pub(in crate::app) fn enter_frame(&mut self, index: usize) -> Transition {
+    pub(in crate::app) fn enter_frame(&mut self, index: usize) -> UpdateResult {
         if index >= self.frames.len() && self.is_faq_answer {
-            return Transition::Pop(Exit::Closed);
+            return Ok(Some(AppEvent::CloseScreen(Exit::Closed)));
         }
         if index >= self.frames.len() {
-            return Transition::notify("This is the last page. Press q to return to the menu.");
+            return Err(InputError::AtLastPage);
         }
         self.set_frame(index);
         if self.is_at_solved_task() {
@@ -453,20 +466,20 @@ impl LessonScreen {
         }
     }
 
-    fn back(&mut self) -> Transition {
+    fn back(&mut self) -> UpdateResult {
         let is_page_frame = |frame: &LessonFrame| !matches!(frame.kind, FrameKind::OpenScreen(_));
         let Some(previous) = self.frames[..self.frame_index]
             .iter()
             .rposition(is_page_frame)
         else {
             if self.is_faq_answer {
-                return Transition::Pop(Exit::WentBack);
+                return Ok(Some(AppEvent::CloseScreen(Exit::WentBack)));
             }
-            return Transition::notify("This is the first page.");
+            return Err(InputError::AtFirstPage);
         };
         self.set_frame(previous);
         if !self.is_at_solved_task() {
-            return Transition::Stay;
+            return Ok(None);
         }
         // A solved task is undone move by move.
         self.frames[previous].run.undo();
@@ -506,18 +519,18 @@ impl LessonScreen {
         self.selected_choice.or(correct).unwrap_or(0)
     }
 
-    fn select_choice(&mut self, intent: Intent) -> Transition {
+    fn select_choice(&mut self, intent: Intent) -> UpdateResult {
         let choices = self.text_panel().choices;
         let selected = choices.iter().position(|choice| choice.is_selected);
         let Some(index) = move_selection(selected, choices.len(), intent) else {
-            return Transition::Unsupported;
+            return Err(InputError::Unsupported(intent));
         };
         if !self.is_awaiting_answer() {
             return self.pick_choice(index);
         }
         self.selected_choice = Some(index);
         self.shows_feedback = false;
-        Transition::Stay
+        Ok(None)
     }
 
     /// Returns the index of the first frame that shows `alternative` of the current page.
@@ -530,12 +543,9 @@ impl LessonScreen {
     }
 
     /// Answers the question, shows the feedback on another answer, or shows an alternative.
-    fn pick_choice(&mut self, index: usize) -> Transition {
-        if index >= self.text_panel().choices.len() {
-            return Transition::Unsupported;
-        }
+    fn pick_choice(&mut self, index: usize) -> UpdateResult {
         let frame = self.current_frame();
-        let transition = match &frame.kind {
+        let result = match &frame.kind {
             FrameKind::Question(choices) if choices[index].is_correct || frame.page().opinion => {
                 self.enter_frame(self.frame_index + 1)
             }
@@ -543,11 +553,11 @@ impl LessonScreen {
                 let picked = self.frame_of_alternative(index);
                 return self.enter_frame(picked.unwrap_or(self.frame_index));
             }
-            _ => Transition::Stay,
+            _ => Ok(None),
         };
         self.selected_choice = Some(index);
         self.shows_feedback = true;
-        transition
+        result
     }
 
     fn restore_solution(&mut self, page: &str, lines: &[String]) {
@@ -591,7 +601,7 @@ impl LessonScreen {
             let frame = &self.frames[index];
             PickerEntry::new(
                 format!("{} {}", frame.page, frame.page().title),
-                Selection::Frame(index),
+                AppEvent::GoToFrame(index),
             )
         });
         Picker::new("Jump to a page", entries.collect())

@@ -7,11 +7,16 @@ mod lesson;
 mod run;
 mod student_test;
 
+use crate::sim::{Action, Envelope};
+use crate::syntax::Scenario;
+use crate::timeline::NodeId;
+
 use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
 use super::library::Library;
-use super::overlay::{HelpPage, Overlay, Selection};
+use super::overlay::{HelpPage, Overlay};
 use super::view_model::{RunViewModel, Scene};
+use super::{Exit, UpdateResult};
 
 pub use build_paxos::{BuildPaxosScreen, BuildStage, RepairFeedback};
 pub use exam::ExamScreen;
@@ -34,39 +39,6 @@ pub enum Screen {
     Exam(Box<ExamScreen>),
     /// The result of testing a student's program.
     StudentTest(Box<StudentTestScreen>),
-}
-
-/// The result of handling an [`Intent`].
-#[allow(
-    clippy::large_enum_variant,
-    reason = "it is returned once per key, and never stored"
-)]
-pub(super) enum Transition {
-    /// The intent was handled, and the screen stays open.
-    Stay,
-    /// The screen does not support the intent.
-    Unsupported,
-    /// Show this notice.
-    Notify(String),
-    /// Push a screen onto the stack.
-    Push(Screen),
-    /// Return to the screen below.
-    Pop(Exit),
-    /// Open an overlay.
-    Open(Overlay),
-    /// Handle this selection as if a menu had returned it.
-    Select(Selection),
-}
-
-/// How a screen or overlay was exited.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Exit {
-    /// The user closed it, or it reached its end.
-    Closed,
-    /// The user stepped back past its beginning.
-    WentBack,
-    /// The user solved its task.
-    Solved,
 }
 
 /// The left and right parts of the header line.
@@ -114,21 +86,6 @@ impl From<RunScreen> for Screen {
 impl From<StudentTestScreen> for Screen {
     fn from(test: StudentTestScreen) -> Self {
         Self::StudentTest(Box::new(test))
-    }
-}
-
-impl Transition {
-    pub(super) fn notify(sentence: &str) -> Self {
-        Self::Notify(sentence.to_owned())
-    }
-
-    /// Returns a transition that shows `error` as a notice.
-    pub(super) fn error(error: &impl ToString) -> Self {
-        let text = error.to_string();
-        let mut symbols = text.chars();
-        let first = symbols.next().map(|first| first.to_ascii_uppercase());
-        let sentence: String = first.into_iter().chain(symbols).collect();
-        Self::Notify(format!("{}.", sentence.trim_end_matches('.')))
     }
 }
 
@@ -189,7 +146,7 @@ impl Screen {
         matches!(self, Self::Lesson(_) | Self::Run(_))
     }
 
-    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
         match self {
             Self::Home(home) => home.handle(intent, library),
             Self::Lesson(lesson) => lesson.handle(intent),
@@ -200,11 +157,11 @@ impl Screen {
         }
     }
 
-    pub(super) fn inject(&mut self, injection: &Injection) -> Transition {
+    pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.scratch_run().open_with(injection),
             Self::Run(run) => run.inject(injection),
-            _ => Transition::Stay,
+            _ => Ok(None),
         }
     }
 
@@ -214,6 +171,58 @@ impl Screen {
             Self::StudentTest(_) => StudentTestScreen::help(),
             _ => Overlay::Help(HelpPage::Keys),
         }
+    }
+
+    /// Delivers a message that the user has clicked on.
+    pub(super) fn deliver(&mut self, envelope: Envelope) -> UpdateResult {
+        match self {
+            Self::Run(run) => run.deliver(envelope),
+            _ => self.inject(&Injection::Actions(vec![Action::Deliver(envelope)])),
+        }
+    }
+
+    pub(super) fn go_to_frame(&mut self, index: usize) -> UpdateResult {
+        match self {
+            Self::Lesson(lesson) => lesson.enter_frame(index),
+            _ => Ok(None),
+        }
+    }
+
+    pub(super) fn go_to_step(&mut self, step: u32) -> UpdateResult {
+        match self {
+            Self::Run(run) => run.go_to_step(step),
+            _ => Ok(None),
+        }
+    }
+
+    pub(super) fn go_to_node(&mut self, node: NodeId) -> UpdateResult {
+        match self {
+            Self::Run(run) => run.go_to_node(node),
+            _ => Ok(None),
+        }
+    }
+
+    pub(super) fn rename_run(&mut self, title: String) {
+        if let Self::Run(run) = self {
+            run.rename(title);
+        }
+    }
+
+    /// Resumes the screen after the screen or overlay on top of it has closed.
+    pub(super) fn on_return(&mut self, exit: Exit) -> UpdateResult {
+        match self {
+            Self::Lesson(lesson) => lesson.on_return(exit),
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the screen's run as a scenario file, if it has one.
+    pub(super) fn to_scenario(&self) -> Option<Scenario> {
+        if let Self::Run(run) = self {
+            return Some(run.to_scenario());
+        }
+        let model = self.view_model()?;
+        Some(model.run.to_scenario(&self.heading().title, &model.view))
     }
 
     /// Returns the rows of the key bar, each with its most important keys first.

@@ -12,8 +12,7 @@ use crate::timeline::RunTree;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::Overlay;
 use crate::app::view_model::{Presentation, Scene};
-
-use super::{Exit, Transition};
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 
 const HELP: &str = "\
 Edit your file in another window. Every time you save it, Paxoscope tests it in random runs that \
@@ -184,18 +183,18 @@ impl StudentTestScreen {
         ]
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Quit => return Transition::Pop(Exit::Closed),
-            _ if self.counterexample().is_none() => return Transition::Unsupported,
+            Intent::Quit => return Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            _ if self.counterexample().is_none() => return Err(InputError::Unsupported(intent)),
             Intent::Step | Intent::Advance | Intent::Forward => _ = self.run.forward(),
             Intent::Back | Intent::Retreat => _ = self.run.back(),
             Intent::First | Intent::Reset => self.run.jump_to_start(),
             Intent::Last => self.run.jump_to_end(),
             Intent::Jump => self.next_mistake(),
-            _ => return Transition::Unsupported,
+            _ => return Err(InputError::Unsupported(intent)),
         }
-        Transition::Stay
+        Ok(None)
     }
 
     /// Moves to the next mistake, wrapping around.

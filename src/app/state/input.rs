@@ -1,20 +1,22 @@
-//! Input handling: turns keys, clicks and pasted text into [`Transition`]s.
+//! Input handling: routes keys, clicks and pasted text to the overlay, the panel or the screen.
 
 use crate::app::catalog::bug_picker;
+use crate::app::click::ClickTarget;
 use crate::app::faq::faq_picker;
 use crate::app::injection::Injection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::overlay::{
-    CommandLine, FaultMenu, OptionsMenu, Overlay, Response, Selection, TargetPrompt,
-    why_unavailable,
+    CommandLine, FaultMenu, OptionsMenu, Overlay, TargetPrompt, check_available,
 };
 use crate::app::panel::{PanelSize, PanelTab};
-use crate::app::screen::{Exit, RunMode, Screen, Transition};
+use crate::app::screen::{RunMode, Screen};
+use crate::app::view_model::RunViewModel;
+use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::{Concept, Wording};
 use crate::sim::{Action, next_request};
 
-use super::{App, ClickTarget, Effect};
+use super::{App, Effect};
 
 /// A key that probably belongs to the previous input, and is ignored if it comes next.
 #[derive(Clone, Copy)]
@@ -38,57 +40,20 @@ impl App {
     /// Handles a key press.
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
         match key {
-            Key::Ctrl('c') => return self.save_then(Effect::RequestQuit),
-            Key::Ctrl('z') => return self.save_then(Effect::Suspend),
-            Key::Ctrl('l') => return vec![Effect::RepaintAll],
-            _ => {}
+            Key::Ctrl('c') => self.save_then(Effect::RequestQuit),
+            Key::Ctrl('z') => self.save_then(Effect::Suspend),
+            Key::Ctrl('l') => vec![Effect::RepaintAll],
+            _ if self.swallows(key) => Vec::new(),
+            _ => self.process_input(|app| app.route_key(key)),
         }
-        if std::mem::take(&mut self.is_blank) {
-            return Vec::new();
-        }
-        if self
-            .trailing_key
-            .take()
-            .is_some_and(|trailing| trailing.matches(key))
-        {
-            return Vec::new();
-        }
-        self.update(|app| match &mut app.overlay {
-            Some(overlay) => {
-                let response = overlay.handle_key(key);
-                if let (Overlay::Prompt(_), Key::Char(_), Response::Select(_)) =
-                    (&overlay, key, &response)
-                {
-                    app.trailing_key = Some(TrailingKey::Enter);
-                }
-                app.handle_response(response)
-            }
-            None => match Intent::of(key) {
-                Some(intent) => app.handle_intent(intent),
-                None => app.handle_unbound_key(key),
-            },
-        })
     }
 
     /// Handles a mouse click or a tap.
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
-        if let ClickTarget::Key(key) = target {
-            return self.handle_key(*key);
+        match target {
+            ClickTarget::Key(key) => self.handle_key(*key),
+            _ => self.process_input(|app| app.route_click(target)),
         }
-        self.update(|app| {
-            let response = match (&mut app.overlay, target) {
-                (None, _) => return app.handle_screen_click(target),
-                (Some(Overlay::Prompt(prompt)), ClickTarget::Node(process)) => {
-                    prompt.pick_process(*process)
-                }
-                (Some(Overlay::Prompt(prompt)), ClickTarget::Message(envelope)) => {
-                    prompt.on_message_selected(envelope)
-                }
-                (Some(overlay), ClickTarget::Row(row)) => overlay.click_row(*row),
-                (Some(_), _) => Response::Stay,
-            };
-            app.handle_response(response)
-        })
     }
 
     /// Inserts pasted text into the active input field, if there is one.
@@ -105,17 +70,20 @@ impl App {
         }
     }
 
-    /// Runs `handler` for one input, applies its transition, and saves what has changed.
-    pub(super) fn update(&mut self, handler: impl FnOnce(&mut Self) -> Transition) -> Vec<Effect> {
+    /// Runs `handler` for one input, applies its event, and saves what has changed.
+    pub(super) fn process_input(
+        &mut self,
+        handler: impl FnOnce(&mut Self) -> UpdateResult,
+    ) -> Vec<Effect> {
         self.notice = None;
         self.trailing_key = None;
         let step_before = self.step_number();
-        let transition = handler(self);
-        let mut effects = self.apply(transition);
+        let result = handler(self);
+        self.dispatch(result);
         let has_stepped = step_before.is_some_and(|step| self.step_number() == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
-        effects.extend(self.save_after_input());
-        effects
+        self.save_after_input();
+        self.take_effects()
     }
 
     fn step_number(&self) -> Option<u32> {
@@ -126,36 +94,63 @@ impl App {
         }
     }
 
-    fn handle_unbound_key(&mut self, key: Key) -> Transition {
-        if matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'))
-            && self.screen().accepts_injections()
-        {
-            self.trailing_key = Some(TrailingKey::Digit);
-            return Transition::notify(
-                "Type the action first, then the node. For example, c A2 crashes A2.",
-            );
-        }
-        Transition::Notify(format!("Unknown key {key}. Press ? for help."))
+    /// Returns `true` if `key` only ends the blanking, or belongs to the previous input.
+    fn swallows(&mut self, key: Key) -> bool {
+        std::mem::take(&mut self.is_blank)
+            || self
+                .trailing_key
+                .take()
+                .is_some_and(|trailing| trailing.matches(key))
     }
 
-    fn handle_response(&mut self, response: Response) -> Transition {
-        let exit = match response {
-            Response::Stay => return Transition::Stay,
-            Response::Reject(reason) => return Transition::Notify(reason),
-            Response::Select(selection) => {
-                if let Some(Overlay::CommandLine(line)) = self.overlay.take() {
-                    self.remember_command(line.input().text());
-                }
-                return Transition::Select(selection);
-            }
-            Response::Close => Exit::Closed,
-            Response::Retreat => Exit::WentBack,
+    fn route_key(&mut self, key: Key) -> UpdateResult {
+        let Some(overlay) = &mut self.overlay else {
+            let intent = Intent::of(key).ok_or_else(|| self.reject_unbound_key(key))?;
+            return self.handle_intent(intent);
         };
-        self.overlay = None;
-        match self.screen_mut() {
-            Screen::Lesson(lesson) => lesson.on_return(exit),
-            _ => Transition::Stay,
+        let Some(event) = overlay.handle_key(key)? else {
+            return Ok(None);
+        };
+        match (self.overlay.take(), key) {
+            (Some(Overlay::Prompt(_)), Key::Char(_)) => {
+                self.trailing_key = Some(TrailingKey::Enter)
+            }
+            (Some(Overlay::CommandLine(line)), Key::Enter) => {
+                self.remember_command(line.input().text())
+            }
+            _ => {}
         }
+        Ok(Some(event))
+    }
+
+    fn route_click(&mut self, target: &ClickTarget) -> UpdateResult {
+        if let Some(overlay) = &mut self.overlay {
+            let event = overlay.handle_click(target);
+            if event.is_some() {
+                self.overlay = None;
+            }
+            return Ok(event);
+        }
+        match target {
+            ClickTarget::Message(envelope) => self.screen_mut().deliver(envelope.clone()),
+            ClickTarget::Node(process) if self.screen().accepts_injections() => {
+                Ok(Some(AppEvent::Inspect(*process)))
+            }
+            ClickTarget::Tab(tab) => {
+                self.panel.open(*tab);
+                Ok(None)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    fn reject_unbound_key(&mut self, key: Key) -> InputError {
+        let starts_node_name = matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'));
+        if starts_node_name && self.screen().accepts_injections() {
+            self.trailing_key = Some(TrailingKey::Digit);
+            return InputError::NodeWithoutAction;
+        }
+        InputError::UnboundKey(key)
     }
 
     fn remember_command(&mut self, line: &str) {
@@ -165,118 +160,100 @@ impl App {
         }
     }
 
-    fn handle_screen_click(&mut self, target: &ClickTarget) -> Transition {
-        match (target, self.screen_mut()) {
-            (ClickTarget::Message(envelope), Screen::Run(run)) => run.deliver(envelope.clone()),
-            (ClickTarget::Message(envelope), screen) => {
-                screen.inject(&Injection::Actions(vec![Action::Deliver(envelope.clone())]))
-            }
-            (ClickTarget::Node(process), screen) if screen.accepts_injections() => {
-                Transition::Select(Selection::Inspect(*process))
-            }
-            (ClickTarget::Tab(tab), _) => {
-                self.panel.open(*tab);
-                Transition::Stay
-            }
-            _ => Transition::Stay,
-        }
-    }
-
-    pub(super) fn handle_intent(&mut self, intent: Intent) -> Transition {
-        let transition = self
-            .handle_view_intent(intent)
-            .or_else(|| self.handle_run_intent(intent));
-        let transition = transition.unwrap_or_else(|| {
-            let top = self.screens.len() - 1;
-            self.screens[top].handle(intent, &self.library)
-        });
-        match transition {
-            Transition::Unsupported => {
-                let binding = intent.binding();
-                Transition::Notify(format!(
-                    "[{}] {} is not available here.",
-                    binding.key_text(),
-                    binding.label
-                ))
-            }
-            Transition::Stay if intent == Intent::Timed => {
-                self.show_costs_in_timed_mode();
-                Transition::Stay
-            }
-            other => other,
-        }
-    }
-
-    /// Handles the intents that affect only the view.
-    fn handle_view_intent(&mut self, intent: Intent) -> Option<Transition> {
-        let has_panel = self.screen().accepts_injections();
-        let is_panel_hidden =
-            self.panel.size == PanelSize::Automatic && self.screen().text_panel().is_some();
+    /// Handles the intents that are the same on every screen, and passes on the rest.
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
+        let is_panel_maximized = self.panel.size == PanelSize::Maximized;
         match intent {
-            Intent::Help => return Some(Transition::Open(self.screen().help())),
-            Intent::Faq => return Some(self.open_faq()),
+            Intent::Help => self.overlay = Some(self.screen().help()),
+            Intent::Faq => self.overlay = Some(self.faq()),
             Intent::Blank => self.is_blank = true,
             Intent::Cancel => self.panel.close(),
             Intent::Wording => return self.toggle_wording(),
-            _ if !has_panel => return None,
-            Intent::NextPanel | Intent::PreviousPanel if is_panel_hidden => self.panel.cycle(0),
+            // The remaining screens have neither a panel nor a run to change.
+            _ if !self.screen().accepts_injections() => return self.forward_to_screen(intent),
+            Intent::NextPanel | Intent::PreviousPanel if self.is_panel_hidden() => {
+                self.panel.cycle(0)
+            }
             Intent::NextPanel => self.panel.cycle(1),
             Intent::PreviousPanel => self.panel.cycle(-1),
             Intent::Maximize => self.panel.toggle_maximized(),
-            Intent::Up | Intent::Down if self.panel.size == PanelSize::Maximized => {
-                let offset = if intent == Intent::Up { -1 } else { 1 };
-                self.panel.scroll.set(self.panel.scroll.get() + offset);
-            }
-            _ => return None,
+            Intent::Up if is_panel_maximized => *self.panel.scroll.get_mut() -= 1,
+            Intent::Down if is_panel_maximized => *self.panel.scroll.get_mut() += 1,
+            _ => return self.handle_run_intent(intent),
         }
-        Some(Transition::Stay)
+        Ok(None)
     }
 
-    /// Handles the intents that change the run, most of which first open a prompt or a menu.
-    fn handle_run_intent(&self, intent: Intent) -> Option<Transition> {
-        if !self.screen().accepts_injections() || !changes_run(intent) {
-            return None;
-        }
-        let model = self.view_model()?;
-        if let Some(reason) = why_unavailable(intent, &model) {
-            return Some(Transition::notify(reason));
-        }
-        let world = model.world();
-        let overlay = match (intent, self.screen()) {
-            (Intent::Heal, _) => {
-                return Some(Transition::Select(Selection::Inject(Injection::Actions(
-                    vec![Action::Heal],
-                ))));
+    /// Opens the prompt or menu with which `intent` changes the run. Without one, passes it on.
+    fn handle_run_intent(&mut self, intent: Intent) -> UpdateResult {
+        let overlay = match intent {
+            Intent::OnNode(operation) => {
+                TargetPrompt::for_node(operation, &self.model_for(intent)?).into()
             }
-            (Intent::FaultMenu, _) => Overlay::FaultMenu(FaultMenu::new(&model)),
-            (Intent::BugMenu, _) if !model.view.shows(Concept::Rules) && self.is_in_task() => {
-                return Some(Transition::notify("The rules are fixed during this task."));
+            Intent::OnMessage(operation) => {
+                TargetPrompt::for_message(operation, &self.model_for(intent)?).into()
             }
-            (Intent::BugMenu, _) => Overlay::Picker(bug_picker(&world.context().config)),
-            (Intent::CommandLine, _) => {
-                Overlay::CommandLine(CommandLine::new(world, &self.command_history, None))
+            Intent::Partition => TargetPrompt::for_partition(&self.model_for(intent)?).into(),
+            Intent::FaultMenu => Overlay::FaultMenu(FaultMenu::new(&self.model_for(intent)?)),
+            Intent::BugMenu => self.bug_menu(&self.model_for(intent)?)?,
+            Intent::CommandLine => {
+                let world = self.model_for(intent)?.world();
+                CommandLine::new(world, &self.command_history, None).into()
             }
-            (Intent::Submit, _) => {
-                let Some(request) = next_request(world) else {
-                    return Some(Transition::notify("No client is up."));
-                };
-                Overlay::CommandLine(CommandLine::new(
-                    world,
-                    &self.command_history,
-                    Some(request.op.to_string()),
-                ))
+            Intent::Submit => {
+                let world = self.model_for(intent)?.world();
+                let request = next_request(world).ok_or(InputError::NoClientIsUp)?;
+                CommandLine::new(world, &self.command_history, Some(request.op.to_string())).into()
             }
-            (Intent::Options, Screen::Run(run))
-                if matches!(run.mode(), RunMode::Sandbox | RunMode::Scratch) =>
-            {
-                Overlay::Options(Box::new(OptionsMenu::new(run.options(self.preferences))))
+            Intent::Options => match self.screen() {
+                Screen::Run(run) if matches!(run.mode(), RunMode::Sandbox | RunMode::Scratch) => {
+                    Overlay::Options(Box::new(OptionsMenu::new(run.options(self.preferences))))
+                }
+                _ => return self.forward_to_screen(intent),
+            },
+            Intent::Heal => {
+                self.model_for(intent)?;
+                return Ok(Some(AppEvent::Inject(Injection::Actions(vec![
+                    Action::Heal,
+                ]))));
             }
-            _ => Overlay::Prompt(TargetPrompt::new(intent, &model)?),
+            Intent::ReplayWithoutBug => {
+                self.model_for(intent)?;
+                return self.forward_to_screen(intent);
+            }
+            _ => return self.forward_to_screen(intent),
         };
-        Some(Transition::Open(overlay))
+        Ok(Some(AppEvent::OpenOverlay(overlay)))
     }
 
-    fn open_faq(&self) -> Transition {
+    fn forward_to_screen(&mut self, intent: Intent) -> UpdateResult {
+        let top = self.screens.len() - 1;
+        let event = self.screens[top].handle(intent, &self.library)?;
+        if intent == Intent::Timed {
+            self.show_costs_in_timed_mode();
+        }
+        Ok(event)
+    }
+
+    /// Returns the view model of the run, provided that `intent` has something to act on in it.
+    fn model_for(&self, intent: Intent) -> Result<RunViewModel<'_>, InputError> {
+        let model = self.view_model().ok_or(InputError::Unsupported(intent))?;
+        check_available(intent, &model)?;
+        Ok(model)
+    }
+
+    fn bug_menu(&self, model: &RunViewModel<'_>) -> Result<Overlay, InputError> {
+        if self.is_in_task() && !model.view.shows(Concept::Rules) {
+            return Err(InputError::RulesAreFixed);
+        }
+        Ok(Overlay::Picker(bug_picker(&model.world().context().config)))
+    }
+
+    fn is_panel_hidden(&self) -> bool {
+        self.panel.size == PanelSize::Automatic && self.screen().text_panel().is_some()
+    }
+
+    fn faq(&self) -> Overlay {
         let model = self
             .view_model()
             .filter(|_| self.screen().accepts_injections());
@@ -287,20 +264,17 @@ impl App {
             }
             _ => &[],
         };
-        Transition::Open(Overlay::Picker(faq_picker(
-            &self.library,
-            model.as_ref(),
-            suggested,
-        )))
+        Overlay::Picker(faq_picker(&self.library, model.as_ref(), suggested))
     }
 
-    fn toggle_wording(&mut self) -> Option<Transition> {
-        let wording = self.view_model()?.view.wording().toggled();
+    fn toggle_wording(&mut self) -> UpdateResult {
+        let wording = self.model_for(Intent::Wording)?.view.wording().toggled();
         self.preferences.wording = Some(wording);
-        Some(Transition::notify(match wording {
+        let notice = match wording {
             Wording::Words => "Showing plain English. Press v again for the slides' notation.",
             Wording::Notation => "Showing the slides' notation. Press v again for plain English.",
-        }))
+        };
+        Ok(Some(AppEvent::Notify(notice.to_owned())))
     }
 
     pub(super) fn show_costs_in_timed_mode(&mut self) {
@@ -308,20 +282,4 @@ impl App {
             self.panel.tab = PanelTab::Costs;
         }
     }
-}
-
-const fn changes_run(intent: Intent) -> bool {
-    matches!(
-        intent,
-        Intent::OnNode(_)
-            | Intent::OnMessage(_)
-            | Intent::Partition
-            | Intent::Heal
-            | Intent::FaultMenu
-            | Intent::BugMenu
-            | Intent::ReplayWithoutBug
-            | Intent::Submit
-            | Intent::CommandLine
-            | Intent::Options
-    )
 }

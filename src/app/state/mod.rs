@@ -2,25 +2,23 @@
 
 mod input;
 mod saving;
-mod transitions;
+mod update;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use crate::lesson::FrameKind;
-use crate::protocol::ProcessId;
-use crate::sim::Envelope;
 use crate::syntax::LinkedScreen;
 
-use super::key::Key;
 use super::keymap::KeyHint;
 use super::library::Library;
 use super::overlay::{Overlay, Preferences};
 use super::panel::{Panel, PanelSize, PanelTab};
 use super::save_data::SaveData;
-use super::screen::{RunMode, Screen, Transition};
+use super::screen::{RunMode, RunScreen, Screen};
 use super::status::{StatusKind, StatusLine, narration_lines};
 use super::view_model::{RunViewModel, UserState};
+use super::{AppEvent, UpdateResult};
 
 /// Duration of the animation that draws the next message's wire after a step.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
@@ -47,21 +45,6 @@ pub enum Effect {
     Suspend,
     /// Exit the program.
     Quit,
-}
-
-/// The target of a mouse click or a tap.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ClickTarget {
-    /// An element that acts as a key press when clicked.
-    Key(Key),
-    /// A row of the open menu, by 0-based index.
-    Row(usize),
-    /// A tab of the panel.
-    Tab(PanelTab),
-    /// A message in flight.
-    Message(Envelope),
-    /// The box of a process.
-    Node(ProcessId),
 }
 
 /// Settings from the command line.
@@ -101,6 +84,8 @@ pub struct App {
     animation_start: Option<Duration>,
     last_file_poll: Duration,
     saving: saving::SaveState,
+    /// The effects of the current input, which the caller has yet to receive.
+    effects: Vec<Effect>,
 }
 
 impl App {
@@ -122,6 +107,7 @@ impl App {
             animation_start: None,
             last_file_poll: Duration::ZERO,
             saving: saving::SaveState::default(),
+            effects: Vec::new(),
         }
     }
 
@@ -255,40 +241,36 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
-        let top = self.screens.len() - 1;
-        let mut effects = Vec::new();
-        let transition = match (&mut self.overlay, &mut self.screens[top]) {
-            (Some(Overlay::Search(search)), _) => match search.run_slice() {
-                Some(found) => {
-                    self.overlay = None;
-                    Transition::Push(
-                        super::screen::RunScreen::demo(
-                            &found.title,
-                            found.run,
-                            found.view,
-                            found.conclusion,
-                        )
-                        .into(),
-                    )
-                }
-                None => Transition::Stay,
-            },
-            (None, Screen::Run(run)) => run.tick(elapsed),
-            (_, Screen::StudentTest(test)) => {
-                if test.receive_updates() {
-                    effects.push(Effect::Redraw);
-                }
-                Transition::Stay
-            }
-            _ => Transition::Stay,
-        };
-        effects.extend(self.apply(transition));
-        effects.extend(self.save_run_if_due());
+        let result = self.tick_top(elapsed);
+        self.dispatch(result);
+        self.save_run_if_due();
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
-            effects.push(Effect::PollFiles);
+            self.effects.push(Effect::PollFiles);
         }
-        effects
+        self.take_effects()
+    }
+
+    /// Advances the overlay or the screen on top. A run is paused while an overlay is open.
+    fn tick_top(&mut self, elapsed: Duration) -> UpdateResult {
+        match (&mut self.overlay, self.screens.last_mut()) {
+            (Some(Overlay::Search(search)), _) => Ok(search.run_slice().map(|found| {
+                let demo = RunScreen::demo(&found.title, found.run, found.view, found.conclusion);
+                AppEvent::OpenScreen(demo.into())
+            })),
+            (None, Some(Screen::Run(run))) => run.tick(elapsed),
+            (_, Some(Screen::StudentTest(test))) => {
+                if test.receive_updates() {
+                    self.effects.push(Effect::Redraw);
+                }
+                Ok(None)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.effects)
     }
 
     fn is_in_task(&self) -> bool {

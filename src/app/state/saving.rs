@@ -25,9 +25,8 @@ pub(super) struct SaveState {
 impl App {
     /// Returns the effects that save all unsaved work. Call it before the program ends.
     pub fn save_now(&mut self) -> Vec<Effect> {
-        let mut effects = Vec::from_iter(self.save_run_now());
-        effects.extend(self.save_progress());
-        effects
+        self.save_all();
+        self.take_effects()
     }
 
     /// Returns the save key of the open run, lesson or exam practice.
@@ -39,35 +38,38 @@ impl App {
     }
 
     pub(super) fn save_then(&mut self, effect: Effect) -> Vec<Effect> {
-        let mut effects = self.save_now();
-        effects.push(effect);
-        effects
+        self.save_all();
+        self.effects.push(effect);
+        self.take_effects()
     }
 
-    pub(super) fn save_after_input(&mut self) -> Option<Effect> {
+    pub(super) fn save_all(&mut self) {
+        self.save_run();
+        self.save_progress();
+    }
+
+    pub(super) fn save_after_input(&mut self) {
         match self.screens.get(1) {
             Some(Screen::Run(screen))
-                if screen.run().branch_length() > MAX_STEPS_FOR_IMMEDIATE_SAVE =>
-            {
-                None
-            }
-            Some(Screen::Run(_)) => self.save_run_now(),
+                if screen.run().branch_length() > MAX_STEPS_FOR_IMMEDIATE_SAVE => {}
+            Some(Screen::Run(_)) => self.save_run(),
             _ => self.save_progress(),
         }
     }
 
-    pub(super) fn save_run_if_due(&mut self) -> Option<Effect> {
-        let is_due = self.uptime.saturating_sub(self.saving.last_run_save) >= SAVE_INTERVAL;
-        is_due.then(|| self.save_run_now()).flatten()
+    pub(super) fn save_run_if_due(&mut self) {
+        if self.uptime.saturating_sub(self.saving.last_run_save) >= SAVE_INTERVAL {
+            self.save_run();
+        }
     }
 
     /// Saves the sandbox run if it has changed. Runs on top of a lesson are part of its progress.
-    pub(super) fn save_run_now(&mut self) -> Option<Effect> {
+    pub(super) fn save_run(&mut self) {
         let Some(Screen::Run(screen)) = self.screens.get_mut(1) else {
-            return None;
+            return;
         };
         if !std::mem::take(&mut screen.has_unsaved_changes) {
-            return None;
+            return;
         }
         let file = screen.file.get_or_insert_with(|| {
             self.saving.run_count += 1;
@@ -75,12 +77,12 @@ impl App {
         });
         let data = SaveData::Run(file.clone(), screen.to_scenario());
         self.saving.last_run_save = self.uptime;
-        Some(self.record(data))
+        self.record(data);
     }
 
     /// Saves the lesson progress or exam history if it has changed. Merely opening it is not a
     /// change.
-    fn save_progress(&mut self) -> Option<Effect> {
+    fn save_progress(&mut self) {
         let current = match &self.screens[1..] {
             [Screen::Exam(exam), ..] => Some(SaveData::ExamPractice(exam.history().clone())),
             [Screen::Lesson(lesson), Screen::Run(run), ..] => {
@@ -89,14 +91,17 @@ impl App {
             [Screen::Lesson(lesson), ..] => lesson.progress(None).map(SaveData::LessonProgress),
             _ => None,
         };
-        let baseline = std::mem::replace(&mut self.saving.baseline, current.clone())?;
-        let changed =
-            current.filter(|current| *current != baseline && current.key() == baseline.key())?;
-        Some(self.record(changed))
+        let baseline = std::mem::replace(&mut self.saving.baseline, current.clone());
+        if let (Some(current), Some(baseline)) = (current, baseline)
+            && current.key() == baseline.key()
+            && current != baseline
+        {
+            self.record(current);
+        }
     }
 
-    fn record(&mut self, mut data: SaveData) -> Effect {
+    fn record(&mut self, mut data: SaveData) {
         self.library.record(&mut data);
-        Effect::Save(Box::new(data))
+        self.effects.push(Effect::Save(Box::new(data)));
     }
 }

@@ -1,31 +1,30 @@
 //! Help with a task: hints, the solution, and the way out of a dead end.
 
-use crate::app::screen::Transition;
-
 use super::task::TaskAttempt;
 use super::{RunMode, RunScreen};
+use crate::app::UpdateResult;
 
 /// Bounds the search after each undone step of a task to a fraction of a second.
 const MAX_SLICES_PER_UNDO: usize = 50;
 
 impl RunScreen {
-    pub(super) fn hint(&mut self) -> Transition {
+    pub(super) fn hint(&mut self) -> UpdateResult {
         let has_hint = match &mut self.mode {
             RunMode::Task(attempt) => attempt.give_hint(),
             _ => false,
         };
         if has_hint {
-            Transition::Stay
+            Ok(None)
         } else {
             self.show_solution_step()
         }
     }
 
     /// Takes the next step of a solution. If none leads on from here, starts the task over.
-    pub(super) fn show_solution_step(&mut self) -> Transition {
+    pub(super) fn show_solution_step(&mut self) -> UpdateResult {
         self.undo_to_solvable_state();
         let Some(attempt) = self.attempt() else {
-            return Transition::Stay;
+            return Ok(None);
         };
         let mut recorded = self.run.clone();
         recorded.jump_to_end();

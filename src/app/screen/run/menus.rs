@@ -1,9 +1,10 @@
 //! The key bar and the jump list of a run.
 
+use crate::app::AppEvent;
 use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::library::Library;
-use crate::app::overlay::{Picker, PickerEntry, Selection, why_unavailable};
+use crate::app::overlay::{Picker, PickerEntry, check_available};
 use crate::app::view_model::RunViewModel;
 use crate::timeline::{Mark, MarkKind};
 
@@ -155,12 +156,12 @@ impl RunScreen {
     pub(super) fn jump_list(&self, library: &Library) -> Picker {
         let marks = self.run.marks().iter().rev().take(MAX_LISTED_MARKS).rev();
         let mut entries = vec![
-            PickerEntry::new("Start", Selection::Step(0))
+            PickerEntry::new("Start", AppEvent::GoToStep(0))
                 .group("This branch")
                 .status("step 0"),
         ];
         entries.extend(marks.map(|mark| {
-            let entry = PickerEntry::new(self.describe_mark(mark), Selection::Step(mark.step));
+            let entry = PickerEntry::new(self.describe_mark(mark), AppEvent::GoToStep(mark.step));
             entry
                 .group("This branch")
                 .status(format!("step {}", mark.step))
@@ -172,7 +173,7 @@ impl RunScreen {
             } else {
                 name.to_owned()
             };
-            let entry = PickerEntry::new(label, Selection::Node(branch.end));
+            let entry = PickerEntry::new(label, AppEvent::GoToNode(branch.end));
             entries.push(
                 entry
                     .group("Ends of branches")
@@ -185,14 +186,14 @@ impl RunScreen {
                 .iter()
                 .filter(|run| Some(&run.file_stem) != self.file.as_ref());
             entries.extend(others.take(MAX_LISTED_MARKS).map(|run| {
-                let entry = PickerEntry::new(&run.title, Selection::SavedRun(run.clone()));
+                let entry = PickerEntry::new(&run.title, AppEvent::OpenSavedRun(run.clone()));
                 entry
                     .group("Other runs")
                     .status(format!("step {}", run.step))
             }));
         }
         Picker::new("Jump to a step number or event", entries).with_number_entry(|step| {
-            PickerEntry::new(format!("Step {step}"), Selection::Step(step))
+            PickerEntry::new(format!("Step {step}"), AppEvent::GoToStep(step))
         })
     }
 
@@ -213,7 +214,7 @@ impl RunScreen {
 
 fn fault_hints(model: &RunViewModel<'_>) -> Vec<KeyHint> {
     let dimmable =
-        |intent| KeyHint::new(intent).available_if(why_unavailable(intent, model).is_none());
+        |intent| KeyHint::new(intent).available_if(check_available(intent, model).is_ok());
     vec![
         KeyHint::new(Intent::FaultMenu),
         dimmable(Intent::OnNode(NodeOperation::Crash)),
@@ -232,5 +233,5 @@ fn fault_hints(model: &RunViewModel<'_>) -> Vec<KeyHint> {
 
 /// Returns a hint that a narrow key bar may drop while its intent is unavailable.
 fn contextual(intent: Intent, model: &RunViewModel<'_>) -> KeyHint {
-    KeyHint::new(intent).relevant_if(why_unavailable(intent, model).is_none())
+    KeyHint::new(intent).relevant_if(check_available(intent, model).is_ok())
 }

@@ -15,6 +15,7 @@ use crate::app::library::Library;
 use crate::app::overlay::{Options, Overlay, Preferences};
 use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::lesson::{LessonFrame, Task};
 use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
@@ -22,7 +23,7 @@ use crate::sim::{Action, Setup, SetupError, TimingSettings, next_request};
 use crate::syntax::{FileError, Scenario};
 use crate::timeline::{FixedReplay, NodeId, RunTree};
 
-use super::{Exit, Heading, TextPanel, Transition};
+use super::{Heading, TextPanel};
 use autoplay::Autoplay;
 use task::TaskAttempt;
 
@@ -267,7 +268,7 @@ impl RunScreen {
         }
     }
 
-    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> Transition {
+    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
         let was_playing = self.autoplay.is_playing;
         self.autoplay.is_playing &= matches!(
             intent,
@@ -278,11 +279,15 @@ impl RunScreen {
             (_, Intent::ReplayWithoutBug) => self.replay_without_bug(),
             (RunMode::Task(_), _) => self.handle_in_task(intent, library),
             // A timed run never ends, so the clicker returns to the lesson instead of stepping.
-            (RunMode::Scratch, Intent::Advance) if is_timed => Transition::Pop(Exit::Closed),
-            (RunMode::Scratch, Intent::Retreat) if is_timed => Transition::Pop(Exit::WentBack),
+            (RunMode::Scratch, Intent::Advance) if is_timed => {
+                Ok(Some(AppEvent::CloseScreen(Exit::Closed)))
+            }
+            (RunMode::Scratch, Intent::Retreat) if is_timed => {
+                Ok(Some(AppEvent::CloseScreen(Exit::WentBack)))
+            }
             (_, Intent::Autoplay) => {
                 self.autoplay.is_playing = !was_playing;
-                Transition::Stay
+                Ok(None)
             }
             (_, Intent::Faster) => self.change_speed(1),
             (_, Intent::Slower) => self.change_speed(-1),
@@ -292,7 +297,7 @@ impl RunScreen {
         }
     }
 
-    fn handle_in_task(&mut self, intent: Intent, library: &Library) -> Transition {
+    fn handle_in_task(&mut self, intent: Intent, library: &Library) -> UpdateResult {
         match intent {
             Intent::Advance => self.show_solution_step(),
             Intent::Hint => self.hint(),
@@ -302,37 +307,35 @@ impl RunScreen {
     }
 
     /// Handles the keys that move through the run, which work in every mode.
-    fn handle_movement(&mut self, intent: Intent, library: &Library) -> Transition {
+    fn handle_movement(&mut self, intent: Intent, library: &Library) -> UpdateResult {
         match intent {
             Intent::Step | Intent::Confirm | Intent::Advance => self.step(),
             Intent::Back | Intent::Retreat => self.back(),
             Intent::Digit(digit) => self.deliver_digit(digit),
             Intent::Up | Intent::Down => self.select_message(intent),
-            Intent::Forward if self.run.steps_ahead() == 0 => {
-                Transition::notify("This is the last recorded step. Space takes a new one.")
-            }
+            Intent::Forward if self.run.steps_ahead() == 0 => Err(InputError::AtLastStep),
             Intent::Forward => self.navigate(|run| _ = run.redo()),
             Intent::Last => self.navigate(RunTree::jump_to_end),
             Intent::First => self.go_to_step(0),
             Intent::Reset => self.reset(),
-            Intent::Jump => Transition::Open(Overlay::Picker(self.jump_list(library))),
-            Intent::Quit => Transition::Pop(Exit::Closed),
-            _ => Transition::Unsupported,
+            Intent::Jump => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
+                self.jump_list(library),
+            )))),
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            _ => Err(InputError::Unsupported(intent)),
         }
     }
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
-    pub(super) fn inject(&mut self, injection: &Injection) -> Transition {
-        let plan = match injection.plan(self.run.world()) {
-            Ok(plan) => plan,
-            Err(error) => return Transition::error(&error),
-        };
+    pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
+        let plan = injection.plan(self.run.world())?;
         if !self.allows(&plan) {
             return Self::scratch(&self.run, self.view.clone()).open_with(injection);
         }
         if plan.immediate.is_empty() {
-            return stale_leader_remark(&self.view, self.run.world())
-                .map_or(Transition::Stay, Transition::Notify);
+            return stale_leader_remark(&self.view, self.run.world()).map_or(Ok(None), |remark| {
+                Err(InputError::AlreadyPreempted { remark })
+            });
         }
         let before = self.run.step_number();
         let is_single_step = plan.immediate.len() == 1 && !plan.queued.is_empty();
@@ -348,11 +351,9 @@ impl RunScreen {
     }
 
     /// Applies `injection`, and opens this screen if that succeeds.
-    pub(super) fn open_with(mut self, injection: &Injection) -> Transition {
-        match self.inject(injection) {
-            Transition::Stay => Transition::Push(self.into()),
-            refusal => refusal,
-        }
+    pub(super) fn open_with(mut self, injection: &Injection) -> UpdateResult {
+        self.inject(injection)?;
+        Ok(Some(AppEvent::OpenScreen(self.into())))
     }
 
     pub(super) fn with_autoplay(mut self) -> Self {
@@ -361,9 +362,9 @@ impl RunScreen {
     }
 
     /// Turns timed mode on and starts autoplay.
-    pub(super) fn with_timed_autoplay(mut self) -> Self {
-        self.toggle_timed_mode();
-        self.with_autoplay()
+    pub(super) fn with_timed_autoplay(mut self) -> Result<Self, InputError> {
+        self.toggle_timed_mode()?;
+        Ok(self.with_autoplay())
     }
 
     /// Replays the action `lines` from the first step, stopping at the first one that fails.
@@ -395,13 +396,11 @@ impl RunScreen {
     }
 
     /// Applies the protocol and timing options. The cluster size must already match.
-    pub(in crate::app) fn apply_options(&mut self, options: &Options) -> Transition {
+    pub(in crate::app) fn apply_options(&mut self, options: &Options) -> UpdateResult {
         self.timing = options.timing.clone();
         let timing = options.is_timed.then(|| options.timing.clone());
-        if timing.as_ref() != self.run.clock().map(|clock| clock.settings())
-            && let refusal @ Transition::Notify(_) = self.set_timing(timing)
-        {
-            return refusal;
+        if timing.as_ref() != self.run.clock().map(|clock| clock.settings()) {
+            self.set_timing(timing)?;
         }
         let changes = options.changes_from(&self.run.world().context().config);
         let mut actions: Vec<Action> = changes.into_iter().map(Action::SetOption).collect();
@@ -409,14 +408,12 @@ impl RunScreen {
             let world = self.run.world();
             let Some((request, op)) = next_request(world).zip(world.suggested_reconfiguration())
             else {
-                return Transition::notify(
-                    "A reconfiguration needs a standby acceptor and a client that is up.",
-                );
+                return Err(InputError::CannotReconfigure);
             };
             actions.push(Action::Request(request.client, op));
         }
         if actions.is_empty() {
-            return Transition::Stay;
+            return Ok(None);
         }
         self.inject(&Injection::Actions(actions))
     }
@@ -438,22 +435,20 @@ impl RunScreen {
         })
     }
 
-    pub(super) fn replay_without_bug(&self) -> Transition {
+    pub(super) fn replay_without_bug(&self) -> UpdateResult {
         let Some(FixedReplay {
             mut run,
             actions,
             restored_rule,
         }) = FixedReplay::new(&self.run)
         else {
-            return Transition::notify("No bug has affected this run so far.");
+            return Err(InputError::NoBugToFix);
         };
-        if let Err(error) = run.queue_actions(actions) {
-            return Transition::error(&error);
-        }
+        run.queue_actions(actions)?;
         let conclusion = format!("The rule that prevents this failure: {restored_rule}.");
-        Transition::Push(
+        Ok(Some(AppEvent::OpenScreen(
             Self::demo("Replay without the bug", run, self.view.clone(), conclusion).into(),
-        )
+        )))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::app::screen::Transition;
+use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::sim::TimingSettings;
 
 use super::autoplay::Autoplay;
@@ -19,32 +19,32 @@ impl RunScreen {
     }
 
     /// Lets `elapsed` pass: continues a task's search, and takes the autoplay steps that are due.
-    pub(in crate::app) fn tick(&mut self, elapsed: Duration) -> Transition {
+    pub(in crate::app) fn tick(&mut self, elapsed: Duration) -> UpdateResult {
         if let RunMode::Task(attempt) = &mut self.mode {
             attempt.advance_search(&self.run);
         }
         if !self.autoplay.is_playing {
-            return Transition::Stay;
+            return Ok(None);
         }
         self.autoplay.advance(elapsed);
         for _ in 0..MAX_STEPS_PER_TICK {
             let Some(left) = self.autoplay.waited.checked_sub(self.time_to_next_step()) else {
-                return Transition::Stay;
+                return Ok(None);
             };
             let Some(action) = self.next_action.clone() else {
                 self.autoplay.is_playing = false;
                 break;
             };
-            let transition = self.take(&action);
+            let result = self.take(&action);
             self.autoplay.waited = left;
-            if !matches!(transition, Transition::Stay) || self.shows_new_violation() {
+            if result.is_err() || self.shows_new_violation() {
                 self.autoplay.is_playing = false;
                 self.autoplay.waited = Duration::ZERO;
-                return transition;
+                return result;
             }
         }
         self.autoplay.waited = Duration::ZERO;
-        Transition::Stay
+        Ok(None)
     }
 
     /// A restricted view doesn't mention every invariant, and must not pause for no visible reason.
@@ -70,42 +70,38 @@ impl RunScreen {
         due.unwrap_or_default().saturating_sub(clock.now())
     }
 
-    pub(super) fn change_speed(&mut self, change: i32) -> Transition {
+    pub(super) fn change_speed(&mut self, change: i32) -> UpdateResult {
         self.autoplay.change_speed(change);
         if self.autoplay.is_playing {
-            return Transition::Stay;
+            return Ok(None);
         }
-        Transition::Notify(format!(
+        Ok(Some(AppEvent::Notify(format!(
             "Autoplay speed: {}. Press g to play.",
             self.autoplay
-        ))
+        ))))
     }
 
-    pub(super) fn toggle_timed_mode(&mut self) -> Transition {
+    pub(super) fn toggle_timed_mode(&mut self) -> UpdateResult {
         let timing = self.run.clock().is_none().then(|| self.timing.clone());
         self.autoplay.is_playing = timing.is_some();
         self.set_timing(timing)
     }
 
-    pub(super) fn next_back_off(&mut self) -> Transition {
+    pub(super) fn next_back_off(&mut self) -> UpdateResult {
         let Some(clock) = self.run.clock() else {
-            return Transition::notify(
-                "Back-off applies only in timed mode. Press t to turn it on.",
-            );
+            return Err(InputError::NotTimed);
         };
         self.timing = clock.settings().clone();
         self.timing.back_off = self.timing.back_off.next();
-        self.set_timing(Some(self.timing.clone()));
-        Transition::Notify(format!(
+        self.set_timing(Some(self.timing.clone()))?;
+        Ok(Some(AppEvent::Notify(format!(
             "Back-off policy: {}. The metrics start over.",
             self.timing.back_off
-        ))
+        ))))
     }
 
-    pub(super) fn set_timing(&mut self, timing: Option<TimingSettings>) -> Transition {
-        match self.run.set_timing(timing) {
-            Ok(()) => self.navigate(|_| {}),
-            Err(error) => Transition::error(&error),
-        }
+    pub(super) fn set_timing(&mut self, timing: Option<TimingSettings>) -> UpdateResult {
+        self.run.set_timing(timing)?;
+        self.navigate(|_| {})
     }
 }

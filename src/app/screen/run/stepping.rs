@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use crate::app::keymap::{Intent, move_selection};
-use crate::app::screen::{Exit, Transition};
 use crate::app::view_model::MessageState;
+use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::narration::{Concept, stuck_hint, summarize};
 use crate::sim::{Action, Envelope, NotEnabled, Workload};
 use crate::timeline::{NodeId, RunTree};
@@ -45,33 +45,31 @@ impl RunScreen {
         self.run.suggested_action(workload)
     }
 
-    pub(super) fn step(&mut self) -> Transition {
+    pub(super) fn step(&mut self) -> UpdateResult {
         if self.attempt().is_some_and(TaskAttempt::is_at_dead_end) {
             self.undo_to_solvable_state();
-            return Transition::Stay;
+            return Ok(None);
         }
         if let Some(action) = self.next_action.clone() {
             return self.take(&action);
         }
         let hint = stuck_hint(&self.view, self.run.world());
         match self.mode {
-            RunMode::Task(_) => Transition::notify(
-                "Pick a message first: type its digit, or select it with the arrows.",
-            ),
-            RunMode::Sandbox => {
-                Transition::Notify(hint.unwrap_or("Nothing is left to do.".to_owned()))
+            RunMode::Task(_) => Err(InputError::NoMessageSelected),
+            RunMode::Sandbox => Err(InputError::NoNextAction { hint }),
+            RunMode::Scratch | RunMode::Demo { .. } => {
+                Ok(Some(AppEvent::CloseScreen(Exit::Closed)))
             }
-            RunMode::Scratch | RunMode::Demo { .. } => Transition::Pop(Exit::Closed),
         }
     }
 
     /// Applies one action as the next step of the run.
-    pub(super) fn take(&mut self, action: &Action) -> Transition {
+    pub(super) fn take(&mut self, action: &Action) -> UpdateResult {
         if let Some(Err(error)) = self
             .attempt()
             .map(|attempt| attempt.task.check_allowed(&self.run, action))
         {
-            return Transition::error(&error);
+            return Err(error.into());
         }
         let rest_of_queue = (self.queued.pop_front().as_ref() == Some(action))
             .then(|| std::mem::take(&mut self.queued));
@@ -139,21 +137,21 @@ impl RunScreen {
         }
     }
 
-    pub(super) fn finish(&mut self, result: Result<(), NotEnabled>) -> Transition {
+    pub(super) fn finish(&mut self, result: Result<(), NotEnabled>) -> UpdateResult {
         if result.is_err() {
             self.queued.clear();
         }
         self.refresh();
         match result {
-            Err(error) => Transition::error(&error),
+            Err(error) => Err(error.into()),
             Ok(())
                 if self
                     .attempt()
                     .is_some_and(|attempt| attempt.task.is_solved(&self.run)) =>
             {
-                Transition::Pop(Exit::Solved)
+                Ok(Some(AppEvent::CloseScreen(Exit::Solved)))
             }
-            Ok(()) => Transition::Stay,
+            Ok(()) => Ok(None),
         }
     }
 
@@ -170,42 +168,40 @@ impl RunScreen {
         }
     }
 
-    pub(super) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) -> Transition {
+    pub(super) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) -> UpdateResult {
         movement(&mut self.run);
         self.queued.clear();
         self.finish(Ok(()))
     }
 
-    pub(in crate::app) fn go_to_step(&mut self, step: u32) -> Transition {
+    pub(in crate::app) fn go_to_step(&mut self, step: u32) -> UpdateResult {
         let (step, last) = (step.max(self.first_step), self.run.branch_length());
         if step > last {
-            return Transition::Notify(format!(
-                "There is no step {step}: this branch ends at step {last}."
-            ));
+            return Err(InputError::NoSuchStep { step, last });
         }
         self.navigate(|run| run.jump_to_step(step))
     }
 
-    pub(in crate::app) fn go_to_node(&mut self, node: NodeId) -> Transition {
+    pub(in crate::app) fn go_to_node(&mut self, node: NodeId) -> UpdateResult {
         self.navigate(|run| run.jump(node))
     }
 
-    pub(super) fn back(&mut self) -> Transition {
+    pub(super) fn back(&mut self) -> UpdateResult {
         if !self.has_progressed() {
             return match self.mode {
-                RunMode::Sandbox => Transition::notify("This is the start of the run."),
-                _ => Transition::Pop(Exit::WentBack),
+                RunMode::Sandbox => Err(InputError::AtFirstStep),
+                _ => Ok(Some(AppEvent::CloseScreen(Exit::WentBack))),
             };
         }
-        let transition = self.navigate(|run| _ = run.undo());
+        let result = self.navigate(|run| _ = run.undo());
         if matches!(self.mode, RunMode::Scratch) && !self.has_progressed() {
-            return Transition::Pop(Exit::WentBack);
+            return Ok(Some(AppEvent::CloseScreen(Exit::WentBack)));
         }
-        transition
+        result
     }
 
     /// Returns to the first step. Space then starts afresh instead of repeating the recorded steps.
-    pub(super) fn reset(&mut self) -> Transition {
+    pub(super) fn reset(&mut self) -> UpdateResult {
         let first_step = self.first_step;
         if !matches!(self.mode, RunMode::Sandbox) {
             return self.go_to_step(first_step);
@@ -213,11 +209,13 @@ impl RunScreen {
         let timing = self.run.clock().map(|clock| clock.settings().clone());
         self.run.jump_to_start();
         self.run.clear_redo();
-        self.set_timing(timing);
-        Transition::notify("Reset to step 0. The earlier run is in the jump list (j).")
+        self.set_timing(timing)?;
+        Ok(Some(AppEvent::Notify(
+            "Reset to step 0. The earlier run is in the jump list (j).".to_owned(),
+        )))
     }
 
-    pub(super) fn deliver_digit(&mut self, digit: u8) -> Transition {
+    pub(super) fn deliver_digit(&mut self, digit: u8) -> UpdateResult {
         let model = self.view_model();
         match model
             .messages()
@@ -225,16 +223,16 @@ impl RunScreen {
             .find(|message| message.digit == Some(digit))
         {
             Some(message) => self.take(&Action::Deliver(message.envelope.clone())),
-            None => Transition::Notify(format!("No message has the digit {digit}.")),
+            None => Err(InputError::NoSuchDigit((b'0' + digit).into())),
         }
     }
 
-    pub(in crate::app) fn deliver(&mut self, envelope: Envelope) -> Transition {
+    pub(in crate::app) fn deliver(&mut self, envelope: Envelope) -> UpdateResult {
         self.autoplay.is_playing = false;
         self.take(&Action::Deliver(envelope))
     }
 
-    pub(super) fn select_message(&mut self, intent: Intent) -> Transition {
+    pub(super) fn select_message(&mut self, intent: Intent) -> UpdateResult {
         let model = self.view_model();
         let mut messages: Vec<_> = model
             .messages()
@@ -252,9 +250,9 @@ impl RunScreen {
             .iter()
             .position(|message| model.is_selected(message));
         let Some(index) = move_selection(selected, messages.len(), intent) else {
-            return Transition::notify("No message is in flight.");
+            return Err(InputError::NoMessageInFlight);
         };
         self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
-        Transition::Stay
+        Ok(None)
     }
 }

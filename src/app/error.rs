@@ -1,0 +1,108 @@
+//! The reasons why an input is rejected.
+
+use crate::lesson::NotAllowed;
+use crate::sim::{InvalidTiming, NotEnabled, SetupError};
+use crate::syntax::{ActionError, FileError};
+
+use super::injection::{InjectionError, NodeOperation};
+use super::key::Key;
+use super::keymap::Intent;
+
+/// A rejected input. Its message is shown as a notice, and any open overlay stays open.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum InputError {
+    // Keys.
+    #[error("Unknown key {0}. Press ? for help.")]
+    UnboundKey(Key),
+    #[error("[{}] {} is not available here.", .0.binding().key_text(), .0.binding().label)]
+    Unsupported(Intent),
+    #[error("Press Esc to close this first.")]
+    OverlayIsOpen,
+
+    // Targets and the command line.
+    #[error("Type the action first, then the node. For example, c A2 crashes A2.")]
+    NodeWithoutAction,
+    #[error("Type the node's full name, such as A2 or L0.")]
+    IncompleteNodeName,
+    #[error("This cluster has no {0}.")]
+    NoSuchNode(String),
+    #[error("{}", .0.why_no_target())]
+    NoTarget(NodeOperation),
+    #[error("No message has the digit {0}.")]
+    NoSuchDigit(char),
+    #[error("No message is in flight.")]
+    NoMessageInFlight,
+    #[error("Expected a name, as in: save run.ron, or: name My run")]
+    ExpectedName,
+    #[error("Expected a leader, as in: preempt L0")]
+    ExpectedLeader,
+    #[error(transparent)]
+    InvalidAction(#[from] ActionError),
+
+    // Moving through a run.
+    #[error("This is the start of the run.")]
+    AtFirstStep,
+    #[error("This is the last recorded step. Space takes a new one.")]
+    AtLastStep,
+    #[error("There is no step {step}: this branch ends at step {last}.")]
+    NoSuchStep { step: u32, last: u32 },
+    #[error("{}", .hint.as_deref().unwrap_or("Nothing is left to do."))]
+    NoNextAction { hint: Option<String> },
+
+    // Changing a run.
+    #[error("No link is cut.")]
+    NoLinkIsCut,
+    #[error("This cluster has no client.")]
+    NoClient,
+    #[error("No client is up.")]
+    NoClientIsUp,
+    #[error("No bug has affected this run so far.")]
+    NoBugToFix,
+    #[error("Back-off applies only in timed mode. Press t to turn it on.")]
+    NotTimed,
+    #[error("A reconfiguration needs a standby acceptor and a client that is up.")]
+    CannotReconfigure,
+    #[error("{remark}")]
+    AlreadyPreempted { remark: String },
+    #[error("{}", as_sentence(.0))]
+    Injection(#[from] InjectionError),
+    #[error("{}", as_sentence(.0))]
+    NotEnabled(#[from] NotEnabled),
+    #[error("{}", as_sentence(.0))]
+    InvalidTiming(#[from] InvalidTiming),
+    #[error("{}", as_sentence(.0))]
+    InvalidSetup(#[from] SetupError),
+
+    // Lessons, tasks and exams.
+    #[error("This is the first page.")]
+    AtFirstPage,
+    #[error("This is the last page. Press q to return to the menu.")]
+    AtLastPage,
+    #[error("Type the number of your answer, or press PgDn to see the correct one.")]
+    NoAnswerSelected,
+    #[error("Pick a message first: type its digit, or select it with the arrows.")]
+    NoMessageSelected,
+    #[error("The rules are fixed during this task.")]
+    RulesAreFixed,
+    #[error("The replay would give away what this page hides.")]
+    BugIsConcealed,
+    #[error("This question has no counterexample.")]
+    NoCounterexample,
+    #[error("{}", as_sentence(.0))]
+    NotAllowed(#[from] NotAllowed),
+
+    // Files.
+    #[error("There are no saved runs yet.")]
+    NoSavedRuns,
+    #[error(transparent)]
+    InvalidFile(#[from] FileError),
+}
+
+/// Capitalizes the message of `error`, and ends it with a period.
+fn as_sentence(error: &impl ToString) -> String {
+    let mut sentence = format!("{}.", error.to_string().trim_end_matches('.'));
+    if let Some(first) = sentence.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    sentence
+}

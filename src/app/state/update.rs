@@ -1,0 +1,226 @@
+//! Applies [`AppEvent`]s, which open and close screens and pass menu choices on to them.
+
+use std::sync::Arc;
+
+use crate::app::library::SavedRun;
+use crate::app::overlay::{Options, Overlay, Search};
+use crate::app::panel::PanelTab;
+use crate::app::screen::{ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen};
+use crate::app::{AppEvent, Exit, UpdateResult};
+use crate::coursework::exam::PracticeHistory;
+use crate::sim::rng::Rng;
+use crate::syntax::{Lesson, is_lesson_source};
+
+use super::{App, Effect};
+
+impl App {
+    /// Opens `screen` on top of the current one.
+    pub fn open(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
+        self.process_input(|app| app.open_screen(screen.into()))
+    }
+
+    /// Resumes exam practice where the user left off.
+    pub fn open_exam(&mut self) -> Vec<Effect> {
+        self.process_input(|app| app.update(AppEvent::OpenExam))
+    }
+
+    /// Resumes `lesson` where the user left off.
+    pub fn open_lesson(&mut self, lesson: Arc<Lesson>) -> Vec<Effect> {
+        self.process_input(|app| app.update(AppEvent::OpenLesson(lesson)))
+    }
+
+    /// Resumes a saved run.
+    pub fn open_saved_run(&mut self, run: SavedRun) -> Vec<Effect> {
+        self.process_input(|app| app.update(AppEvent::OpenSavedRun(run)))
+    }
+
+    /// Opens `text`, the contents of the lesson or scenario file `name`, from the home screen.
+    pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
+        self.close_all();
+        self.process_input(|app| {
+            if !is_lesson_source(text) {
+                return app.load_run(name, text, None);
+            }
+            let lesson = app.library.add_lesson(Lesson::parse(name, text)?);
+            Ok(Some(AppEvent::OpenLesson(lesson)))
+        })
+    }
+
+    /// Closes everything but the home screen.
+    pub fn go_home(&mut self) -> Vec<Effect> {
+        self.close_all();
+        self.take_effects()
+    }
+
+    /// Replaces the open lesson with a new version of its file, and stays on the same page.
+    pub fn reload_lesson(&mut self, mut lesson: Lesson) {
+        let Some(Screen::Lesson(open)) = self.screens.get(1) else {
+            return;
+        };
+        // The library may have assigned an id that differs from the one in the file.
+        lesson.id = open.current_frame().lesson.id.clone();
+        let file = lesson.file.clone();
+        self.notice = Some(
+            match LessonScreen::resume(&Arc::new(lesson), open.progress(None).as_ref()) {
+                Ok(reloaded) => {
+                    self.go_home();
+                    self.open(reloaded);
+                    format!("Reloaded {file}.")
+                }
+                Err(error) => error.to_string(),
+            },
+        );
+    }
+
+    /// Applies the event in `result` and those that follow from it. An error becomes the notice.
+    pub(super) fn dispatch(&mut self, mut result: UpdateResult) {
+        while let Ok(Some(event)) = result {
+            result = self.update(event);
+        }
+        if let Err(error) = result {
+            self.notice = Some(error.to_string());
+        }
+    }
+
+    fn update(&mut self, event: AppEvent) -> UpdateResult {
+        match event {
+            AppEvent::Intent(intent) => self.handle_intent(intent),
+            AppEvent::Notify(notice) => {
+                self.notice = Some(notice);
+                Ok(None)
+            }
+            AppEvent::OpenScreen(screen) => self.open_screen(screen),
+            AppEvent::CloseScreen(exit) => self.close_screen(exit),
+            AppEvent::OpenOverlay(overlay) => {
+                self.overlay = Some(overlay);
+                Ok(None)
+            }
+            AppEvent::CloseOverlay(exit) => {
+                self.overlay = None;
+                self.screen_mut().on_return(exit)
+            }
+            AppEvent::OpenLesson(lesson) => {
+                let progress = self.library.progress_to_resume(&lesson);
+                self.open_screen(LessonScreen::resume(&lesson, progress)?.into())
+            }
+            AppEvent::OpenFaqAnswer(lesson, page) => {
+                self.open_screen(LessonScreen::faq_answer(&lesson, page)?.into())
+            }
+            AppEvent::OpenExam => {
+                let exam = ExamScreen::new(self.exam_history());
+                self.open_screen(Screen::Exam(Box::new(exam)))
+            }
+            AppEvent::OpenSavedRun(saved) => {
+                self.close_all();
+                self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
+            }
+            AppEvent::GoToFrame(index) => self.screen_mut().go_to_frame(index),
+            AppEvent::GoToStep(step) => self.screen_mut().go_to_step(step),
+            AppEvent::GoToNode(node) => self.screen_mut().go_to_node(node),
+            AppEvent::Inject(injection) => self.screen_mut().inject(&injection),
+            AppEvent::Inspect(process) => {
+                self.panel.inspected = Some(process);
+                self.panel.open(PanelTab::State);
+                Ok(None)
+            }
+            AppEvent::Search(text, goal) => Ok(self.view_model().map(|model| {
+                let search = Search::new(text, goal, model.run.clone(), model.view);
+                AppEvent::OpenOverlay(Overlay::Search(Box::new(search)))
+            })),
+            AppEvent::ApplyOptions(options) => self.apply_options(&options),
+            AppEvent::RenameRun(title) => {
+                self.screen_mut().rename_run(title);
+                Ok(None)
+            }
+            AppEvent::SaveRunAs(file) => {
+                if let Some(scenario) = self.screen().to_scenario() {
+                    self.effects
+                        .push(Effect::WriteFile(file, scenario.to_ron()));
+                }
+                Ok(None)
+            }
+        }
+    }
+
+    fn open_screen(&mut self, screen: Screen) -> UpdateResult {
+        self.overlay = None;
+        if self.screens.len() == 1 {
+            self.select_on_home_screen(&screen);
+        }
+        self.screens.push(screen);
+        self.show_costs_in_timed_mode();
+        match self.screen_mut() {
+            Screen::Lesson(lesson) => lesson.open_linked_screen(),
+            _ => Ok(None),
+        }
+    }
+
+    fn close_screen(&mut self, exit: Exit) -> UpdateResult {
+        if self.screens.len() == 1 {
+            self.effects.push(Effect::RequestQuit);
+            return Ok(None);
+        }
+        self.save_run();
+        self.panel.close();
+        if let (Some(Screen::Run(run)), Screen::Lesson(lesson)) =
+            (self.screens.pop(), self.screen_mut())
+        {
+            lesson.on_run_closed(&run);
+        }
+        self.screen_mut().on_return(exit)
+    }
+
+    fn close_all(&mut self) {
+        self.save_all();
+        self.screens.truncate(1);
+        self.overlay = None;
+        self.notice = None;
+    }
+
+    /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
+    fn select_on_home_screen(&mut self, screen: &Screen) {
+        let item = match screen {
+            Screen::Lesson(lesson) if lesson.progress(None).is_some() => {
+                HomeItem::of_lesson(&lesson.current_frame().lesson)
+            }
+            Screen::Run(_) => HomeItem::Sandbox,
+            _ => return,
+        };
+        self.screens[0] = Screen::Home(Box::new(HomeScreen::new(item)));
+    }
+
+    fn exam_history(&self) -> PracticeHistory {
+        let window = Rng::from_text(&self.settings.window_id).next_u64();
+        let mut history = self
+            .library
+            .exam_history
+            .clone()
+            .unwrap_or_else(|| PracticeHistory::new(window));
+        history.window_id = window;
+        history
+    }
+
+    /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
+    /// partially.
+    fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
+        let (mut run, error) = RunScreen::load(name, text)?;
+        run.file = file_stem.filter(|_| error.is_none()).map(str::to_owned);
+        self.notice = error.map(|error| error.to_string());
+        self.open_screen(run.into())
+    }
+
+    fn apply_options(&mut self, options: &Options) -> UpdateResult {
+        // A different cluster replaces the run.
+        self.save_run();
+        self.preferences = options.preferences;
+        let Screen::Run(screen) = self.screen_mut() else {
+            return Ok(None);
+        };
+        if screen.run().world().cluster() != options.cluster {
+            **screen = screen.with_cluster(options.cluster)?;
+        }
+        let result = screen.apply_options(options);
+        self.show_costs_in_timed_mode();
+        result
+    }
+}
