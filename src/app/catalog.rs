@@ -39,10 +39,13 @@ pub(super) fn lesson_picker(library: &Library) -> Picker {
             .track
             .filter(|_| !is_custom(lesson))
             .map_or("From your lecturer", track_title);
-        PickerEntry::new(&lesson.title.text, AppEvent::OpenLesson(Arc::clone(lesson)))
-            .group(group)
-            .status(status)
-            .detail(&lesson.about.text)
+        PickerEntry::new(
+            lesson.title.as_str(),
+            AppEvent::OpenLesson(Arc::clone(lesson)),
+        )
+        .group(group)
+        .status(status)
+        .detail(lesson.about.as_str())
     });
     Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::narration::{SpoilerLevel, join_with_and};
-use crate::syntax::{Lesson, SourceLine};
+use crate::syntax::{Lesson, LessonText, PageKind};
 
 use super::AppEvent;
 use super::catalog::pseudocode_picker;
@@ -24,13 +24,13 @@ const MAX_LISTED_SLOTS: usize = 5;
 pub(super) fn faq_picker(
     library: &Library,
     model: Option<&RunViewModel<'_>>,
-    suggested: &[SourceLine],
+    suggested: &[LessonText],
 ) -> Picker {
     let answers: Vec<Answer<'_>> = library.all_lessons().flat_map(answers_in).collect();
     let (related, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| {
         suggested
             .iter()
-            .any(|title| title.text == answer.entry.label)
+            .any(|title| title.as_str() == answer.entry.label)
     });
     let model = model.filter(|model| !model.view.shows_seats());
 
@@ -52,26 +52,23 @@ struct Answer<'a> {
 
 fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
     lesson.pages.iter().zip(1..).filter_map(|(page, number)| {
-        let topic = &page.topic.as_ref()?.text;
-        let text = if page.say.text.is_empty() {
-            &page.after
-        } else {
-            &page.say
-        };
-        let mut detail = text.text.clone();
-        if page.press.is_some() || !page.stages.is_empty() {
+        let faq = page.faq.as_ref()?;
+        let mut detail = page.say.to_string();
+        if matches!(
+            page.kind,
+            PageKind::Demo { .. } | PageKind::Walkthrough { .. }
+        ) {
             detail.push_str("\n\nEnter shows it in a run.");
         }
-        let keywords: Vec<&str> = page
-            .keywords
-            .iter()
-            .map(|word| word.text.as_str())
-            .collect();
+        let keywords: Vec<&str> = faq.keywords.iter().map(LessonText::as_str).collect();
         let event = AppEvent::OpenFaqAnswer(Arc::clone(lesson), number);
-        let entry = PickerEntry::new(&page.title.text, event)
+        let entry = PickerEntry::new(page.title.as_str(), event)
             .detail(detail)
             .keywords(keywords.join(" "));
-        Some(Answer { topic, entry })
+        Some(Answer {
+            topic: &faq.topic,
+            entry,
+        })
     })
 }
 

@@ -92,7 +92,7 @@ impl Library {
 
     /// Returns the lesson with the id `id`.
     pub fn find_lesson(&self, id: &str) -> Option<&Arc<Lesson>> {
-        self.all_lessons().find(|lesson| lesson.id.text == id)
+        self.all_lessons().find(|lesson| lesson.id == id)
     }
 
     /// Adds `lesson`, replacing any custom lesson with the same id, and returns it.
@@ -104,7 +104,7 @@ impl Library {
             .iter()
             .any(|built_in| built_in.id == lesson.id)
         {
-            lesson.id.text += "-2";
+            lesson.id += "-2";
         }
         let lesson = Arc::new(lesson);
         self.custom_lessons.retain(|other| other.id != lesson.id);
@@ -114,7 +114,7 @@ impl Library {
 
     /// Returns the user's progress in `lesson`, if it was ever opened.
     pub fn progress(&self, lesson: &Lesson) -> Option<&Progress> {
-        self.progress.get(&lesson.id.text)
+        self.progress.get(&lesson.id)
     }
 
     /// Returns the 1-based page at which `lesson` resumes.
@@ -126,7 +126,7 @@ impl Library {
         let index = lesson
             .pages
             .iter()
-            .position(|page| page.title.text == progress.page)?;
+            .position(|page| page.title.as_str() == progress.page)?;
         let is_over = progress.is_finished && index + 1 == lesson.pages.len();
         (lesson.track == Some(Track::Lecture) || !is_over).then_some(index + 1)
     }
@@ -145,7 +145,7 @@ impl Library {
         let mut lessons: Vec<&Arc<Lesson>> = lessons.collect();
         let latest = lessons
             .iter()
-            .position(|lesson| Some(&lesson.id.text) == self.latest_lesson.as_ref());
+            .position(|lesson| Some(&lesson.id) == self.latest_lesson.as_ref());
         lessons.rotate_left(latest.unwrap_or(0));
         lessons
             .into_iter()

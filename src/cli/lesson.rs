@@ -70,7 +70,7 @@ fn open(name: &str, page: Option<usize>, options: &Options) -> Result<ExitCode, 
 
 fn list_lessons() -> Result<ExitCode, CliError> {
     for lesson in load::load_library().listed_lessons() {
-        output::print(&format!("{:<18} {}\n", lesson.id.text, lesson.about.text))?;
+        output::print(&format!("{:<18} {}\n", lesson.id, lesson.about))?;
     }
     Ok(ExitCode::SUCCESS)
 }

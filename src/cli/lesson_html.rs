@@ -38,7 +38,7 @@ pub(super) fn render(lesson: &LessonScreen, audience: Audience) -> String {
         body += &page_body_html(lesson, start..start + page.len(), audience);
         start += page.len();
     }
-    let title = escape_html(&lesson.current_frame().lesson.title.text);
+    let title = escape_html(&lesson.current_frame().lesson.title);
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{title}</title>\n\
          <style>\n{STYLE}\n</style>\n{body}</html>\n"
@@ -58,14 +58,13 @@ fn key_presses(frame: &LessonFrame) -> usize {
 fn page_heading_html(first: &LessonFrame, earlier: &[LessonFrame], audience: Audience) -> String {
     let page = first.page();
     let mut html = String::new();
-    if let Some(topic) = &page.topic
-        && earlier
-            .last()
-            .is_none_or(|previous| previous.page().topic != page.topic)
+    let previous = earlier.last().and_then(|frame| frame.page().faq.as_ref());
+    if let Some(faq) = &page.faq
+        && previous.is_none_or(|previous| previous.topic != faq.topic)
     {
-        html += &format!("<h1>{}</h1>\n", escape_html(&topic.text));
+        html += &format!("<h1>{}</h1>\n", escape_html(&faq.topic));
     }
-    html += &format!("<h2>{}. {}", first.page, escape_html(&page.title.text));
+    html += &format!("<h2>{}. {}", first.page, escape_html(&page.title));
     let presses: usize = earlier.iter().map(key_presses).sum();
     if audience == Audience::Lecturer && !page.is_faq_entry() && presses > 0 {
         let presses = pluralize(presses, "key press", "key presses");
@@ -112,7 +111,7 @@ fn frame_text_html(frame: &LessonFrame) -> String {
         return block_html(&frame.text);
     };
     // The frame's text would repeat the page's introduction.
-    let alternative = &frame.page().alternatives[index];
+    let alternative = &frame.page().alternatives()[index];
     block_html(&format!("**{}:** {}", alternative.name, alternative.say))
 }
 
@@ -138,9 +137,7 @@ fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
 /// consists only of alternatives contributes all of them.
 fn is_for_students(page: &[LessonFrame], index: usize) -> bool {
     let frame = &page[index];
-    if matches!(frame.kind, FrameKind::Alternative(_))
-        && !frame.page().has_intro_before_alternatives()
-    {
+    if matches!(frame.kind, FrameKind::Alternative(_)) && frame.page().say.is_empty() {
         return true;
     }
     let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
@@ -196,11 +193,8 @@ fn heading(first: &LessonFrame) -> String {
         0 => String::new(),
         minutes => format!(" ({minutes} minutes)"),
     };
-    let title = escape_html(&lesson.title.text);
-    format!(
-        "<h1>{title}{minutes}</h1>\n{}\n",
-        block_html(&lesson.about.text)
-    )
+    let title = escape_html(&lesson.title);
+    format!("<h1>{title}{minutes}</h1>\n{}\n", block_html(&lesson.about))
 }
 
 fn choice_html(choice: &QuizChoice) -> String {

@@ -38,9 +38,7 @@ pub(crate) fn find_lesson(library: &mut Library, name: &str) -> Result<Arc<Lesso
     if let Some(lesson) = library.find_lesson(name) {
         return Ok(Arc::clone(lesson));
     }
-    let ids = library
-        .listed_lessons()
-        .map(|lesson| lesson.id.text.as_str());
+    let ids = library.listed_lessons().map(|lesson| lesson.id.as_str());
     let advice = match did_you_mean(name, ids) {
         Some(id) => format!("did you mean `{id}`?"),
         None => "run `paxoscope lesson` to list them".to_owned(),

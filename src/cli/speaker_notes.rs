@@ -48,24 +48,24 @@ fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
 fn notes_for(progress: &Progress) -> Option<String> {
     let lesson = built_in_lessons()
         .iter()
-        .find(|lesson| lesson.id.text == progress.lesson)?;
+        .find(|lesson| lesson.id == progress.lesson)?;
     if lesson.track != Some(Track::Lecture) {
         return None;
     }
     let mut pages = lesson.pages.iter();
-    let page = pages.find(|page| page.title.text == progress.page)?;
-    let mut parts = vec![page.title.text.clone()];
+    let page = pages.find(|page| page.title.as_str() == progress.page)?;
+    let mut parts = vec![page.title.to_string()];
     if let Some(notes) = &page.notes {
-        parts.push(notes.text.clone());
+        parts.push(notes.to_string());
     }
-    if let Some(correct) = page.choices.iter().find(|choice| choice.right) {
+    if let Some(question) = page.question() {
         parts.push(format!(
             "Answer: {} {}",
-            correct.text,
-            strip_markdown(&correct.why.text)
+            question.right.text,
+            strip_markdown(&question.right.why)
         ));
     }
-    let next = pages.next().map_or("the end", |next| &next.title.text);
+    let next = pages.next().map_or("the end", |next| &next.title);
     parts.push(format!("Next: {next}"));
     Some(parts.join("\n\n"))
 }

@@ -93,7 +93,7 @@ mod tests {
     #[test]
     fn every_built_in_lesson_parses_and_is_named_after_its_file() {
         for (source, lesson) in built_in_sources().iter().zip(built_in_lessons()) {
-            assert_eq!(lesson.id.text, source.id);
+            assert_eq!(lesson.id, source.id);
         }
     }
 }

@@ -1,12 +1,13 @@
 //! Runs a lesson's actions on the simulator, resolving each page into the states that it shows.
 
-use crate::sim::{Action, Setup};
-use crate::syntax::{FileError, Lesson, Page, SourceLine, parse_actions, suggestion};
+use crate::sim::Setup;
+use crate::syntax::{
+    AfterTask, Alternative, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart,
+    Stage, parse_actions, suggestion,
+};
 use crate::timeline::{ApplyLineError, RunTree};
 
-use super::error_context::ErrorContext;
-use super::quiz::QuizChoice;
-use super::task_rules::TaskRules;
+use super::task_rules::replay_solution;
 
 /// Maximum length of one list of actions.
 const MAX_ACTIONS_PER_PAGE: usize = 500;
@@ -17,161 +18,167 @@ const MAX_STEPS_PER_LESSON: usize = 20_000;
 /// A page whose actions have been run.
 #[derive(Clone, Debug)]
 pub(super) struct CompiledPage {
-    /// The run after the page's `setup`.
-    pub(super) start: RunTree,
     /// Number of steps taken before the page's `setup`.
     pub(super) inherited_steps: u32,
-    /// The run after the page's actions, or after each of its alternatives. Never empty.
-    pub(super) ends: Vec<RunTree>,
-    /// Index of the end that the lesson continues from.
-    pub(super) continue_from: usize,
-    /// The run after each of the page's stages.
-    pub(super) stages: Vec<RunTree>,
-    /// The choices of the page's question, in display order; empty if it has none.
-    pub(super) choices: Vec<QuizChoice>,
-    pub(super) task_rules: Option<TaskRules>,
+    /// The run after the page's `setup`.
+    pub(super) start: RunTree,
+    /// The run after the page's actions, its solution, or the alternative that it continues from.
+    pub(super) end: RunTree,
+    /// The run after each stage of a demo, or after each alternative of a comparison.
+    pub(super) parts: Vec<RunTree>,
 }
 
 impl CompiledPage {
-    /// Returns the actions that lead from the page's start to the end at index `end`.
-    pub(super) fn actions_to_end(&self, end: usize) -> Vec<Action> {
-        let first = self.start.step_number() as usize;
-        self.ends[end].actions().split_off(first)
-    }
-
-    /// Returns the run that the next page inherits by default.
-    fn next_page_start(&self) -> &RunTree {
-        match &self.task_rules {
-            Some(rules) if rules.continues_from_start => &self.start,
-            _ => self.stages.last().unwrap_or(&self.ends[self.continue_from]),
+    /// Returns the run that the page after `page`, the source of this one, continues by default.
+    fn next_page_start(&self, page: &Page) -> &RunTree {
+        match &page.kind {
+            PageKind::Demo { .. } => self.parts.last().unwrap_or(&self.end),
+            PageKind::Task(task) if task.then == AfterTask::Start => &self.start,
+            _ => &self.end,
         }
     }
 }
 
 /// Compiles every page of `lesson`, stopping at the first error.
-pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FileError> {
-    let context = ErrorContext::for_setup(lesson);
-    let mut run = start_run(&context, &lesson.title, lesson.run_setup(), &lesson.setup)?;
+pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FieldError> {
+    let mut previous = start_run(&FieldPath::ROOT, lesson.run_setup(), &lesson.setup)?;
     let mut total_steps = 0;
     let mut pages: Vec<CompiledPage> = Vec::new();
     for (index, page) in lesson.pages.iter().enumerate() {
-        let context = ErrorContext::for_page(lesson, index);
-        if let Some(title) = &page.from {
-            let earlier = resolve_from_page(&context, title, &lesson.pages[..index])?;
-            run = pages[earlier].start.clone();
-        }
-        if let Some(start) = &page.start {
-            let context = context.field("start");
-            run = start_run(&context, &page.title, start.run_setup(), &start.setup)?;
-        }
-        let compiled = compile_page(&context, page, &run)?;
-        for end in compiled.ends.iter().chain(&compiled.stages) {
-            total_steps += end.step_number() as usize;
+        let path = Lesson::page_path(index);
+        let inherited = match &page.start {
+            PageStart::Previous => previous,
+            PageStart::SameAs(_) => {
+                let Some(parent) = lesson.parent_page(index) else {
+                    let message = "`SameAs` needs the title of an earlier page";
+                    return Err(path.field("start").error(message));
+                };
+                pages[parent].start.clone()
+            }
+            PageStart::NewRun(run) => start_run(&path.field("start"), run.run_setup(), &run.setup)?,
+        };
+        let compiled = compile_page(&path, page, &inherited)?;
+        for run in compiled.parts.iter().chain([&compiled.end]) {
+            total_steps += run.step_number() as usize;
         }
         if total_steps > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps(&context, &page.title));
+            return Err(too_many_steps(&path));
         }
-        run = compiled.next_page_start().clone();
+        previous = compiled.next_page_start(page).clone();
         pages.push(compiled);
     }
     Ok(pages)
 }
 
-/// Creates a run and applies `actions`. An invalid `setup` is reported at `title`.
+/// Creates the run that the struct at `path` describes, and applies its setup `actions`.
 fn start_run(
-    context: &ErrorContext<'_>,
-    title: &SourceLine,
+    path: &FieldPath,
     setup: Setup,
-    actions: &[SourceLine],
-) -> Result<RunTree, FileError> {
-    let run = RunTree::new(setup).map_err(|error| context.error(title, error))?;
-    apply_lines(context, &run, actions)
-}
-
-/// Returns the index of the page that a `from` field names.
-fn resolve_from_page(
-    context: &ErrorContext<'_>,
-    title: &SourceLine,
-    earlier_pages: &[Page],
-) -> Result<usize, FileError> {
-    let index = earlier_pages.iter().position(|page| page.title == *title);
-    index.ok_or_else(|| context.error(title, "`from` must be the title of an earlier page"))
+    actions: &[LessonText],
+) -> Result<RunTree, FieldError> {
+    let run = RunTree::new(setup).map_err(|error| path.error(error))?;
+    apply_lines(&path.field("setup"), &run, actions)
 }
 
 fn compile_page(
-    context: &ErrorContext<'_>,
+    path: &FieldPath,
     page: &Page,
     inherited: &RunTree,
-) -> Result<CompiledPage, FileError> {
-    let start = apply_lines(&context.field("setup"), inherited, &page.setup)?;
-    let task_rules = TaskRules::from_page(context, page, start.world())?;
-    let mut ends = Vec::new();
-    if let Some(rules) = &task_rules {
-        ends.push(rules.replay_solution(context, &page.actions, &start)?);
-    } else if page.alternatives.is_empty() {
-        ends.push(apply_lines(context, &start, &page.actions)?);
-    } else {
-        for alternative in &page.alternatives {
-            let context = context.alternative(alternative);
-            ends.push(apply_lines(&context, &start, &alternative.actions)?);
+) -> Result<CompiledPage, FieldError> {
+    let start = apply_lines(&path.field("setup"), inherited, &page.setup)?;
+    let path = path.field("kind");
+    let apply = |actions| apply_lines(&path.field("actions"), &start, actions);
+    let (end, parts) = match &page.kind {
+        PageKind::Text => (start.clone(), Vec::new()),
+        PageKind::Walkthrough { actions, .. } => (apply(actions)?, Vec::new()),
+        PageKind::Question(question) => (apply(&question.actions)?, Vec::new()),
+        PageKind::Task(task) => (replay_solution(&path, task, &start)?, Vec::new()),
+        PageKind::Demo { actions, stages } => {
+            let end = apply(actions)?;
+            let runs = run_stages(&path.field("stages"), &end, stages)?;
+            (end, runs)
         }
-    }
-    let continue_from = match &page.then {
-        Some(name) if task_rules.is_none() => resolve_alternative(context, page, name)?,
-        _ => 0,
+        PageKind::Comparison { alternatives, then } => {
+            let runs = run_alternatives(&path.field("alternatives"), &start, alternatives)?;
+            let continued = match then {
+                Some(name) => find_alternative(&path.field("then"), alternatives, name)?,
+                None => 0,
+            };
+            (runs[continued].clone(), runs)
+        }
     };
-    let mut stages = Vec::new();
-    for stage in &page.stages {
-        let previous = stages.last().unwrap_or(&ends[continue_from]);
-        stages.push(apply_lines(
-            &context.field("stages"),
-            previous,
-            &stage.actions,
-        )?);
-    }
     Ok(CompiledPage {
-        start,
         inherited_steps: inherited.step_number(),
-        ends,
-        continue_from,
-        stages,
-        choices: QuizChoice::from_page(context, page)?,
-        task_rules,
+        start,
+        end,
+        parts,
     })
 }
 
-/// Returns the index of the alternative that a `then` field names.
-fn resolve_alternative(
-    context: &ErrorContext<'_>,
-    page: &Page,
-    name: &SourceLine,
-) -> Result<usize, FileError> {
-    page.alternative_index(name).ok_or_else(|| {
-        let names = page.alternatives.iter().map(|other| &*other.name.text);
-        let suggestion = suggestion(&name.text, names);
-        let message = format!("there is no alternative \"{name}\"{suggestion}");
-        context.error(name, message)
-    })
-}
-
-/// Returns a copy of `start` with the actions in `lines` applied.
-fn apply_lines(
-    context: &ErrorContext<'_>,
+/// Returns the run after each of `stages`, which follow one another from `start`.
+fn run_stages(
+    path: &FieldPath,
     start: &RunTree,
-    lines: &[SourceLine],
-) -> Result<RunTree, FileError> {
-    if let Some(line) = lines.get(MAX_ACTIONS_PER_PAGE) {
-        let count = lines.len();
+    stages: &[Stage],
+) -> Result<Vec<RunTree>, FieldError> {
+    let mut runs = Vec::new();
+    for (index, stage) in stages.iter().enumerate() {
+        let path = path.index(index).field("actions");
+        let previous = runs.last().unwrap_or(start);
+        runs.push(apply_lines(&path, previous, &stage.actions)?);
+    }
+    Ok(runs)
+}
+
+/// Returns the run after each of `alternatives`, which all begin at `start`.
+fn run_alternatives(
+    path: &FieldPath,
+    start: &RunTree,
+    alternatives: &[Alternative],
+) -> Result<Vec<RunTree>, FieldError> {
+    if alternatives.len() < 2 {
+        return Err(path.error("a comparison needs at least two alternatives"));
+    }
+    let mut runs = Vec::new();
+    for (index, alternative) in alternatives.iter().enumerate() {
+        let path = path.index(index).field("actions");
+        runs.push(apply_lines(&path, start, &alternative.actions)?);
+    }
+    Ok(runs)
+}
+
+/// Returns the index of the alternative called `name`.
+fn find_alternative(
+    path: &FieldPath,
+    alternatives: &[Alternative],
+    name: &str,
+) -> Result<usize, FieldError> {
+    let names = || alternatives.iter().map(|other| other.name.as_str());
+    names().position(|other| other == name).ok_or_else(|| {
+        let suggestion = suggestion(name, names());
+        path.error(format!("there is no alternative \"{name}\"{suggestion}"))
+    })
+}
+
+/// Returns a copy of `start` with the actions in `lines`, the list at `path`, applied.
+fn apply_lines(
+    path: &FieldPath,
+    start: &RunTree,
+    lines: &[LessonText],
+) -> Result<RunTree, FieldError> {
+    let count = lines.len();
+    if count > MAX_ACTIONS_PER_PAGE {
         let message = format!("{count} actions: expected at most {MAX_ACTIONS_PER_PAGE}");
-        return Err(context.error(line, message));
+        return Err(path.error(message));
     }
     let mut run = start.clone();
-    for (line, number) in lines.iter().zip(1..) {
-        if let Err(error) = apply_line(&mut run, &line.text) {
-            return Err(context.error(line, format!("action {number}, `{line}`: {error}")));
+    for (index, line) in lines.iter().enumerate() {
+        if let Err(error) = apply_line(&mut run, line) {
+            let message = format!("action {}, `{line}`: {error}", index + 1);
+            return Err(path.index(index).error(message));
         }
         if run.step_number() as usize > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps(context, line));
+            return Err(too_many_steps(&path.index(index)));
         }
     }
     Ok(run)
@@ -184,10 +191,9 @@ fn apply_line(run: &mut RunTree, line: &str) -> Result<(), ApplyLineError> {
     Ok(())
 }
 
-fn too_many_steps(context: &ErrorContext<'_>, line: &SourceLine) -> FileError {
-    let message = format!(
+fn too_many_steps(path: &FieldPath) -> FieldError {
+    path.error(format!(
         "the runs of the pages so far exceed {MAX_STEPS_PER_LESSON} steps in total; \
          use shorter runs or split the lesson"
-    );
-    context.error(line, message)
+    ))
 }

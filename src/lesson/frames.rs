@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use crate::narration::{Concept, SpoilerLevel, ViewOptions};
 use crate::sim::Action;
-use crate::syntax::{FileError, Lesson, LinkedScreen, Page};
+use crate::syntax::{
+    Alternative, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart, QuestionSpec, Stage,
+    TaskSpec,
+};
 use crate::timeline::{FixedReplay, RunTree};
 
 use super::compile::{CompiledPage, compile_lesson};
@@ -63,8 +66,12 @@ impl LessonFrame {
 
     /// Returns the page's notes for the lecturer.
     pub fn speaker_notes(&self) -> Option<&str> {
-        let notes = self.page().notes.as_ref()?;
-        Some(&notes.text)
+        self.page().notes.as_deref()
+    }
+
+    /// Returns `true` if the page asks a question to which no answer is wrong.
+    pub fn is_poll(&self) -> bool {
+        self.page().question().is_some_and(|question| question.poll)
     }
 
     /// Returns the step number at which this frame starts. A task's run may have advanced beyond
@@ -110,8 +117,9 @@ impl LessonFrame {
 /// Returns the first problem that prevents the lesson from running, such as an action that is not
 /// enabled or a solution that misses its goal. Assertions are not checked.
 pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError> {
+    let pages = compile_lesson(lesson).map_err(|error| lesson.locate(error))?;
     let mut frames = Vec::new();
-    for (index, compiled) in compile_lesson(lesson)?.iter().enumerate() {
+    for (index, compiled) in pages.iter().enumerate() {
         let page = PageFrames {
             lesson,
             index,
@@ -139,156 +147,113 @@ impl PageFrames<'_> {
         let mut frames = Vec::new();
         if page.is_faq_entry() {
             // Show the title alone first, so that a class can guess.
-            let mut question = self.frame(FrameKind::Read, self.run_at_start(), "");
+            let mut question = self.frame(FrameKind::Read, &self.compiled.start, "");
             question.next_label = Some("the answer".to_owned());
             question.spoiler_level = SpoilerLevel::Page;
             frames.push(question);
         }
-        let hidden_messages = self
-            .lesson
-            .view_options_for_page(self.index)
-            .hidden_messages;
-        if let Some(task) = Task::new(page, self.compiled, hidden_messages) {
-            frames.extend(self.task_frames(task));
-        } else if let Some(label) = &page.press {
-            frames.extend(self.step_frames(&label.text));
-        } else if !page.alternatives.is_empty() {
-            frames.extend(self.alternative_frames());
-        } else if self.compiled.choices.is_empty() {
-            frames.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
-        } else {
-            frames.push(self.frame(FrameKind::Read, self.run_at_start(), self.closing_text()));
-        }
-        if !self.compiled.choices.is_empty() {
-            self.add_question(&mut frames);
-        }
-        self.add_stages(&mut frames);
+        frames.extend(match &page.kind {
+            PageKind::Text => self.demo_frames(&[]),
+            PageKind::Demo { stages, .. } => self.demo_frames(stages),
+            PageKind::Walkthrough { press, after, .. } => self.walkthrough_frames(press, after),
+            PageKind::Comparison { alternatives, .. } => self.comparison_frames(alternatives),
+            PageKind::Question(question) => self.question_frames(question),
+            PageKind::Task(task) => self.task_frames(task),
+        });
         frames.extend(page.opens.map(|screen| self.linked_screen_frame(screen)));
-        if page.puts_rule_back
-            && let Some(faulty) = frames.last()
-        {
-            frames.extend(fixed_replay_frames(faulty));
+        frames
+    }
+
+    /// Returns the result of the page's actions, followed by a frame for each of `stages`.
+    fn demo_frames(&self, stages: &[Stage]) -> Vec<LessonFrame> {
+        let mut frames = vec![self.frame(FrameKind::Read, &self.compiled.end, &self.page().say)];
+        for (stage, run) in stages.iter().zip(&self.compiled.parts) {
+            let mut frame = self.frame(FrameKind::Read, run, &stage.say);
+            frame.narrates_last_step &= !stage.actions.is_empty();
+            frames.push(frame);
         }
         frames
     }
 
-    fn add_stages(&self, frames: &mut Vec<LessonFrame>) {
-        for (stage, run) in self.page().stages.iter().zip(&self.compiled.stages) {
-            let mut frame = self.frame(FrameKind::Read, run.clone(), &stage.say.text);
-            frame.narrates_last_step &= !stage.actions.is_empty();
-            frames.push(frame);
+    /// Returns a frame before each step, the first with `label` on the key that advances, and one
+    /// that shows `after` at the end.
+    fn walkthrough_frames(&self, label: &str, after: &str) -> Vec<LessonFrame> {
+        let CompiledPage { start, end, .. } = self.compiled;
+        let say = &self.page().say;
+        let mut first = self.frame(FrameKind::Read, start, say);
+        first.next_label = Some(label.to_owned());
+        let mut frames = vec![first];
+        let mut run = start.clone();
+        for step in start.step_number() + 1..end.step_number() {
+            run.copy_steps_from(end, step);
+            frames.push(self.frame(FrameKind::Read, &run, say));
         }
+        frames.push(self.frame(FrameKind::Read, end, after));
+        frames
+    }
+
+    /// Returns a frame for each of `alternatives`. If the page has text of its own, the state where
+    /// they diverge comes first, so that a class can predict them.
+    fn comparison_frames(&self, alternatives: &[Alternative]) -> Vec<LessonFrame> {
+        let CompiledPage { start, parts, .. } = self.compiled;
+        let say = &self.page().say;
+        let mut frames = Vec::new();
+        if !say.is_empty() {
+            frames.push(self.frame(FrameKind::Alternative(None), start, say));
+        }
+        for (index, (alternative, run)) in alternatives.iter().zip(parts).enumerate() {
+            let text = format!("{say}\n\n{}", alternative.say);
+            frames.push(self.frame(FrameKind::Alternative(Some(index)), run, text.trim()));
+        }
+        frames
+    }
+
+    fn question_frames(&self, question: &QuestionSpec) -> Vec<LessonFrame> {
+        let CompiledPage { start, end, .. } = self.compiled;
+        let choices = QuizChoice::all_of(question);
+        let text = format!("{} {}", self.page().say, question.ask);
+        vec![
+            self.frame(FrameKind::Question(choices.clone()), start, text.trim()),
+            self.frame(FrameKind::Answer(choices), end, ""),
+        ]
+    }
+
+    fn task_frames(&self, spec: &TaskSpec) -> Vec<LessonFrame> {
+        let CompiledPage { start, end, .. } = self.compiled;
+        let view = self.lesson.view_options_for_page(self.index);
+        let task = Task::new(spec, self.compiled, view.hidden_messages);
+        let after = spec.after.as_deref().unwrap_or("Solved.");
+        let mut frames = vec![
+            self.frame(FrameKind::Task(task), start, &self.page().say),
+            self.frame(FrameKind::TaskSolved, end, after),
+        ];
+        if spec.replay_without_bug {
+            frames.extend(fixed_replay_frames(&frames[1]));
+        }
+        frames
     }
 
     /// Returns the frame that opens `screen` on the state in which the page ends.
     fn linked_screen_frame(&self, screen: LinkedScreen) -> LessonFrame {
         let (page, kind) = (self.page(), FrameKind::OpenScreen(screen));
-        if let Some((stage, run)) = page.stages.last().zip(self.compiled.stages.last()) {
-            return self.frame(kind, run.clone(), &stage.say.text);
+        if let PageKind::Demo { stages, .. } = &page.kind
+            && let Some((stage, run)) = stages.last().zip(self.compiled.parts.last())
+        {
+            return self.frame(kind, run, &stage.say);
         }
-        let run = self.run_at_end(self.compiled.continue_from);
-        self.frame(kind, run, &page.say.text)
+        self.frame(kind, &self.compiled.end, &page.say)
     }
 
-    /// Returns the page's `after` text, or its `say` text if it has none.
-    fn closing_text(&self) -> &str {
-        let page = self.page();
-        if page.after.text.is_empty() {
-            &page.say.text
-        } else {
-            &page.after.text
-        }
-    }
-
-    fn run_at_start(&self) -> RunTree {
-        self.run_after_steps(0, 0)
-    }
-
-    fn run_at_end(&self, end: usize) -> RunTree {
-        self.run_after_steps(end, self.compiled.actions_to_end(end).len())
-    }
-
-    /// Returns the run after the first `steps` steps toward the end at index `end`.
-    fn run_after_steps(&self, end: usize, steps: usize) -> RunTree {
-        let mut run = self.compiled.start.clone();
-        let last_step = run.step_number() + steps as u32;
-        run.copy_steps_from(&self.compiled.ends[end], last_step);
-        run
-    }
-
-    fn task_frames(&self, task: Task) -> [LessonFrame; 2] {
-        let page = self.page();
-        let solved = match page.after.text.as_str() {
-            "" => "Solved.",
-            after => after,
-        };
-        [
-            self.frame(FrameKind::Task(task), self.run_at_start(), &page.say.text),
-            self.frame(FrameKind::TaskSolved, self.run_at_end(0), solved),
-        ]
-    }
-
-    /// Returns one frame per action, the first with `label` on the key that advances.
-    fn step_frames(&self, label: &str) -> Vec<LessonFrame> {
-        let page = self.page();
-        let steps = self.compiled.actions_to_end(0).len();
-        let mut frames = Vec::new();
-        for step in 0..steps {
-            frames.push(self.frame(
-                FrameKind::Read,
-                self.run_after_steps(0, step),
-                &page.say.text,
-            ));
-        }
-        if steps == 0 && !page.after.text.is_empty() {
-            frames.push(self.frame(FrameKind::Read, self.run_at_start(), &page.say.text));
-        }
-        frames.push(self.frame(FrameKind::Read, self.run_at_end(0), self.closing_text()));
-        frames[0].next_label = Some(label.to_owned());
-        frames
-    }
-
-    /// Returns the state where the alternatives diverge, followed by a frame for each.
-    fn alternative_frames(&self) -> Vec<LessonFrame> {
-        let page = self.page();
-        let mut frames = Vec::new();
-        if page.has_intro_before_alternatives() {
-            frames.push(self.frame(
-                FrameKind::Alternative(None),
-                self.run_at_start(),
-                &page.say.text,
-            ));
-        }
-        for (index, alternative) in page.alternatives.iter().enumerate() {
-            let text = format!("{}\n\n{}", page.say.text, alternative.say.text);
-            let kind = FrameKind::Alternative(Some(index));
-            frames.push(self.frame(kind, self.run_at_end(index), text.trim()));
-        }
-        frames
-    }
-
-    /// Turns the last of `frames` into the page's question, and appends the answer.
-    fn add_question(&self, frames: &mut Vec<LessonFrame>) {
-        let choices = &self.compiled.choices;
-        if let Some(last) = frames.last_mut() {
-            let text = format!("{} {}", last.text, self.page().ask.text);
-            text.trim().clone_into(&mut last.text);
-            last.kind = FrameKind::Question(choices.clone());
-            last.spoiler_level = SpoilerLevel::Nothing;
-        }
-        frames.push(self.frame(FrameKind::Answer(choices.clone()), self.run_at_end(0), ""));
-    }
-
-    fn frame(&self, kind: FrameKind, run: RunTree, text: &str) -> LessonFrame {
+    fn frame(&self, kind: FrameKind, run: &RunTree, text: &str) -> LessonFrame {
         let view = self.view_options(&kind);
-        let is_task = self.compiled.task_rules.is_some();
+        let is_task = self.page().task().is_some();
         LessonFrame {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
             shows_vote_table: view.has_command_labels() || view.shows(Concept::Chosen) || is_task,
-            narrates_last_step: self.narrates_last_step(&run, &view),
-            run,
+            narrates_last_step: self.narrates_last_step(run, &view),
+            run: run.clone(),
             view,
             next_label: None,
             spoiler_level: match kind {
@@ -309,10 +274,13 @@ impl PageFrames<'_> {
             view.reveal(Concept::Chosen);
         }
         let is_answer = matches!(kind, FrameKind::Answer(_));
+        let hides_chosen = |page: &Page| {
+            page.question()
+                .is_some_and(|question| question.hides_chosen)
+        };
         let next = self.lesson.pages.get(self.index + 1);
-        let is_hidden_on_next_page =
-            next.is_some_and(|next| next.hides_chosen && next.start.is_none());
-        if self.page().hides_chosen && !is_answer || is_hidden_on_next_page {
+        let next_in_run = next.filter(|next| !matches!(next.start, PageStart::NewRun(_)));
+        if hides_chosen(self.page()) && !is_answer || next_in_run.is_some_and(hides_chosen) {
             view.hide(Concept::Chosen);
         }
         view

@@ -9,7 +9,6 @@
 mod assertions;
 mod built_in;
 mod compile;
-mod error_context;
 mod frames;
 mod progress;
 mod pseudocode_page;

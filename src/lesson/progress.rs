@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use ron::ser::PrettyConfig;
 use serde::{Deserialize, Serialize};
 
-use crate::syntax::{FileError, FormatVersion, Position, is_valid_lesson_id, parse_ron};
+use crate::syntax::{FileError, FormatVersion, is_valid_lesson_id, parse_ron};
 
 const FILE_HEADER: &str = "// Progress in a Paxoscope lesson. Delete this file to start over.";
 
@@ -53,7 +53,7 @@ impl Progress {
         let progress: Self = parse_ron(file, text)?;
         if !is_valid_lesson_id(&progress.lesson) {
             let message = "`lesson` is not a valid lesson id";
-            return Err(FileError::new(file, Position::default(), message));
+            return Err(FileError::new(file, None, message));
         }
         Ok(progress)
     }

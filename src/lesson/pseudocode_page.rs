@@ -22,13 +22,11 @@ impl LinkedCodeLine {
     /// `None` for a heading.
     pub fn linked_page(&self) -> Option<(&'static Arc<Lesson>, usize)> {
         let (id, title) = self.lesson_link?;
-        let lesson = built_in_lessons()
-            .iter()
-            .find(|lesson| lesson.id.text == id)?;
+        let lesson = built_in_lessons().iter().find(|lesson| lesson.id == id)?;
         let index = lesson
             .pages
             .iter()
-            .position(|page| page.title.text == title)?;
+            .position(|page| page.title.as_str() == title)?;
         Some((lesson, index + 1))
     }
 }

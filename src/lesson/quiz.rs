@@ -1,8 +1,6 @@
 //! Multiple-choice questions in lessons.
 
-use crate::syntax::{FileError, Page};
-
-use super::error_context::ErrorContext;
+use crate::syntax::{ChoiceSpec, QuestionSpec};
 
 /// One possible answer to a question.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -16,60 +14,29 @@ pub struct QuizChoice {
 }
 
 impl QuizChoice {
-    /// Returns the choices of `page` in display order, or an empty vector if it has none.
+    /// Returns the choices of `question` in display order.
     ///
     /// The order is shuffled deterministically, so the whole class sees the same one. Choices that
     /// name a line of a log are sorted by line number.
-    ///
-    /// # Errors
-    ///
-    /// Fails unless exactly one of at least two choices is marked `right`, and every wrong choice
-    /// (in a poll, every choice) has a `why`.
-    pub(super) fn from_page(
-        context: &ErrorContext<'_>,
-        page: &Page,
-    ) -> Result<Vec<Self>, FileError> {
-        check_one_correct_choice(context, page)?;
-        let mut choices = Vec::new();
-        for choice in &page.choices {
-            let why = &choice.why.text;
-            if why.is_empty() && (page.opinion || !choice.right) {
-                let message = "this choice needs a `why`: the feedback shown when it is picked";
-                return Err(context.error(&choice.text, message));
-            }
-            let feedback = if page.opinion {
-                why.clone()
+    pub(super) fn all_of(question: &QuestionSpec) -> Vec<Self> {
+        let new = |choice: &ChoiceSpec, is_correct| Self {
+            text: choice.text.to_string(),
+            feedback: if question.poll {
+                choice.why.to_string()
             } else {
-                feedback_text(choice.right, why)
-            };
-            choices.push(Self {
-                text: choice.text.text.clone(),
-                feedback,
-                is_correct: choice.right,
-            });
-        }
-        let seed = stable_hash(0, &page.ask.text);
+                feedback_text(is_correct, &choice.why)
+            },
+            is_correct,
+        };
+        let mut choices = vec![new(&question.right, true)];
+        choices.extend(question.wrong.iter().map(|choice| new(choice, false)));
+        let seed = stable_hash(0, &question.ask);
         choices.sort_by_cached_key(|choice| {
             let text = choice.text.clone();
             (log_line_number(&text), stable_hash(seed, &text), text)
         });
-        Ok(choices)
+        choices
     }
-}
-
-fn check_one_correct_choice(context: &ErrorContext<'_>, page: &Page) -> Result<(), FileError> {
-    let count = page.choices.len();
-    let correct: Vec<_> = page.choices.iter().filter(|choice| choice.right).collect();
-    if count == 0 || count >= 2 && correct.len() == 1 {
-        return Ok(());
-    }
-    let message = format!(
-        "{} of {count} choices have `right: true`: expected exactly one, and at least one wrong \
-         choice",
-        correct.len()
-    );
-    let line = correct.last().map_or(&page.ask, |choice| &choice.text);
-    Err(context.error(line, message))
 }
 
 /// Returns the number in a choice such as `Line 4: A0 accepts A`.

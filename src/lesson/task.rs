@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::checker::{BreadthFirstSearch, Budget, LimitKind, SearchOutcome};
 use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, State, Step};
-use crate::syntax::Page;
+use crate::syntax::{LessonText, TaskSpec};
 use crate::timeline::{NodeId, RunTree};
 
 use super::compile::CompiledPage;
@@ -32,19 +32,19 @@ pub struct Task {
 }
 
 impl Task {
-    /// Returns the task on `page`, if it has one.
     pub(super) fn new(
-        page: &Page,
+        spec: &TaskSpec,
         compiled: &CompiledPage,
         hidden_messages: BTreeSet<MessageKind>,
-    ) -> Option<Self> {
-        Some(Self {
-            rules: Box::new(compiled.task_rules.clone()?),
-            solution: compiled.actions_to_end(0),
-            hints: page.hints.iter().map(|hint| hint.text.clone()).collect(),
+    ) -> Self {
+        let first_step = compiled.start.step_number() as usize;
+        Self {
+            rules: Box::new(TaskRules::new(spec)),
+            solution: compiled.end.actions().split_off(first_step),
+            hints: spec.hints.iter().map(LessonText::to_string).collect(),
             start: compiled.start.current(),
             hidden_messages,
-        })
+        }
     }
 
     /// Returns the step number at which the task starts.
@@ -106,7 +106,7 @@ impl Task {
             SearchOutcome::Found { .. } | SearchOutcome::LimitReached(_) => false,
         };
         if let Some(dead_end) = self.rules.matching_dead_end(run.state()) {
-            return Some(dead_end.say.text.clone());
+            return Some(dead_end.say.to_string());
         }
         let reason = match deliveries_left {
             Some(0) => "You have no deliveries left.",
@@ -171,7 +171,7 @@ impl Task {
             max_depth = None;
         }
         let start = solver::with_pending_requests(state, &self.solution);
-        solver::search_for_goal(&start, &self.rules.goal.predicate, budget, max_depth)
+        solver::search_for_goal(&start, &self.rules.goal, budget, max_depth)
     }
 
     /// Returns how many actions of `kind` a search may use, or `None` if the task forbids them.

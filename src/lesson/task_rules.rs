@@ -2,13 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::sim::{Action, ActionKind, State, Step, World};
-use crate::syntax::{
-    DeadEnd, FileError, Page, SourceLine, SourcePredicate, parse_actions, suggestion,
-};
+use crate::sim::{Action, ActionKind, Predicate, State, Step, World};
+use crate::syntax::{DeadEnd, FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
 use crate::timeline::RunTree;
-
-use super::error_context::ErrorContext;
 
 const MAX_TASK_STEPS: usize = 1000;
 
@@ -19,7 +15,7 @@ pub enum NotAllowed {
     #[error("a task can take at most {MAX_TASK_STEPS} steps")]
     TooManySteps,
     /// The search for dead ends does not try hand-picked ballots, so tasks can't allow them.
-    #[error("you can't pick the ballot in a task; leave it out")]
+    #[error("a task picks the ballot for you; omit the ballot number")]
     PickedBallot,
     /// The task permits most kinds of action, but not this one.
     #[error("this task doesn't allow `{0}`")]
@@ -49,18 +45,14 @@ fn format_times(count: usize) -> String {
     }
 }
 
-/// The permitted kinds of action, each with its limit; `None` means unlimited.
-pub(super) type AllowedActions = BTreeMap<ActionKind, Option<usize>>;
-
 /// The goal of a task and the constraints on reaching it.
 #[derive(Clone, Debug)]
 pub(super) struct TaskRules {
-    /// The condition that completes the task: the page's `ends` if it has one, or else its `goal`.
-    pub(super) goal: SourcePredicate,
-    pub(super) allowed: AllowedActions,
+    /// The condition that completes the task: its `ends` if it has one, or else its `goal`.
+    pub(super) goal: Predicate,
+    /// The permitted kinds of action, each with its limit; `None` means unlimited.
+    pub(super) allowed: BTreeMap<ActionKind, Option<usize>>,
     dead_ends: Vec<DeadEnd>,
-    /// Whether the next page continues from the task's start instead of its solution.
-    pub(super) continues_from_start: bool,
 }
 
 /// A summary of the steps of one attempt at a task.
@@ -84,44 +76,28 @@ impl TaskStatus {
 }
 
 impl TaskRules {
-    /// Returns the rules of the task on `page`, or `None` if it has no goal.
-    pub(super) fn from_page(
-        context: &ErrorContext<'_>,
-        page: &Page,
-        world: &World,
-    ) -> Result<Option<Self>, FileError> {
-        let Some(goal) = &page.goal else {
-            return Ok(None);
+    pub(super) fn new(task: &TaskSpec) -> Self {
+        let is_allowed = |kind: &ActionKind| match &task.allow {
+            _ if task.without.contains(kind) => false,
+            Some(allow) => allow.contains(kind),
+            None => !matches!(
+                kind,
+                ActionKind::Rule | ActionKind::Propose | ActionKind::Wipe
+            ),
         };
-        let continues_from_start = match &page.then {
-            None => false,
-            Some(then) if then.text == "solution" => false,
-            Some(then) if then.text == "start" => true,
-            Some(then) => {
-                let message = format!("`then` is \"{then}\": expected \"solution\" or \"start\"");
-                return Err(context.error(then, message));
-            }
-        };
-        let mut conditions = vec![goal];
-        conditions.extend(&page.ends);
-        conditions.extend(page.dead_ends.iter().map(|dead_end| &dead_end.when));
-        for condition in conditions {
-            if let Err(error) = condition.predicate.check_processes_exist(world) {
-                return Err(context.error(&condition.line, error));
-            }
+        let with_limit = |kind| (kind, task.limits.get(&kind).copied().map(usize::from));
+        let kinds = ActionKind::ALL.iter().copied();
+        Self {
+            goal: task.ends.as_ref().unwrap_or(&task.goal).clone(),
+            allowed: kinds.filter(is_allowed).map(with_limit).collect(),
+            dead_ends: task.dead_ends.clone(),
         }
-        Ok(Some(Self {
-            goal: page.ends.as_ref().unwrap_or(goal).clone(),
-            allowed: parse_allowed_actions(context, page)?,
-            dead_ends: page.dead_ends.clone(),
-            continues_from_start,
-        }))
     }
 
     /// Returns the status of an attempt that has taken no step from `start`.
     pub(super) fn initial_status(&self, start: &State) -> TaskStatus {
         TaskStatus {
-            is_solved: self.goal.predicate.holds(start),
+            is_solved: self.goal.holds(start),
             action_counts: BTreeMap::new(),
         }
     }
@@ -129,7 +105,7 @@ impl TaskRules {
     /// Updates `status` with the attempt's next step.
     pub(super) fn observe(&self, status: &mut TaskStatus, step: &Step) {
         status.count(&step.action);
-        status.is_solved |= self.goal.predicate.holds(&step.after);
+        status.is_solved |= self.goal.holds(&step.after);
     }
 
     /// Checks that `action` may be the next step of an attempt.
@@ -171,99 +147,80 @@ impl TaskRules {
     /// Returns the first of the author's dead ends whose condition holds in `state`.
     pub(super) fn matching_dead_end(&self, state: &State) -> Option<&DeadEnd> {
         let mut dead_ends = self.dead_ends.iter();
-        dead_ends.find(|dead_end| dead_end.when.predicate.holds(state))
+        dead_ends.find(|dead_end| dead_end.when.holds(state))
     }
+}
 
-    /// Applies the author's solution to a copy of `start`.
-    ///
-    /// # Errors
-    ///
-    /// Fails unless every action is enabled and permitted, and the goal is first reached by the
-    /// last.
-    pub(super) fn replay_solution(
-        &self,
-        context: &ErrorContext<'_>,
-        solution: &[SourceLine],
-        start: &RunTree,
-    ) -> Result<RunTree, FileError> {
-        let goal = &self.goal.line;
-        let goal_error = |problem: &str| context.error(goal, format!("the goal {goal} {problem}"));
-        let mut run = start.clone();
-        let mut status = self.initial_status(run.state());
-        if status.is_solved {
-            return Err(goal_error("already holds at the start of the task"));
-        }
-        if solution.is_empty() {
-            return Err(context.error(goal, "a task needs a `solution`"));
-        }
-        for (line, number) in solution.iter().zip(1..) {
-            let step_error = |error: &dyn std::error::Error| {
-                context.error(line, format!("solution step {number}, `{line}`: {error}"))
-            };
-            let actions = parse_actions(&line.text, run.world());
-            for action in actions.map_err(|error| step_error(&error))? {
-                if status.is_solved {
-                    return Err(goal_error(&format!(
-                        "is reached before solution step {number} ends; \
-                         shorten the solution or strengthen the goal"
-                    )));
-                }
-                let allowed = self.check_allowed(&action, &status);
-                allowed.map_err(|error| step_error(&error))?;
-                run.apply(action).map_err(|error| step_error(&error))?;
-                if let Some(step) = run.last_step() {
-                    self.observe(&mut status, step);
-                }
+/// Applies the author's solution of `task`, which is at `path`, to a copy of `start`.
+///
+/// # Errors
+///
+/// Fails unless every action is enabled and permitted, and the goal is first reached by the last.
+pub(super) fn replay_solution(
+    path: &FieldPath,
+    task: &TaskSpec,
+    start: &RunTree,
+) -> Result<RunTree, FieldError> {
+    check_processes_exist(path, task, start.world())?;
+    let rules = TaskRules::new(task);
+    let goal_error = |problem: &str| {
+        let field = if task.ends.is_some() { "ends" } else { "goal" };
+        let goal = format_predicate(&rules.goal);
+        path.field(field)
+            .error(format!("the goal {goal} {problem}"))
+    };
+    let mut run = start.clone();
+    let mut status = rules.initial_status(run.state());
+    if status.is_solved {
+        return Err(goal_error("already holds at the start of the task"));
+    }
+    for (index, line) in task.solution.iter().enumerate() {
+        let number = index + 1;
+        let step_error = |error: &dyn std::error::Error| {
+            let message = format!("solution step {number}, `{line}`: {error}");
+            path.field("solution").index(index).error(message)
+        };
+        for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
+            if status.is_solved {
+                return Err(goal_error(&format!(
+                    "is reached before solution step {number} ends; \
+                     shorten the solution or strengthen the goal"
+                )));
+            }
+            let allowed = rules.check_allowed(&action, &status);
+            allowed.map_err(|error| step_error(&error))?;
+            run.apply(action).map_err(|error| step_error(&error))?;
+            if let Some(step) = run.last_step() {
+                rules.observe(&mut status, step);
             }
         }
-        if !status.is_solved {
-            return Err(goal_error("is not met when the solution ends"));
-        }
-        Ok(run)
     }
+    if !status.is_solved {
+        return Err(goal_error("is not met when the solution ends"));
+    }
+    Ok(run)
 }
 
-/// Combines a page's `allow`, `without` and `max_deliveries` fields.
-fn parse_allowed_actions(
-    context: &ErrorContext<'_>,
-    page: &Page,
-) -> Result<AllowedActions, FileError> {
-    let mut allowed = AllowedActions::new();
-    if page.allow.is_empty() {
-        allowed.extend(ActionKind::ALL.iter().map(|kind| (*kind, None)));
-        allowed.remove(&ActionKind::Rule);
-        allowed.remove(&ActionKind::Propose);
-        allowed.remove(&ActionKind::Wipe);
+/// Checks that the predicates of `task`, which is at `path`, name only processes of `world`.
+fn check_processes_exist(
+    path: &FieldPath,
+    task: &TaskSpec,
+    world: &World,
+) -> Result<(), FieldError> {
+    let check = |path: FieldPath, predicate: &Predicate| {
+        predicate
+            .check_processes_exist(world)
+            .map_err(|error| path.error(error))
+    };
+    check(path.field("goal"), &task.goal)?;
+    if let Some(ends) = &task.ends {
+        check(path.field("ends"), ends)?;
     }
-    for line in &page.allow {
-        let Some((name, limit)) = line.text.split_once('=') else {
-            allowed.insert(parse_action_kind(context, line, &line.text)?, None);
-            continue;
-        };
-        let Ok(limit) = limit.parse() else {
-            let message = format!("`{line}`: expected a number, such as `{name}=2`");
-            return Err(context.error(line, message));
-        };
-        allowed.insert(parse_action_kind(context, line, name)?, Some(limit));
+    for (index, dead_end) in task.dead_ends.iter().enumerate() {
+        check(
+            path.field("dead_ends").index(index).field("when"),
+            &dead_end.when,
+        )?;
     }
-    for line in &page.without {
-        allowed.remove(&parse_action_kind(context, line, &line.text)?);
-    }
-    if let Some(max_deliveries) = page.max_deliveries
-        && let Some(limit) = allowed.get_mut(&ActionKind::Deliver)
-    {
-        *limit = Some(max_deliveries.value.into());
-    }
-    Ok(allowed)
-}
-
-fn parse_action_kind(
-    context: &ErrorContext<'_>,
-    line: &SourceLine,
-    name: &str,
-) -> Result<ActionKind, FileError> {
-    ActionKind::from_name(name).ok_or_else(|| {
-        let suggestion = suggestion(name, ActionKind::names());
-        context.error(line, format!("unknown action `{name}`{suggestion}"))
-    })
+    Ok(())
 }

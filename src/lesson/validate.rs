@@ -1,13 +1,22 @@
 //! Validation of lessons, for `paxoscope check`.
 
-use crate::syntax::{FileError, Lesson, Page, SourceLine};
+use std::fmt::Display;
+
+use crate::sim::{ActionKind, State};
+use crate::syntax::{
+    FieldError, FieldPath, FileError, Lesson, LessonText, Page, PageKind, TaskSpec,
+    format_predicate,
+};
 use crate::timeline::RunTree;
 
 use super::assertions::check_assertion;
 use super::built_in::built_in_lessons;
 use super::compile::{CompiledPage, compile_lesson};
-use super::error_context::ErrorContext;
 use super::solver;
+use super::task_rules::TaskRules;
+
+/// Further errors are not reported, because locating one parses the file again.
+const MAX_ERRORS: usize = 20;
 
 const MAX_KEYWORDS: usize = 8;
 const MAX_WORDS_PER_KEYWORD: usize = 3;
@@ -43,130 +52,140 @@ pub fn parse_and_validate(
 ///
 /// # Errors
 ///
-/// Returns the first error that prevents the lesson from running. Otherwise, returns all false
-/// assertions, unknown FAQ titles, excess keywords and tasks without hints, or, if there are none,
-/// every supposedly unreachable goal that could not be proved so.
+/// Returns the first error that prevents the lesson from running. Otherwise, returns up to 20 false
+/// assertions, unknown FAQ titles and similar mistakes, or, if there are none, the supposedly
+/// unreachable goals that could not be proved so.
 pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>> {
-    let pages = compile_lesson(lesson).map_err(|error| vec![error])?;
+    let compiled = compile_lesson(lesson).map_err(|error| vec![lesson.locate(error)])?;
+    let pages = || lesson.pages.iter().zip(&compiled).enumerate();
     let mut validator = Validator::default();
-    for (index, compiled) in pages.iter().enumerate() {
-        let context = ErrorContext::for_page(lesson, index);
-        validator.check_page(&context, &lesson.pages[index], compiled);
+    for (index, (page, compiled)) in pages() {
+        validator.check_page(&Lesson::page_path(index), page, compiled);
     }
-    let Validator {
-        mut errors,
-        summary,
-    } = validator;
     // The proofs are slow, so they wait until everything else is valid.
-    if errors.is_empty() {
-        for (index, compiled) in pages.iter().enumerate() {
-            let context = ErrorContext::for_page(lesson, index);
-            errors.extend(check_unreachable_goal(&context, &lesson.pages[index], compiled).err());
+    if validator.errors.is_empty() {
+        for (index, (page, compiled)) in pages() {
+            if let Some(task) = page.task().filter(|task| task.ends.is_some()) {
+                let path = Lesson::page_path(index).field("kind");
+                validator.check_goal_is_unreachable(&path, task, compiled.start.state());
+            }
         }
     }
-    if !errors.is_empty() {
-        return Err(errors);
+    if validator.errors.is_empty() {
+        return Ok(validator.summary);
     }
-    Ok(summary)
+    let errors = validator.errors.into_iter().take(MAX_ERRORS);
+    Err(errors.map(|error| lesson.locate(error)).collect())
 }
 
 #[derive(Default)]
 struct Validator {
-    errors: Vec<FileError>,
+    errors: Vec<FieldError>,
     summary: LessonSummary,
 }
 
 impl Validator {
-    fn check_page(&mut self, context: &ErrorContext<'_>, page: &Page, compiled: &CompiledPage) {
-        let end = &compiled.ends[compiled.continue_from];
-        self.check_assertions(context, &page.expect, end);
-        for (alternative, end) in page.alternatives.iter().zip(&compiled.ends) {
-            self.check_assertions(&context.alternative(alternative), &alternative.expect, end);
-        }
-        for (stage, end) in page.stages.iter().zip(&compiled.stages) {
-            self.check_assertions(context, &stage.expect, end);
-        }
-        for title in &page.related_questions {
-            if !is_faq_title(title) {
-                let message = "`related_questions`: expected the title of an FAQ entry";
-                self.errors.push(context.error(title, message));
-            }
-        }
-        self.check_keywords(context, &page.keywords);
-        if page.goal.is_some() && page.hints.is_empty() {
-            let message = "a task needs at least one hint";
-            self.errors.push(context.error(&page.title, message));
-        }
-        self.summary.pages += 1;
-        self.summary.questions += usize::from(!compiled.choices.is_empty());
-        self.summary.tasks += usize::from(compiled.task_rules.is_some());
+    fn report(&mut self, path: &FieldPath, message: impl Display) {
+        self.errors.push(path.error(message));
     }
 
-    fn check_keywords(&mut self, context: &ErrorContext<'_>, keywords: &[SourceLine]) {
-        if let Some(excess) = keywords.get(MAX_KEYWORDS) {
-            let count = keywords.len();
+    fn check_page(&mut self, path: &FieldPath, page: &Page, compiled: &CompiledPage) {
+        self.summary.pages += 1;
+        self.check_assertions(path, &page.expect, &compiled.end);
+        self.check_kind(&path.field("kind"), &page.kind, &compiled.parts);
+        if let Some(faq) = &page.faq {
+            self.check_keywords(&path.field("faq").field("keywords"), &faq.keywords);
+        }
+        for (index, title) in page.related_questions.iter().enumerate() {
+            if !is_faq_title(title) {
+                let message = "`related_questions`: expected the title of an FAQ entry";
+                self.report(&path.field("related_questions").index(index), message);
+            }
+        }
+    }
+
+    /// `parts` holds the run after each stage or alternative.
+    fn check_kind(&mut self, path: &FieldPath, kind: &PageKind, parts: &[RunTree]) {
+        match kind {
+            PageKind::Text | PageKind::Walkthrough { .. } => {}
+            PageKind::Demo { stages, .. } => {
+                for (index, stage) in stages.iter().enumerate() {
+                    let path = path.field("stages").index(index);
+                    self.check_assertions(&path, &stage.expect, &parts[index]);
+                }
+            }
+            PageKind::Comparison { alternatives, .. } => {
+                for (index, alternative) in alternatives.iter().enumerate() {
+                    let path = path.field("alternatives").index(index);
+                    self.check_assertions(&path, &alternative.expect, &parts[index]);
+                }
+            }
+            PageKind::Question(question) => {
+                self.summary.questions += 1;
+                if question.wrong.is_empty() {
+                    self.report(&path.field("wrong"), "a question needs a wrong answer");
+                }
+            }
+            PageKind::Task(task) => {
+                self.summary.tasks += 1;
+                if task.hints.is_empty() {
+                    self.report(&path.field("hints"), "a task needs at least one hint");
+                }
+            }
+        }
+    }
+
+    fn check_keywords(&mut self, path: &FieldPath, keywords: &[LessonText]) {
+        let count = keywords.len();
+        if count > MAX_KEYWORDS {
             let message = format!(
                 "there are {count} keywords: expected at most {MAX_KEYWORDS} \
                  (the words of the title need not be repeated)"
             );
-            self.errors.push(context.error(excess, message));
+            self.report(&path.index(MAX_KEYWORDS), message);
         }
-        for keyword in keywords {
-            let word_count = keyword.text.split_whitespace().count();
+        for (index, keyword) in keywords.iter().enumerate() {
+            let word_count = keyword.split_whitespace().count();
             if !(1..=MAX_WORDS_PER_KEYWORD).contains(&word_count) {
                 let message = format!(
                     "a keyword has {word_count} words: expected 1 to {MAX_WORDS_PER_KEYWORD}, \
                      as in `keywords: [\"lease\", \"stale read\"]`"
                 );
-                self.errors.push(context.error(keyword, message));
+                self.report(&path.index(index), message);
             }
         }
     }
 
-    fn check_assertions(
-        &mut self,
-        context: &ErrorContext<'_>,
-        assertions: &[SourceLine],
-        run: &RunTree,
-    ) {
+    /// Checks `assertions`, the `expect` list of the struct at `owner`, against `run`.
+    fn check_assertions(&mut self, owner: &FieldPath, assertions: &[LessonText], run: &RunTree) {
         self.summary.assertions += assertions.len();
-        for line in assertions {
-            if let Err(error) = check_assertion(&line.text, run) {
-                self.errors.push(context.field("expect").error(line, error));
+        for (index, assertion) in assertions.iter().enumerate() {
+            if let Err(error) = check_assertion(assertion, run) {
+                self.report(&owner.field("expect").index(index), error);
             }
+        }
+    }
+
+    /// Proves that the learner can't reach the goal of `task` from `start`.
+    fn check_goal_is_unreachable(&mut self, path: &FieldPath, task: &TaskSpec, start: &State) {
+        let allowed = TaskRules::new(task).allowed;
+        let is_searched =
+            |kind: &ActionKind| matches!(kind, ActionKind::Deliver | ActionKind::Drop);
+        if !allowed.keys().all(is_searched) {
+            let message = "a task with `ends` may allow only `deliver` and `drop`, \
+                           so that its goal can be proved unreachable";
+            return self.report(&path.field("allow"), message);
+        }
+        let can_drop = allowed.contains_key(&ActionKind::Drop);
+        if let Err(failure) = solver::prove_unreachable(start, &task.goal, can_drop) {
+            let goal = format_predicate(&task.goal);
+            let message = format!("the goal {goal} must be unreachable, but {failure}");
+            self.report(&path.field("goal"), message);
         }
     }
 }
 
-fn is_faq_title(title: &SourceLine) -> bool {
+fn is_faq_title(title: &LessonText) -> bool {
     let mut pages = built_in_lessons().iter().flat_map(|lesson| &lesson.pages);
     pages.any(|page| page.is_faq_entry() && page.title == *title)
-}
-
-/// If `page` is a task that is meant to be impossible, proves that it is.
-fn check_unreachable_goal(
-    context: &ErrorContext<'_>,
-    page: &Page,
-    compiled: &CompiledPage,
-) -> Result<(), FileError> {
-    let (Some(goal), Some(_)) = (&page.goal, &page.ends) else {
-        return Ok(());
-    };
-    let mut can_drop = false;
-    for allowed in &page.allow {
-        match allowed.text.as_str() {
-            "deliver" => {}
-            "drop" => can_drop = true,
-            _ => {
-                let message = "a task with `ends` may allow only `deliver` and `drop`, \
-                               so that its goal can be proved unreachable";
-                return Err(context.error(allowed, message));
-            }
-        }
-    }
-    let proof = solver::prove_unreachable(compiled.start.state(), &goal.predicate, can_drop);
-    proof.map_err(|failure| {
-        let message = format!("the goal {} must be unreachable, but {failure}", goal.line);
-        context.error(&goal.line, message)
-    })
 }

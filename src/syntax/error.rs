@@ -37,19 +37,19 @@ impl ActionError {
 pub struct FileError {
     /// The name of the file, as the user gave it.
     pub file: String,
-    /// The position of the problem, or the default value if it concerns the whole file.
-    pub position: Position,
+    /// The position of the problem, or `None` if it concerns the whole file.
+    pub position: Option<Position>,
     /// A one-line description of the problem, without the position.
     pub message: String,
 }
 
 impl FileError {
     /// Creates an error, truncating `message` if it is very long.
-    pub fn new(file: &str, position: Position, message: impl Into<String>) -> Self {
+    pub fn new(file: &str, position: Option<Position>, message: impl AsRef<str>) -> Self {
         Self {
             file: file.to_owned(),
             position,
-            message: truncate(&message.into(), MAX_MESSAGE_CHARS),
+            message: truncate(message.as_ref(), MAX_MESSAGE_CHARS),
         }
     }
 
@@ -57,7 +57,9 @@ impl FileError {
     ///
     /// `source` is the text of the file. The excerpt is omitted if the error has no position.
     pub fn with_excerpt(&self, source: &str) -> String {
-        let Position { line, column } = self.position;
+        let Some(Position { line, column }) = self.position else {
+            return self.to_string();
+        };
         let source = source.trim_start_matches('\u{feff}');
         let Some(text) = line.checked_sub(1).and_then(|n| source.lines().nth(n)) else {
             return self.to_string();
@@ -77,9 +79,8 @@ impl FileError {
 
 impl fmt::Display for FileError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Position { line, column } = self.position;
         f.write_str(&escape_unprintable(&self.file))?;
-        if line > 0 {
+        if let Some(Position { line, column }) = self.position {
             write!(f, ":{line}:{column}")?;
         }
         write!(f, ": {}", self.message)
@@ -88,7 +89,7 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
-fn truncate(text: &str, max_chars: usize) -> String {
+pub(super) fn truncate(text: &str, max_chars: usize) -> String {
     match text.char_indices().nth(max_chars) {
         Some((offset, _)) => format!("{}...", &text[..offset]),
         None => text.to_owned(),
@@ -143,4 +144,17 @@ pub fn suggestion<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> 
         Some(closest) => format!("; did you mean `{closest}`?"),
         None => format!(": expected {}", format_alternatives(names)),
     }
+}
+
+/// Returns a message saying that `typed` is not one of the valid `names` of its `kind`.
+pub(super) fn unknown_name<'a>(
+    kind: &str,
+    typed: &str,
+    names: impl IntoIterator<Item = &'a str>,
+) -> String {
+    format!(
+        "unknown {kind} {}{}",
+        quote(typed),
+        suggestion(typed, names)
+    )
 }

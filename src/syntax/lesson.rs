@@ -3,23 +3,26 @@
 //! A lesson never spells out a state. It lists actions, and every state shown is their result.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use serde::Deserialize;
 
 use crate::narration::{ViewItem, ViewOptions, Visibility, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
-use crate::sim::{Setup, World};
+use crate::sim::Setup;
 
 use super::did_you_mean::did_you_mean;
-use super::error::{FileError, suggestion};
-use super::page::{Page, RunStart};
-use super::position::Position;
-use super::ron_file::{FormatVersion, SourceLine, Spanned, parse_ron, root_struct_name};
-use super::scenario::setup_error_position;
+use super::error::{FileError, truncate};
+use super::field_path::{FieldError, FieldPath, Segment};
+use super::lesson_text::LessonText;
+use super::page::{NewRun, Page, PageStart};
+use super::ron_file::{FormatVersion, parse_ron, root_struct_name};
+use super::scenario::check_setup;
 
 const MAX_FILE_BYTES: usize = 1 << 20;
 const MAX_PAGES: usize = 200;
 const MAX_ID_LEN: usize = 64;
+const MAX_QUOTED_TITLE_CHARS: usize = 60;
 
 /// A parsed lesson file.
 ///
@@ -33,42 +36,42 @@ pub struct Lesson {
     /// The name of the file, for error messages.
     #[serde(skip)]
     pub file: String,
+    /// The contents of the file, for [locating](Self::locate) errors.
+    #[serde(skip)]
+    source: Arc<str>,
     /// The name used on the command line, such as `log-gaps`.
-    pub id: SourceLine,
+    pub id: String,
     /// The name shown on screen.
-    pub title: SourceLine,
+    pub title: LessonText,
     /// A one-sentence summary for the list of lessons.
-    pub about: SourceLine,
+    pub about: LessonText,
     /// The section of the home screen that lists the lesson.
-    #[serde(default)]
     pub track: Option<Track>,
     /// The estimated duration in minutes.
     #[serde(default)]
     pub minutes: u16,
     /// The terms that the lesson introduces.
     #[serde(default)]
-    pub new_terms: Vec<SourceLine>,
+    pub new_terms: Vec<LessonText>,
     /// Display names for the commands A, B, C and so on.
     #[serde(default)]
-    pub labels: Vec<SourceLine>,
+    pub labels: Vec<LessonText>,
     /// Whether messages start out in plain English or in notation.
-    #[serde(default)]
     pub messages: Option<Wording>,
     /// The processes, fields and concepts to display, or `None` for all of them.
-    #[serde(default)]
-    pub shows: Option<Vec<SourceLine>>,
+    pub shows: Option<Vec<ViewItem>>,
     /// The kinds of message to hide.
     #[serde(default)]
-    pub hides: Vec<SourceLine>,
+    pub hides: BTreeSet<MessageKind>,
     /// The number of processes of each role.
     #[serde(default)]
-    pub cluster: Spanned<Cluster>,
+    pub cluster: Cluster,
     /// The initial protocol options.
     #[serde(default)]
-    pub rules: Spanned<ProtocolConfig>,
+    pub rules: ProtocolConfig,
     /// Actions applied silently before the first page.
     #[serde(default)]
-    pub setup: Vec<SourceLine>,
+    pub setup: Vec<LessonText>,
     /// The pages, in order.
     pub pages: Vec<Page>,
 }
@@ -103,54 +106,74 @@ pub fn is_lesson_source(text: &str) -> bool {
     }
 }
 
-fn texts<T: FromIterator<String>>(lines: &[SourceLine]) -> T {
-    lines.iter().map(|line| line.text.clone()).collect()
-}
-
 impl Lesson {
     /// Parses and validates a lesson, except for its actions. `file` is used in error messages.
     ///
     /// # Errors
     ///
     /// Returns a [`FileError`] if `text` is too large or malformed, if the id, cluster or options
-    /// are invalid, if a page lacks a field that its other fields require, or if `shows` or `hides`
-    /// names something unknown.
+    /// are invalid, or if `shows` names a process that does not exist.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         if text.len() > MAX_FILE_BYTES {
             let max_kib = MAX_FILE_BYTES / 1024;
             let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
-            return Err(FileError::new(file, Position::default(), message));
+            return Err(FileError::new(file, None, message));
         }
         let mut lesson: Self = parse_ron(file, text)?;
         file.clone_into(&mut lesson.file);
-        lesson.check_header()?;
-        for page in &lesson.pages {
-            if let Some(problem) = page.missing_field_error() {
-                let message = format!("page \"{}\": {problem}", page.title);
-                return Err(FileError::new(file, page.title.position, message));
-            }
-        }
-        lesson.check_visibility_names()?;
+        lesson.source = text.into();
+        lesson.check().map_err(|error| lesson.locate(error))?;
         Ok(lesson)
     }
 
-    fn check_header(&self) -> Result<(), FileError> {
-        let setup = self.run_setup();
-        if let Err(error) = World::new(&setup) {
-            let position = setup_error_position(&setup, self.cluster.position, self.rules.position);
-            return Err(FileError::new(&self.file, position, error.to_string()));
+    /// Returns the path of the page at `index`, for reporting an error in it.
+    pub fn page_path(index: usize) -> FieldPath {
+        FieldPath::ROOT.field("pages").index(index)
+    }
+
+    /// Adds the position in the lesson's file to `error`, and names the page that it is on.
+    pub fn locate(&self, mut error: FieldError) -> FileError {
+        if let [Segment::Field("pages"), Segment::Index(index), ..] = error.path.0[..]
+            && let Some(page) = self.pages.get(index)
+        {
+            let title = truncate(&page.title, MAX_QUOTED_TITLE_CHARS);
+            error.message = format!("page {} ({title}): {error}", index + 1);
         }
-        if !is_valid_lesson_id(&self.id.text) {
-            let message = format!(
+        error.locate(&self.file, &self.source)
+    }
+
+    fn check(&self) -> Result<(), FieldError> {
+        check_setup(&self.run_setup())?;
+        if !is_valid_lesson_id(&self.id) {
+            return Err(FieldPath::ROOT.field("id").error(format!(
                 "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
                  such as \"my-lesson\""
-            );
-            return Err(FileError::new(&self.file, self.id.position, message));
+            )));
         }
         let count = self.pages.len();
         if count == 0 || count > MAX_PAGES {
             let message = format!("the lesson has {count} pages: expected 1 to {MAX_PAGES}");
-            return Err(FileError::new(&self.file, self.title.position, message));
+            return Err(FieldPath::ROOT.field("pages").error(message));
+        }
+        self.check_shown_items_exist()
+    }
+
+    /// Checks that every entry of a `shows` list exists in one of the lesson's clusters.
+    fn check_shown_items_exist(&self) -> Result<(), FieldError> {
+        let mut existing: BTreeSet<ViewItem> = ViewItem::all(self.cluster).collect();
+        let mut lists = vec![(FieldPath::ROOT, &self.shows)];
+        for (index, page) in self.pages.iter().enumerate() {
+            lists.push((Self::page_path(index), &page.shows));
+            if let PageStart::NewRun(run) = &page.start {
+                existing.extend(ViewItem::all(run.cluster));
+            }
+        }
+        for (owner, shows) in lists {
+            let mut items = shows.iter().flatten().enumerate();
+            if let Some((index, item)) = items.find(|(_, item)| !existing.contains(item)) {
+                let message = format!("can't show `{item}`: the lesson has no such process");
+                return Err(owner.field("shows").index(index).error(message));
+            }
         }
         Ok(())
     }
@@ -158,8 +181,8 @@ impl Lesson {
     /// Returns the cluster and options from which the lesson's initial state is built.
     pub fn run_setup(&self) -> Setup {
         Setup {
-            cluster: self.cluster.value,
-            config: self.rules.value.clone(),
+            cluster: self.cluster,
+            config: self.rules.clone(),
             ..Setup::default()
         }
     }
@@ -172,16 +195,7 @@ impl Lesson {
     /// Panics if `page` is out of range.
     #[must_use]
     pub fn pruned_to_page(&self, page: usize) -> Self {
-        let mut needed = BTreeSet::new();
-        let mut next = Some(page);
-        while let Some(index) = next
-            && needed.insert(index)
-        {
-            next = match self.pages[index].start {
-                Some(_) => None,
-                None => self.parent_page(index),
-            };
-        }
+        let needed: BTreeSet<usize> = self.page_ancestry(page).collect();
         let mut lesson = self.clone();
         for (index, page) in lesson.pages.iter_mut().enumerate() {
             if !needed.contains(&index) {
@@ -195,90 +209,56 @@ impl Lesson {
         lesson
     }
 
-    /// Returns the index of the page whose run the page at `index` continues.
-    fn parent_page(&self, index: usize) -> Option<usize> {
-        match &self.pages.get(index)?.from {
-            Some(from) => {
+    /// Returns the index of the page that the page at `index` takes its starting state from.
+    ///
+    /// Returns `None` if the page starts a run, or names a page that does not precede it.
+    pub fn parent_page(&self, index: usize) -> Option<usize> {
+        match &self.pages.get(index)?.start {
+            PageStart::Previous => index.checked_sub(1),
+            PageStart::SameAs(title) => {
                 let mut earlier = self.pages[..index].iter();
-                earlier.position(|earlier| earlier.title == *from)
+                earlier.position(|page| page.title == *title)
             }
-            None => index.checked_sub(1),
+            PageStart::NewRun(_) => None,
+        }
+    }
+
+    /// Returns `index`, its parent page and so on, back to the page that starts their run.
+    fn page_ancestry(&self, index: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(index), |&index| self.parent_page(index))
+    }
+
+    /// Returns the run that the page at `index` is part of, or `None` for the lesson's initial run.
+    fn new_run_of_page(&self, index: usize) -> Option<&NewRun> {
+        match &self.pages[self.page_ancestry(index).last()?].start {
+            PageStart::NewRun(run) => Some(run),
+            _ => None,
         }
     }
 
     /// Returns the display settings for the page at `index`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `index` is out of range.
     pub fn view_options_for_page(&self, index: usize) -> ViewOptions {
-        let page = self.pages.get(index);
-        let labels = match self.run_start_for_page(index) {
-            Some(start) if !start.labels.is_empty() => &start.labels,
-            _ => &self.labels,
-        };
-        let shows = page.and_then(|page| page.shows.as_ref());
-        let shows = shows.or(self.shows.as_ref());
-        let hides = page.and_then(|page| page.hides.as_ref());
-        let hides: Vec<String> = texts(hides.unwrap_or(&self.hides));
-        let mut pages_back = self.pages.iter().take(index + 1).rev();
-        let messages = pages_back.find_map(|page| page.messages);
-
-        let mut view = ViewOptions {
-            command_labels: texts(labels),
-            visible: shows.map_or(Visibility::All, |shows| {
-                let parse = |line: &SourceLine| line.text.parse::<ViewItem>().ok();
-                // Unknown names were rejected when the file was parsed.
-                shows.iter().filter_map(parse).collect()
-            }),
+        let page = &self.pages[index];
+        let labels = self
+            .new_run_of_page(index)
+            .and_then(|run| run.labels.as_ref());
+        let labels = labels.unwrap_or(&self.labels);
+        let shows = page.shows.as_ref().or(self.shows.as_ref());
+        let messages = self.pages[..=index]
+            .iter()
+            .rev()
+            .find_map(|page| page.messages);
+        ViewOptions {
+            command_labels: labels.iter().map(LessonText::to_string).collect(),
+            visible: shows.map_or(Visibility::All, |shows| shows.iter().copied().collect()),
+            hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
             wording_override: messages.or(self.messages),
             ..ViewOptions::default()
-        };
-        for kind in MessageKind::ALL {
-            if hides.contains(&kind.name().to_owned()) {
-                view.hidden_messages.insert(*kind);
-            }
         }
-        view
-    }
-
-    /// Returns the start of the page's run, or `None` if that is the lesson's initial run.
-    fn run_start_for_page(&self, index: usize) -> Option<&RunStart> {
-        match &self.pages.get(index)?.start {
-            Some(start) => Some(start),
-            None => self.run_start_for_page(self.parent_page(index)?),
-        }
-    }
-
-    /// Checks that every entry of `shows` and `hides` names something that exists.
-    fn check_visibility_names(&self) -> Result<(), FileError> {
-        let names = |cluster| ViewItem::all(cluster).map(|item| item.to_string());
-        let mut values: BTreeSet<String> = names(self.cluster.value).collect();
-        for start in self.pages.iter().filter_map(|page| page.start.as_ref()) {
-            values.extend(names(start.cluster));
-        }
-        let kinds = MessageKind::ALL.iter().map(|kind| kind.name().to_owned());
-        let kinds: BTreeSet<String> = kinds.collect();
-
-        self.check_names("shows", self.shows.iter().flatten(), &values)?;
-        self.check_names("hides", &self.hides, &kinds)?;
-        for page in &self.pages {
-            self.check_names("shows", page.shows.iter().flatten(), &values)?;
-            self.check_names("hides", page.hides.iter().flatten(), &kinds)?;
-        }
-        Ok(())
-    }
-
-    fn check_names<'a>(
-        &self,
-        field: &str,
-        lines: impl IntoIterator<Item = &'a SourceLine>,
-        known: &BTreeSet<String>,
-    ) -> Result<(), FileError> {
-        for line in lines {
-            if !known.contains(&line.text) {
-                let instead = suggestion(&line.text, known.iter().map(String::as_str));
-                let message = format!("`{field}` has no entry \"{line}\"{instead}");
-                return Err(FileError::new(&self.file, line.position, message));
-            }
-        }
-        Ok(())
     }
 }
 
@@ -289,10 +269,10 @@ mod tests {
     #[test]
     fn labels_follow_the_run_and_wording_follows_the_page_order() {
         let text = r#"Lesson(format: 1, id: "x", title: "X", about: "x", labels: ["Ann"], pages: [
-            Say(title: "One", start: (labels: ["Bob"])),
-            Say(title: "Two", start: (labels: ["Dan"]), messages: notation),
-            Say(title: "Three", from: "One"),
-            Say(title: "Four"),
+            Page(title: "One", start: NewRun(labels: ["Bob"])),
+            Page(title: "Two", start: NewRun(labels: ["Dan"]), messages: notation),
+            Page(title: "Three", start: SameAs("One")),
+            Page(title: "Four"),
         ])"#;
         let lesson = Lesson::parse("x.ron", text).unwrap();
         let names: Vec<_> = (0..4)

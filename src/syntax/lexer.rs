@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use super::error::{ActionError, quote, suggestion};
+use super::error::{ActionError, quote, unknown_name};
 
 /// A piece of the input and its column, starting at 1. It is empty at the end of the input.
 #[derive(Clone, Copy)]
@@ -32,9 +32,7 @@ impl Token<'_> {
         kind: &str,
         names: impl IntoIterator<Item = &'n str>,
     ) -> ActionError {
-        let suggestion = suggestion(self.text, names);
-        let found = quote(self.text);
-        ActionError::new(self.column, format!("unknown {kind} {found}{suggestion}"))
+        ActionError::new(self.column, unknown_name(kind, self.text, names))
     }
 }
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::ron_file::SourceLine;
 use super::scenario::{Branch, RunStep, Scenario};
 
 /// The edges of the merged tree: maps a step and the text of an action to the resulting step.
@@ -48,13 +47,13 @@ impl Scenario {
     fn add_run<'a>(
         &mut self,
         mut path: Vec<RunStep>,
-        lines: &'a [Arc<SourceLine>],
+        lines: &'a [Arc<str>],
         index: &mut StepIndex<'a>,
     ) -> Vec<RunStep> {
         for line in lines {
             let parent = path[path.len() - 1];
             let step = index
-                .entry((parent, &line.text))
+                .entry((parent, line))
                 .or_insert_with(|| self.add_step(parent, line));
             path.push(*step);
         }
@@ -62,7 +61,7 @@ impl Scenario {
     }
 
     /// Appends a step to the run that ends at `parent`, or starts a new branch there.
-    fn add_step(&mut self, parent: RunStep, line: &Arc<SourceLine>) -> RunStep {
+    fn add_step(&mut self, parent: RunStep, line: &Arc<str>) -> RunStep {
         let (fork, actions) = match parent.run.checked_sub(1) {
             Some(branch) => {
                 let branch = &mut self.branches[branch];

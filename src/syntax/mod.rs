@@ -2,8 +2,9 @@
 //!
 //! - [`parse_actions`] turns typed input into [`Action`](crate::sim::Action)s, and
 //!   [`format_action`] turns an action back into text.
-//! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`], which
-//!   keeps the source positions that a [`FileError`] reports.
+//! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`].
+//! - A [`FileError`] has a line and a column. An error that is found after parsing is a
+//!   [`FieldError`], which can be converted to one.
 //!
 //! This module works on strings and does no I/O. `paxoscope help formats` prints the reference.
 
@@ -11,7 +12,9 @@ mod action;
 mod config_option;
 mod did_you_mean;
 mod error;
+mod field_path;
 mod lesson;
+mod lesson_text;
 mod lexer;
 mod markdown;
 mod merge;
@@ -21,7 +24,6 @@ mod page;
 mod position;
 mod predicate;
 mod ron_file;
-mod ron_reader;
 mod scenario;
 mod script;
 mod setup_fields;
@@ -30,15 +32,21 @@ mod timestamp;
 pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
 pub use did_you_mean::did_you_mean;
+pub(crate) use error::quote;
 pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion};
+pub use field_path::{FieldError, FieldPath};
 pub use lesson::{Lesson, Track, is_lesson_source, is_valid_lesson_id};
+pub use lesson_text::LessonText;
 pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
 pub use message::format_message;
-pub use page::{Alternative, DeadEnd, LinkedScreen, Page, PageChoice, RunStart, Stage};
+pub use page::{
+    AfterTask, Alternative, ChoiceSpec, DeadEnd, FaqListing, LinkedScreen, NewRun, Page, PageKind,
+    PageStart, QuestionSpec, Stage, TaskSpec,
+};
 pub use position::Position;
-pub use predicate::{SourcePredicate, format_predicate};
-pub use ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};
-pub use scenario::{Branch, RunStep, Scenario, StepError};
+pub use predicate::format_predicate;
+pub use ron_file::{FormatVersion, parse_ron};
+pub use scenario::{Branch, RunStep, Scenario};
 pub use script::parse_actions;
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
 pub use timestamp::{Timestamp, TimestampError};

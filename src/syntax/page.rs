@@ -1,143 +1,162 @@
 //! The pages of a lesson file.
 
-use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::narration::Wording;
-use crate::protocol::{Cluster, ProtocolConfig};
-use crate::sim::Setup;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
 
-use super::predicate::SourcePredicate;
-use super::ron_file::{SourceLine, Spanned};
+use crate::narration::{ViewItem, Wording};
+use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
+use crate::sim::{ActionKind, Predicate, Setup};
 
-/// One page of a lesson: text, a demonstration, alternative runs, a question or a task.
-///
-/// The fields that are present determine what the page does. The name in front of a page in the
-/// file (`Say`, `Do`, `Or`, `Ask`, `Try` or `Dare`) only helps the reader.
+use super::error::unknown_name;
+use super::lesson_text::LessonText;
+
+/// One page of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(rename = "Say|Do|Or|Ask|Try|Dare", deny_unknown_fields, default)]
+#[serde(deny_unknown_fields)]
 pub struct Page {
     /// The heading. For a task, it states the goal.
-    pub title: SourceLine,
+    pub title: LessonText,
     /// The body text, in Markdown. It may be empty if the page asks a question.
-    pub say: SourceLine,
+    #[serde(default)]
+    pub say: LessonText,
     /// Speaker notes, which only the lecturer sees.
-    pub notes: Option<SourceLine>,
-    /// A screen that opens automatically with this page.
-    pub opens: Option<LinkedScreen>,
-    /// The title of an earlier page whose starting state this page reuses. By default, a page
-    /// starts where the previous one ended.
-    pub from: Option<SourceLine>,
-    /// The FAQ topic, such as `Reconfiguration`. It makes the page an FAQ entry, whose title is the
-    /// question.
-    pub topic: Option<SourceLine>,
-    /// At most eight words or short terms, besides those of the title, that find this FAQ entry.
-    pub keywords: Vec<SourceLine>,
-    /// The titles of FAQ entries to list first while this page is shown.
-    pub related_questions: Vec<SourceLine>,
-    /// A new run that starts on this page.
-    pub start: Option<RunStart>,
+    pub notes: Option<LessonText>,
+
+    /// The state that the page starts from.
+    #[serde(default)]
+    pub start: PageStart,
     /// Actions applied silently before the page is shown.
-    pub setup: Vec<SourceLine>,
+    #[serde(default)]
+    pub setup: Vec<LessonText>,
+    /// What happens on the page.
+    #[serde(default)]
+    pub kind: PageKind,
+    /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`. In a
+    /// comparison, they apply to the alternative that the lesson continues from.
+    #[serde(default)]
+    pub expect: Vec<LessonText>,
+    /// A screen that opens at the end of the page.
+    pub opens: Option<LinkedScreen>,
+
     /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
-    pub shows: Option<Vec<SourceLine>>,
+    pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
-    pub hides: Option<Vec<SourceLine>>,
+    pub hides: Option<BTreeSet<MessageKind>>,
     /// Switches between plain English and notation, from this page on.
     pub messages: Option<Wording>,
-    /// Assertions about the state after `actions`, such as `A0.ballot_num: 0.1`. If the page has
-    /// alternatives, they apply to the one that the lesson continues from. Stages have their own.
-    pub expect: Vec<SourceLine>,
 
-    /// The actions to demonstrate, or the solution of a task. If the page asks a question, they
-    /// run once it has been answered.
-    #[serde(alias = "solution")]
-    pub actions: Vec<SourceLine>,
-    /// The label of the key that advances. If present, the text is shown first and each key press
-    /// applies one action.
-    pub press: Option<SourceLine>,
-    /// Text shown after the last action.
-    pub after: SourceLine,
-    /// Further text and actions under the same title, one key press each.
-    pub stages: Vec<Stage>,
-    /// Whether to end by replaying the first faulty step with the injected bug disabled.
-    pub puts_rule_back: bool,
-    /// Two or more ways in which the run can continue.
-    pub alternatives: Vec<Alternative>,
-    /// The state that the next page continues from: the name of an alternative (default: the
-    /// first), or for a task either `solution` (the default) or `start`.
-    pub then: Option<SourceLine>,
-
-    /// A multiple-choice question. On a task page, it is asked once the task is solved.
-    pub ask: SourceLine,
-    /// Two or more answers to `ask`, exactly one of which is marked `right`.
-    pub choices: Vec<PageChoice>,
-    /// Whether `ask` is a poll, in which `right` only marks how the lesson continues.
-    pub opinion: bool,
-    /// Whether to hide what is chosen until the question has been answered.
-    pub hides_chosen: bool,
-
-    /// The state that the learner must reach. It makes the page a task.
-    pub goal: Option<SourcePredicate>,
-    /// The condition that ends a task whose goal is deliberately unreachable. Validating the lesson
-    /// confirms by search that it is.
-    pub ends: Option<SourcePredicate>,
-    /// The verbs that the learner may use, with optional limits such as `elect=2`. If empty, every
-    /// verb except `rule` and `propose` is allowed.
-    pub allow: Vec<SourceLine>,
-    /// The verbs that the learner may not use.
-    pub without: Vec<SourceLine>,
-    /// Maximum number of messages that the learner may deliver.
-    pub max_deliveries: Option<Spanned<u16>>,
-    /// States from which the goal is no longer reachable.
-    pub dead_ends: Vec<DeadEnd>,
-    /// Hints, revealed one at a time. The last one should nearly give the solution away.
-    pub hints: Vec<SourceLine>,
+    /// Lists the page in the FAQ, with its title as the question.
+    pub faq: Option<FaqListing>,
+    /// The titles of FAQ entries to list first while this page is shown.
+    #[serde(default)]
+    pub related_questions: Vec<LessonText>,
 }
 
 impl Page {
     /// Returns `true` if the page is listed in the FAQ.
     pub fn is_faq_entry(&self) -> bool {
-        self.topic.is_some()
+        self.faq.is_some()
     }
 
-    /// Returns `true` if text precedes the alternatives, so that the class can predict them.
-    pub fn has_intro_before_alternatives(&self) -> bool {
-        !self.alternatives.is_empty() && !self.say.text.is_empty()
-    }
-
-    /// Returns the index of the alternative called `name`.
-    pub fn alternative_index(&self, name: &SourceLine) -> Option<usize> {
-        let mut alternatives = self.alternatives.iter();
-        alternatives.position(|alternative| alternative.name == *name)
-    }
-
-    /// Returns an error message if the page has a field that requires another, missing field, or
-    /// one that excludes another.
-    pub(super) fn missing_field_error(&self) -> Option<&'static str> {
-        let has_question = !self.ask.text.is_empty();
-        let has_choices = !self.choices.is_empty();
-        if self.goal.is_none() && self.has_task_fields() {
-            Some("a task needs a `goal`")
-        } else if has_choices && !has_question {
-            Some("the `choices` need a question: add `ask`")
-        } else if has_question && !has_choices {
-            Some("a question needs `choices`")
-        } else if !self.stages.is_empty() && (self.goal.is_some() || !self.alternatives.is_empty())
-        {
-            Some("a page with `stages` cannot have a `goal` or `alternatives`")
-        } else if self.topic.is_none() && !self.keywords.is_empty() {
-            Some("only an FAQ entry can have `keywords`: add a topic, such as `topic: \"Quorums\"`")
-        } else {
-            None
+    /// Returns the page's question, if it asks one.
+    pub fn question(&self) -> Option<&QuestionSpec> {
+        match &self.kind {
+            PageKind::Question(question) => Some(question),
+            _ => None,
         }
     }
 
-    fn has_task_fields(&self) -> bool {
-        !self.hints.is_empty()
-            || !self.allow.is_empty()
-            || !self.dead_ends.is_empty()
-            || self.ends.is_some()
-            || self.max_deliveries.is_some()
+    /// Returns the page's task, if it sets one.
+    pub fn task(&self) -> Option<&TaskSpec> {
+        match &self.kind {
+            PageKind::Task(task) => Some(task),
+            _ => None,
+        }
+    }
+
+    /// Returns the alternatives that the page compares, if any.
+    pub fn alternatives(&self) -> &[Alternative] {
+        match &self.kind {
+            PageKind::Comparison { alternatives, .. } => alternatives,
+            _ => &[],
+        }
+    }
+}
+
+/// What happens on a [`Page`], besides showing its text.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub enum PageKind {
+    /// Nothing.
+    #[default]
+    Text,
+    /// Actions are applied all at once, and the text describes the result.
+    Demo {
+        /// The actions applied before the text is shown.
+        #[serde(default)]
+        actions: Vec<LessonText>,
+        /// Further text and actions under the same title, one key press each.
+        #[serde(default)]
+        stages: Vec<Stage>,
+    },
+    /// The text is shown first, and then each key press applies one action.
+    Walkthrough {
+        /// The label of the key that starts the actions.
+        press: LessonText,
+        /// The actions.
+        actions: Vec<LessonText>,
+        /// The text shown after the last action.
+        after: LessonText,
+    },
+    /// Several continuations of the same state are shown in turn.
+    Comparison {
+        /// Two or more ways in which the run can continue.
+        alternatives: Vec<Alternative>,
+        /// The name of the alternative that the next page continues from; by default, the first.
+        then: Option<LessonText>,
+    },
+    /// The learner answers a multiple-choice question.
+    Question(QuestionSpec),
+    /// The learner steers the run to a goal.
+    Task(TaskSpec),
+}
+
+/// The state that a [`Page`] starts from.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+pub enum PageStart {
+    /// The state in which the previous page ended.
+    #[default]
+    Previous,
+    /// The state after the `setup` of the earlier page with this title.
+    SameAs(LessonText),
+    /// The initial state of a new run.
+    NewRun(NewRun),
+}
+
+/// A run that starts in the middle of a lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct NewRun {
+    /// The number of processes of each role.
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    pub rules: ProtocolConfig,
+    /// Actions applied silently before the run's first page.
+    pub setup: Vec<LessonText>,
+    /// Overrides [`Lesson::labels`](super::Lesson::labels) for this run.
+    pub labels: Option<Vec<LessonText>>,
+}
+
+impl NewRun {
+    /// Returns the cluster and options from which the run's initial state is built.
+    pub fn run_setup(&self) -> Setup {
+        Setup {
+            cluster: self.cluster,
+            config: self.rules.clone(),
+            ..Setup::default()
+        }
     }
 }
 
@@ -155,73 +174,122 @@ pub enum LinkedScreen {
     Timed,
 }
 
-/// The start of a new run in the middle of a lesson.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct RunStart {
-    /// The number of processes of each role.
-    pub cluster: Cluster,
-    /// The initial protocol options.
-    pub rules: ProtocolConfig,
-    /// Actions applied silently before the run's first page.
-    pub setup: Vec<SourceLine>,
-    /// Overrides [`Lesson::labels`](super::Lesson::labels) for this run, unless it is empty.
-    pub labels: Vec<SourceLine>,
+/// Where a page is listed in the FAQ, and how it is found.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FaqListing {
+    /// The heading that the page is listed under, such as `Reconfiguration`.
+    pub topic: LessonText,
+    /// At most eight words or short terms, besides those of the title, that find the page.
+    #[serde(default)]
+    pub keywords: Vec<LessonText>,
 }
 
-impl RunStart {
-    /// Returns the cluster and options from which the run's initial state is built.
-    pub fn run_setup(&self) -> Setup {
-        Setup {
-            cluster: self.cluster,
-            config: self.rules.clone(),
-            ..Setup::default()
-        }
-    }
-}
-
-/// A continuation of a page, like the next build of a slide. It starts where the previous one ended.
+/// A continuation of a demo, like the next build of a slide. It starts where the last one ended.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stage {
     /// The text, which replaces the previous text.
-    pub say: SourceLine,
+    pub say: LessonText,
     /// The actions, all applied before the text is shown.
     #[serde(default)]
-    pub actions: Vec<SourceLine>,
+    pub actions: Vec<LessonText>,
     /// Assertions about the state after `actions`.
     #[serde(default)]
-    pub expect: Vec<SourceLine>,
+    pub expect: Vec<LessonText>,
 }
 
 /// One of several ways in which a page's run can continue.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Alternative {
-    /// A short label, which [`Page::then`] can refer to.
-    pub name: SourceLine,
+    /// A short label.
+    pub name: LessonText,
     /// Text shown with this alternative.
     #[serde(default)]
-    pub say: SourceLine,
+    pub say: LessonText,
     /// The actions of this alternative.
-    pub actions: Vec<SourceLine>,
+    pub actions: Vec<LessonText>,
     /// Assertions about the state after `actions`.
     #[serde(default)]
-    pub expect: Vec<SourceLine>,
+    pub expect: Vec<LessonText>,
 }
 
-/// An answer to a page's multiple-choice question.
+/// A multiple-choice question, as its author wrote it.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct PageChoice {
+pub struct QuestionSpec {
+    /// The question.
+    pub ask: LessonText,
+    /// The correct answer or, in a poll, the one that the lesson continues with.
+    pub right: ChoiceSpec,
+    /// The other answers; at least one.
+    pub wrong: Vec<ChoiceSpec>,
+    /// Actions that run once the question has been answered.
+    #[serde(default)]
+    pub actions: Vec<LessonText>,
+    /// Whether this is a poll, in which no answer counts as wrong.
+    #[serde(default)]
+    pub poll: bool,
+    /// Whether to hide what is chosen until the question has been answered.
+    #[serde(default)]
+    pub hides_chosen: bool,
+}
+
+/// An answer to a multiple-choice question, as its author wrote it.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChoiceSpec {
     /// The answer as it is shown.
-    pub text: SourceLine,
-    /// Whether this is the correct answer.
-    #[serde(default)]
-    pub right: bool,
+    pub text: LessonText,
     /// The explanation shown when the learner picks this answer.
+    pub why: LessonText,
+}
+
+/// A task, as its author wrote it.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TaskSpec {
+    /// The state that the learner must reach.
+    pub goal: Predicate,
+    /// The condition that ends a task whose goal is deliberately unreachable. Validating the lesson
+    /// confirms by search that it is.
+    pub ends: Option<Predicate>,
+    /// The kinds of action that the learner may use; by default, all except `rule`, `propose`
+    /// and `wipe`.
+    pub allow: Option<BTreeSet<ActionKind>>,
+    /// The kinds of action that the learner may not use.
     #[serde(default)]
-    pub why: SourceLine,
+    pub without: BTreeSet<ActionKind>,
+    /// How often the learner may use a kind of action. Those not listed are unlimited.
+    #[serde(default)]
+    pub limits: BTreeMap<ActionKind, u16>,
+    /// States from which the goal is no longer reachable.
+    #[serde(default)]
+    pub dead_ends: Vec<DeadEnd>,
+    /// Hints, revealed one at a time. The last one should nearly give the solution away.
+    pub hints: Vec<LessonText>,
+    /// Actions that complete the task, with the last one.
+    pub solution: Vec<LessonText>,
+    /// The text shown once the task is solved.
+    pub after: Option<LessonText>,
+    /// Whether to end by replaying the first faulty step with the injected bug disabled.
+    #[serde(default)]
+    pub replay_without_bug: bool,
+    /// The state that the next page continues from.
+    #[serde(default)]
+    pub then: AfterTask,
+}
+
+/// The state that the page after a task continues from.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum AfterTask {
+    /// The end of the author's solution.
+    #[default]
+    Solution,
+    /// The start of the task.
+    Start,
 }
 
 /// A situation in which a task can no longer be solved.
@@ -229,7 +297,20 @@ pub struct PageChoice {
 #[serde(deny_unknown_fields)]
 pub struct DeadEnd {
     /// The condition that identifies the situation.
-    pub when: SourcePredicate,
+    pub when: Predicate,
     /// The explanation shown to the learner.
-    pub say: SourceLine,
+    pub say: LessonText,
+}
+
+// An item is written as a string, because its name may contain a dot.
+impl<'de> Deserialize<'de> for ViewItem {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        name.parse().map_err(|_| {
+            let items = Self::all(Cluster::default());
+            let names: Vec<String> = items.map(|item| item.to_string()).collect();
+            let names = names.iter().map(String::as_str);
+            D::Error::custom(unknown_name("item", &name, names))
+        })
+    }
 }

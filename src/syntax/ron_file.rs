@@ -1,13 +1,19 @@
 //! Loads RON files. Lessons, scenarios and saved data share this loader and its error format.
 
-use std::fmt;
-
+use ron::error::{Error, Span, SpannedError};
+use ron::extensions::Extensions;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::error::{FileError, is_unprintable, quote};
+use super::error::{FileError, escape_unprintable, is_unprintable, unknown_name};
 use super::position::Position;
-use super::{markdown, ron_reader};
+
+/// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
+/// `Task((goal: …))` is written as `Task(goal: …)`.
+pub(super) fn ron_options() -> ron::Options {
+    let extensions = Extensions::IMPLICIT_SOME | Extensions::UNWRAP_VARIANT_NEWTYPES;
+    ron::Options::default().with_default_extension(extensions)
+}
 
 /// Deserializes the RON document `text`. `file` is the name to use in error messages.
 ///
@@ -21,19 +27,51 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
     if let Some((offset, char)) = text.char_indices().find(|(_, char)| is_forbidden(*char)) {
         let position = Position::from_byte_offset(text, offset);
         let message = format!("invisible character {}; remove it", char.escape_unicode());
-        return Err(FileError::new(file, position, message));
+        return Err(FileError::new(file, Some(position), message));
     }
-    ron_reader::from_str(text)
-        .map_err(|error| FileError::new(file, error.position.unwrap_or_default(), error.message))
+    let parsed = ron_options().from_str(text);
+    parsed.map_err(|error| to_file_error(file, error))
+}
+
+/// Converts `error`, adding a spelling suggestion if it is about an unknown name.
+fn to_file_error(file: &str, error: SpannedError) -> FileError {
+    // The span covers the last thing that was read, which is to blame unless the syntax is wrong.
+    let Span { start, end } = error.span;
+    let (position, message) = match error.code {
+        Error::NoSuchStructField {
+            found, expected, ..
+        } => (
+            start,
+            unknown_name("field", &found, expected.iter().copied()),
+        ),
+        Error::NoSuchEnumVariant {
+            found, expected, ..
+        } => (
+            start,
+            unknown_name("name", &found, expected.iter().copied()),
+        ),
+        Error::ExpectedDifferentStructName { found, expected } => {
+            (start, unknown_name("name", &found, [expected]))
+        }
+        Error::MissingStructField { field, .. } => (end, format!("the field `{field}` is missing")),
+        Error::Message(message) => (start, message),
+        other => (end, other.to_string()),
+    };
+    FileError::new(file, Some(position.into()), escape_unprintable(&message))
 }
 
 /// Returns the name of the top-level struct in `text`, such as `Lesson`, if it has one.
 pub(super) fn root_struct_name(text: &str) -> Option<&str> {
-    ron_reader::root_struct_name(strip_bom(text))
+    // A new deserializer has already skipped the leading comments.
+    let value = ron::Deserializer::from_str(strip_bom(text))
+        .ok()?
+        .remainder();
+    let name = value.split(|char: char| !char.is_alphanumeric()).next()?;
+    (!name.is_empty()).then_some(name)
 }
 
 /// Removes the byte order mark that some editors put at the start of a file.
-fn strip_bom(text: &str) -> &str {
+pub(super) fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
@@ -58,102 +96,5 @@ impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
             message.push_str("; upgrade Paxoscope to read this file");
         }
         Err(D::Error::custom(message))
-    }
-}
-
-/// A value and its position in a file, for errors that are detected after parsing.
-///
-/// Only [`parse_ron`] can deserialize it, and not inside an enum, a tuple or a map.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
-#[serde(transparent)]
-pub struct Spanned<T> {
-    /// The deserialized value.
-    pub value: T,
-    /// The position of the value's first character.
-    #[serde(skip)]
-    pub position: Position,
-}
-
-impl<'de, T: Deserialize<'de>> Deserialize<'de> for Spanned<T> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        // The name must equal `ron_reader::SPANNED`; serde accepts only a literal here.
-        #[derive(Deserialize)]
-        #[serde(rename = "$Spanned")]
-        struct Parts<T>(usize, usize, T);
-
-        let Parts(line, column, value) = Parts::deserialize(deserializer)?;
-        let position = Position { line, column };
-        Ok(Self { value, position })
-    }
-}
-
-impl<T> From<T> for Spanned<T> {
-    fn from(value: T) -> Self {
-        Self {
-            value,
-            position: Position::default(),
-        }
-    }
-}
-
-/// A string and its position in a file. Equality ignores the position.
-///
-/// Deserializing joins wrapped lines, leaving one line per paragraph or list item, and rejects
-/// unclosed Markdown delimiters. The restrictions of [`Spanned`] apply.
-#[derive(Clone, Debug, Default, Serialize)]
-#[serde(transparent)]
-pub struct SourceLine {
-    /// The contents of the string.
-    pub text: String,
-    /// The position of the opening quote.
-    #[serde(skip)]
-    pub position: Position,
-}
-
-impl PartialEq for SourceLine {
-    fn eq(&self, other: &Self) -> bool {
-        self.text == other.text
-    }
-}
-
-impl Eq for SourceLine {}
-
-impl From<Spanned<String>> for SourceLine {
-    fn from(spanned: Spanned<String>) -> Self {
-        Self {
-            text: spanned.value,
-            position: spanned.position,
-        }
-    }
-}
-
-impl<S: Into<String>> From<S> for SourceLine {
-    fn from(text: S) -> Self {
-        Self {
-            text: text.into(),
-            position: Position::default(),
-        }
-    }
-}
-
-impl fmt::Display for SourceLine {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.text)
-    }
-}
-
-impl<'de> Deserialize<'de> for SourceLine {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let Spanned { value, position } = Spanned::<String>::deserialize(deserializer)?;
-        let text = markdown::unwrap_lines(&value);
-        if text.contains(|char| is_unprintable(char) && char != '\n') {
-            let message = format!("{} contains a control character; remove it", quote(&text));
-            return Err(D::Error::custom(message));
-        }
-        if let Some(delimiter) = markdown::unclosed_delimiter(&text) {
-            let message = format!("{delimiter} is never closed in {}", quote(&text));
-            return Err(D::Error::custom(message));
-        }
-        Ok(Self { text, position })
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ron::ser::PrettyConfig;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 
 use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, ProtocolConfig};
@@ -11,9 +11,8 @@ use crate::sim::{ClientRequest, Setup, World};
 
 use super::action::{format_proposal, parse_proposal, parse_request};
 use super::error::{ActionError, FileError, is_unprintable, quote};
-use super::position::Position;
-use super::ron_file::{FormatVersion, SourceLine, Spanned, parse_ron};
-use super::ron_reader::ron_options;
+use super::field_path::{FieldError, FieldPath};
+use super::ron_file::{FormatVersion, parse_ron, ron_options};
 
 /// A parsed scenario file.
 ///
@@ -28,7 +27,7 @@ pub struct Scenario {
     /// Display names for the commands A, B, C and so on. Actions always use the letters.
     pub labels: Vec<String>,
     /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
-    pub actions: Vec<Arc<SourceLine>>,
+    pub actions: Vec<Arc<str>>,
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
     /// The step that was on screen when the run was saved.
@@ -47,8 +46,7 @@ pub struct Branch {
     #[serde(default)]
     pub title: String,
     /// The actions after the fork.
-    #[serde(deserialize_with = "deserialize_action_lines")]
-    pub actions: Vec<Arc<SourceLine>>,
+    pub actions: Vec<Arc<str>>,
 }
 
 /// A position in a tree of runs.
@@ -69,29 +67,17 @@ struct ScenarioFile {
     #[serde(default, skip_serializing_if = "is_default")]
     title: String,
     #[serde(default, skip_serializing_if = "is_default")]
-    cluster: Spanned<Cluster>,
+    cluster: Cluster,
     #[serde(default, skip_serializing_if = "is_default")]
-    rules: Spanned<ProtocolConfig>,
-    #[serde(
-        default,
-        skip_serializing_if = "is_default",
-        deserialize_with = "deserialize_action_lines"
-    )]
-    workload: Vec<SourceLine>,
-    #[serde(
-        default,
-        skip_serializing_if = "is_default",
-        deserialize_with = "deserialize_action_lines"
-    )]
-    proposals: Vec<SourceLine>,
+    rules: ProtocolConfig,
+    #[serde(default, skip_serializing_if = "is_default")]
+    workload: Vec<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    proposals: Vec<String>,
     #[serde(default, skip_serializing_if = "is_default")]
     labels: Vec<String>,
-    #[serde(
-        default,
-        skip_serializing_if = "is_default",
-        deserialize_with = "deserialize_action_lines"
-    )]
-    actions: Vec<Arc<SourceLine>>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    actions: Vec<Arc<str>>,
     #[serde(default, skip_serializing_if = "is_default")]
     branches: Vec<Branch>,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -102,13 +88,17 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// Reads strings with their positions, without the Markdown handling of [`SourceLine`].
-fn deserialize_action_lines<'de, D: Deserializer<'de>, L: From<SourceLine>>(
-    deserializer: D,
-) -> Result<Vec<L>, D::Error> {
-    let lines = Vec::<Spanned<String>>::deserialize(deserializer)?;
-    let lines = lines.into_iter().map(SourceLine::from);
-    Ok(lines.map(L::from).collect())
+impl ScenarioFile {
+    fn setup(&self) -> Result<Setup, FieldError> {
+        let setup = Setup {
+            cluster: self.cluster,
+            config: self.rules.clone(),
+            workload: parse_lines("workload", &self.workload, parse_request)?,
+            proposals: parse_lines("proposals", &self.proposals, parse_proposal)?,
+        };
+        check_setup(&setup)?;
+        Ok(setup)
+    }
 }
 
 impl Scenario {
@@ -119,17 +109,7 @@ impl Scenario {
     /// Returns a [`FileError`] if `text` is malformed or describes an invalid setup.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         let parsed: ScenarioFile = parse_ron(file, text)?;
-        let setup = Setup {
-            cluster: parsed.cluster.value,
-            config: parsed.rules.value,
-            workload: parse_lines(file, "request", &parsed.workload, parse_request)?,
-            proposals: parse_lines(file, "proposal", &parsed.proposals, parse_proposal)?,
-        };
-        if let Err(error) = World::new(&setup) {
-            let position =
-                setup_error_position(&setup, parsed.cluster.position, parsed.rules.position);
-            return Err(FileError::new(file, position, error.to_string()));
-        }
+        let setup = parsed.setup().map_err(|error| error.locate(file, text))?;
         let mut scenario = Self {
             title: parsed.title,
             actions: parsed.actions,
@@ -195,16 +175,16 @@ impl Scenario {
         let mut scenario = self.clone();
         scenario.sanitize_names();
         let workload = scenario.setup.workload.iter();
-        let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}").into());
+        let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}"));
         let proposals = scenario.setup.proposals.iter();
-        let proposals = proposals.map(|proposal| format_proposal(proposal).into());
+        let proposals = proposals.map(format_proposal);
         let file = ScenarioFile {
             format: FormatVersion,
             title: scenario.title,
-            cluster: scenario.setup.cluster.into(),
+            cluster: scenario.setup.cluster,
             workload: workload.collect(),
             proposals: proposals.collect(),
-            rules: scenario.setup.config.into(),
+            rules: scenario.setup.config,
             labels: scenario.labels,
             actions: scenario.actions,
             branches: scenario.branches,
@@ -225,60 +205,33 @@ fn sanitize(name: &mut String) {
         .replace(is_unprintable, "");
 }
 
+/// Parses each of `lines`, the list in the file's field `field`.
 fn parse_lines<T>(
-    file: &str,
-    kind: &str,
-    lines: &[SourceLine],
+    field: &'static str,
+    lines: &[String],
     parse: impl Fn(&str) -> Result<T, ActionError>,
-) -> Result<Vec<T>, FileError> {
-    let mut parsed = Vec::new();
-    for (index, line) in lines.iter().enumerate() {
-        match parse(&line.text) {
-            Ok(value) => parsed.push(value),
-            Err(error) => {
-                let message = format!("{kind} {}, {}: {error}", index + 1, quote(&line.text));
-                return Err(FileError::new(file, line.position, message));
-            }
-        }
-    }
-    Ok(parsed)
+) -> Result<Vec<T>, FieldError> {
+    let path = FieldPath::ROOT.field(field);
+    let parse_line = |(index, line): (usize, &String)| {
+        parse(line).map_err(|error| path.index(index).error(format!("{}: {error}", quote(line))))
+    };
+    lines.iter().enumerate().map(parse_line).collect()
 }
 
-/// Returns the position to report for an invalid `setup`: that of its `cluster` or its `rules`.
+/// Checks that a run can start from `setup`, which a file's `cluster` and `rules` fields describe.
 ///
-/// If the file has both, the rules are blamed only if the setup is valid with the default rules.
-pub(super) fn setup_error_position(setup: &Setup, cluster: Position, rules: Position) -> Position {
-    if cluster == Position::default() {
-        return rules;
-    }
-    if rules == Position::default() {
-        return cluster;
-    }
+/// The rules are blamed for an error only if the setup is valid with the default rules.
+pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
+    let Err(error) = World::new(setup) else {
+        return Ok(());
+    };
     let with_default_rules = Setup {
         config: ProtocolConfig::default(),
         ..setup.clone()
     };
-    match World::new(&with_default_rules) {
-        Ok(_) => rules,
-        Err(_) => cluster,
-    }
-}
-
-/// An action in a file that could not be parsed or was not enabled.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("action {number}, {}: {reason}", quote(&.line.text))]
-pub struct StepError {
-    /// The index of the action in its list, starting at 1.
-    pub number: usize,
-    /// The text and position of the action.
-    pub line: SourceLine,
-    /// The message of the underlying error.
-    pub reason: String,
-}
-
-impl StepError {
-    /// Converts this error to one that points at the action in `file`.
-    pub fn to_file_error(&self, file: &str) -> FileError {
-        FileError::new(file, self.line.position, self.to_string())
-    }
+    let field = match World::new(&with_default_rules) {
+        Ok(_) => "rules",
+        Err(_) => "cluster",
+    };
+    Err(FieldPath::ROOT.field(field).error(error))
 }

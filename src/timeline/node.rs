@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use crate::sim::{Action, Clock, Costs, Step};
-use crate::syntax::{SourceLine, Timestamp, format_action};
+use crate::syntax::{Timestamp, format_action};
 
 use super::message_queue::MessageQueue;
 
@@ -37,7 +37,7 @@ pub(super) struct Node {
     /// `None` for the root.
     pub(super) step: Option<Arc<Step>>,
     /// The step's line in a saved run, cached because a run is saved after every key press.
-    pub(super) line: Arc<SourceLine>,
+    pub(super) line: Arc<str>,
     pub(super) undo_position: UndoGroupPosition,
     /// Number of events since the root.
     pub(super) event_count: usize,
@@ -81,7 +81,7 @@ impl Node {
             children: Vec::new(),
             redo_child: None,
             step_number: self.step_number + 1,
-            line: Arc::new(SourceLine::from(line)),
+            line: line.into(),
             undo_position: UndoGroupPosition::Ungrouped,
             event_count: self.event_count + step.events.len(),
             costs_checkpoint: None,

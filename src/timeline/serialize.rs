@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::narration::ViewOptions;
 use crate::sim::{Action, InvalidTiming, NotEnabled};
 use crate::syntax::{
-    ActionError, Branch, FileError, Position, RunStep, Scenario, SourceLine, StepError, Timestamp,
-    TimestampError, parse_action, parse_actions,
+    ActionError, Branch, FieldError, FieldPath, RunStep, Scenario, Timestamp, TimestampError,
+    parse_action, parse_actions, quote,
 };
 
 use super::branches::BranchInfo;
@@ -37,10 +37,10 @@ impl RunTree {
     ///
     /// # Errors
     ///
-    /// Returns a [`FileError`] that names `file` if the setup is invalid, an action can't be
+    /// Returns a [`FieldError`] if the setup is invalid, an action can't be
     /// applied, or a branch or the saved position refers to a step that doesn't exist.
-    pub fn from_scenario(file: &str, scenario: &Scenario) -> Result<Self, FileError> {
-        let (tree, error) = Self::from_scenario_until_error(file, scenario)?;
+    pub fn from_scenario(scenario: &Scenario) -> Result<Self, FieldError> {
+        let (tree, error) = Self::from_scenario_until_error(scenario)?;
         error.map_or(Ok(tree), Err)
     }
 
@@ -49,28 +49,28 @@ impl RunTree {
     ///
     /// # Errors
     ///
-    /// Returns a [`FileError`] for any other problem, or if the first action fails.
+    /// Returns a [`FieldError`] for any other problem, or if the first action fails.
     pub fn from_scenario_until_error(
-        file: &str,
         scenario: &Scenario,
-    ) -> Result<(Self, Option<FileError>), FileError> {
-        let mut tree = Self::new(scenario.setup.clone())
-            .map_err(|error| FileError::new(file, Position::default(), error.to_string()))?;
+    ) -> Result<(Self, Option<FieldError>), FieldError> {
+        let root = FieldPath::ROOT;
+        let mut tree = Self::new(scenario.setup.clone()).map_err(|error| root.error(error))?;
         tree.set_branch_name(tree.current(), &scenario.title);
-        match tree.apply_lines(file, &scenario.actions) {
+        match tree.apply_lines(&root, &scenario.actions) {
             Ok(()) => {}
             Err(error) if tree.step_number() == 0 => return Err(error),
             Err(error) => return Ok((tree, Some(error))),
         }
         let mut ends = vec![tree.current()];
-        for branch in &scenario.branches {
+        for (index, branch) in scenario.branches.iter().enumerate() {
+            let path = root.field("branches").index(index);
             let fork = RunStep {
                 run: branch.run,
                 step: branch.after,
             };
-            tree.jump(tree.find_branch_step(file, &ends, fork)?);
+            tree.jump(tree.find_branch_step(&path, &ends, fork)?);
             let start = tree.next_id();
-            if let Err(error) = tree.apply_lines(file, &branch.actions) {
+            if let Err(error) = tree.apply_lines(&path, &branch.actions) {
                 return Ok((tree, Some(error)));
             }
             if tree.next_id() > start {
@@ -79,7 +79,7 @@ impl RunTree {
             ends.push(tree.current());
         }
         let position = scenario.at.unwrap_or_default();
-        let current = tree.find_branch_step(file, &ends, position)?;
+        let current = tree.find_branch_step(&root.field("at"), &ends, position)?;
         tree.jump(ends[position.run]);
         tree.clear_redo();
         // Computed now, so that no later jump along the branch has to wait for it.
@@ -176,35 +176,29 @@ impl RunTree {
     /// Returns the node at `position`, given the last node of each branch loaded so far.
     fn find_branch_step(
         &self,
-        file: &str,
+        path: &FieldPath,
         ends: &[NodeId],
         position: RunStep,
-    ) -> Result<NodeId, FileError> {
+    ) -> Result<NodeId, FieldError> {
         let RunStep { run, step } = position;
         match ends.get(run) {
             Some(&end) if step <= self.step_number_of(end) => Ok(self.ancestor_at_step(end, step)),
-            _ => {
-                let message = format!("run {run} has no step {step}");
-                Err(FileError::new(file, Position::default(), message))
-            }
+            _ => Err(path.error(format!("run {run} has no step {step}"))),
         }
     }
 
-    fn apply_lines(&mut self, file: &str, lines: &[Arc<SourceLine>]) -> Result<(), FileError> {
+    /// Applies `lines`, the `actions` list of the struct at `owner`.
+    fn apply_lines(&mut self, owner: &FieldPath, lines: &[Arc<str>]) -> Result<(), FieldError> {
         for (index, line) in lines.iter().enumerate() {
-            if let Err(error) = self.replay_line(&line.text) {
-                let error = StepError {
-                    number: index + 1,
-                    line: SourceLine::clone(line),
-                    reason: error.to_string(),
-                };
-                return Err(error.to_file_error(file));
+            if let Err(error) = self.replay_line(line) {
+                let message = format!("action {}, {}: {error}", index + 1, quote(line));
+                return Err(owner.field("actions").index(index).error(message));
             }
         }
         Ok(())
     }
 
-    fn action_lines(&self, branch: &BranchInfo) -> Vec<Arc<SourceLine>> {
+    fn action_lines(&self, branch: &BranchInfo) -> Vec<Arc<str>> {
         let fork = self.node(branch.start).parent;
         let path = self.path(fork, branch.end).into_iter();
         path.map(|node| Arc::clone(&self.node(node).line)).collect()

@@ -3,10 +3,7 @@
 //! Some user actions take several steps: `phase1 L0 A0 A1`, for example, is four deliveries. Groups
 //! survive saving and loading.
 
-use std::sync::Arc;
-
 use crate::sim::Action;
-use crate::syntax::SourceLine;
 
 use super::node::{NodeId, UndoGroupPosition};
 use super::tree::RunTree;
@@ -62,7 +59,7 @@ impl RunTree {
     /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].
     pub fn lines_since(&self, step: u32) -> Vec<String> {
         let path = self.path_since(step).into_iter();
-        path.map(|node| self.node(node).line.text.clone()).collect()
+        path.map(|node| self.node(node).line.to_string()).collect()
     }
 
     /// Adds the last step to the group of the step before it, if there is such a step.
@@ -88,13 +85,13 @@ impl RunTree {
 
     fn set_undo_position(&mut self, node: NodeId, position: UndoGroupPosition) {
         let node = self.node_mut(node);
-        let text = &node.line.text;
+        let text = &node.line;
         let action = text.strip_prefix(CONTINUATION_PREFIX).unwrap_or(text);
         let prefix = match position {
             UndoGroupPosition::Continuation => CONTINUATION_PREFIX,
             UndoGroupPosition::First | UndoGroupPosition::Ungrouped => "",
         };
-        node.line = Arc::new(SourceLine::from(format!("{prefix}{action}")));
+        node.line = format!("{prefix}{action}").into();
         node.undo_position = position;
     }
 }

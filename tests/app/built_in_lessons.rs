@@ -21,7 +21,7 @@ fn is_finished(session: &Session) -> bool {
 fn course() -> impl Iterator<Item = &'static Arc<Lesson>> {
     built_in_lessons()
         .iter()
-        .filter(|lesson| lesson.id.text != "faq")
+        .filter(|lesson| lesson.id != "faq")
 }
 
 /// Calls `check` for every `stride`th frame of the course that draws boxes. More `ROUNDS`
@@ -83,7 +83,7 @@ fn answer(session: &mut Session) {
         .iter()
         .zip(1..)
         .partition(|(choice, _)| choice.is_correct);
-    if !session.frame().page().opinion {
+    if !session.frame().is_poll() {
         assert_eq!(correct.len(), 1, "{}", session.text());
         for (_, digit) in wrong {
             let kind = &session.press(&digit.to_string()).frame().kind;

@@ -78,14 +78,14 @@ fn opening_a_topic_lists_its_questions_and_closes_the_previous_topic() {
     assert!(!listed(&session).contains(&question));
     session.press("down enter");
     assert_eq!(
-        session.frame().page().title.text,
+        session.frame().page().title.as_str(),
         "What if a message is lost?"
     );
 }
 
 #[test]
 fn answer_plays_to_its_end_and_returns_to_the_page() {
-    let mut session = Session::pages(r#"Say(title: "My page", say: "Text.")"#);
+    let mut session = Session::pages(r#"Page(title: "My page", say: "Text.")"#);
     let page = session.text();
     session.enter("/", "amnesia").shows("It must not rejoin");
     for _ in 0..30 {
@@ -111,7 +111,7 @@ fn leaving_an_answer_returns_to_the_run() {
 #[test]
 fn questions_related_to_the_page_come_first() {
     let title = "What is a leader lease?";
-    let page = format!(r#"Say(title: "My page", say: "Text.", related_questions: ["{title}"])"#);
+    let page = format!(r#"Page(title: "My page", say: "Text.", related_questions: ["{title}"])"#);
     let mut session = Session::pages(&page);
     session.press("/").shows("About this page");
     assert_eq!(listed(&session)[0], title);
@@ -128,12 +128,15 @@ fn chosen_commands_entry_reflects_the_current_state() {
 #[test]
 fn chosen_commands_are_hidden_until_the_question_is_answered() {
     let mut session = Session::pages(
-        r#"Ask(
+        r#"Page(
             title: "Predict",
             setup: ["propose L0 1 Put x 1; elect L0; deliver all"],
-            ask: "Is A chosen?",
-            choices: [(text: "It is", right: true, why: "Right."), (text: "No", why: "It is.")],
-            hides_chosen: true,
+            kind: Question(
+                ask: "Is A chosen?",
+                right: (text: "It is", why: "Right."),
+                wrong: [(text: "No", why: "It is.")],
+                hides_chosen: true,
+            ),
         )"#,
     );
     session

@@ -17,32 +17,42 @@ const SAMPLE_LESSON: &str = r#"Lesson(
     format: 1, id: "sample", title: "Sample", about: "A test.",
     setup: ["elect L0"],
     pages: [
-        Say(title: "Introduction", say: "L0 has started phase 1."),
-        Do(title: "Round trip", say: "A0 answers.", actions: ["deliver L0>A0", "deliver A0>L0"]),
-        Ask(
+        Page(title: "Introduction", say: "L0 has started phase 1."),
+        Page(title: "Round trip", say: "A0 answers.", kind: Demo(actions: ["deliver L0>A0", "deliver A0>L0"])),
+        Page(
             title: "Prediction",
-            ask: "What does A1 do?",
-            choices: [
-                (text: "Adopt the ballot", right: true, why: "It has seen no other."),
-                (text: "Wait", why: "An acceptor never waits."),
-            ],
-            actions: ["deliver L0>A1"],
+            kind: Question(
+                ask: "What does A1 do?",
+                right: (text: "Adopt the ballot", why: "It has seen no other."),
+                wrong: [
+                    (text: "Wait", why: "An acceptor never waits."),
+                ],
+                actions: ["deliver L0>A1"],
+            ),
         ),
-        Or(
+        Page(
             title: "Two outcomes",
             say: "The reply is in flight.",
-            alternatives: [
-                (name: "it arrives", say: "L0 has a quorum.", actions: ["deliver A1>L0"]),
-                (name: "it is lost", say: "L0 keeps waiting.", actions: ["drop A1>L0"]),
-            ],
-            then: "it arrives",
+            kind: Comparison(
+                alternatives: [
+                    (name: "it arrives", say: "L0 has a quorum.", actions: ["deliver A1>L0"]),
+                    (name: "it is lost", say: "L0 keeps waiting.", actions: ["drop A1>L0"]),
+                ],
+                then: "it arrives",
+            ),
         ),
-        Try(
-            title: "Task", say: "Make A2 adopt 0.1.", setup: ["elect L1"],
-            goal: BallotNum("A2", "0.1"), allow: ["deliver"],
-            hints: ["Deliver the p1a."], solution: ["deliver L1>A2 p1a"],
+        Page(
+            title: "Task",
+            say: "Make A2 adopt 0.1.",
+            setup: ["elect L1"],
+            kind: Task(
+                goal: BallotNum("A2", "0.1"),
+                allow: [deliver],
+                hints: ["Deliver the p1a."],
+                solution: ["deliver L1>A2 p1a"],
+            ),
         ),
-        Say(title: "Summary", say: "The end."),
+        Page(title: "Summary", say: "The end."),
     ],
 )"#;
 

@@ -67,7 +67,7 @@ fn click_on_a_list_entry_picks_it() {
 #[test]
 fn click_on_a_home_entry_opens_it() {
     let mut session = Session::home(Vec::new());
-    assert_eq!(session.click_on("Slides").frame().lesson.id.text, "slides");
+    assert_eq!(session.click_on("Slides").frame().lesson.id, "slides");
 }
 
 #[test]

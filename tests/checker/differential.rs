@@ -5,12 +5,11 @@
 #![allow(clippy::disallowed_types)]
 
 use std::collections::HashSet;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use paxoscope::checker::{BreadthFirstSearch, LimitKind, Query, SearchLimits, SearchOutcome};
 use paxoscope::sim::Action;
-use paxoscope::syntax::{Scenario, SourceLine, format_action};
+use paxoscope::syntax::{Scenario, format_action};
 
 use super::env_or;
 use super::random_case::{Case, random_case};
@@ -95,8 +94,8 @@ fn assert_schedule_is_valid(case: &Case, schedule: &[Action]) {
     let mut world = case.state.world.clone();
     let mut allowance = parse_allowance(&case.budget);
     for action in schedule {
-        let line = SourceLine::from(format_action(action, &world));
-        scenario.actions.push(Arc::new(line));
+        let line = format_action(action, &world);
+        scenario.actions.push(line.into());
         (_, allowance) = allowed_actions(&world, &allowance)
             .into_iter()
             .find(|(allowed, _)| allowed == action)

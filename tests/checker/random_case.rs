@@ -1,7 +1,6 @@
 //! Generates small random search problems: a cluster, options, bugs, a prefix, a budget and a goal.
 
 use std::fmt;
-use std::sync::Arc;
 
 use paxoscope::checker::Goal;
 use paxoscope::protocol::{
@@ -10,7 +9,7 @@ use paxoscope::protocol::{
 };
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, Predicate, PredicateSignature, State, World};
-use paxoscope::syntax::{Scenario, SourceLine, format_action, parse_ron};
+use paxoscope::syntax::{Scenario, format_action, parse_ron};
 use strum::VariantArray;
 
 use crate::common::playback::Playback;
@@ -111,7 +110,7 @@ fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
             (None, _) => continue,
         };
         let mut longer = scenario.clone();
-        longer.actions.push(Arc::new(SourceLine::from(text)));
+        longer.actions.push(text.into());
         let mut run = Playback::new(&longer).unwrap();
         if run.by_ref().all(|step| step.is_ok()) {
             world = run.state().world.clone();

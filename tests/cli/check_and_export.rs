@@ -108,5 +108,5 @@ fn check_rejects_text_that_does_not_fit_the_smallest_screen() {
     std::fs::write(&file, TEMPLATE.replacen("say: \"", &long, 1)).unwrap();
     let (code, _, err) = paxoscope(&["check", file.to_str().unwrap()]);
     assert_eq!(code, Some(2));
-    assert!(err.contains("the text of page 1 doesn't fit"), "{err}");
+    assert!(err.contains("the text doesn't fit"), "{err}");
 }

@@ -21,21 +21,21 @@ fn lesson(pages: &str) -> String {
 /// Returns invalid lessons as (description, file contents, part of the expected error).
 #[allow(clippy::too_many_lines)]
 fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
-    let say = "Say(title: \"T\", say: \"Words.\"),";
+    let say = "Page(title: \"T\", say: \"Words.\"),";
     let megabyte = "word ".repeat(1 << 18);
-    let say_this = |text: &str| lesson(&format!("Say(title: \"T\", say: \"{text}\")"));
+    let say_this = |text: &str| lesson(&format!("Page(title: \"T\", say: \"{text}\")"));
     let deep =
         |open: &str, close: &str| format!("{}{}", open.repeat(100_000), close.repeat(100_000));
     let task = |goal: &str| {
         lesson(&format!(
-            "Try(title: \"T\", say: \"S.\", goal: {goal}, hints: [\"h\"], solution: [\"elect L0\"])"
+            "Page(title: \"T\", kind: Task(goal: {goal}, hints: [\"h\"], solution: [\"elect L0\"]))"
         ))
     };
     vec![
         (
             "deep lists",
             format!("{HEAD}pages: {}", deep("[", "]")),
-            "expected `Say`",
+            "Expected opening `(`",
         ),
         (
             "deep unclosed",
@@ -63,7 +63,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ),
         (
             "huge limit",
-            task("Up(_), max_deliveries: 18446744073709551616"),
+            task("Up(_), limits: {deliver: 18446744073709551616}"),
             "",
         ),
         ("huge slot", task("Chosen(18446744073709551615, \"A\")"), ""),
@@ -75,7 +75,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "a long title",
             lesson(&format!(
-                "Say(title: \"{}\", say: \"S.\")",
+                "Page(title: \"{}\", say: \"S.\")",
                 "t".repeat(90_000)
             )),
             "doesn't fit",
@@ -89,7 +89,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "many actions",
             lesson(&format!(
-                "Do(title: \"T\", say: \"S.\", actions: [{}])",
+                "Page(title: \"T\", say: \"S.\", setup: [{}])",
                 "\"elect L0\",".repeat(5_000)
             )),
             "5000 actions: expected at most 500",
@@ -97,7 +97,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "many assertions",
             lesson(&format!(
-                "Say(title: \"T\", say: \"S.\", expect: [{}])",
+                "Page(title: \"T\", say: \"S.\", expect: [{}])",
                 "\"A9.up: 1\",".repeat(5_000)
             )),
             "there is no A9",
@@ -138,7 +138,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ("half", "Lesson(".to_owned(), ""),
         (
             "an action",
-            lesson("Do(title: \"T\", say: \"S.\", actions: [\"deliver \\u{1b}[2J\"])"),
+            lesson("Page(title: \"T\", say: \"S.\", setup: [\"deliver \\u{1b}[2J\"])"),
             "control character",
         ),
     ]

@@ -8,8 +8,8 @@ use crate::common::binary::with_stdin;
 fn run_plain(arguments: &[&str], lines: &str) -> String {
     let dir = tempfile::tempdir().unwrap();
     let lesson = r#"Lesson(format: 1, id: "x", title: "X", about: "x", pages: [
-        Do(title: "First", say: "Words.", actions: []),
-        Do(title: "Three", say: "Words.", actions: ["elect L0", "deliver L0>A0", "deliver L0>A1"]),
+        Page(title: "First", say: "Words.", kind: Demo(actions: [])),
+        Page(title: "Three", say: "Words.", kind: Demo(actions: ["elect L0", "deliver L0>A0", "deliver L0>A1"])),
     ])"#;
     std::fs::write(dir.path().join("x.ron"), lesson).unwrap();
     let result = with_stdin(
@@ -95,5 +95,8 @@ fn key_and_target_can_share_a_line() {
 fn lesson_opens_at_the_requested_page() {
     let lesson = &built_in_lessons()[0];
     let output = run_plain(&["lesson", &format!("{}/3", lesson.id)], "");
-    assert!(output.starts_with(&lesson.pages[2].title.text), "{output}");
+    assert!(
+        output.starts_with(lesson.pages[2].title.as_str()),
+        "{output}"
+    );
 }

@@ -1,7 +1,7 @@
 //! Replays a scenario one step at a time.
 
 use paxoscope::sim::{SetupError, State, Step};
-use paxoscope::syntax::{Scenario, SourceLine, StepError, parse_action};
+use paxoscope::syntax::{Scenario, parse_action};
 
 /// An iterator over the steps of a scenario. It ends after the first action that fails.
 pub(crate) struct Playback<'a> {
@@ -32,12 +32,12 @@ impl<'a> Playback<'a> {
 }
 
 impl Iterator for Playback<'_> {
-    type Item = Result<Step, StepError>;
+    type Item = Result<Step, String>;
 
     fn next(&mut self) -> Option<Self::Item> {
         let line = self.scenario.actions.get(self.next_index)?;
         self.next_index += 1;
-        match self.step(&line.text) {
+        match self.step(line) {
             Ok(step) => {
                 self.state = step.after.clone();
                 Some(Ok(step))
@@ -45,11 +45,7 @@ impl Iterator for Playback<'_> {
             Err(reason) => {
                 let number = self.next_index;
                 self.next_index = self.scenario.actions.len();
-                Some(Err(StepError {
-                    number,
-                    line: SourceLine::clone(line),
-                    reason,
-                }))
+                Some(Err(format!("action {number}, {line:?}: {reason}")))
             }
         }
     }

@@ -26,9 +26,7 @@ pub(crate) struct Session {
 
 /// Returns the built-in lesson `id`.
 pub(crate) fn lesson(id: &str) -> Arc<Lesson> {
-    let lesson = built_in_lessons()
-        .iter()
-        .find(|lesson| lesson.id.text == id);
+    let lesson = built_in_lessons().iter().find(|lesson| lesson.id == id);
     Arc::clone(lesson.unwrap())
 }
 

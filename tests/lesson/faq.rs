@@ -82,7 +82,7 @@ fn outcomes_described_as_impossible_are_not_reached() {
     {
         let last_frame = frames
             .iter()
-            .rfind(|frame| frame.page().title.text == title);
+            .rfind(|frame| frame.page().title.as_str() == title);
         let start = last_frame.expect(title).run.state();
         let query = Query {
             budget: parse_budget(budget),
@@ -105,10 +105,10 @@ fn entries_have_distinct_titles_and_their_runs_have_assertions() {
     let pages = built_in_lessons().iter().flat_map(|lesson| &lesson.pages);
     let mut titles = BTreeSet::new();
     for page in pages.filter(|page| page.is_faq_entry()) {
-        let title = &page.title.text;
-        assert!(titles.insert(title), "{title} appears twice");
+        let title = &page.title;
+        assert!(titles.insert(title.as_str()), "{title} appears twice");
         assert!(
-            page.actions.is_empty() || !page.expect.is_empty(),
+            super::actions_of(page).is_empty() || !page.expect.is_empty(),
             "{title} asserts nothing"
         );
     }
@@ -125,10 +125,10 @@ fn invalid_keywords_are_rejected_with_advice() {
             r#"topic: "T", keywords: ["what if it crashes"]"#,
             "a keyword has 4 words: expected 1 to 3",
         ),
-        (r#"keywords: ["a"]"#, "add a topic"),
+        (r#"keywords: ["a"]"#, "`topic` is missing"),
     ] {
         let text = super::lesson(&format!(
-            r#"pages: [Say(title: "Why?", say: "So.", {fields})]"#
+            r#"pages: [Page(title: "Why?", say: "So.", faq: ({fields}))]"#
         ));
         let errors = parse_and_validate("mine.ron", &text).unwrap_err();
         assert!(errors[0].to_string().contains(advice), "{}", errors[0]);

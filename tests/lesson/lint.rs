@@ -69,7 +69,8 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
                 "\"{word}\" is on the screen, but \"{introduced_in}\" introduces it later"
             ));
         }
-        let is_task = matches!(frame.kind, FrameKind::Task(_)) && frame.page().ends.is_none();
+        let is_task = matches!(frame.kind, FrameKind::Task(_))
+            && frame.page().task().is_some_and(|task| task.ends.is_none());
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
             .filter(|keys| is_task && is_solved_by_repeating(&lesson, keys))
@@ -105,7 +106,7 @@ fn terms_introduced_later(lesson: &Lesson) -> Vec<(String, String)> {
     later
         .flat_map(|other| {
             let terms = other.new_terms.iter();
-            terms.map(|term| (term.text.clone(), other.title.text.clone()))
+            terms.map(|term| (term.to_string(), other.title.to_string()))
         })
         .collect()
 }
@@ -117,12 +118,14 @@ fn texts(frame: &LessonFrame) -> Vec<String> {
     if let FrameKind::Answer(choices) = &frame.kind {
         texts.extend(choices.iter().map(|choice| choice.feedback.clone()));
     }
-    texts.extend(page.hints.iter().map(|hint| hint.text.clone()));
-    texts.extend(
-        page.dead_ends
-            .iter()
-            .map(|dead_end| dead_end.say.text.clone()),
-    );
+    if let Some(task) = page.task() {
+        texts.extend(task.hints.iter().map(|hint| hint.to_string()));
+        texts.extend(
+            task.dead_ends
+                .iter()
+                .map(|dead_end| dead_end.say.to_string()),
+        );
+    }
     texts
 }
 

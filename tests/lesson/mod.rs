@@ -7,24 +7,38 @@ mod slides;
 mod stages;
 mod validate;
 
+use paxoscope::syntax::{LessonText, Page, PageKind};
+
 const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
 /// A task that can't be won: only one promise can reach L1, so it never becomes active.
 const IMPOSSIBLE_TASK: &str = r#"
     setup: ["elect L0", "elect L1", "deliver L1>A0 p1a(0.1)", "drop L1>A1 p1a(0.1)", "drop L1>A2 p1a(0.1)"],
-    pages: [Dare(
+    pages: [Page(
         title: "Make L1 the leader with one promise",
         say: "L1's messages to A1 and A2 are lost.",
-        goal: Active("L1"),
-        ends: Not(InFlightTo("L1")),
-        allow: ["deliver", "drop"],
-        hints: ["You can't.", "One promise is not a majority."],
-        actions: ["deliver A0>L1 p1b(0.1, [])"],
-        after: "One of three is not enough.",
+        kind: Task(
+            goal: Active("L1"),
+            ends: Not(InFlightTo("L1")),
+            allow: [deliver, drop],
+            hints: ["You can't.", "One promise is not a majority."],
+            solution: ["deliver A0>L1 p1b(0.1, [])"],
+            after: "One of three is not enough.",
+        ),
     )],
 "#;
 
 /// Returns a lesson file with a minimal header, followed by `fields`.
 fn lesson(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
+}
+
+/// Returns the actions of `page`, except those of its setup, stages and alternatives.
+fn actions_of(page: &Page) -> &[LessonText] {
+    match &page.kind {
+        PageKind::Text | PageKind::Comparison { .. } => &[],
+        PageKind::Demo { actions, .. } | PageKind::Walkthrough { actions, .. } => actions,
+        PageKind::Question(question) => &question.actions,
+        PageKind::Task(task) => &task.solution,
+    }
 }

@@ -5,11 +5,7 @@ use paxoscope::syntax::{Lesson, Track};
 
 /// Returns a lesson's table row: title, minutes, summary and new terms.
 fn row(lesson: &Lesson) -> String {
-    let words: Vec<&str> = lesson
-        .new_terms
-        .iter()
-        .map(|word| word.text.as_str())
-        .collect();
+    let words: Vec<&str> = lesson.new_terms.iter().map(|word| word.as_str()).collect();
     format!(
         "| `{}` {} | {} | {} | {} |\n",
         lesson.id,

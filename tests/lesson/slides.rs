@@ -10,7 +10,7 @@ const COSTS_SLIDE: usize = 39;
 
 fn frames() -> Vec<LessonFrame> {
     let mut lessons = built_in_lessons().iter();
-    lesson_frames(lessons.find(|lesson| lesson.id.text == "slides").unwrap()).unwrap()
+    lesson_frames(lessons.find(|lesson| lesson.id == "slides").unwrap()).unwrap()
 }
 
 fn assert_costs_slide_says(frames: &[LessonFrame], phrase: &str) {

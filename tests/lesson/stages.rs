@@ -7,12 +7,12 @@ use paxoscope::lesson::{lesson_frames, parse_and_validate};
 use super::lesson;
 
 const PAGES: &str = r#"pages: [
-    Do(title: "One", say: "a", actions: ["elect L0"], stages: [
+    Page(title: "One", say: "a", kind: Demo(actions: ["elect L0"], stages: [
         (say: "b", actions: ["phase1 L0 A0"], expect: ["L0.active: false"]),
         (say: "c"),
         (say: "d", actions: ["phase1 L0 A1"], expect: ["L0.active: true"]),
-    ]),
-    Say(title: "Two", say: "e"),
+    ])),
+    Page(title: "Two", say: "e"),
 ]"#;
 
 fn first_error(pages: &str) -> String {
@@ -47,7 +47,7 @@ fn false_assertion_in_a_stage_is_reported() {
 }
 
 #[test]
-fn stages_on_a_task_are_rejected() {
+fn demo_with_a_goal_is_rejected() {
     let error = first_error(&PAGES.replace("stages:", r#"goal: Active("L0"), stages:"#));
-    assert!(error.contains("a page with `stages` cannot"), "{error}");
+    assert!(error.contains("unknown field `goal`"), "{error}");
 }

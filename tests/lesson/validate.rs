@@ -1,9 +1,11 @@
 //! Lesson validation: every error in a lesson is reported with its position and with advice.
 
-use paxoscope::lesson::parse_and_validate;
-use paxoscope::syntax::{FileError, Lesson, Page, Position, SourceLine};
+use std::collections::BTreeSet;
 
-use super::{IMPOSSIBLE_TASK, TEMPLATE, lesson};
+use paxoscope::lesson::parse_and_validate;
+use paxoscope::syntax::{FileError, Lesson, LessonText, Position};
+
+use super::{IMPOSSIBLE_TASK, TEMPLATE, actions_of, lesson};
 
 /// Returns the RON examples in the authoring guide: a scenario, a lesson, and then single pages.
 fn examples_in_guide() -> impl Iterator<Item = &'static str> {
@@ -43,211 +45,136 @@ fn error_text(text: &str) -> String {
         .join("\n")
 }
 
-fn assertion_lines(lesson: &Lesson) -> Vec<&SourceLine> {
-    let mut lines: Vec<&SourceLine> = Vec::new();
+fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
+    let mut lines: Vec<&LessonText> = lesson.setup.iter().collect();
     for page in &lesson.pages {
-        lines.extend(&page.expect);
         lines.extend(
-            page.alternatives
+            page.setup
                 .iter()
-                .flat_map(|alternative| &alternative.expect),
+                .chain(actions_of(page))
+                .chain(&page.expect),
         );
+        for alternative in page.alternatives() {
+            lines.extend(alternative.actions.iter().chain(&alternative.expect));
+        }
     }
-    lines
+    lines.into_iter().map(LessonText::as_str).collect()
 }
 
-fn action_lines(lesson: &Lesson) -> Vec<&SourceLine> {
-    let mut lines: Vec<&SourceLine> = lesson.setup.iter().collect();
-    for page in &lesson.pages {
-        lines.extend(&page.setup);
-        lines.extend(
-            page.alternatives
-                .iter()
-                .flat_map(|alternative| &alternative.actions),
-        );
-        lines.extend(&page.actions);
-    }
-    lines
-}
-
-/// Returns `text` with the string at `line` replaced by `new`.
-fn with_line(text: &str, line: &SourceLine, new: &str) -> String {
-    let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    let changed = &mut lines[line.position.line - 1];
-    let column = changed
-        .char_indices()
-        .nth(line.position.column - 1)
-        .unwrap()
-        .0;
-    let (before, after) = changed.split_at(column);
-    let old = format!("\"{}\"", line.text);
-    assert!(after.starts_with(&old), "{after}");
-    *changed = format!("{before}\"{new}\"{}", &after[old.len()..]);
-    lines.join("\n")
-}
-
-/// Asserts that `text` is invalid, with an error that points at `line`.
+/// Asserts that `text` is invalid, that its first error is at byte `offset`, and returns that error.
 #[track_caller]
-fn assert_error_at(text: &str, line: &SourceLine) {
-    let found = errors(text);
-    assert!(
-        found.iter().any(|error| error.position == line.position),
-        "{line}: {found:#?}"
-    );
-    let message = found[0].to_string();
-    assert!(
-        message.starts_with(FILE) && message.len() > FILE.len() + 30,
-        "{message}"
-    );
+fn assert_error_at(text: &str, offset: usize) -> String {
+    let error = errors(text).remove(0);
+    let expected = Position::from_byte_offset(text, offset);
+    assert_eq!(error.position, Some(expected), "{error}");
+    error.to_string()
 }
 
 #[test]
 fn corrupted_assertion_or_action_is_reported_at_its_position() {
     for text in [TEMPLATE, &lesson_from_guide()] {
         let lesson = Lesson::parse(FILE, text).unwrap();
-        let (assertions, actions) = (assertion_lines(&lesson), action_lines(&lesson));
-        assert!(assertions.len() > 2 && actions.len() > 3);
-        // Each case runs the whole lesson, so check only a sample.
-        for line in actions.into_iter().step_by(5) {
-            assert_error_at(&with_line(text, line, &format!("un{line}")), line);
-        }
-        // Corrupt all assertions at once, last first. Each shifts later ones on its line by a
-        // column.
-        let mut text = text.to_owned();
-        let mut sorted = assertions;
-        sorted.sort_by_key(|line| line.position);
-        for line in sorted.iter().rev() {
-            text = with_line(&text, line, &format!("{line}7"));
-        }
-        let found = errors(&text);
-        for (index, line) in sorted.iter().enumerate() {
-            let shift = sorted[..index]
-                .iter()
-                .filter(|other| other.position.line == line.position.line)
-                .count();
-            let position = Position {
-                column: line.position.column + shift,
-                ..line.position
-            };
-            assert!(
-                found.iter().any(|error| error.position == position),
-                "{line}: {found:#?}"
-            );
+        let lines = actions_and_assertions(&lesson);
+        assert!(lines.len() > 10);
+        for line in lines {
+            for (offset, _) in text.match_indices(&format!("\"{line}\"")) {
+                let mut corrupted = text.to_owned();
+                corrupted.insert_str(offset + 1, "un");
+                assert_error_at(&corrupted, offset);
+            }
         }
     }
-}
-
-fn byte_offset(text: &str, position: Position) -> usize {
-    let before: usize = text
-        .split_inclusive('\n')
-        .take(position.line - 1)
-        .map(str::len)
-        .sum();
-    let line = text[before..].lines().next().unwrap();
-    before
-        + line
-            .char_indices()
-            .nth(position.column - 1)
-            .map_or(line.len(), |(byte, _)| byte)
-}
-
-/// Returns what follows the value `Name(…)` at the start of `text`.
-fn after_value(text: &str) -> &str {
-    let mut depth = 0_i32;
-    for (byte, char) in text.char_indices() {
-        depth += i32::from(char == '(') - i32::from(char == ')');
-        if depth == 0 && char == ')' {
-            return &text[byte + 1..];
-        }
-    }
-    ""
-}
-
-/// Returns `text` with the number or `Name(…)` value at `position` replaced by `new`.
-fn with_value(text: &str, position: Position, new: &str) -> String {
-    let byte = byte_offset(text, position);
-    let after = &text[byte..];
-    let digits = after.find(|char: char| !char.is_ascii_digit()).unwrap_or(0);
-    let after = if digits > 0 {
-        &after[digits..]
-    } else {
-        after_value(after)
-    };
-    format!("{}{new}{after}", &text[..byte])
 }
 
 #[test]
-fn corrupted_task_or_question_is_reported_at_its_position() {
-    let mut limits = 0;
-    for text in [TEMPLATE, &lesson_from_guide()] {
-        let lesson = Lesson::parse(FILE, text).unwrap();
-        for page in &lesson.pages {
-            if let Some(right) = page.choices.iter().find(|choice| choice.right) {
-                let flag = byte_offset(text, right.text.position);
-                let wrong = format!(
-                    "{}{}",
-                    &text[..flag],
-                    text[flag..].replacen("right: true", "right: false", 1)
-                );
-                assert_error_at(&wrong, &page.ask);
-                let other = &page
-                    .choices
-                    .iter()
-                    .rfind(|choice| !choice.right)
-                    .unwrap()
-                    .text;
-                let offset = byte_offset(text, other.position);
-                let both = format!(
-                    "{}{}",
-                    &text[..offset],
-                    text[offset..].replacen("why:", "right: true, why:", 1)
-                );
-                assert!(error_text(&both).contains("2 of "));
-            }
-            if page.goal.is_some() {
-                limits += usize::from(check_corrupted_task(text, page));
-            }
-        }
-    }
-    assert!(limits > 0, "no lesson has a limit");
-}
-
-/// Checks the errors for a truncated solution, a trivial or impossible goal, and a limit that is
-/// too low. Returns `true` if `task` has a limit.
-fn check_corrupted_task(text: &str, task: &Page) -> bool {
-    let goal = &task.ends.as_ref().or(task.goal.as_ref()).unwrap().line;
-    let last = task.actions.last().unwrap();
-    let offset = byte_offset(text, last.position);
-    let after = text[offset..].strip_prefix(&format!("\"{last}\"")).unwrap();
-    assert_error_at(
-        &format!(
-            "{}{}",
-            &text[..offset],
-            after.strip_prefix(',').unwrap_or(after)
-        ),
-        goal,
-    );
-    for new in ["All([])", "Any([])"] {
-        assert_error_at(&with_value(text, goal.position, new), goal);
-    }
-    let Some(limit) = task.max_deliveries else {
-        return false;
+fn invalid_field_is_reported_at_its_position() {
+    // Each case is a lesson in which `^` marks the position of the error.
+    let page = |fields: &str| {
+        lesson(&format!(
+            "pages: [(title: \"A\"), (title: \"B\", {fields})]"
+        ))
     };
-    let deliveries = task
-        .actions
-        .iter()
-        .filter(|line| line.text.starts_with("deliver"))
-        .count();
-    let last_delivery = task
-        .actions
-        .iter()
-        .rfind(|line| line.text.starts_with("deliver"))
-        .unwrap();
-    assert_error_at(
-        &with_value(text, limit.position, &(deliveries - 1).to_string()),
-        last_delivery,
-    );
-    true
+    let task = |fields: &str| {
+        page(&format!(
+            r#"kind: Task(hints: ["x"], solution: ["elect L0"], {fields})"#
+        ))
+    };
+    let (first, second) = (r#"(name: "a", actions: [])"#, r#"(name: "b", actions: [])"#);
+    for (marked, expected) in [
+        (lesson("pages: ^[]"), "has 0 pages"),
+        (
+            lesson("cluster: ^(acceptors: 0), rules: (), pages: []"),
+            "one acceptor",
+        ),
+        (
+            lesson("cluster: (), rules: ^(first_slot: 4000000000), pages: []"),
+            "first_slot",
+        ),
+        (
+            page(r#"shows: ["ballots", ^"L5.active"]"#),
+            "no such process",
+        ),
+        (page(r#"start: ^SameAs("C")"#), "page 2 (B): `SameAs`"),
+        (
+            page("start: ^NewRun(cluster: (acceptors: 0))"),
+            "one acceptor",
+        ),
+        (
+            page(r#"start: NewRun(setup: [^"heal"])"#),
+            "not partitioned",
+        ),
+        (page(r#"related_questions: [^"Why?"]"#), "FAQ entry"),
+        (
+            page(r#"faq: (topic: "T", keywords: ["a", ^""])"#),
+            "0 words",
+        ),
+        (
+            page(r#"kind: Demo(stages: [(say: "", actions: [^"heal"])])"#),
+            "not partitioned",
+        ),
+        (
+            page(r#"kind: Demo(stages: [(say: "", expect: [^"x"])])"#),
+            "not an assertion",
+        ),
+        (
+            page(&format!("kind: Comparison(alternatives: ^[{first}])")),
+            "at least two",
+        ),
+        (
+            page(&format!(
+                r#"kind: Comparison(alternatives: [{first}, {second}], then: ^"c")"#
+            )),
+            "no alternative",
+        ),
+        (
+            page(r#"kind: Question(ask: "?", right: (text: "", why: ""), wrong: ^[])"#),
+            "a wrong answer",
+        ),
+        (
+            page(r#"kind: Task(goal: Scouting(_), hints: ^[], solution: ["elect L0"])"#),
+            "one hint",
+        ),
+        (
+            page(
+                r#"kind: Task(goal: Scouting(_), limits: {elect: 0}, hints: [], solution: [^"elect L0"])"#,
+            ),
+            "only 0 times",
+        ),
+        (task("goal: ^All([])"), "already holds"),
+        (task("goal: ^Chosen(1, _)"), "is not met"),
+        (task("goal: Up(_), ends: ^Up(L5)"), "no L5"),
+        (
+            task(r#"goal: Up(_), dead_ends: [(say: "", when: ^Up(L5))]"#),
+            "no L5",
+        ),
+        (
+            task("goal: Active(_), ends: Scouting(_), allow: ^[elect]"),
+            "may allow only",
+        ),
+    ] {
+        let found = assert_error_at(&marked.replace('^', ""), marked.find('^').unwrap());
+        assert!(found.contains(expected), "{marked}: {found}");
+    }
 }
 
 #[test]
@@ -260,8 +187,8 @@ fn impossible_task_must_be_provably_unreachable() {
             "a run of length 1 reaches it",
         ),
         (
-            "\"deliver\", \"drop\"]",
-            "\"deliver\", \"elect\"]",
+            "deliver, drop]",
+            "deliver, elect]",
             "may allow only `deliver` and `drop`",
         ),
         (
@@ -307,8 +234,8 @@ fn errors_state_the_expected_input() {
         ),
         ("A0>L0 p1b(0.0, [])", "A0>L0 p1b(0.2, [])", "in flight"),
         ("\"deliver L0>A0 p1a(0.0)\"", "\"heal\"", "not partitioned"),
-        ("Say(", "Sya(", "did you mean `Say`?"),
-        ("goal: Chosen(1, \"A\"),", "", "a task needs a `goal`"),
+        ("Demo(", "Dmeo(", "did you mean `Demo`?"),
+        ("goal: Chosen(1, \"A\"),", "", "the field `goal` is missing"),
         (
             "then: \"it is lost\"",
             "then: \"nowhere\"",
@@ -319,7 +246,7 @@ fn errors_state_the_expected_input() {
             "shows: [\"acceptor.accepted\"],",
             "did you mean `acceptors.accepted`?",
         ),
-        (NOTES, "hides: [\"p3\"],", "`hides` has no entry \"p3\""),
+        (NOTES, "hides: [p3],", "unknown name `p3`"),
         (NOTES, "opens: votes,", "unknown name `votes`"),
         ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
@@ -347,17 +274,17 @@ fn errors_state_the_expected_input() {
 }
 
 #[test]
-fn from_must_name_an_earlier_page() {
+fn same_as_must_name_an_earlier_page() {
     let pages = r#"pages: [
-        Do(title: "Down", say: "It fails.", actions: ["crash L0"]),
-        Say(title: "Up", from: "Down", say: "It runs.", expect: ["L0.up: true"]),
+        Page(title: "Down", say: "It fails.", kind: Demo(actions: ["crash L0"])),
+        Page(title: "Up", start: SameAs("Down"), say: "It runs.", expect: ["L0.up: true"]),
     ]"#;
     parse_and_validate(FILE, &lesson(pages)).unwrap();
     for name in ["Dawn", "Up"] {
-        let wrong = pages.replacen("from: \"Down\"", &format!("from: \"{name}\""), 1);
+        let wrong = pages.replacen("SameAs(\"Down\")", &format!("SameAs(\"{name}\")"), 1);
         let found = error_text(&lesson(&wrong));
         assert!(
-            found.contains("`from` must be the title of an earlier page"),
+            found.contains("`SameAs` needs the title of an earlier page"),
             "{found}"
         );
     }

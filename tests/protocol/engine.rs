@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
-use std::sync::Arc;
 
 use paxoscope::narration::pseudocode::LISTINGS;
 use paxoscope::narration::{ViewOptions, narrate};
 use paxoscope::protocol::HandlerBranch;
 use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
-use paxoscope::syntax::{Scenario, SourceLine, format_message};
+use paxoscope::syntax::{Scenario, format_message};
 
 use crate::common::playback::Playback;
 
@@ -55,7 +54,7 @@ fn parse_case(block: &str) -> Case {
     let actions = values("given: ")
         .into_iter()
         .chain(values("when: "))
-        .map(|text| Arc::new(SourceLine::from(text)))
+        .map(|text| text.into())
         .collect();
     let keys = ["branches: ", "sent: ", "state: "];
     let outcome = block

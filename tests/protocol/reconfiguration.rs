@@ -66,7 +66,7 @@ fn settle(tree: &mut RunTree) {
 
 fn tree_of(fields: &str) -> RunTree {
     let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
-    RunTree::from_scenario("test", &scenario).unwrap()
+    RunTree::from_scenario(&scenario).unwrap()
 }
 
 fn apply_and_settle(tree: &mut RunTree, text: &str) {
@@ -298,7 +298,7 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
         setup: setup.clone(),
         ..Scenario::default()
     };
-    let mut tree = RunTree::from_scenario("test", &scenario).unwrap();
+    let mut tree = RunTree::from_scenario(&scenario).unwrap();
     for action in actions {
         tree.apply(action).unwrap();
     }

@@ -31,7 +31,7 @@ impl Run {
             violated: BTreeSet::new(),
         };
         for line in &scenario.actions {
-            run.apply(&line.text);
+            run.apply(line);
         }
         run
     }

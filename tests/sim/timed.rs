@@ -284,7 +284,7 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
     }
     let text = run.to_scenario("", &ViewOptions::default()).to_ron();
     let scenario = Scenario::parse("saved.ron", &text).unwrap();
-    let mut reopened = RunTree::from_scenario("saved.ron", &scenario).unwrap();
+    let mut reopened = RunTree::from_scenario(&scenario).unwrap();
     let clocks = |run: &mut RunTree| -> BTreeSet<String> {
         let ends = run.branches().into_iter().map(|branch| branch.end);
         let clock_at = |end| {

@@ -45,7 +45,7 @@ fn example_scenario_runs() {
     let start = reference.find("Scenario(").unwrap();
     let end = reference.find("\ncluster ").unwrap();
     let scenario = Scenario::parse("reference", &reference[start..end]).unwrap();
-    RunTree::from_scenario("reference", &scenario).unwrap();
+    RunTree::from_scenario(&scenario).unwrap();
 }
 
 #[test]

@@ -117,8 +117,8 @@ proptest! {
             Err(error) => {
                 assert_printable_line(&error);
                 let lines = 1..=text.split('\n').count();
-                prop_assert!(lines.contains(&error.position.line), "{error}");
-                prop_assert!(error.position.column > 0, "{error}");
+                prop_assert!(lines.contains(&error.position.unwrap().line), "{error}");
+                prop_assert!(error.position.unwrap().column > 0, "{error}");
             }
         }
     }

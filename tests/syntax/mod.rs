@@ -17,7 +17,7 @@ fn world_after(text: &str) -> World {
     let scenario = Scenario::parse("test.ron", text).unwrap();
     let mut world = World::new(&scenario.setup).unwrap();
     for line in &scenario.actions {
-        apply(&mut world, &line.text);
+        apply(&mut world, line);
     }
     world
 }

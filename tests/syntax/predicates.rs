@@ -1,7 +1,7 @@
 //! Parsing and formatting of predicates.
 
 use paxoscope::sim::Predicate;
-use paxoscope::syntax::{SourcePredicate, format_predicate, parse_ron};
+use paxoscope::syntax::{format_predicate, parse_ron};
 use serde::Deserialize;
 
 use super::busy_world;
@@ -94,10 +94,10 @@ fn nesting_depth_is_limited() {
 fn positions_are_relative_to_the_enclosing_file() {
     #[derive(Deserialize, Debug)]
     struct File {
-        goal: SourcePredicate,
+        goal: Predicate,
     }
     let parsed: File = parse_ron("f.ron", "(\n goal: // here\n  All([Chosen(1, _)]), )").unwrap();
-    assert_eq!(parsed.goal.line.text, "All([Chosen(1, _)])");
+    assert_eq!(format_predicate(&parsed.goal), "All([Chosen(1, _)])");
     let errors = [
         ("(goal: Chosen(_, a))", "f.ron:1:"),
         ("(\n goal: Any([Up(_), Up(\"X\")]),\n)", "f.ron:2:"),

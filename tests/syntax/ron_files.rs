@@ -1,25 +1,25 @@
 //! The RON loader: source positions and diagnostics.
 
-use paxoscope::syntax::{Lesson, Position, Scenario, SourceLine, Spanned, parse_ron};
-use serde::Deserialize;
+use paxoscope::syntax::{FieldPath, Lesson, Position, Scenario};
 
 #[test]
-fn nested_values_keep_their_positions() {
-    #[derive(Deserialize)]
-    struct File {
-        implicit: Option<SourceLine>,
-        explicit: Option<SourceLine>,
-        absent: Option<SourceLine>,
-        list: Spanned<Vec<Spanned<u8>>>,
+fn path_is_located_at_its_value_or_the_closest_enclosing_one() {
+    let text = "\u{feff}// ü\nFile(text: \"é\n é\", option: Some((x: 1)),\n list: [/* 0, */ 1, Task(y: 2),],)";
+    let root = FieldPath::ROOT;
+    for (path, line, column) in [
+        (root.field("text"), 2, 12),
+        (root.field("option").field("x"), 3, 23),
+        (root.field("list").index(0), 4, 18),
+        (root.field("list").index(1).field("y"), 4, 29),
+        (root.field("list").index(1).field("omitted"), 4, 21),
+        (root.field("omitted").index(3), 2, 1),
+    ] {
+        assert_eq!(
+            path.position_in(text),
+            Some(Position { line, column }),
+            "{path:?}"
+        );
     }
-    let text = "File(implicit: \"é\n é\", explicit: Some( \"b\" ),\n absent: None, list: [1, 2,],)";
-    let file: File = parse_ron("test.ron", text).unwrap();
-    let at = |line, column| Position { line, column };
-    assert_eq!(file.implicit.unwrap().position, at(1, 16));
-    assert_eq!(file.explicit.unwrap().position, at(2, 22));
-    assert_eq!(file.absent, None);
-    assert_eq!(file.list.position, at(3, 22));
-    assert_eq!(file.list.value[1].position, at(3, 26));
 }
 
 #[test]
@@ -56,11 +56,11 @@ fn invalid_scenarios_report_a_source_excerpt() {
 #[test]
 fn invalid_lesson_pages_report_a_source_excerpt() {
     let pages = [
-        r#"Sya(title: "x")"#,
-        r#"(title: "x")"#,
-        r#"Say(title: "x", say: "an **unclosed delimiter")"#,
-        r#"Try(title: "x", hints: ["y"])"#,
-        r#"Try(title: "x", goal: Chosn(1, _))"#,
+        r#"Pgae(title: "x")"#,
+        r#"Page(say: "x")"#,
+        r#"Page(title: "x", say: "an **unclosed delimiter")"#,
+        r#"Page(title: "x", hints: ["y"])"#,
+        r#"Page(title: "x", kind: Task(goal: Chosn(1, _)))"#,
     ];
     let describe = |page| {
         let text = format!(

@@ -1,6 +1,6 @@
 //! Parsing and writing scenario files.
 
-use paxoscope::syntax::{Branch, Scenario};
+use paxoscope::syntax::{Branch, FieldPath, Scenario};
 
 #[test]
 fn scenarios_round_trip() {
@@ -30,11 +30,12 @@ fn scenarios_round_trip() {
 fn action_positions_account_for_comments_and_a_byte_order_mark() {
     let text = "\u{feff}// first\n(format: 1, actions: [\n  \"elect L0\", // ü /* \n /* a /* b */ \"no\" */ r#\"elect \"L0\"\"#])";
     let scenario = Scenario::parse("test.ron", text).expect("a scenario");
-    let positions: Vec<_> = scenario
-        .actions
-        .iter()
-        .map(|line| (line.position.line, line.position.column))
-        .collect();
+    assert_eq!(scenario.actions.len(), 2);
+    let positions = [0, 1].map(|index| {
+        let path = FieldPath::ROOT.field("actions").index(index);
+        let position = path.position_in(text).unwrap();
+        (position.line, position.column)
+    });
     assert_eq!(positions, [(3, 3), (4, 23)]);
 }
 

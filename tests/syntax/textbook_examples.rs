@@ -11,7 +11,7 @@ use super::{apply, world_after};
 const FIVE_ACCEPTORS: &str = include_str!("../scenarios/five_acceptors.ron");
 
 fn final_state(scenario: &Scenario) -> State {
-    let mut run = RunTree::from_scenario("test.ron", scenario).unwrap();
+    let mut run = RunTree::from_scenario(scenario).unwrap();
     run.jump_to_end();
     run.state().clone()
 }
@@ -46,7 +46,7 @@ fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
 #[test]
 fn multi_step_lines_are_saved_as_single_steps_and_reload() {
     let scenario = Scenario::parse("five_acceptors.ron", FIVE_ACCEPTORS).unwrap();
-    let mut run = RunTree::from_scenario("five_acceptors.ron", &scenario).unwrap();
+    let mut run = RunTree::from_scenario(&scenario).unwrap();
     run.jump_to_end();
     let saved = run.to_scenario("saved", &scenario.view_options());
     assert_eq!(saved.actions.len(), run.step_number() as usize);
@@ -99,12 +99,12 @@ fn tasks_forbid_direct_proposals_and_explicit_ballots_by_default() {
     let errors = |solution: &str| {
         let text = format!(
             r#"Lesson(format: 1, id: "x", title: "x", about: "x", pages: [
-                Try(title: "x", say: "x", goal: Scouting(L0), hints: ["x"], solution: [{solution}]),
+                Page(title: "x", say: "x", kind: Task(goal: Scouting(L0), hints: ["x"], solution: [{solution}])),
             ])"#
         );
         let errors = parse_and_validate("x.ron", &text).err().unwrap_or_default();
         errors.iter().map(ToString::to_string).collect::<String>()
     };
-    assert!(errors(r#""elect L0 5.0""#).contains("can't pick the ballot"));
+    assert!(errors(r#""elect L0 5.0""#).contains("picks the ballot for you"));
     assert!(errors(r#""propose L0 1 Noop", "elect L0""#).contains("doesn't allow `propose`"));
 }

@@ -70,7 +70,7 @@ fn count_crashes_and_restarts(run: &Scenario) -> usize {
         .iter()
         .chain(run.branches.iter().flat_map(|branch| &branch.actions));
     actions
-        .filter(|action| action.text.contains("start A2") || action.text == "crash A2")
+        .filter(|action| action.contains("start A2") || action.as_ref() == "crash A2")
         .count()
 }
 

@@ -13,8 +13,8 @@ use crate::common::pty::Terminal;
 
 /// A lesson with two tasks, each solved in one step.
 const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", setup: ["elect L0"], pages: [
-    Try(title: "First", say: "Words.", goal: BallotNum("A0", "0.0"), hints: ["x"], solution: ["deliver L0>A0 p1a"]),
-    Try(title: "Second", say: "Words.", goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"]),
+    Page(title: "First", say: "Words.", kind: Task(goal: BallotNum("A0", "0.0"), hints: ["x"], solution: ["deliver L0>A0 p1a"])),
+    Page(title: "Second", say: "Words.", kind: Task(goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"])),
 ])"#;
 
 fn page_down(terminal: &mut Terminal) {
@@ -103,7 +103,7 @@ fn tasks_solved_in_two_windows_are_merged() {
 
 /// Writes a lesson of five pages, which [`open_lesson`] then opens instead of [`TASKS`].
 fn write_five_page_lesson(data: &Path) {
-    let pages = (1..=5).map(|number| format!(r#"Say(title: "Page {number}", say: "Words."),"#));
+    let pages = (1..=5).map(|number| format!(r#"Page(title: "Page {number}", say: "Words."),"#));
     let pages: String = pages.collect();
     let lesson =
         format!(r#"Lesson(format: 1, id: "own", title: "Own", about: "x", pages: [{pages}])"#);

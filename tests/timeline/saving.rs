@@ -18,7 +18,7 @@ fn save(run: &RunTree) -> Scenario {
 
 fn load(text: &str) -> RunTree {
     let scenario = Scenario::parse("a.ron", text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    RunTree::from_scenario("a.ron", &scenario).unwrap_or_else(|error| panic!("{error}\n{text}"))
+    RunTree::from_scenario(&scenario).unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
 /// Returns the actions of every run from the root to a leaf.
@@ -100,7 +100,7 @@ fn current_branch_is_saved_as_the_main_line() {
     run.back();
     apply_all(&mut run, "elect L1");
     let saved = save(&run);
-    let main_line: Vec<_> = saved.actions.iter().map(|line| &line.text).collect();
+    let main_line: Vec<&str> = saved.actions.iter().map(AsRef::as_ref).collect();
     assert_eq!(main_line, ["crash A0", "elect L1"]);
     let titles: Vec<_> = saved.branches.iter().map(|branch| &branch.title).collect();
     assert_eq!(titles, ["", "A0 is down"]);
@@ -131,8 +131,8 @@ fn errors_in_branches_name_their_position() {
     let error = |fields: &str| {
         let text = format!("(format: 1, actions: [\"elect L0\"],\n{fields})");
         let scenario = Scenario::parse("a.ron", &text).unwrap();
-        let error = RunTree::from_scenario("a.ron", &scenario).unwrap_err();
-        error.to_string()
+        let error = RunTree::from_scenario(&scenario).unwrap_err();
+        error.locate("a.ron", &text).to_string()
     };
     assert_eq!(
         error("branches: [(run: 0, after: 1, actions: [\"heal\"])]"),
@@ -140,11 +140,14 @@ fn errors_in_branches_name_their_position() {
     );
     assert_eq!(
         error("branches: [(run: 0, after: 2, actions: [])]"),
-        "a.ron: run 0 has no step 2"
+        "a.ron:2:12: run 0 has no step 2"
     );
     assert_eq!(
         error("branches: [(run: 1, after: 0, actions: [])]"),
-        "a.ron: run 1 has no step 0"
+        "a.ron:2:12: run 1 has no step 0"
     );
-    assert_eq!(error("at: (run: 1, step: 0)"), "a.ron: run 1 has no step 0");
+    assert_eq!(
+        error("at: (run: 1, step: 0)"),
+        "a.ron:2:5: run 1 has no step 0"
+    );
 }

@@ -25,7 +25,7 @@ fn group_is_undone_and_redone_as_a_whole() {
 #[test]
 fn groups_survive_saving() {
     let saved = run_with_group().to_scenario("", &ViewOptions::default());
-    let mut loaded = RunTree::from_scenario("saved", &saved).unwrap();
+    let mut loaded = RunTree::from_scenario(&saved).unwrap();
     assert_eq!(loaded.to_scenario("", &ViewOptions::default()), saved);
     loaded.undo();
     assert_eq!(loaded.step_number(), 1);

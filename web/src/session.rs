@@ -299,7 +299,7 @@ fn link_to(screen: &Screen) -> Option<Link> {
             let frame = lesson.current_frame();
             let id = &frame.lesson.id;
             if built_in_lessons().iter().any(|lesson| lesson.id == *id) {
-                let (id, page) = (id.text.clone(), Some(frame.page));
+                let (id, page) = (id.clone(), Some(frame.page));
                 return Some(Link::Lesson { id, page });
             }
             // The recipient doesn't have this lesson, but can still see its run.

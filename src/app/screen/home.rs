@@ -84,7 +84,7 @@ impl HomeItem {
     pub(in crate::app) fn of_lesson(lesson: &Lesson) -> Self {
         let mut items = Self::VARIANTS.iter().copied();
         items
-            .find(|item| item.lesson_id() == Some(&lesson.id.text))
+            .find(|item| item.lesson_id() == Some(&lesson.id))
             .unwrap_or(Self::Lessons)
     }
 

@@ -80,7 +80,7 @@ impl LessonScreen {
         let first = screen
             .frames
             .iter()
-            .position(|frame| frame.page().title.text == progress.page);
+            .position(|frame| frame.page().title.as_str() == progress.page);
         let page = screen.page_frames(first.unwrap_or(0));
         screen.frame_index = (page.end - 1).min(page.start + progress.frame_offset);
         screen.attempts.clone_from(&progress.other_attempts);
@@ -176,7 +176,7 @@ impl LessonScreen {
             FrameKind::Alternative(shown) => (&frame.text, *shown),
             _ => (&frame.text, None),
         };
-        let reveals_answer = matches!(frame.kind, FrameKind::Answer(_)) && !frame.page().opinion;
+        let reveals_answer = matches!(frame.kind, FrameKind::Answer(_)) && !frame.is_poll();
         let texts: Vec<(&str, bool)> = match &frame.kind {
             FrameKind::Question(choices) | FrameKind::Answer(choices) => choices
                 .iter()
@@ -184,9 +184,9 @@ impl LessonScreen {
                 .collect(),
             FrameKind::Alternative(_) => frame
                 .page()
-                .alternatives
+                .alternatives()
                 .iter()
-                .map(|alternative| (alternative.name.text.as_str(), false))
+                .map(|alternative| (alternative.name.as_str(), false))
                 .collect(),
             _ => Vec::new(),
         };
@@ -208,8 +208,8 @@ impl LessonScreen {
         let frame = self.current_frame();
         let lesson = &frame.lesson;
         Heading {
-            title: frame.page().title.text.clone(),
-            lesson: lesson.title.text.clone(),
+            title: frame.page().title.to_string(),
+            lesson: lesson.title.to_string(),
             position: if self.is_faq_answer {
                 String::new()
             } else {
@@ -243,7 +243,7 @@ impl LessonScreen {
             ],
             FrameKind::Alternative(_) => vec![
                 step("next"),
-                KeyHint::digits(frame.page().alternatives.len(), "compare"),
+                KeyHint::digits(frame.page().alternatives().len(), "compare"),
             ],
             FrameKind::Task(_) => vec![
                 step("skip"),
@@ -430,7 +430,7 @@ impl LessonScreen {
             .filter(|_| self.bookmark.is_none())
             .and_then(|run| self.attempt_in(run));
         Some(Progress {
-            lesson: self.frames[index].lesson.id.text.clone(),
+            lesson: self.frames[index].lesson.id.clone(),
             page: position.0,
             page_number: self.frames[index].page,
             frame_offset: position.1,
@@ -500,7 +500,7 @@ impl LessonScreen {
 
     fn position(&self, index: usize) -> Position {
         (
-            self.frames[index].page().title.text.clone(),
+            self.frames[index].page().title.to_string(),
             index - self.page_frames(index).start,
         )
     }
@@ -546,7 +546,7 @@ impl LessonScreen {
     fn pick_choice(&mut self, index: usize) -> UpdateResult {
         let frame = self.current_frame();
         let result = match &frame.kind {
-            FrameKind::Question(choices) if choices[index].is_correct || frame.page().opinion => {
+            FrameKind::Question(choices) if choices[index].is_correct || frame.is_poll() => {
                 self.enter_frame(self.frame_index + 1)
             }
             FrameKind::Alternative(_) => {
@@ -562,7 +562,7 @@ impl LessonScreen {
 
     fn restore_solution(&mut self, page: &str, lines: &[String]) {
         let is_task = |frame: &LessonFrame| {
-            matches!(frame.kind, FrameKind::Task(_)) && frame.page().title.text == page
+            matches!(frame.kind, FrameKind::Task(_)) && frame.page().title.as_str() == page
         };
         let Some(index) = self.frames.iter().position(is_task) else {
             return;
@@ -580,12 +580,16 @@ impl LessonScreen {
         let task = &self.frames[index];
         let run = task.run.clone();
         self.solutions.insert(
-            task.page().title.text.clone(),
+            task.page().title.to_string(),
             run.lines_since(task.first_step()),
         );
         let solved = index + 1;
         self.frames[solved].run = run;
-        if self.frames[solved].page().puts_rule_back {
+        if self.frames[solved]
+            .page()
+            .task()
+            .is_some_and(|task| task.replay_without_bug)
+        {
             let replay = fixed_replay_frames(&self.frames[solved]);
             self.frames
                 .splice(solved + 1..self.page_frames(solved).end, replay);

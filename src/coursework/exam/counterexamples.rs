@@ -24,7 +24,7 @@ impl Misconception {
     ///
     /// Panics if the built-in scenario is invalid, which is a bug in Paxoscope.
     pub fn counterexample(self) -> RunTree {
-        let run = RunTree::from_scenario(&self.to_string(), &self.scenario());
+        let run = RunTree::from_scenario(&self.scenario());
         run.expect("the tests run every counterexample")
     }
 

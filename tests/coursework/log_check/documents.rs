@@ -11,9 +11,7 @@ use super::violation;
 fn every_rule_refers_to_a_course_or_implementation_lesson() {
     for rule in LogRule::VARIANTS {
         let id = rule.lesson_id();
-        let lesson = built_in_lessons()
-            .iter()
-            .find(|lesson| lesson.id.text == id);
+        let lesson = built_in_lessons().iter().find(|lesson| lesson.id == id);
         let track = lesson.and_then(|lesson| lesson.track);
         assert!(
             matches!(track, Some(Track::Course | Track::Implement)),
@@ -33,7 +31,7 @@ fn format_page_is_itself_a_valid_log() {
 fn lesson_quotes_real_log_lines_and_diagnostics() {
     let lesson = built_in_lessons()
         .iter()
-        .find(|lesson| lesson.id.text == "debug-from-logs")
+        .find(|lesson| lesson.id == "debug-from-logs")
         .unwrap();
     let (mut events, mut errors) = (0, 0);
     for frame in lesson_frames(lesson).unwrap() {

@@ -68,7 +68,7 @@ fn safety_bugs() -> Vec<Bug> {
 fn counterexample_log(bug: Bug) -> String {
     let path = format!("tests/scenarios/bugs/{bug}.ron");
     let scenario = Scenario::parse(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
-    let mut run = RunTree::from_scenario(&path, &scenario).unwrap();
+    let mut run = RunTree::from_scenario(&scenario).unwrap();
     run.jump_to_end();
     export_log(&run).unwrap()
 }

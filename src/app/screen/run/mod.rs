@@ -20,7 +20,7 @@ use crate::lesson::{LessonFrame, Task};
 use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{Action, Setup, SetupError, TimingSettings, next_request};
-use crate::syntax::{FileError, Scenario};
+use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{FixedReplay, NodeId, RunTree};
 
 use super::{Heading, TextPanel};
@@ -129,7 +129,8 @@ impl RunScreen {
     /// Returns a [`FileError`] that names `file` if no part of the scenario can be run.
     pub fn load(file: &str, text: &str) -> Result<(Self, Option<FileError>), FileError> {
         let scenario = Scenario::parse(file, text)?;
-        let (run, error) = RunTree::from_scenario_until_error(file, &scenario)?;
+        let locate = |error: FieldError| error.locate(file, text);
+        let (run, error) = RunTree::from_scenario_until_error(&scenario).map_err(locate)?;
         let title = if scenario.title.is_empty() {
             DEFAULT_RUN_TITLE
         } else {
@@ -137,7 +138,7 @@ impl RunScreen {
         };
         Ok((
             Self::new(title, run, scenario.view_options(), RunMode::Sandbox),
-            error,
+            error.map(locate),
         ))
     }
 
@@ -166,7 +167,7 @@ impl RunScreen {
     pub(super) fn task(task: Task, frame: &LessonFrame) -> Self {
         let first_step = task.first_step(&frame.run);
         let attempt = Box::new(TaskAttempt::new(task, frame.text.clone()));
-        let title = &frame.page().title.text;
+        let title = &frame.page().title;
         Self {
             first_step,
             ..Self::new(
@@ -459,6 +460,6 @@ fn with_second_leader(run: &RunTree) -> Option<RunTree> {
         return None;
     }
     scenario.setup.cluster.leaders += 1;
-    let replayed = RunTree::from_scenario("", &scenario).ok()?;
+    let replayed = RunTree::from_scenario(&scenario).ok()?;
     (replayed.step_number() == run.step_number()).then_some(replayed)
 }
