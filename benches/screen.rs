@@ -44,8 +44,8 @@ fn key_to_frame(bencher: Bencher<'_, '_>, mut app: App, key: Key) {
     let mut buf = Buffer::empty(SCREEN);
     bencher.bench_local(|| {
         let effects = app.handle_key(key);
-        let clicks = ui::draw(&app, DisplayOptions::default(), SCREEN, &mut buf);
-        (effects, clicks)
+        let drawn = ui::draw(&app, DisplayOptions::default(), SCREEN, &mut buf);
+        (effects, drawn)
     });
 }
 

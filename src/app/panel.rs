@@ -1,7 +1,5 @@
 //! The state of the tabbed panel next to, or below, the cluster.
 
-use std::cell::Cell;
-
 use strum::VariantArray;
 
 use crate::protocol::ProcessId;
@@ -47,14 +45,15 @@ pub struct Panel {
     pub inspected: Option<ProcessId>,
     /// Scroll offset in lines from the tab's default position. Negative values scroll up.
     ///
-    /// Only the widget knows the line count, so it clamps the offset when it draws.
-    pub scroll: Cell<isize>,
+    /// Only the widget knows the line count, so the offset may be out of range until the next frame
+    /// has been drawn: see [`App::set_panel_scroll`](super::App::set_panel_scroll).
+    pub scroll: isize,
 }
 
 impl Panel {
     pub(super) fn open(&mut self, tab: PanelTab) {
         self.tab = tab;
-        self.scroll.set(0);
+        self.scroll = 0;
         if self.size == PanelSize::Automatic {
             self.size = PanelSize::Open;
         }
@@ -68,7 +67,7 @@ impl Panel {
     }
 
     pub(super) fn toggle_maximized(&mut self) {
-        self.scroll.set(0);
+        self.scroll = 0;
         self.size = match self.size {
             PanelSize::Maximized => PanelSize::Open,
             _ => PanelSize::Maximized,
@@ -77,6 +76,6 @@ impl Panel {
 
     pub(super) fn close(&mut self) {
         self.size = PanelSize::Automatic;
-        self.scroll.set(0);
+        self.scroll = 0;
     }
 }

@@ -84,7 +84,9 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
                 .insert(init_terminal(self.app.settings.mouse_enabled)?),
         };
         terminal.draw(|frame| {
-            self.click_areas = ui::draw(self.app, self.display, frame.area(), frame.buffer_mut());
+            let drawn = ui::draw(self.app, self.display, frame.area(), frame.buffer_mut());
+            self.app.set_panel_scroll(drawn.panel_scroll);
+            self.click_areas = drawn.clicks;
         })?;
         Ok(())
     }

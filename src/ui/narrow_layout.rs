@@ -6,15 +6,17 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
+use ratatui::widgets::StatefulWidget;
 
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusKind};
 use crate::narration::message_text;
 
 use super::display::DisplayOptions;
+use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines, highlight, highlight_prose};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
-    ClickAreas, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, home, menu, panel, status,
+    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, home, menu, status,
     text_panel,
 };
 
@@ -32,6 +34,8 @@ pub struct NarrowSection {
     pub targets: ClickAreas,
     /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
     pub has_columns: bool,
+    /// If it is the panel, its scroll offset. Pass it to [`App::set_panel_scroll`].
+    pub panel_scroll: Option<isize>,
 }
 
 /// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
@@ -201,11 +205,7 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
             }));
         }
         (None, _, Some(model)) if app.panel_request().1 != PanelSize::Automatic => {
-            sections.push(section(
-                Size::new(width, PANEL_ROWS),
-                true,
-                |area, buf, clicks| panel::draw(app, model, area, buf, clicks),
-            ));
+            sections.push(panel_section(app, model, width));
         }
         (None, screen, _) => {
             if let Screen::Exam(exam) = screen {
@@ -232,6 +232,18 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
     sections
 }
 
+fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSection {
+    let mut state = RenderState::new(app);
+    let section = section(Size::new(width, PANEL_ROWS), true, |area, buf, _| {
+        TabbedPanel::new(app, model).render(area, buf, &mut state);
+    });
+    NarrowSection {
+        targets: state.clicks,
+        panel_scroll: Some(state.panel_scroll),
+        ..section
+    }
+}
+
 fn section(
     size: Size,
     has_columns: bool,
@@ -245,5 +257,6 @@ fn section(
         rows,
         targets,
         has_columns,
+        panel_scroll: None,
     }
 }

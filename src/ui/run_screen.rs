@@ -3,15 +3,18 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::Line;
-use ratatui::widgets::{Block, Borders, Clear, Padding, Widget};
+use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
 
 use crate::app::{App, Overlay, PanelSize, RunViewModel, Screen, TextPanel};
 
 use super::layout::{Dock, Rows, ScreenLayout, side_column_width};
+use super::panel::TabbedPanel;
 use super::text::{columns, draw_lines, highlight, highlight_prose, nth_row, truncate};
 use super::text_panel::TextPanelLayout;
 use super::theme::{DIM, PLAIN};
-use super::{ClickAreas, cluster, grids, header, key_bar, menu, panel, status, text_panel};
+use super::{
+    ClickAreas, RenderState, cluster, grids, header, key_bar, menu, panel, status, text_panel,
+};
 
 /// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_NOTE: u16 = 30;
@@ -23,7 +26,7 @@ pub(super) fn draw(
     model: &RunViewModel<'_>,
     area: Rect,
     buf: &mut Buffer,
-    clicks: &mut ClickAreas,
+    state: &mut RenderState,
 ) {
     let text = app.screen().text_panel();
     let layout = screen_layout(app, model, text.as_ref(), area);
@@ -31,24 +34,32 @@ pub(super) fn draw(
     match &text {
         Some(text) if !model.has_cluster() && layout.bottom_panel.is_none() => {
             let page = layout.cluster.union(layout.text);
-            text_panel::draw_page(&app.screen().heading().title, text, page, buf, clicks);
+            text_panel::draw_page(
+                &app.screen().heading().title,
+                text,
+                page,
+                buf,
+                &mut state.clicks,
+            );
         }
         Some(text) => {
-            draw_cluster(app, model, &layout, false, buf, clicks);
-            text_panel::draw(model, text, layout.text, buf, clicks);
+            draw_cluster(app, model, &layout, false, buf, &mut state.clicks);
+            text_panel::draw(model, text, layout.text, buf, &mut state.clicks);
         }
-        None => draw_cluster(app, model, &layout, true, buf, clicks),
+        None => draw_cluster(app, model, &layout, true, buf, &mut state.clicks),
     }
-    draw_dock(app, model, &layout, buf, clicks);
+    draw_dock(app, model, &layout, buf, state);
     match app.overlay() {
         Some(Overlay::FaultMenu(menu)) if layout.side_column.is_none() => {
             let below_cluster = layout.status.union(layout.keys);
             Clear.render(below_cluster, buf);
-            clicks.retain(|(area, _)| !area.intersects(below_cluster));
-            menu::draw_compact_fault_menu(menu, below_cluster, buf, clicks);
+            state
+                .clicks
+                .retain(|(area, _)| !area.intersects(below_cluster));
+            menu::draw_compact_fault_menu(menu, below_cluster, buf, &mut state.clicks);
         }
         _ => {
-            key_bar::draw(app, layout.keys, buf, clicks);
+            key_bar::draw(app, layout.keys, buf, &mut state.clicks);
             status::draw(app, model, &layout, buf);
         }
     }
@@ -188,7 +199,7 @@ fn draw_dock(
     model: &RunViewModel<'_>,
     layout: &ScreenLayout,
     buf: &mut Buffer,
-    clicks: &mut ClickAreas,
+    state: &mut RenderState,
 ) {
     let area = match (layout.side_column, layout.bottom_panel) {
         (Some(column), _) => {
@@ -205,10 +216,10 @@ fn draw_dock(
     };
     match app.overlay() {
         Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
-            menu::draw(overlay, area, buf, clicks);
+            menu::draw(overlay, area, buf, &mut state.clicks);
         }
         Some(overlay @ Overlay::FaultMenu(_)) if layout.side_column.is_some() => {
-            menu::draw(overlay, area, buf, clicks);
+            menu::draw(overlay, area, buf, &mut state.clicks);
         }
         _ if layout.side_column.is_some() => {
             let grid_rows = panel::grids_height(model, area).min(area.height / 2);
@@ -219,9 +230,9 @@ fn draw_dock(
             ])
             .areas(area);
             panel::draw_grids(model, grids, buf);
-            panel::draw(app, model, tabs, buf, clicks);
-            key_bar::draw_panel_keys(nth_row(hint, 0), buf, clicks);
+            TabbedPanel::new(app, model).render(tabs, buf, state);
+            key_bar::draw_panel_keys(nth_row(hint, 0), buf, &mut state.clicks);
         }
-        _ => panel::draw(app, model, area, buf, clicks),
+        _ => TabbedPanel::new(app, model).render(area, buf, state),
     }
 }

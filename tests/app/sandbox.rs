@@ -227,6 +227,16 @@ fn tab_cycles_through_the_panels_and_escape_closes_them() {
 }
 
 #[test]
+fn scrolling_past_the_top_of_a_panel_does_not_accumulate() {
+    let mut session = sandbox();
+    let top = session.repeat("space", 3).press("tab tab m").text();
+    let second_line = session.press("down").text();
+    assert_ne!(second_line, top);
+    assert_eq!(session.repeat("up", 5).redraw().text(), top);
+    assert_eq!(session.press("down").text(), second_line);
+}
+
+#[test]
 fn inspect_shows_a_node_without_taking_a_step() {
     let mut session = sandbox_after("elect L1");
     session.resize(120, 36).press("i L 1").shows("scouts");

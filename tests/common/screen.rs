@@ -135,8 +135,16 @@ impl Session {
 
     pub(crate) fn draw(&self) -> (Buffer, ClickAreas) {
         let mut buf = Buffer::empty(Rect::new(0, 0, self.size.0, self.size.1));
-        let clicks = ui::draw(&self.app, DisplayOptions::default(), buf.area, &mut buf);
-        (buf, clicks)
+        let drawn = ui::draw(&self.app, DisplayOptions::default(), buf.area, &mut buf);
+        (buf, drawn.clicks)
+    }
+
+    /// Draws a frame and reports the panel's scroll offset back, as the event loop does.
+    pub(crate) fn redraw(&mut self) -> &mut Self {
+        let mut buf = Buffer::empty(Rect::new(0, 0, self.size.0, self.size.1));
+        let drawn = ui::draw(&self.app, DisplayOptions::default(), buf.area, &mut buf);
+        self.app.set_panel_scroll(drawn.panel_scroll);
+        self
     }
 
     pub(crate) fn text(&self) -> String {

@@ -50,7 +50,7 @@ pub struct ClickArea {
 }
 
 /// Returns the frame, and the click targets to which it refers by index.
-pub(crate) fn render(app: &App, layout: Layout) -> (Frame, Vec<ClickTarget>) {
+pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full {
             sandbox_size,
@@ -69,6 +69,10 @@ pub(crate) fn render(app: &App, layout: Layout) -> (Frame, Vec<ClickTarget>) {
     let mut text = Vec::new();
     for section in narrow_layout::text(app, text_width) {
         text.extend(html::section(&section, &mut targets));
+        // In the full layout, only screen readers get the sections.
+        if let (Layout::Compact { .. }, Some(offset)) = (layout, section.panel_scroll) {
+            app.set_panel_scroll(offset);
+        }
     }
     let messages = match (app.screen(), app.overlay(), app.view_model()) {
         (Screen::Run(_), None | Some(Overlay::Prompt(_)), Some(model)) => {
@@ -99,8 +103,9 @@ pub(crate) fn render(app: &App, layout: Layout) -> (Frame, Vec<ClickTarget>) {
     (frame, targets)
 }
 
-fn draw_full_screen(app: &App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {
+fn draw_full_screen(app: &mut App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {
     let mut buffer = Buffer::empty(Rect::new(0, 0, columns, rows));
-    let areas = ui::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
-    (buffer, areas)
+    let drawn = ui::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
+    app.set_panel_scroll(drawn.panel_scroll);
+    (buffer, drawn.clicks)
 }

@@ -86,7 +86,7 @@ impl Session {
             Ok(effects) => self.perform(effects),
             Err(error) => self.app.notice = Some(error.to_string()),
         }
-        let (frame, targets) = frame::render(&self.app, self.layout);
+        let (frame, targets) = frame::render(&mut self.app, self.layout);
         self.targets = targets;
         let open_work = self.app.open_work().filter(|_| !self.is_demo);
         Response {

@@ -177,8 +177,8 @@ impl App {
             Intent::NextPanel => self.panel.cycle(1),
             Intent::PreviousPanel => self.panel.cycle(-1),
             Intent::Maximize => self.panel.toggle_maximized(),
-            Intent::Up if is_panel_maximized => *self.panel.scroll.get_mut() -= 1,
-            Intent::Down if is_panel_maximized => *self.panel.scroll.get_mut() += 1,
+            Intent::Up if is_panel_maximized => self.panel.scroll -= 1,
+            Intent::Down if is_panel_maximized => self.panel.scroll += 1,
             _ => return self.handle_run_intent(intent),
         }
         Ok(None)

@@ -150,6 +150,12 @@ impl App {
         &self.panel
     }
 
+    /// Sets the panel's scroll offset to the one that was drawn, so that scrolling past the end
+    /// doesn't accumulate.
+    pub const fn set_panel_scroll(&mut self, offset: isize) {
+        self.panel.scroll = offset;
+    }
+
     /// Returns the panel's effective tab and size. A lesson page can override them to show the
     /// costs.
     pub fn panel_request(&self) -> (PanelTab, PanelSize) {

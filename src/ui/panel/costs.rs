@@ -20,10 +20,13 @@ const PLOT_SPAN: Duration = Duration::from_secs(10);
 const MESSAGE_DELAYS_PER_COMMAND: f64 = 6.0;
 /// Minimum width for showing the statistics beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
+/// The number of commands, and of elections, that even a short panel lists.
+const MIN_LISTED_COSTS: usize = 8;
 const FIGURES_WIDTH: u16 = 34;
 
-/// Returns the costs of the newest commands and elections, at most `max_rows` of each.
-pub(super) fn lines(model: &RunViewModel<'_>, max_rows: u16) -> Vec<Line<'static>> {
+/// Returns the costs of the newest commands and elections, for a panel of `height` rows.
+pub(super) fn lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
+    let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
     let costs = model.run.costs();
     let row = |name: String, cost: &Cost| {
         let delays = cost
@@ -36,10 +39,10 @@ pub(super) fn lines(model: &RunViewModel<'_>, max_rows: u16) -> Vec<Line<'static
     };
     let header = |name: &str| Line::styled(format!("{name:<12} messages message delays"), BOLD);
     let mut lines = vec![header("Command")];
-    let commands = costs.commands.iter().rev().take((max_rows / 5).into());
+    let commands = costs.commands.iter().rev().take(max_entries);
     lines.extend(commands.map(|(command, cost)| row(model.view.command_name(*command), cost)));
     lines.push(header("Election"));
-    let elections = costs.elections.iter().rev().take((max_rows / 5).into());
+    let elections = costs.elections.iter().rev().take(max_entries);
     lines.extend(elections.map(|(ballot, cost)| row(ballot.to_string(), cost)));
     lines.push(Line::styled("Newest first. [t] plots throughput.", DIM));
     lines

@@ -5,19 +5,21 @@ mod costs;
 mod events;
 mod state;
 
+use std::ops::RangeInclusive;
+
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect, Size};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::Widget;
+use ratatui::widgets::{StatefulWidget, Widget};
 use strum::VariantArray;
 
 use crate::app::{App, ClickTarget, PanelSize, PanelTab, RunViewModel};
 use crate::narration::VoteTable;
-use crate::protocol::Slot;
+use crate::protocol::{ProcessId, Slot};
 
 use super::text::{columns, draw_lines, heading, nth_row};
 use super::theme::{BOLD, DIM};
-use super::{ClickAreas, grids, sequence_diagram};
+use super::{ClickAreas, RenderState, grids, sequence_diagram};
 
 pub(super) use costs::draw_compact_metrics;
 
@@ -31,61 +33,70 @@ const CODE_ROWS: u16 = 12;
 /// The number of slots whose votes the Log tab lists.
 const LISTED_SLOTS: u32 = 8;
 
-pub(super) fn draw(
-    app: &App,
-    model: &RunViewModel<'_>,
-    area: Rect,
-    buf: &mut Buffer,
-    clicks: &mut ClickAreas,
-) {
-    let (tab, size) = app.panel_request();
-    let shows_code =
-        area.height >= MIN_HEIGHT_FOR_CODE && tab != PanelTab::Code && size != PanelSize::Maximized;
-    let heights = [
-        Constraint::Length(1),
-        Constraint::Fill(1),
-        Constraint::Length(if shows_code { CODE_ROWS } else { 0 }),
-    ];
-    let [tabs, body, code_area] = Layout::vertical(heights).areas(area);
-    draw_tabs(tab, tabs, buf, clicks);
-    let scroll = &app.panel().scroll;
-    let lines = match tab {
-        PanelTab::Events => {
-            events::lines(model, step_window(model, scroll, body.height), body.width)
-        }
-        PanelTab::Sequence => sequence_diagram::panel_lines(
+/// The tab bar and the selected tab, with the code below them if there is room.
+pub(super) struct TabbedPanel<'a> {
+    model: &'a RunViewModel<'a>,
+    tab: PanelTab,
+    size: PanelSize,
+    inspected: Option<ProcessId>,
+}
+
+impl<'a> TabbedPanel<'a> {
+    pub(super) fn new(app: &App, model: &'a RunViewModel<'a>) -> Self {
+        let (tab, size) = app.panel_request();
+        Self {
             model,
-            step_window(model, scroll, body.height.saturating_sub(1)),
-            body.width,
-        ),
-        PanelTab::Costs if model.run.clock().is_some() => {
-            return costs::draw_metrics(model, body, buf);
+            tab,
+            size,
+            inspected: app.panel().inspected,
         }
-        PanelTab::Costs => scrolled(
-            costs::lines(model, body.height.max(40)),
-            scroll,
-            body.height,
-        ),
-        PanelTab::Code if size == PanelSize::Maximized => scrolled(
-            code::with_full_listing(model, body.width),
-            scroll,
-            body.height,
-        ),
-        PanelTab::Code => scrolled(code::lines(model, body.width), scroll, body.height),
-        PanelTab::State => scrolled(
-            state::lines(model, app.panel().inspected, body.width),
-            scroll,
-            body.height,
-        ),
-        PanelTab::Log => scrolled(log_lines(model, body.width), scroll, body.height),
-    };
-    draw_lines(lines, body, buf);
-    let code = scrolled(code::lines(model, area.width), &0.into(), CODE_ROWS - 1);
-    draw_lines(
-        [heading("Code", area.width)].into_iter().chain(code),
-        code_area,
-        buf,
-    );
+    }
+
+    /// Draws the selected tab, and clamps `scroll` to its contents.
+    fn draw_body(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
+        let (model, Rect { width, height, .. }) = (self.model, area);
+        let lines = match self.tab {
+            PanelTab::Events => events::lines(model, step_window(model, height, scroll), width),
+            PanelTab::Sequence => {
+                let steps = step_window(model, height.saturating_sub(1), scroll);
+                sequence_diagram::panel_lines(model, steps, width)
+            }
+            PanelTab::Costs if model.run.clock().is_some() => {
+                return costs::draw_metrics(model, area, buf);
+            }
+            PanelTab::Costs => scrolled(costs::lines(model, height), height, scroll),
+            PanelTab::Code if self.size == PanelSize::Maximized => {
+                scrolled(code::with_full_listing(model, width), height, scroll)
+            }
+            PanelTab::Code => scrolled(code::lines(model, width), height, scroll),
+            PanelTab::State => scrolled(state::lines(model, self.inspected, width), height, scroll),
+            PanelTab::Log => scrolled(log_lines(model, width), height, scroll),
+        };
+        draw_lines(lines, area, buf);
+    }
+}
+
+impl StatefulWidget for TabbedPanel<'_> {
+    type State = RenderState;
+
+    fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let shows_code = area.height >= MIN_HEIGHT_FOR_CODE
+            && self.tab != PanelTab::Code
+            && self.size != PanelSize::Maximized;
+        let [tabs, body, code_area] = Layout::vertical([
+            Constraint::Length(1),
+            Constraint::Fill(1),
+            Constraint::Length(if shows_code { CODE_ROWS } else { 0 }),
+        ])
+        .areas(area);
+        draw_tabs(self.tab, tabs, buf, &mut state.clicks);
+        self.draw_body(body, buf, &mut state.panel_scroll);
+        if shows_code {
+            let mut lines = vec![heading("Code", area.width)];
+            lines.extend(code::lines(self.model, area.width));
+            draw_lines(clipped(lines, CODE_ROWS), code_area, buf);
+        }
+    }
 }
 
 /// Returns the height that [`draw_grids`] occupies at the top of the side column `area`.
@@ -148,33 +159,29 @@ fn draw_tabs(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut Clic
 }
 
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
-fn step_window(
-    model: &RunViewModel<'_>,
-    scroll: &std::cell::Cell<isize>,
-    rows: u16,
-) -> std::ops::RangeInclusive<u32> {
+/// Clamps `scroll` to the run.
+fn step_window(model: &RunViewModel<'_>, rows: u16, scroll: &mut isize) -> RangeInclusive<u32> {
     let (rows, length) = (i64::from(rows), i64::from(model.run.branch_length()));
     let clamp = |last: i64| last.clamp(rows.min(length), length);
     let default_last = clamp(i64::from(model.run.step_number()) + rows / 4);
-    let last = clamp(default_last + scroll.get() as i64);
-    scroll.set((last - default_last) as isize);
+    let last = clamp(default_last + *scroll as i64);
+    *scroll = (last - default_last) as isize;
     (last - rows + 1).max(1) as u32..=last as u32
 }
 
-/// Returns the `rows` lines visible at the scroll position. If more follow, the last line shows how
-/// many.
-fn scrolled(
-    mut lines: Vec<Line<'static>>,
-    scroll: &std::cell::Cell<isize>,
-    rows: u16,
-) -> Vec<Line<'static>> {
+/// Clamps `scroll` to `lines`, and returns the `rows` lines that are visible there.
+fn scrolled(mut lines: Vec<Line<'static>>, rows: u16, scroll: &mut isize) -> Vec<Line<'static>> {
+    let max_offset = lines.len().saturating_sub(rows.into());
+    let offset = usize::try_from(*scroll).unwrap_or(0).min(max_offset);
+    *scroll = offset as isize;
+    clipped(lines.split_off(offset), rows)
+}
+
+/// Returns the first `rows` of `lines`. If more follow, the last one shows how many.
+fn clipped(mut lines: Vec<Line<'static>>, rows: u16) -> Vec<Line<'static>> {
     let rows = usize::from(rows);
-    let offset = (scroll.get().max(0) as usize).min(lines.len().saturating_sub(rows));
-    scroll.set(offset as isize);
-    lines.drain(..offset);
     if lines.len() > rows && rows > 1 {
-        let hidden = lines.len() - rows + 1;
-        lines.truncate(rows - 1);
+        let hidden = lines.split_off(rows - 1).len();
         lines.push(Line::styled(
             format!("+{hidden} lines: [m] maximize, then ↑↓"),
             DIM,
