@@ -62,7 +62,7 @@ pub(super) fn unwrap_lines(text: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     let mut follows_blank_line = false;
     for line in text.lines() {
-        let line = line.split_whitespace().collect::<Vec<_>>().join(" ");
+        let line = line.split_ascii_whitespace().collect::<Vec<_>>().join(" ");
         if line.is_empty() {
             follows_blank_line = true;
             continue;

@@ -8,7 +8,8 @@ use crate::app::RunViewModel;
 use crate::narration::{Concept, LogCell, LogGrid, VoteRow, VoteTable};
 use crate::protocol::CommandId;
 
-use super::text::{columns, heading, highlight, pad_to, truncate};
+use super::highlight::highlight;
+use super::text::{columns, heading, pad_to, truncate};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LOG_LABEL_WIDTH: u16 = 7;

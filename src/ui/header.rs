@@ -10,7 +10,8 @@ use crate::app::{App, RunViewModel};
 use crate::narration::{SafetyStatus, safety_status};
 use crate::timeline::{Mark, MarkKind};
 
-use super::text::{columns, highlight, highlight_prose, truncate};
+use super::highlight::{highlight, highlight_prose};
+use super::text::{columns, truncate};
 use super::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
 
 /// Minimum width reserved for the page number next to a lesson's title.
@@ -69,7 +70,7 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Bu
 /// Draws the title and, right-aligned, as much of the status and position as fits.
 fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let heading = app.screen().heading();
-    let title = Line::from(highlight_prose(&truncate(&heading.title, area.width), BOLD));
+    let title = highlight_prose(&truncate(&heading.title, area.width), BOLD);
     let mut room = usize::from(area.width).saturating_sub(title.width());
     title.render(area, buf);
 

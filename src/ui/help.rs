@@ -7,7 +7,8 @@ use strum::VariantArray;
 
 use crate::app::{BINDINGS, HelpPage, KeyGroup};
 
-use super::text::{draw_lines, heading, highlight_prose};
+use super::highlight::highlight_prose;
+use super::text::{draw_lines, heading};
 use super::theme::{BOLD, DIM, PLAIN};
 
 const KEY_COLUMNS: [&[KeyGroup]; 3] = [
@@ -257,7 +258,7 @@ fn definitions(entries: &'static [(&str, &str)]) -> impl Iterator<Item = Line<'s
         .unwrap_or(0)
         + 1;
     entries.iter().map(move |(term, meaning)| {
-        let mut line = Line::from(highlight_prose(&format!("{term:<width$}"), BOLD));
+        let mut line = highlight_prose(&format!("{term:<width$}"), BOLD);
         line.extend(highlight_prose(meaning, PLAIN));
         line
     })

@@ -12,8 +12,9 @@ use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, Sta
 use crate::narration::message_text;
 
 use super::display::DisplayOptions;
+use super::highlight::{highlight, highlight_prose};
 use super::panel::TabbedPanel;
-use super::text::{buffer_to_string, draw_lines, highlight, highlight_prose};
+use super::text::{buffer_to_string, draw_lines};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
     ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, home, menu, status,
@@ -213,7 +214,7 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
                     .question()
                     .lines
                     .iter()
-                    .map(|line| Line::from(highlight_prose(line, PLAIN)));
+                    .map(|line| highlight_prose(line, PLAIN));
                 sections.push(section(unwrapped, false, |area, buf, _| {
                     draw_lines(lines, area, buf);
                 }));

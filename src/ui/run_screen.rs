@@ -7,9 +7,10 @@ use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
 
 use crate::app::{App, Overlay, PanelSize, RunViewModel, Screen, TextPanel};
 
+use super::highlight::{highlight, highlight_prose};
 use super::layout::{Dock, Rows, ScreenLayout, side_column_width};
 use super::panel::TabbedPanel;
-use super::text::{columns, draw_lines, highlight, highlight_prose, nth_row, truncate};
+use super::text::{columns, draw_lines, nth_row, truncate};
 use super::text_panel::TextPanelLayout;
 use super::theme::{DIM, PLAIN};
 use super::{
@@ -134,7 +135,7 @@ fn draw_cluster(
             .question()
             .lines
             .iter()
-            .map(|line| Line::from(highlight_prose(line, PLAIN)));
+            .map(|line| highlight_prose(line, PLAIN));
         draw_lines(lines, area.inner(Margin::new(1, 1)), buf);
         return;
     }

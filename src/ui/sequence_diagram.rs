@@ -11,7 +11,8 @@ use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Step, World};
 use crate::timeline::RunTree;
 
-use super::text::{columns, first_fitting, highlight, truncate};
+use super::highlight::highlight;
+use super::text::{columns, first_fitting, truncate};
 use super::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 const MIN_PITCH: usize = 3;

@@ -7,9 +7,10 @@ use ratatui::widgets::{Clear, Widget};
 
 use crate::app::{App, Intent, KeyHint, RunViewModel, StatusKind, StatusLine};
 
+use super::highlight::{highlight, highlight_prose};
 use super::key_bar::hint_line;
 use super::layout::ScreenLayout;
-use super::text::{columns, highlight, highlight_prose, nth_row, truncate};
+use super::text::{columns, nth_row, truncate};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
@@ -201,8 +202,8 @@ pub(super) fn styled_text(model: &RunViewModel<'_>, kind: StatusKind, text: &str
         }
         StatusKind::Last => highlight(model, text, BOLD),
         StatusKind::Next | StatusKind::Note | StatusKind::Reminder => highlight(model, text, PLAIN),
-        StatusKind::Notice => highlight_prose(text, BOLD).into(),
-        StatusKind::Explanation => highlight_prose(text, PLAIN).into(),
+        StatusKind::Notice => highlight_prose(text, BOLD),
+        StatusKind::Explanation => highlight_prose(text, PLAIN),
     }
 }
 

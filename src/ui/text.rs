@@ -1,96 +1,21 @@
-//! Text helpers: highlighting, truncation, Markdown and headings.
+//! Text helpers: truncation, Markdown and headings.
 
 use std::time::Duration;
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Paragraph, Widget, Wrap};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use crate::app::RunViewModel;
-use crate::protocol::{Ballot, CommandId, LeaderId};
 use crate::syntax::{Emphasis, parse_markdown};
 
-use super::theme::{self, BOLD, DIM, PLAIN};
+use super::highlight::highlight_prose;
+use super::theme::{BOLD, DIM, PLAIN};
 
-/// Colors the commands, ballots and leaders that `text` mentions. The rest gets `style`.
-pub(super) fn highlight(model: &RunViewModel<'_>, text: &str, style: Style) -> Line<'static> {
-    Line::from(highlight_words(text, style, |word| {
-        find_command(model, word)
-    }))
-}
-
-/// Colors only ballots and leaders. In an author's prose, "A" may be an article.
-pub(super) fn highlight_prose(text: &str, style: Style) -> Vec<Span<'static>> {
-    highlight_words(text, style, |_| None)
-}
-
-fn highlight_words(
-    text: &str,
-    style: Style,
-    find_command: impl Fn(&str) -> Option<CommandId>,
-) -> Vec<Span<'static>> {
-    // Reversed, a color would turn into a background. Dimmed, it would be unreadable.
-    let allows_color = !style
-        .add_modifier
-        .intersects(Modifier::REVERSED | Modifier::DIM);
-    let mut spans = Vec::new();
-    let mut rest = text;
-    while !rest.is_empty() {
-        let (token, after) = rest.split_at(token_len(rest));
-        // "1.0 s" is a duration, not a ballot.
-        let is_duration = after.starts_with(" s") && token_len(&after[1..]) == 1;
-        let leader = find_leader(token).filter(|_| !is_duration);
-        let token_style = match (find_command(token), leader) {
-            (Some(command), _) => theme::command(command),
-            (_, Some(leader)) if allows_color => style.patch(theme::leader(leader)),
-            _ => style,
-        };
-        spans.push(Span::styled(token.to_owned(), token_style));
-        rest = after;
-    }
-    spans
-}
-
-/// Returns the length in bytes of the word, or of the gap between words, that `text` starts with.
-fn token_len(text: &str) -> usize {
-    let is_word = |symbol: char| symbol.is_alphanumeric() || "_#".contains(symbol);
-    let starts_with_word = text.starts_with(is_word);
-    let end = text.find(|symbol| is_word(symbol) != starts_with_word);
-    let end = end.unwrap_or(text.len());
-    // The dot of a ballot is part of the word.
-    match text[end..].strip_prefix('.') {
-        Some(rest)
-            if starts_with_word && rest.starts_with(|digit: char| digit.is_ascii_digit()) =>
-        {
-            end + 1 + rest.find(|symbol| !is_word(symbol)).unwrap_or(rest.len())
-        }
-        _ => end,
-    }
-}
-
-fn find_leader(word: &str) -> Option<LeaderId> {
-    if let Ok(ballot) = word.parse::<Ballot>() {
-        return Some(ballot.leader);
-    }
-    word.strip_prefix('L')?.parse().ok().map(LeaderId)
-}
-
-fn find_command(model: &RunViewModel<'_>, word: &str) -> Option<CommandId> {
-    let labels = &model.view.command_labels;
-    if let Some(index) = labels.iter().position(|label| label == word) {
-        return Some(CommandId(index as u16));
-    }
-    let command: CommandId = word.parse().ok()?;
-    let exists = model.world().context().command(command).is_some();
-    (exists && model.view.command_name(command) == word).then_some(command)
-}
-
-/// Formats a duration as `0.7 s`.
+/// Formats a duration as `0.7 s`, with a no-break space so that it is not highlighted as a ballot.
 pub(super) fn format_seconds(duration: Duration) -> String {
-    format!("{:.1} s", duration.as_secs_f64())
+    format!("{:.1}\u{a0}s", duration.as_secs_f64())
 }
 
 /// Returns the width of `text` in terminal columns.

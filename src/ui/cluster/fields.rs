@@ -5,7 +5,8 @@ use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::narration::VisibleField;
-use crate::ui::text::{columns, first_fitting, highlight, truncate};
+use crate::ui::highlight::highlight;
+use crate::ui::text::{columns, first_fitting, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Formats `name: value` in at most `max_rows` lines of `width` columns.

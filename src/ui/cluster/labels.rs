@@ -7,7 +7,8 @@ use crate::app::{MessageState, MessageView, RunViewModel};
 use crate::narration::{LabelLength, message_label, message_text};
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
-use crate::ui::text::{first_fitting, highlight};
+use crate::ui::highlight::highlight;
+use crate::ui::text::first_fitting;
 use crate::ui::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 /// Arrowheads for one direction.
@@ -50,15 +51,17 @@ pub(super) fn label(
     for text in texts(model, &message.envelope) {
         for note in notes.iter().map(String::as_str).chain([""]) {
             for ends in [&both_ends, &other_end] {
-                candidates.push(format!("{digit}{mark} {ends} {text}{copies}{note}"));
+                let label = format!("{digit}{mark} {ends} {text}{copies}{note}");
+                candidates.push((label, note.is_empty()));
             }
         }
     }
     if model.is_interactive() && model.is_marked_as_rejection(&message.envelope) {
         // That the reply is a rejection matters more than its arguments.
-        candidates.sort_by_key(|candidate| !notes.iter().any(|note| candidate.ends_with(note)));
+        candidates.sort_by_key(|(_, lacks_note)| *lacks_note);
     }
-    highlight(model, &first_fitting(candidates, width), style)
+    let labels = candidates.into_iter().map(|(label, _)| label);
+    highlight(model, &first_fitting(labels, width), style)
 }
 
 fn mark_and_style(state: MessageState, is_selected: bool, arrows: &Arrows) -> (char, Style) {

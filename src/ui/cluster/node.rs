@@ -12,7 +12,8 @@ use crate::narration::{ProcessField, VisibleField};
 use crate::protocol::ProcessId;
 use crate::sim::Machine;
 use crate::sim::format::pluralize;
-use crate::ui::text::{columns, draw_lines, first_fitting, highlight, pad_to, truncate};
+use crate::ui::highlight::highlight;
+use crate::ui::text::{columns, draw_lines, first_fitting, pad_to, truncate};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 use super::details::{detail_lines, status_lines};

@@ -6,7 +6,8 @@ use crate::app::RunViewModel;
 use crate::lesson::linked_pseudocode;
 use crate::narration::{ExecutedLine, executed_lines, timer_lines};
 use crate::sim::{Action, Step};
-use crate::ui::text::{columns, heading, highlight, pad_to, truncate};
+use crate::ui::highlight::highlight;
+use crate::ui::text::{columns, heading, pad_to, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Column at which values start, if they fit beside the code.

@@ -4,14 +4,13 @@ use std::time::Duration;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Sparkline, Widget};
 
 use crate::app::RunViewModel;
 use crate::sim::{Clock, Cost, TimeMark};
-use crate::ui::text::{
-    columns, draw_lines, first_fitting, format_seconds, highlight, nth_row, pad_to,
-};
+use crate::ui::text::{columns, draw_lines, first_fitting, format_seconds, nth_row, pad_to};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The virtual time that the plot covers.
@@ -28,11 +27,11 @@ const FIGURES_WIDTH: u16 = 34;
 pub(super) fn lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
     let costs = model.run.costs();
-    let row = |name: String, cost: &Cost| {
+    let row = |name: String, style: Style, cost: &Cost| {
         let delays = cost
             .message_delays
             .map_or("-".to_owned(), |delays| delays.to_string());
-        let mut line = highlight(model, &name, PLAIN);
+        let mut line = Line::from(Span::styled(name, style));
         pad_to(&mut line, 12);
         line.push_span(format!("{:>9}{delays:>15}", cost.messages));
         line
@@ -40,10 +39,18 @@ pub(super) fn lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>>
     let header = |name: &str| Line::styled(format!("{name:<12} messages message delays"), BOLD);
     let mut lines = vec![header("Command")];
     let commands = costs.commands.iter().rev().take(max_entries);
-    lines.extend(commands.map(|(command, cost)| row(model.view.command_name(*command), cost)));
+    lines.extend(commands.map(|(command, cost)| {
+        row(
+            model.view.command_name(*command),
+            theme::command(*command),
+            cost,
+        )
+    }));
     lines.push(header("Election"));
     let elections = costs.elections.iter().rev().take(max_entries);
-    lines.extend(elections.map(|(ballot, cost)| row(ballot.to_string(), cost)));
+    lines.extend(
+        elections.map(|(ballot, cost)| row(ballot.to_string(), theme::leader(ballot.leader), cost)),
+    );
     lines.push(Line::styled("Newest first. [t] plots throughput.", DIM));
     lines
 }
@@ -173,12 +180,7 @@ fn draw_axis(clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
             TimeMark::Partition => ("║", FAULT),
             TimeMark::Restart(_) | TimeMark::Heal => ("+", HEALTHY),
         };
-        buf.set_string(
-            x,
-            area.y,
-            symbol,
-            ratatui::style::Style::reset().patch(style),
-        );
+        buf.set_string(x, area.y, symbol, Style::reset().patch(style));
     }
 }
 

@@ -6,8 +6,9 @@ use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::narration::summarize;
+use crate::ui::highlight::highlight;
 use crate::ui::sequence_diagram::step_number_span;
-use crate::ui::text::{highlight, truncate};
+use crate::ui::text::truncate;
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 pub(super) fn lines(

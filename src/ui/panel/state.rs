@@ -5,7 +5,8 @@ use ratatui::text::{Line, Span};
 use crate::app::RunViewModel;
 use crate::protocol::{LeaderId, ProcessId, StableField};
 use crate::sim::{FieldValue, Invariant, process_fields};
-use crate::ui::text::{heading, highlight};
+use crate::ui::highlight::highlight;
+use crate::ui::text::heading;
 use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// Maximum number of list entries shown. The newest are kept.

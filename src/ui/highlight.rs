@@ -1,0 +1,105 @@
+//! Syntax highlighting for the notation of Paxos, in narration and in an author's text alike.
+//!
+//! A word is colored if all of it is a ballot (`0.1`), a leader (`L1`) or the name of a command.
+//! A word consists of letters, digits, `_`, `#`, no-break spaces, and dots that precede a digit.
+//! So a quantity such as `1.5 s`, joined to its unit by a no-break space, is never a ballot.
+
+use ratatui::style::{Modifier, Style};
+use ratatui::text::{Line, Span};
+
+use crate::app::RunViewModel;
+use crate::protocol::{Ballot, CommandId, LeaderId};
+
+use super::theme;
+
+/// Colors the commands, ballots and leaders that `text` mentions. The rest gets `style`.
+pub(super) fn highlight(model: &RunViewModel<'_>, text: &str, style: Style) -> Line<'static> {
+    let spans = tokens(text).map(|token| match find_command(model, token) {
+        Some(command) => Span::styled(token.to_owned(), theme::command(command)),
+        None => prose_span(token, style),
+    });
+    spans.collect()
+}
+
+/// Colors only ballots and leaders. In an author's prose, "A" may be an article.
+pub(super) fn highlight_prose(text: &str, style: Style) -> Line<'static> {
+    tokens(text).map(|token| prose_span(token, style)).collect()
+}
+
+fn prose_span(token: &str, style: Style) -> Span<'static> {
+    // Reversed, a color would turn into a background. Dimmed, it would be unreadable.
+    let allows_color = !style
+        .add_modifier
+        .intersects(Modifier::REVERSED | Modifier::DIM);
+    let style = match find_leader(token) {
+        Some(leader) if allows_color => style.patch(theme::leader(leader)),
+        _ => style,
+    };
+    Span::styled(token.to_owned(), style)
+}
+
+/// Splits `text` into its words and the gaps between them.
+fn tokens(mut text: &str) -> impl Iterator<Item = &str> {
+    std::iter::from_fn(move || {
+        let is_word = starts_with_word_char(text);
+        let mut boundaries = text.char_indices().map(|(index, _)| index);
+        let end = boundaries.find(|index| starts_with_word_char(&text[*index..]) != is_word);
+        let (token, rest) = text.split_at(end.unwrap_or(text.len()));
+        text = rest;
+        (!token.is_empty()).then_some(token)
+    })
+}
+
+fn starts_with_word_char(text: &str) -> bool {
+    let mut chars = text.chars();
+    match chars.next() {
+        Some('.') => chars.next().is_some_and(|next| next.is_ascii_digit()),
+        Some('_' | '#' | '\u{a0}') => true,
+        first => first.is_some_and(char::is_alphanumeric),
+    }
+}
+
+/// Returns the leader that `word` names, or whose ballot it is.
+fn find_leader(word: &str) -> Option<LeaderId> {
+    if let Ok(ballot) = word.parse::<Ballot>() {
+        return Some(ballot.leader);
+    }
+    word.strip_prefix('L')?.parse().ok().map(LeaderId)
+}
+
+fn find_command(model: &RunViewModel<'_>, word: &str) -> Option<CommandId> {
+    let labels = &model.view.command_labels;
+    if let Some(index) = labels.iter().position(|label| label == word) {
+        return Some(CommandId(index as u16));
+    }
+    let command: CommandId = word.parse().ok()?;
+    let exists = model.world().context().command(command).is_some();
+    (exists && model.view.command_name(command) == word).then_some(command)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn colored_words(text: &str) -> Vec<String> {
+        let spans = highlight_prose(text, theme::PLAIN).into_iter();
+        let colored = spans.filter(|span| span.style != theme::PLAIN);
+        colored.map(|span| span.content.into_owned()).collect()
+    }
+
+    #[test]
+    fn ballots_and_leaders_are_colored_without_their_punctuation() {
+        let colored = colored_words("L1's p2a(⟨0.1, 1, A⟩) preempts 0.0. Long live L1.");
+        assert_eq!(colored, ["L1", "0.1", "0.0", "L1"]);
+    }
+
+    #[test]
+    fn number_joined_to_its_unit_is_not_a_ballot() {
+        assert_eq!(colored_words("Ballot 1.0 took 1.0\u{a0}s."), ["1.0"]);
+    }
+
+    #[test]
+    fn part_of_a_word_is_not_colored() {
+        assert!(colored_words("v0.1 0.1.0 XL1 L1_x").is_empty());
+    }
+}
