@@ -22,6 +22,7 @@ const MAX_PAGE_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
+const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 
 pub(super) struct TextPanelLayout {
     pub(super) height: u16,
@@ -126,32 +127,41 @@ pub(super) fn page_fits(text: &TextPanel, size: Size) -> bool {
 
 /// Draws the text, and the choices at the bottom of `area`.
 pub(super) fn draw_body(text: &TextPanel, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let choices: Vec<Paragraph<'_>> = text.choices.iter().zip(1..).map(choice_paragraph).collect();
-    let heights = choices
-        .iter()
-        .map(|choice| Constraint::Length(wrapped_height(choice, area.width)));
+    let choices = text.choices.iter();
+    let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
-    let prose = wrapped(markdown_lines(&text.markdown));
-    let is_cut_off = wrapped_height(&prose, area.width) > areas[0].height;
-    prose.render(areas[0], buf);
-    if is_cut_off {
-        Line::from(" …")
-            .right_aligned()
-            .render(nth_row(areas[0], areas[0].height.saturating_sub(1)), buf);
-    }
-    for ((choice, choice_area), digit) in choices.into_iter().zip(&areas[1..]).zip('1'..='9') {
-        choice.render(*choice_area, buf);
-        clicks.push((*choice_area, ClickTarget::Key(Key::Char(digit))));
+    draw_prose(&text.markdown, areas[0], buf);
+    for ((choice, area), digit) in text.choices.iter().zip(&areas[1..]).zip('1'..='9') {
+        let [digit_area, text_area] =
+            Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
+                .areas(*area);
+        Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
+        choice_paragraph(choice).render(text_area, buf);
+        clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
     }
 }
 
-fn choice_paragraph((choice, number): (&ChoiceRow, u8)) -> Paragraph<'static> {
+/// Draws `markdown`, ending with `…` if it doesn't fit.
+fn draw_prose(markdown: &str, area: Rect, buf: &mut Buffer) {
+    let prose = wrapped(markdown_lines(markdown));
+    let is_cut_off = wrapped_height(&prose, area.width) > area.height;
+    prose.render(area, buf);
+    if is_cut_off && let Some(last_row) = area.rows().next_back() {
+        Line::from(" …").right_aligned().render(last_row, buf);
+    }
+}
+
+fn choice_paragraph(choice: &ChoiceRow) -> Paragraph<'static> {
     let check = if choice.is_checked { "\u{a0}✓" } else { "" };
     let style = if choice.is_selected { SELECTED } else { PLAIN };
-    wrapped(Line::from_iter([
-        Span::styled(format!("[{number}] "), BOLD),
-        Span::styled(format!("{}{check}", strip_markdown(&choice.text)), style),
-    ]))
+    wrapped(Span::styled(strip_markdown(&choice.text) + check, style))
+}
+
+fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
+    wrapped_height(
+        &choice_paragraph(choice),
+        width.saturating_sub(CHOICE_INDENT),
+    )
 }
 
 fn body_width(panel_width: u16) -> u16 {
@@ -164,9 +174,34 @@ fn needed_height(text: &TextPanel, width: u16) -> u16 {
 }
 
 pub(super) fn body_height(text: &TextPanel, width: u16) -> u16 {
-    let choices = text.choices.iter().zip(1..).map(choice_paragraph);
-    let paragraphs = choices.chain([wrapped(markdown_lines(&text.markdown))]);
-    paragraphs.fold(0, |total, paragraph| {
-        total.saturating_add(wrapped_height(&paragraph, width))
-    })
+    let prose_height = wrapped_height(&wrapped(markdown_lines(&text.markdown)), width);
+    let choice_heights = text
+        .choices
+        .iter()
+        .map(|choice| choice_height(choice, width));
+    choice_heights.fold(prose_height, u16::saturating_add)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrapped_choice_has_a_hanging_indent() {
+        let choice = ChoiceRow {
+            text: "Only the highest ballot".to_owned(),
+            is_selected: false,
+            is_checked: false,
+        };
+        let text = TextPanel {
+            markdown: "Which?".to_owned(),
+            choices: vec![choice],
+        };
+        let mut buf = Buffer::empty(Rect::new(0, 0, 20, body_height(&text, 20)));
+        draw_body(&text, buf.area, &mut buf, &mut Vec::new());
+        assert_eq!(
+            crate::ui::buffer_to_string(&buf),
+            "Which?\n[1] Only the highest\n    ballot"
+        );
+    }
 }
