@@ -203,7 +203,7 @@ fn reconfiguration_retires_an_acceptor() {
     session.resize(120, 36).press("o");
     session.click_on("Replace an acceptor").press("right enter");
     session.shows("standby").press("g + + + +").wait(12_000);
-    session.shows("retired").does_not_show("standby");
+    session.shows("old config").does_not_show("standby");
 }
 
 #[test]

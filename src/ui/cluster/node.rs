@@ -281,7 +281,7 @@ const fn badge_label(badge: NodeBadge) -> &'static str {
         NodeBadge::Active => "ACTIVE",
         NodeBadge::Scouting => "PHASE 1",
         NodeBadge::Standby => "standby",
-        NodeBadge::Retired => "retired",
+        NodeBadge::Retired => "old config",
         NodeBadge::Student => "returned",
     }
 }
