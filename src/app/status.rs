@@ -84,7 +84,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
 }
 
 fn note(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    if let Some(hint) = stuck_hint(&model.view, model.world()) {
+    if let Some(hint) = stuck_hint(model.world()) {
         return Some(StatusLine::new(StatusKind::Note, hint));
     }
     let remark = stale_leader_remark(&model.view, model.world())?;

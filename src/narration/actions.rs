@@ -1,10 +1,12 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
+use std::collections::BTreeSet;
+
 use crate::protocol::{ClientId, CommandId, Op, OptionChange, SetChange};
-use crate::sim::{Action, Envelope, World};
+use crate::sim::{Action, Envelope, Machine, Partition, World};
 
 use super::messages::quoted_label;
-use super::phrases::{Phrases, monitored_leaders};
+use super::phrases::{Phrases, join_with_and, monitored_leaders};
 use super::view_options::ViewOptions;
 
 /// Returns a sentence that names `action` without its outcome, for the "Next" line:
@@ -27,7 +29,15 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
             }
             format!("{to} receives {label} from {from}")
         }
-        Action::Drop(envelope) if plain => network_fault(phrases, "loses", envelope),
+        Action::Drop(Envelope { from, to, message }) if !world.is_up(*to) => {
+            let label = quoted_label(phrases, message);
+            let noun = if plain { "message " } else { "" };
+            format!("The {noun}{label} from {from} is lost because {to} is down")
+        }
+        Action::Drop(Envelope { from, to, message }) if plain => {
+            let label = quoted_label(phrases, message);
+            format!("The message {label} from {from} to {to} is lost")
+        }
         Action::Drop(envelope) => network_fault(phrases, "drops", envelope),
         Action::Duplicate(envelope) => network_fault(phrases, "duplicates", envelope),
         Action::Request(client, op) => request(phrases, world, *client, op),
@@ -42,7 +52,7 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
             format!(
                 "{} starts an election{}",
                 ballot.leader,
-                phrases.in_ballot(*ballot)
+                phrases.with_ballot(*ballot)
             )
         }
         Action::Propose(proposal) => {
@@ -76,9 +86,8 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
             (false, false) => format!("{machine} restarts"),
         },
         Action::Wipe(machine) => format!("{machine} loses its disk"),
-        Action::Resend(process) => format!("The resend timer of {process} fires"),
-        Action::Partition(partition) if plain => format!("The network splits: {partition}"),
-        Action::Partition(partition) => format!("The network is partitioned: {partition}"),
+        Action::Resend(process) => format!("The resend timer fires at {process}"),
+        Action::Partition(partition) => partition_label(partition, plain),
         Action::Heal if plain => "The network is reconnected".to_owned(),
         Action::Heal => "The partition heals".to_owned(),
         Action::SetOption(change) => option_change(*change),
@@ -94,18 +103,46 @@ fn network_fault(phrases: Phrases<'_>, verb: &str, envelope: &Envelope) -> Strin
 fn request(phrases: Phrases<'_>, world: &World, client: ClientId, op: &Op) -> String {
     let next = CommandId(world.context().commands.len() as u16);
     if phrases.view.is_plain_english() && phrases.is_person(next) {
-        return format!("{} asks to be added", phrases.command(next));
+        return format!("{} sends a request", phrases.command(next));
     }
-    format!("{client} submits {op}")
+    format!("{client} submits a command: {op}")
+}
+
+fn partition_label(partition: &Partition, plain: bool) -> String {
+    match &partition.groups_by_size()[..] {
+        [larger, smaller] if plain => separation(smaller, "cut off", larger),
+        [larger, smaller] => separation(smaller, "partitioned", larger),
+        _ if plain => format!("The network splits: {partition}"),
+        _ => format!("The network is partitioned: {partition}"),
+    }
+}
+
+/// Returns `L0 and A0 are cut off from A1`, if `participle` is `cut off`.
+pub(super) fn separation(
+    group: &BTreeSet<Machine>,
+    participle: &str,
+    others: &BTreeSet<Machine>,
+) -> String {
+    let verb = if group.len() == 1 { "is" } else { "are" };
+    let [group, others] = [group, others].map(join_with_and);
+    format!("{group} {verb} {participle} from {others}")
 }
 
 fn option_change(change: OptionChange) -> String {
-    let (verb, rule) = match change {
-        OptionChange::Bugs(SetChange::Add(bug)) => ("off", bug.violated_rule()),
-        OptionChange::Bugs(SetChange::Remove(bug)) => ("on", bug.violated_rule()),
-        OptionChange::Stable(SetChange::Remove(field)) => ("off", field.durability_rule()),
-        OptionChange::Stable(SetChange::Add(field)) => ("on", field.durability_rule()),
-        _ => return format!("Option set: {change}"),
-    };
-    format!("Rule turned {verb}: \"{rule}\"")
+    match change {
+        OptionChange::Bugs(SetChange::Add(bug)) => {
+            let (initial, rest) = bug.help().trim_end_matches('.').split_at(1);
+            format!("From now on, {}{rest}", initial.to_lowercase())
+        }
+        OptionChange::Stable(SetChange::Remove(field)) => {
+            format!("From now on, a crash erases {}", field.noun_phrase())
+        }
+        OptionChange::Bugs(SetChange::Remove(bug)) => {
+            format!("Once again, {}", bug.violated_rule())
+        }
+        OptionChange::Stable(SetChange::Add(field)) => {
+            format!("Once again, {}", field.durability_rule())
+        }
+        _ => format!("The option \"{change}\" takes effect"),
+    }
 }

@@ -3,15 +3,16 @@
 use crate::protocol::{Ballot, Leader, Phase, ProcessId};
 use crate::sim::World;
 
+use super::phrases::quorum_noun;
 use super::view_options::ViewOptions;
 use super::visibility::Concept;
 
 /// Returns the reason why new commands cannot complete until a node restarts or the partition
-/// heals: `No quorum: only 1 of 3 acceptors is up.`
+/// heals: `There is no majority: only 1 of 3 acceptors is up.`
 ///
 /// Messages that are already in flight may still be delivered. `None` does not promise progress.
-pub fn stuck_hint(view: &ViewOptions, world: &World) -> Option<String> {
-    if let Some(hint) = too_few_acceptors(view, world) {
+pub fn stuck_hint(world: &World) -> Option<String> {
+    if let Some(hint) = too_few_acceptors(world) {
         return Some(hint);
     }
     if is_all_down(world, world.cluster().leaders()) {
@@ -24,14 +25,17 @@ pub fn stuck_hint(view: &ViewOptions, world: &World) -> Option<String> {
     if running.any(|leader| can_reach_quorum(world, &leader.state)) {
         return None;
     }
-    let headline = no_quorum(view);
+    let quorum = match [Phase::One, Phase::Two].map(|phase| quorum_noun(world.context(), phase)) {
+        [first, second] if first == second => first,
+        _ => "quorum",
+    };
     Some(format!(
-        "{headline}: no running leader can reach enough acceptors."
+        "No running leader can reach a {quorum} of the acceptors."
     ))
 }
 
 /// Returns a hint if too few acceptors are up to choose any command.
-pub(super) fn too_few_acceptors(view: &ViewOptions, world: &World) -> Option<String> {
+pub(super) fn too_few_acceptors(world: &World) -> Option<String> {
     let members = world.current_acceptors();
     let total = members.len();
     let up = members
@@ -41,25 +45,12 @@ pub(super) fn too_few_acceptors(view: &ViewOptions, world: &World) -> Option<Str
     if up >= world.context().effective_quorum_size(Phase::Two) {
         return None;
     }
-    // With flexible quorums, even a majority can be too few.
-    let headline = if view.is_plain_english() && 2 * up <= total {
-        "No majority"
-    } else {
-        no_quorum(view)
-    };
+    let quorum = quorum_noun(world.context(), Phase::Two);
     Some(match up {
-        0 => format!("{headline}: no acceptor is up."),
-        1 => format!("{headline}: only 1 of {total} acceptors is up."),
-        _ => format!("{headline}: only {up} of {total} acceptors are up."),
+        0 => "No acceptor is up.".to_owned(),
+        1 => format!("There is no {quorum}: only 1 of {total} acceptors is up."),
+        _ => format!("There is no {quorum}: only {up} of {total} acceptors are up."),
     })
-}
-
-fn no_quorum(view: &ViewOptions) -> &'static str {
-    if view.is_plain_english() {
-        "Stuck"
-    } else {
-        "No quorum"
-    }
 }
 
 /// Returns `true` if there are such processes and none of them is up.
@@ -84,7 +75,7 @@ fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
 }
 
 /// Returns a remark if a leader is active although a quorum has adopted a higher ballot:
-/// `L0 still believes it is active, but a quorum has adopted 0.1.`
+/// `L0 still thinks it is active, but a majority has adopted ballot 0.1.`
 pub fn stale_leader_remark(view: &ViewOptions, world: &World) -> Option<String> {
     let mut active = world
         .leaders()
@@ -109,16 +100,17 @@ fn superseded_ballot_remark(view: &ViewOptions, world: &World, leader: &Leader) 
     let adopted = higher.iter().find(has_quorum);
     let id = leader.id;
     if !view.is_plain_english() {
-        let adopted = adopted.map_or_else(|| "higher ballots".to_owned(), ToString::to_string);
+        let adopted = adopted.map_or("higher ballots".to_owned(), |ballot| {
+            format!("ballot {ballot}")
+        });
+        let quorum = quorum_noun(world.context(), Phase::One);
         return Some(format!(
-            "{id} still believes it is active, but a quorum has adopted {adopted}."
+            "{id} still thinks it is active, but a {quorum} has adopted {adopted}."
         ));
     }
     let news = match adopted {
         Some(ballot) if view.shows(Concept::Ballots) => format!("ballot {ballot} has won"),
         _ => "a later election has begun".to_owned(),
     };
-    Some(format!(
-        "{id} still believes it leads. It doesn't know that {news}."
-    ))
+    Some(format!("{id} still thinks it is leading, but {news}."))
 }

@@ -1,54 +1,53 @@
 //! Message labels in the view's wording.
 
-use crate::protocol::{CommandId, Message, ProcessId};
+use crate::protocol::{CommandId, Message, PValue, ProcessId};
+use crate::sim::format::pluralize;
 use crate::sim::{Envelope, World};
 
+use super::notation::{LabelLength, message_label};
 use super::phrases::{Phrases, ReportedVotes};
 use super::view_options::ViewOptions;
 
 /// Returns the label of a message in flight: `p2a(⟨0.0, 1, A⟩)` in notation, and `accept Ann?` or
 /// `refused, so L0 stops` in everyday words.
-pub fn message_text(view: &ViewOptions, world: &World, envelope: &Envelope) -> String {
+pub fn message_text(
+    view: &ViewOptions,
+    world: &World,
+    envelope: &Envelope,
+    length: LabelLength,
+) -> String {
     let phrases = Phrases::new(view, world);
     if !view.is_plain_english() {
-        return phrases.message(&envelope.message);
+        return message_label(view, &envelope.message, length);
     }
-    let label = plain_label(phrases, &envelope.message);
-    if preempts_active_leader(world, envelope) {
+    let label = plain_label(phrases, &envelope.message, length);
+    if length == LabelLength::Full && preempts_active_leader(world, envelope) {
         return format!("{label}, so {} stops", envelope.to);
     }
     label
 }
 
-/// Returns a message with its sender and receiver: `L0 asks A0: accept Ann?`
-pub fn message_sentence(view: &ViewOptions, world: &World, envelope: &Envelope) -> String {
-    let Envelope { from, to, message } = envelope;
-    let verb = match message {
-        Message::P1b { .. } | Message::P2b { .. } | Message::Pong { .. } => "answers",
-        _ if message.is_retransmittable() => "asks",
-        _ => "tells",
-    };
-    let label = message_text(view, world, envelope);
-    format!("{from} {verb} {to}: {label}")
-}
-
 /// Returns `message` for use inside a sentence. Everyday words are set in quotes.
 pub(super) fn quoted_label(phrases: Phrases<'_>, message: &Message) -> String {
     if phrases.view.is_plain_english() {
-        format!("\"{}\"", plain_label(phrases, message))
+        format!("\"{}\"", plain_label(phrases, message, LabelLength::Full))
     } else {
         phrases.message(message)
     }
 }
 
-fn plain_label(phrases: Phrases<'_>, message: &Message) -> String {
+fn plain_label(phrases: Phrases<'_>, message: &Message, length: LabelLength) -> String {
     let name = |command: &CommandId| phrases.command(*command);
+    let proposal = |pvalue: &PValue| match length {
+        LabelLength::Minimal => name(&pvalue.command),
+        _ => phrases.proposal(pvalue.slot, pvalue.command),
+    };
     match message {
         Message::Request { command } => format!("add {}", name(command)),
         Message::Response { command, .. } => format!("{} is added", name(command)),
         Message::Propose { slot, command, .. } => format!("{} for slot {slot}?", name(command)),
-        Message::Decision { slot, command } => format!("slot {slot} is {}", name(command)),
-        Message::Learn { slot } => format!("what is slot {slot}?"),
+        Message::Decision { slot, command } => format!("{} gets slot {slot}", name(command)),
+        Message::Learn { slot } => format!("what is in slot {slot}?"),
         Message::Ping { .. } => "are you still there?".to_owned(),
         Message::Pong { .. } => "still here".to_owned(),
         Message::P1a { ballot } if phrases.shows_ballots() => format!("promise {ballot}?"),
@@ -60,15 +59,17 @@ fn plain_label(phrases: Phrases<'_>, message: &Message) -> String {
         }
         Message::P1a { .. } => "promise?".to_owned(),
         Message::P1b { ballot_num, to, .. } if *ballot_num == Some(*to) => {
-            promise_label(phrases, &ReportedVotes::in_message(message))
+            promise_label(phrases, &ReportedVotes::in_message(message), length)
         }
         Message::P2a { pvalue } => {
-            format!("accept {}?", phrases.proposal(pvalue.slot, pvalue.command))
+            format!("accept {}?", proposal(pvalue))
         }
         Message::P2b { ballot_num, to } if *ballot_num == Some(to.ballot) => {
-            format!("accepted {}", phrases.proposal(to.slot, to.command))
+            format!("accepted {}", proposal(to))
         }
-        Message::P2b { ballot_num, to } if *ballot_num < Some(to.ballot) => {
+        Message::P2b { ballot_num, to }
+            if *ballot_num < Some(to.ballot) && length == LabelLength::Full =>
+        {
             "refused: no promise".to_owned()
         }
         Message::P1b { .. } | Message::P2b { .. } => "refused".to_owned(),
@@ -80,17 +81,31 @@ fn plain_label(phrases: Phrases<'_>, message: &Message) -> String {
     }
 }
 
-fn promise_label(phrases: Phrases<'_>, reported: &ReportedVotes) -> String {
-    if let [vote] = reported.latest_per_slot()[..] {
-        let proposal = phrases.proposal(vote.slot, vote.command);
-        if phrases.shows_ballots() {
-            return format!("promised, has accepted {proposal} in {}", vote.ballot);
+fn promise_label(phrases: Phrases<'_>, reported: &ReportedVotes, length: LabelLength) -> String {
+    let Some(votes) = reported.plain(phrases) else {
+        return "promised".to_owned();
+    };
+    match (length, &reported.latest_per_slot()[..]) {
+        (LabelLength::Full, [vote]) => {
+            let proposal = phrases.proposal(vote.slot, vote.command);
+            format!(
+                "promised, voted for {proposal}{}",
+                phrases.in_ballot(vote.ballot)
+            )
         }
-        return format!("promised, has accepted {proposal}");
-    }
-    match reported.plain(phrases) {
-        Some(votes) => format!("promised, reports {votes}"),
-        None => "promised".to_owned(),
+        (LabelLength::Compact, [vote]) if phrases.shows_ballots() => {
+            format!(
+                "promised ({} in {})",
+                phrases.command(vote.command),
+                vote.ballot
+            )
+        }
+        (_, [vote]) => format!("promised ({})", phrases.command(vote.command)),
+        (LabelLength::Full, _) => format!("promised, reports {votes}"),
+        _ => format!(
+            "promised ({})",
+            pluralize(reported.count(), "vote", "votes")
+        ),
     }
 }
 

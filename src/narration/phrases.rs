@@ -2,7 +2,9 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::protocol::{Ballot, CommandId, LeaderId, Message, PValue, ProcessId, Slot};
+use crate::protocol::{
+    Ballot, CommandId, Context, LeaderId, Message, PValue, Phase, ProcessId, Slot,
+};
 use crate::sim::World;
 use crate::sim::format::pluralize;
 
@@ -35,12 +37,24 @@ fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>)
     }
 }
 
-/// Returns `preferred` if it fits in `width` columns, and `fallback` otherwise.
-pub(super) fn fit(width: usize, preferred: String, fallback: String) -> String {
-    if preferred.width() <= width {
-        preferred
+/// Returns the first of `candidates` that fits in `width` columns, or else the last.
+pub(super) fn fit<const N: usize>(width: usize, candidates: [String; N]) -> String {
+    let mut text = String::new();
+    for candidate in candidates {
+        text = candidate;
+        if text.width() <= width {
+            break;
+        }
+    }
+    text
+}
+
+/// Returns `majority`, or `quorum` if `phase` is configured to need another number of acceptors.
+pub fn quorum_noun(context: &Context, phase: Phase) -> &'static str {
+    if context.quorum_size(phase) == usize::from(context.cluster.acceptors) / 2 + 1 {
+        "majority"
     } else {
-        fallback
+        "quorum"
     }
 }
 
@@ -56,6 +70,11 @@ pub(super) fn spell_number(count: usize) -> String {
 pub(super) fn spell_count(count: usize, noun: &str) -> String {
     let plural = if count == 1 { "" } else { "s" };
     format!("{} {noun}{plural}", spell_number(count))
+}
+
+/// Returns `1 more vote` or `2 more votes`.
+pub(super) fn count_more(count: usize, noun: &str) -> String {
+    pluralize(count, &format!("more {noun}"), &format!("more {noun}s"))
 }
 
 /// Returns the leaders that `leader` pings and waits for: `L1`, `L1 and L2` or `the other leaders`.
@@ -120,11 +139,16 @@ impl<'a> Phrases<'a> {
         format!(" for slot {slot}")
     }
 
-    /// Returns `Bob for slot 2`, `Ann and Bob` or `12 commands`.
+    /// Returns `Bob for slot 2`, `Ann and Bob for slots 1 and 2` or `12 commands`.
     pub(super) fn proposals(self, proposals: &[(Slot, CommandId)]) -> String {
+        let commands = self.commands(proposals.iter().map(|(_, command)| *command));
         match proposals {
             [(slot, command)] => self.proposal(*slot, *command),
-            _ => self.commands(proposals.iter().map(|(_, command)| *command)),
+            _ if proposals.len() > MAX_LISTED => commands,
+            _ => {
+                let slots = join_with_and(proposals.iter().map(|(slot, _)| slot));
+                format!("{commands} for slots {slots}")
+            }
         }
     }
 

@@ -9,9 +9,7 @@ impl MessageKind {
         match self {
             Self::Request => "A client asks a replica to perform a command: `request(A)`.",
             Self::Response => "A replica returns the result to the client: `response(A, v1)`.",
-            Self::Propose => {
-                "A replica proposes a command for a slot to a leader: `propose(1, A)`."
-            }
+            Self::Propose => "A replica asks a leader to put a command in a slot: `propose(1, A)`.",
             Self::Decision => {
                 "A leader, or another replica, tells a replica which command was decided in a \
                  slot: `decision(1, A)`."
@@ -59,7 +57,7 @@ impl Bug {
             Self::PromiseForgets => "An acceptor discards its pvalues when it adopts a ballot.",
             Self::ScoutQuorum1 => "A scout needs only one promise.",
             Self::CommanderQuorum1 => "A commander needs only one vote.",
-            Self::HalfQuorum => "Exactly half of the acceptors counts as a quorum.",
+            Self::HalfQuorum => "Exactly half of the acceptors count as a majority.",
             Self::IgnorePvalues => "A new leader ignores the reported pvalues.",
             Self::PreferOwnProposal => "A new leader prefers its own proposals to reported ones.",
             Self::PmaxLowest => "A new leader picks the pvalue with the lowest ballot.",
@@ -151,6 +149,19 @@ impl Bug {
 }
 
 impl StableField {
+    /// Returns the field with its owner: `an acceptor's ballot_num`.
+    pub(super) const fn noun_phrase(self) -> &'static str {
+        match self {
+            Self::AcceptorBallotNum => "an acceptor's ballot_num",
+            Self::AcceptorAccepted => "an acceptor's pvalues",
+            Self::LeaderBallotNum => "a leader's ballot_num",
+            Self::ReplicaDecisions => "a replica's decisions",
+            Self::ReplicaApp => "a replica's key-value state",
+            Self::ReplicaSlotOut => "a replica's slot_out",
+            Self::ReplicaResults => "a replica's results",
+        }
+    }
+
     /// Returns the rule that this field survives a crash, as a clause without a period.
     pub const fn durability_rule(self) -> &'static str {
         match self {

@@ -16,7 +16,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, NotEnabled, State, Step};
 
-use super::phrases::{NARRATION_WIDTH, Phrases};
+use super::phrases::{NARRATION_WIDTH, Phrases, fit};
 use super::view_options::{ViewOptions, Wording};
 use super::visibility::Concept;
 
@@ -85,7 +85,7 @@ pub fn forecast_action(view: &ViewOptions, state: &State, action: &Action) -> St
         Err(NotEnabled::Partitioned { from, to }) => {
             format!("The message can't be delivered while {from} is cut off from {to}.")
         }
-        Err(reason) => format!("Not possible: {reason}."),
+        Err(reason) => format!("That is not possible: {reason}."),
     }
 }
 
@@ -114,9 +114,9 @@ fn describe(view: &ViewOptions, step: &Step) -> Description {
             ProcessId::Leader(id) => leader::describe(phrases, step, id),
             ProcessId::Acceptor(id) => acceptor::describe(phrases, step, id),
         },
-        Action::Drop(envelope) => environment::message_fault(phrases, step, envelope, "Drop"),
+        Action::Drop(envelope) => environment::message_fault(phrases, step, envelope, "dropped"),
         Action::Duplicate(envelope) => {
-            environment::message_fault(phrases, step, envelope, "Duplicate")
+            environment::message_fault(phrases, step, envelope, "duplicated")
         }
         Action::Crash(machine) => environment::crash(phrases, step, *machine),
         Action::Restart(machine) => environment::restart(phrases, step, *machine),
@@ -164,12 +164,20 @@ impl Description {
     }
 }
 
-/// Returns `preferred` if it fits the narration line, and `fallback` otherwise.
-fn fit_line(preferred: String, fallback: String) -> String {
-    super::phrases::fit(NARRATION_WIDTH, preferred, fallback)
+/// Returns the first of `candidates` that fits the narration line, or else the last.
+fn fit_line<const N: usize>(candidates: [String; N]) -> String {
+    fit(NARRATION_WIDTH, candidates)
 }
 
-/// Returns `preferred` if it fits the event list, and `fallback` otherwise.
-fn fit_summary(preferred: String, fallback: String) -> String {
-    super::phrases::fit(SUMMARY_WIDTH, preferred, fallback)
+/// Returns the first of `candidates` that fits the event list, or else the last.
+fn fit_summary<const N: usize>(candidates: [String; N]) -> String {
+    fit(SUMMARY_WIDTH, candidates)
+}
+
+/// Joins two clauses into a sentence, with "because" if the line has room and a colon otherwise.
+fn because(effect: &str, cause: &str) -> String {
+    fit_line([
+        format!("{effect} because {cause}."),
+        format!("{effect}: {cause}."),
+    ])
 }

@@ -9,7 +9,7 @@ use ratatui::text::Line;
 use ratatui::widgets::StatefulWidget;
 
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusKind};
-use crate::narration::message_text;
+use crate::narration::{LabelLength, message_text};
 
 use super::display::DisplayOptions;
 use super::highlight::{highlight, highlight_prose};
@@ -123,7 +123,7 @@ pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
                     "{digit} {} → {}: {}",
                     envelope.from,
                     envelope.to,
-                    message_text(&model.view, model.world(), envelope)
+                    message_text(&model.view, model.world(), envelope, LabelLength::Full)
                 );
                 let style = if model.is_selected(message) {
                     SELECTED

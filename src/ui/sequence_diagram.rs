@@ -6,7 +6,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::{Concept, LabelLength, message_label, message_text, summarize};
+use crate::narration::{Concept, LabelLength, message_text, summarize};
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Step, World};
 use crate::timeline::RunTree;
@@ -250,13 +250,8 @@ impl<'a> SequenceDiagram<'a> {
         let (Action::Deliver(envelope) | Action::Drop(envelope)) = &step.action else {
             return truncate(&summarize(view, step), width);
         };
-        if view.is_plain_english() {
-            return truncate(&message_text(view, &step.before.world, envelope), width);
-        }
-        first_fitting(
-            LabelLength::ALL.map(|length| message_label(view, &envelope.message, length)),
-            width,
-        )
+        let label = |length| message_text(view, &step.before.world, envelope, length);
+        first_fitting(LabelLength::ALL.map(label), width)
     }
 }
 

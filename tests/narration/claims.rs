@@ -50,7 +50,7 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
-        let status = comma_separated(process_status(view, world, leader.state.id.into()));
+        let status = comma_separated(process_status(view, world, leader.state.id.into(), 80));
         assert!(!status.contains("preempted"), "{status}");
     }
 }
@@ -62,14 +62,13 @@ const STRONG_WORDS: [&str; 7] = ["nobody", "never", "ever", "only", "ignores", "
 type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
-const CLAIMS: [(&str, Claim); 11] = [
+const CLAIMS: [(&str, Claim); 10] = [
     (" ignores", |step, _| has_no_effect(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("will refuse lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
-    ("is adopted by a quorum", is_adopted_by_quorum),
-    ("must ask for", |step, _| proposes_what_was_reported(step)),
+    ("has a majority", is_adopted_by_quorum),
     ("must propose", |step, _| proposes_what_was_reported(step)),
     ("must re-propose", |step, _| {
         proposes_what_was_reported(step)
@@ -150,8 +149,8 @@ impl Checker<'_> {
             }
             let is_strong =
                 tokens(&sentence.to_lowercase()).any(|word| STRONG_WORDS.contains(&word));
-            // A rule's text is a quotation, not a claim about the step.
-            let is_quotation = sentence.starts_with("Rule ");
+            // A rule or a bug describes the protocol, not the step.
+            let is_quotation = matches!(self.step.action, Action::SetOption(_));
             self.require(is_covered || !is_strong || is_quotation, "unchecked claim");
         }
     }
@@ -162,7 +161,7 @@ impl Checker<'_> {
             [&self.step.before, &self.step.after].map(|state| state.world.leaders());
         for (before, after) in before.iter().zip(after).filter(|(_, after)| after.up) {
             let expected: &[&str] = match (before.state.active, after.state.active) {
-                (false, true) => &["leads", "is adopted", "wins"],
+                (false, true) => &["has a majority", "wins"],
                 (true, false) => &["stops leading", "preempted", "election", "restarts", "back"],
                 _ => continue,
             };

@@ -19,6 +19,7 @@ fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
         view,
         &run.state.world,
         process.parse().unwrap(),
+        80,
     ))
 }
 
@@ -36,18 +37,34 @@ fn status_counts_only_replies_that_have_arrived() {
         RIVALS,
         "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0",
     );
-    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: has 1, needs 2");
-    assert_eq!(status(&run, &story(), "L0"), "promises: has 1, needs 2");
+    assert_eq!(
+        status(&run, &notation(), "L0"),
+        "scout 0.0 needs 1 more promise"
+    );
+    assert_eq!(status(&run, &story(), "L0"), "needs 1 more promise");
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "commander slot 1: has 0, needs 2"
+        "commander for slot 1 needs 2 votes"
     );
-    assert_eq!(status(&run, &story(), "L0"), "votes: has 0, needs 2");
+    assert_eq!(status(&run, &story(), "L0"), "needs 2 votes");
     assert_eq!(status(&run, &story_showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
     assert_eq!(status(&run, &notation(), "L0"), "");
-    assert_eq!(status(&run, &notation(), "A2"), "is down");
+    assert_eq!(status(&run, &notation(), "A2"), "");
+}
+
+#[test]
+fn status_is_shortened_to_fit_a_narrow_box() {
+    let run = Run::new(
+        RIVALS,
+        &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0"),
+    );
+    let leader = "L0".parse().unwrap();
+    let status = |width| process_status(&notation(), &run.state.world, leader, width);
+    assert_eq!(status(24), ["slot 1 needs 1 more vote"]);
+    assert_eq!(status(23), ["slot 1 needs 1 more"]);
+    assert_eq!(status(18), ["needs 1 more vote"]);
 }
 
 #[test]
@@ -56,13 +73,19 @@ fn status_does_not_count_standby_acceptors_as_replies() {
         "cluster: (standby: 2)",
         "request C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
     );
-    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: has 0, needs 2");
+    assert_eq!(
+        status(&run, &notation(), "L0"),
+        "scout 0.0 needs 2 promises"
+    );
     run.play("deliver L0>A0; deliver A0>L0");
-    assert_eq!(status(&run, &notation(), "L0"), "scout 0.0: has 1, needs 2");
+    assert_eq!(
+        status(&run, &notation(), "L0"),
+        "scout 0.0 needs 1 more promise"
+    );
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "commander slot 1: has 0, needs 2"
+        "commander for slot 1 needs 2 votes"
     );
 }
 
@@ -76,24 +99,24 @@ fn status_shows_preemption_and_pending_slots() {
         ),
     );
     assert_eq!(status(&run, &notation(), "L0"), "preempted by 0.1");
-    assert_eq!(status(&run, &notation(), "R0"), "slot 1 pending");
+    assert_eq!(status(&run, &notation(), "R0"), "waiting for slot 1");
 }
 
 #[test]
 fn stuck_hint_explains_why_there_is_no_progress() {
-    let hint = |script| stuck_hint(&notation(), &Run::new("", script).state.world);
+    let hint = |script| stuck_hint(&Run::new("", script).state.world);
     assert_eq!(hint("crash A0; crash L0; crash R0"), None);
     assert_eq!(hint("partition L0 A0 | L1 A1 A2"), None);
     for (script, expected) in [
         (
             "crash A0; crash A1",
-            "No quorum: only 1 of 3 acceptors is up.",
+            "There is no majority: only 1 of 3 acceptors is up.",
         ),
         ("crash L0; crash L1", "No leader is up."),
         ("crash R0; crash R1", "No replica is up."),
         (
             "partition L0 A0 | L1 A1 A2; crash L1",
-            "No quorum: no running leader can reach enough acceptors.",
+            "No running leader can reach a majority of the acceptors.",
         ),
     ] {
         assert_eq!(hint(script).as_deref(), Some(expected));
@@ -108,7 +131,7 @@ fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
     run.play("deliver L1>A1");
     assert_eq!(
         remark(&run).unwrap(),
-        "L0 still believes it is active, but a quorum has adopted 0.1."
+        "L0 still thinks it is active, but a majority has adopted ballot 0.1."
     );
     run.play("deliver L0>A0; deliver A0>L0");
     assert_eq!(remark(&run), None);

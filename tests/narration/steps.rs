@@ -95,6 +95,7 @@ fn faults_and_timers_are_narrated() {
         resend L0
         resend L1
         crash A1
+        drop L0>A1 p2a
         crash A0
         restart A1
         restart L0
@@ -136,7 +137,7 @@ fn narration_names_the_commands_that_a_new_leader_must_repropose() {
     );
     assert_eq!(
         run.narrate(&notation(), "deliver A1>L1"),
-        "Ballot 0.1 is adopted by a quorum. L1 must re-propose A and B."
+        "Ballot 0.1 has a majority. L1 must re-propose A and B for slots 1 and 2."
     );
 }
 
@@ -149,7 +150,7 @@ fn full_window_is_attributed_to_the_missing_decision() {
     let mut run = Run::new("rules: (window: 1)", &script);
     assert_eq!(
         run.narrate(&notation(), "request C0 put k b; deliver C0>R0"),
-        "R0 queues B: its window is full until it learns the decision of slot 1."
+        "R0 queues B: its window is full until it learns the decision for slot 1."
     );
 }
 
@@ -163,11 +164,11 @@ fn conflicting_pvalues_are_compared_by_ballot() {
     let step = Run::new(RIVALS, &script).play("deliver A2>L0 p1b").unwrap();
     assert_eq!(
         narrate(&notation(), &step),
-        "Ballot 1.0 is adopted. L0 must propose B for slot 1: 0.1 > 0.0."
+        "L0 wins and must propose B for slot 1: B has the highest ballot (0.1)."
     );
     assert_eq!(
         narrate(&story(), &step),
-        "L0 leads, but must ask for Bob, not Ann: ballot 0.1 is higher than 0.0."
+        "L0 wins, but must propose Bob, not Ann: ballot 0.1 is higher than 0.0."
     );
 }
 
@@ -183,7 +184,7 @@ fn long_lists_are_summarized_as_a_count() {
     }
     assert_eq!(
         run.narrate(&notation(), "elect L0; deliver L0>A0"),
-        "A0 adopts 1.0 and reports 12 pvalues."
+        "A0 adopts ballot 1.0 and reports 12 pvalues."
     );
     let p1b = run.message("A0>L0 p1b").message;
     assert_eq!(
@@ -195,7 +196,7 @@ fn long_lists_are_summarized_as_a_count() {
             &notation(),
             "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"
         ),
-        "Ballot 1.0 is adopted by a quorum. L0 re-proposes 12 commands."
+        "Ballot 1.0 has a majority. L0 re-proposes 12 commands."
     );
 }
 
@@ -204,7 +205,7 @@ fn replies_to_an_earlier_election_are_ignored() {
     let mut run = Run::new(RIVALS, "elect L0; deliver L0>A0; elect L0");
     assert_eq!(
         run.narrate(&notation(), "deliver A0>L0"),
-        "L0 ignores the p1b: it has moved on from ballot 0.0."
+        "L0 ignores the p1b because it has moved on from ballot 0.0."
     );
 }
 
@@ -213,7 +214,7 @@ fn preempted_scout_loses_its_election() {
     let mut run = Run::new(RIVALS, "elect L0; elect L1; deliver L1>A0; deliver L0>A0");
     assert_eq!(
         run.narrate(&story(), "deliver A0>L0"),
-        "L0 loses its election: A0 has promised ballot 0.1."
+        "L0 loses its election because A0 has promised ballot 0.1."
     );
 }
 
@@ -222,7 +223,7 @@ fn servers_crash_and_restart_as_a_whole() {
     let mut run = Run::new("cluster: (servers: 3)", "crash S1");
     assert_eq!(
         run.narrate(&notation(), "crash S0"),
-        "S0 crashes. No quorum: only 1 of 3 acceptors is up."
+        "S0 crashes. There is no majority: only 1 of 3 acceptors is up."
     );
     assert_eq!(
         run.narrate(&notation(), "restart S0"),
@@ -240,12 +241,17 @@ fn rejection_label_mentions_preemption_unless_the_message_is_dropped() {
     let script = format!("{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A1 p2a");
     let mut run = Run::new(RIVALS, &script);
     assert_eq!(
-        message_text(&story(), &run.state.world, &run.message("A1>L0")),
+        message_text(
+            &story(),
+            &run.state.world,
+            &run.message("A1>L0"),
+            LabelLength::Full
+        ),
         "refused, so L0 stops"
     );
     assert_eq!(
         run.narrate(&story(), "drop A1>L0"),
-        "The network loses \"refused\" from A1 to L0."
+        "The message \"refused\" from A1 to L0 is lost."
     );
 }
 
@@ -259,7 +265,7 @@ fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     );
     assert_eq!(
         forecast_action(&story(), &run.state, &run.action("elect L1")),
-        "L1 starts an election: it asks A0, A1 and A2 to promise ballot 0.1."
+        "L1 starts an election and asks A0, A1 and A2 to promise ballot 0.1."
     );
     run.play("crash A0");
     assert_eq!(
@@ -273,14 +279,14 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
     let mut run = Run::new("cluster: (clients: 2)", "request C0 put k a");
     assert_eq!(
         run.narrate(&story_showing(&["replicas.proposals"]), "deliver C0>R0"),
-        "R0 suggests Ann for slot 1 to the leaders."
+        "R0 asks the leaders to put Ann in slot 1."
     );
     let view = story_showing(&["acceptors.accepted", "leaders.proposals"]);
     let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a"));
     assert_eq!(run.narrate(&view, "deliver L0>A1 p2a"), "A1 accepts Ann.");
     assert_eq!(
         run.narrate(&view, "elect L1"),
-        "L1 starts an election: it asks A0, A1 and A2 for a promise."
+        "L1 starts an election and asks A0, A1 and A2 for a promise."
     );
 }
 
@@ -295,7 +301,7 @@ fn seat_wording_is_used_only_when_seats_are_visible() {
     assert_eq!(narrate(&seats, &step), "R0 sells seat 1 to Ann.");
     assert_eq!(
         narrate(&words(), &step),
-        "R0 suggests A for slot 1 to L0 and L1."
+        "R0 asks L0 and L1 to put A in slot 1."
     );
     assert_eq!(
         run.narrate(&seats, "deliver C1>R0"),
@@ -309,7 +315,7 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
     let script =
         format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
     let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();
-    let actual = "Ballot 0.1 is adopted by a quorum. L1 proposes B for slot 1.";
+    let actual = "Ballot 0.1 has a majority. L1 proposes B for slot 1.";
     let correct = "L1 must propose A, not B, for slot 1.";
     let mut view = notation();
     assert_eq!(

@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use crate::narration::{
-    Concept, ProcessField, ProcessStatus, VisibleField, process_status, visible_fields,
-};
+use crate::narration::{Concept, ProcessField, VisibleField, process_status, visible_fields};
 use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId, StableField};
 use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine};
 
@@ -112,11 +110,10 @@ impl RunViewModel<'_> {
         visible_fields(&self.view, before, self.world(), process, max_entries)
     }
 
-    /// Returns what `process` is waiting for, the most important line first.
-    pub fn status(&self, process: ProcessId) -> Vec<ProcessStatus> {
-        let mut status = process_status(&self.view, self.world(), process);
-        status.retain(|status| *status != ProcessStatus::Down);
-        status
+    /// Returns what `process` is waiting for, the most important line first, worded to fit `width`
+    /// columns.
+    pub fn status(&self, process: ProcessId, width: usize) -> Vec<String> {
+        process_status(&self.view, self.world(), process, width)
     }
 
     /// Returns the countdown of `leader`, if its failure detector is running.

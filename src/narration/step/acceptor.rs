@@ -1,11 +1,11 @@
 //! Narration of an acceptor's steps: adopting a ballot, accepting a pvalue, rejecting either.
 
-use crate::narration::phrases::{Phrases, ReportedVotes, spell_count};
+use crate::narration::phrases::{Phrases, ReportedVotes, quorum_noun, spell_count};
 use crate::narration::visibility::Concept;
-use crate::protocol::{Acceptor, AcceptorId, Ballot, HandlerBranch, PValue};
+use crate::protocol::{Acceptor, AcceptorId, Ballot, HandlerBranch, PValue, Phase};
 use crate::sim::{Step, World};
 
-use super::{Description, fit_line, fit_summary};
+use super::{Description, because, fit_line, fit_summary};
 
 pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: AcceptorId) -> Description {
     let acceptor = AcceptorStep { phrases, step, id };
@@ -69,11 +69,11 @@ impl AcceptorStep<'_> {
         let promise = self.promise(ballot);
         Description {
             notation: match reported.notation(phrases) {
-                Some(pvalues) => format!("{id} adopts {ballot} and reports {pvalues}."),
+                Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
                 None if is_binding => {
-                    format!("{id} adopts {ballot} and will reject lower ballots.")
+                    format!("{id} adopts ballot {ballot} and will reject lower ballots.")
                 }
-                None => format!("{id} adopts {ballot}."),
+                None => format!("{id} adopts ballot {ballot}."),
             },
             plain: match reported.plain(phrases) {
                 Some(votes) => format!("{id} promises {promise} and reports {votes}."),
@@ -82,7 +82,7 @@ impl AcceptorStep<'_> {
                 }
                 None => format!("{id} promises {promise}."),
             },
-            summary: format!("{id} adopts {ballot}"),
+            summary: format!("{id} adopts ballot {ballot}"),
         }
     }
 
@@ -90,12 +90,12 @@ impl AcceptorStep<'_> {
         let Self { phrases, id, .. } = self;
         let leader = ballot.leader;
         Description {
-            notation: format!("{id} has already adopted {ballot} and sends another p1b."),
+            notation: format!("{id} has already adopted ballot {ballot} and sends another p1b."),
             plain: match self.reported().plain(phrases) {
                 Some(votes) => format!("{id} repeats its promise to {leader} and reports {votes}."),
                 None => format!("{id} repeats its promise to {leader}."),
             },
-            summary: format!("{id} confirms {ballot}"),
+            summary: format!("{id} confirms ballot {ballot}"),
         }
     }
 
@@ -106,61 +106,50 @@ impl AcceptorStep<'_> {
         } else {
             ballot.leader.to_string()
         };
-        let (notation, plain) = self.higher_ballot(ballot, ballot_num).unwrap_or_default();
+        let (notation, plain) = self.rejection_cause(ballot, ballot_num);
         Description {
-            notation: format!("{id} rejects p1a({ballot}){notation}."),
-            plain: format!("{id} refuses {refused}{plain}."),
-            summary: format!("{id} rejects {ballot}"),
+            notation: because(&format!("{id} rejects p1a({ballot})"), &notation),
+            plain: because(&format!("{id} refuses {refused}"), &plain),
+            summary: format!("{id} rejects ballot {ballot}"),
         }
     }
 
-    /// Returns the reason for a rejection in both wordings, if it is a higher `ballot_num`.
-    fn higher_ballot(self, ballot: Ballot, ballot_num: Option<Ballot>) -> Option<(String, String)> {
-        let higher = ballot_num.filter(|adopted| *adopted > ballot)?;
-        Some((
-            format!(": {ballot} < {higher}"),
-            format!(": it {}", self.phrases.has_promised(higher, ballot)),
-        ))
-    }
-
-    /// Returns the reason for a rejection in both wordings, if it is a lower `ballot_num`.
-    fn lower_ballot(self, ballot: Ballot, ballot_num: Option<Ballot>) -> Option<(String, String)> {
-        if ballot_num >= Some(ballot) {
-            return None;
+    /// Returns why an acceptor at `ballot_num` rejects a message in `ballot`, in both wordings.
+    fn rejection_cause(self, ballot: Ballot, ballot_num: Option<Ballot>) -> (String, String) {
+        let promisers = self.step.before.history().promises(ballot);
+        match ballot_num {
+            Some(adopted) if adopted > ballot => (
+                format!("it has adopted ballot {adopted}"),
+                format!("it {}", self.phrases.has_promised(adopted, ballot)),
+            ),
+            // Only a bug makes an acceptor reject its own ballot.
+            Some(adopted) if adopted == ballot => (
+                "it has already voted in that slot".to_owned(),
+                "it has already voted".to_owned(),
+            ),
+            _ if promisers.contains(self.id) => (
+                format!("it has forgotten adopting {ballot}"),
+                "it has forgotten its promise".to_owned(),
+            ),
+            _ => (
+                format!("it has not adopted ballot {ballot} yet"),
+                format!("it hasn't promised {} yet", self.promise(ballot)),
+            ),
         }
-        if self
-            .step
-            .before
-            .history()
-            .promises(ballot)
-            .contains(self.id)
-        {
-            return Some((
-                format!(": it has forgotten adopting {ballot}"),
-                ": it has forgotten its promise".to_owned(),
-            ));
-        }
-        Some((
-            format!(": it has not adopted {ballot} yet"),
-            format!(": it hasn't promised {} yet", self.promise(ballot)),
-        ))
     }
 
     fn rejects_p2a(self, pvalue: PValue, ballot_num: Option<Ballot>) -> Description {
         let Self { phrases, id, .. } = self;
-        let (notation, plain) = self
-            .higher_ballot(pvalue.ballot, ballot_num)
-            .or_else(|| self.lower_ballot(pvalue.ballot, ballot_num))
-            .unwrap_or_default();
+        let (notation, plain) = self.rejection_cause(pvalue.ballot, ballot_num);
         let triple = phrases.pvalue(pvalue);
         let proposal = phrases.proposal(pvalue.slot, pvalue.command);
         let in_ballot = phrases.in_ballot(pvalue.ballot);
         Description {
-            notation: format!("{id} rejects p2a({triple}){notation}."),
-            plain: fit_line(
-                format!("{id} refuses {proposal}{in_ballot}{plain}."),
-                format!("{id} refuses {proposal}{plain}."),
-            ),
+            notation: because(&format!("{id} rejects p2a({triple})"), &notation),
+            plain: fit_line([
+                because(&format!("{id} refuses {proposal}{in_ballot}"), &plain),
+                because(&format!("{id} refuses {proposal}"), &plain),
+            ]),
             summary: format!("{id} rejects {triple}"),
         }
     }
@@ -188,7 +177,7 @@ impl AcceptorStep<'_> {
         } else if after.ballot_num != before.ballot_num {
             let promise = self.promise(pvalue.ballot);
             (
-                format!("{id} adopts {} and accepts {triple}.", pvalue.ballot),
+                format!("{id} adopts ballot {} and accepts {triple}.", pvalue.ballot),
                 format!("{id} promises {promise} and accepts {proposal}."),
             )
         } else {
@@ -213,7 +202,7 @@ impl AcceptorStep<'_> {
         let Some(discarded) = discarded else {
             return description;
         };
-        let append = |text: String, sentence: &str| fit_line(format!("{text} {sentence}"), text);
+        let append = |text: String, sentence: &str| fit_line([format!("{text} {sentence}"), text]);
         Description {
             notation: append(description.notation, &format!("It discards {discarded}.")),
             plain: append(description.plain, "It discards its earlier vote."),
@@ -228,18 +217,18 @@ impl AcceptorStep<'_> {
         let triple = phrases.pvalue(pvalue);
         let votes = spell_count(step.after.history().voters(&pvalue).count(), "vote");
         let in_ballot = phrases.in_ballot(pvalue.ballot);
-        let headline = format!("Slot {slot}: {command} is chosen");
-        let plain = format!("{command} is chosen for slot {slot}: {id} accepts, making {votes}");
+        let quorum = quorum_noun(step.after.world.context(), Phase::Two);
+        let chosen = format!("{command} is chosen for slot {slot}");
         Description {
-            notation: fit_line(
-                format!("{headline}. {id} accepts {triple}, completing a quorum."),
-                format!("{headline}. {id} accepts {triple}."),
-            ),
-            plain: fit_line(format!("{plain}{in_ballot}."), format!("{plain}.")),
-            summary: fit_summary(
-                format!("{id} accepts; slot {slot}: {command} is chosen"),
-                headline,
-            ),
+            notation: fit_line([
+                format!("{id} accepts {triple}, completing a {quorum}: {chosen}."),
+                format!("{id} accepts {triple}, so {chosen}."),
+            ]),
+            plain: fit_line([
+                format!("{id} accepts {command}. With {votes}{in_ballot}, {chosen}."),
+                format!("{id} accepts {command}. With {votes}, {chosen}."),
+            ]),
+            summary: fit_summary([format!("{id} accepts, so {command} is chosen"), chosen]),
         }
     }
 }

@@ -16,7 +16,7 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ClientId) -> Descr
             let name = phrases.command(command);
             Description {
                 notation: format!("{id} ignores a duplicate response to {name}."),
-                plain: format!("{id} ignores the answer: it already has one for {name}."),
+                plain: format!("{id} ignores the answer because it already has one for {name}."),
                 summary: format!("{id} ignores a duplicate"),
             }
         }
@@ -28,19 +28,19 @@ fn submits(phrases: Phrases<'_>, step: &Step, id: ClientId, command: CommandId) 
     let name = phrases.command(command);
     let replicas = phrases.processes(step.after.world.cluster().replicas(), "the replicas");
     let sends = if phrases.is_person(command) {
-        format!("{name} asks {replicas} to be added")
+        format!("{name} sends a request to {replicas}")
     } else {
         format!("{id} sends command {name} to {replicas}")
     };
     match &step.action {
         Action::Request(_, op) => Description {
-            notation: format!("{id} submits {name} = {op}."),
+            notation: format!("{id} submits command {name}: {op}."),
             plain: format!("{sends}."),
             summary: format!("{id} submits {name}"),
         },
         _ => Description {
-            notation: format!("{id} resubmits {name}."),
-            plain: format!("{sends}, once more."),
+            notation: format!("{id} resubmits command {name}."),
+            plain: format!("{sends} again."),
             summary: format!("{id} resubmits {name}"),
         },
     }
@@ -60,7 +60,7 @@ fn receives_response(
     Description {
         notation: format!("{id} receives the response to {name}: {result}."),
         plain: if phrases.is_person(command) {
-            format!("The answer reaches {name}.")
+            format!("{name} gets the answer.")
         } else {
             format!("{id} gets the answer to {name}: {result}.")
         },

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::actions::action_label;
+use crate::narration::actions::{action_label, separation};
 use crate::narration::hints::too_few_acceptors;
 use crate::narration::messages::quoted_label;
-use crate::narration::notation::{LabelLength, message_label};
-use crate::narration::phrases::Phrases;
+use crate::narration::phrases::{Phrases, join_with_and};
 use crate::narration::visibility::Concept;
 use crate::protocol::{OptionChange, ProcessId, SetChange, StableField};
 use crate::sim::format::pluralize;
@@ -39,31 +38,38 @@ pub(super) fn message_fault(
     verb: &str,
 ) -> Description {
     let Envelope { from, to, message } = envelope;
-    let summary = |length| {
-        let label = message_label(phrases.view, message, length);
-        format!("{verb} {from}→{to} {label}")
-    };
-    let summary = fit_summary(summary(LabelLength::Compact), summary(LabelLength::Minimal));
+    let kind = message.kind();
+    let summary = fit_summary([
+        format!("{kind} from {from} to {to} is {verb}"),
+        format!("{kind} to {to} is {verb}"),
+    ]);
     labeled(phrases, step, summary)
 }
 
 pub(super) fn partition(phrases: Phrases<'_>, step: &Step, partition: &Partition) -> Description {
-    // If the sides are too long to list, the acceptors matter most.
-    let mut sides = Vec::new();
-    for side in partition.groups_by_size() {
-        let acceptors = side.into_iter().filter(|machine| hosts_acceptor(*machine));
-        let names: Vec<String> = acceptors.map(|machine| machine.to_string()).collect();
-        sides.push(names.join(" "));
-    }
-    let mut summary = "The network is partitioned".to_owned();
-    if !sides.is_empty() && !sides.iter().any(String::is_empty) {
-        summary = fit_summary(format!("Partition: {}", sides.join(" | ")), summary);
-    }
-    labeled(
-        phrases,
-        step,
-        fit_summary(format!("Partition: {partition}"), summary),
-    )
+    let world = &step.after.world;
+    let unspecific = "The network is partitioned".to_owned();
+    let splits_cluster = world.cluster().processes().all(|process| {
+        let is_listed = partition
+            .machines()
+            .iter()
+            .any(|machine| machine.hosts(process));
+        is_listed || matches!(process, ProcessId::Client(_))
+    });
+    let summary = match &partition.groups_by_size()[..] {
+        [larger, smaller] => fit_summary([
+            separation(smaller, "cut off", larger),
+            if splits_cluster {
+                let verb = if smaller.len() == 1 { "is" } else { "are" };
+                format!("{} {verb} cut off", join_with_and(smaller))
+            } else {
+                format!("Partition: {partition}")
+            },
+            unspecific,
+        ]),
+        _ => fit_summary([format!("Partition: {partition}"), unspecific]),
+    };
+    labeled(phrases, step, summary)
 }
 
 fn hosts_acceptor(machine: Machine) -> bool {
@@ -82,7 +88,7 @@ pub(super) fn option_change(
             if bug.volatile_fields().is_empty() {
                 return description;
             }
-            description.and("Try a crash.", "Let one fail.")
+            description.and("Try it.", "Try it.")
         }
         OptionChange::Bugs(SetChange::Remove(bug)) => {
             labeled(phrases, step, format!("Remove bug {bug}"))
@@ -93,7 +99,7 @@ pub(super) fn option_change(
 
 pub(super) fn crash(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
     let description = labeled(phrases, step, format!("{machine} crashes"));
-    match too_few_acceptors(phrases.view, &step.after.world) {
+    match too_few_acceptors(&step.after.world) {
         Some(hint) if hosts_acceptor(machine) && phrases.view.shows(Concept::Chosen) => {
             description.and(&hint, &hint)
         }
@@ -229,5 +235,5 @@ pub(super) fn resend(phrases: Phrases<'_>, step: &Step, process: ProcessId) -> D
     let receivers = phrases.processes(receivers, &group);
     let label = quoted_label(phrases, &first.message);
     let named = format!("{process} resends {label} to {receivers}.");
-    same_in_both(fit_line(named, counted), summary)
+    same_in_both(fit_line([named, counted]), summary)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::narration::phrases::{
-    Phrases, ReportedVotes, monitored_leaders, spell_count, spell_number,
+    Phrases, ReportedVotes, count_more, monitored_leaders, quorum_noun, spell_count, spell_number,
 };
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
@@ -12,7 +12,7 @@ use crate::protocol::{
 use crate::sim::format::pluralize;
 use crate::sim::{AcceptorSet, Action, Step, World};
 
-use super::{Description, fit_line, fit_summary};
+use super::{Description, because, fit_line, fit_summary};
 
 pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: LeaderId) -> Description {
     let leader = LeaderStep {
@@ -106,7 +106,7 @@ impl<'a> LeaderStep<'a> {
                 ..
             } => self.sees_lower_ballot(pvalue, from, exits),
             HandlerBranch::P1bWithoutScout { ballot, .. } => {
-                self.ignores_reply(&format!("its scout for {ballot} has exited"))
+                self.ignores_reply(&format!("its scout for ballot {ballot} has exited"))
             }
             HandlerBranch::P2bWithoutCommander { pvalue, .. } => {
                 let triple = self.phrases.pvalue(pvalue);
@@ -152,8 +152,8 @@ impl<'a> LeaderStep<'a> {
         let id = self.id;
         let kind = self.message().map_or("reply", |reply| reply.kind().name());
         Description {
-            notation: format!("{id} ignores the {kind}: {reason}."),
-            plain: format!("{id} ignores the answer: it is no longer needed."),
+            notation: because(&format!("{id} ignores the {kind}"), reason),
+            plain: format!("{id} ignores the answer because it no longer needs it."),
             summary: format!("{id} ignores a stale {kind}"),
         }
     }
@@ -163,15 +163,14 @@ impl<'a> LeaderStep<'a> {
         if let Action::Timeout(_) = self.step.action {
             let rival = monitored_leaders(&self.step.before.world, id);
             let with_ballot = phrases.with_ballot(ballot);
+            let starts = format!("starts an election with ballot {ballot}");
             return Description {
-                notation: fit_line(
-                    format!(
-                        "{id} times out waiting for {rival} and starts an election with ballot {ballot}."
-                    ),
-                    format!("{id} times out and starts an election with ballot {ballot}."),
-                ),
+                notation: fit_line([
+                    format!("{id} times out waiting for {rival} and {starts}."),
+                    format!("{id} times out and {starts}."),
+                ]),
                 plain: format!("{id} gives up on {rival} and starts an election{with_ballot}."),
-                summary: format!("{id} times out, election: {ballot}"),
+                summary: format!("{id} times out and tries {ballot}"),
             };
         }
         let request = if phrases.shows_ballots() {
@@ -181,14 +180,14 @@ impl<'a> LeaderStep<'a> {
         };
         Description {
             notation: format!(
-                "{id} starts an election: it sends p1a({ballot}) to {}.",
+                "{id} starts an election by sending p1a({ballot}) to {}.",
                 self.all_acceptors()
             ),
             plain: format!(
-                "{id} starts an election: it asks {} {request}.",
+                "{id} starts an election and asks {} {request}.",
                 self.acceptors()
             ),
-            summary: format!("{id} starts an election: {ballot}"),
+            summary: format!("{id} starts an election with {ballot}"),
         }
     }
 
@@ -199,9 +198,9 @@ impl<'a> LeaderStep<'a> {
         if !self.before.active {
             return Description {
                 notation: format!(
-                    "{id} is passive; it records the proposal of {name} for slot {slot}."
+                    "{id} is passive, so it just records the proposal of {name} for slot {slot}."
                 ),
-                plain: format!("{id} makes a note of {proposal}, but isn't leading yet."),
+                plain: format!("{id} isn't leading yet, so it just makes a note of {proposal}."),
                 summary: format!("{id} records {name} for slot {slot}"),
             };
         }
@@ -213,7 +212,7 @@ impl<'a> LeaderStep<'a> {
         });
         Description {
             notation: format!(
-                "{id} starts phase 2: it sends p2a({pvalue}) to {}.",
+                "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
                 self.all_acceptors()
             ),
             plain: format!("{id} asks {} to accept {proposal}.", self.acceptors()),
@@ -227,7 +226,7 @@ impl<'a> LeaderStep<'a> {
         let sentence = if command == kept {
             format!("{id} already has {name} for slot {slot}.")
         } else {
-            format!("{id} ignores {name}: it already has {kept_name} for slot {slot}.")
+            format!("{id} ignores {name} because it already has {kept_name} for slot {slot}.")
         };
         Description {
             notation: sentence.clone(),
@@ -266,52 +265,42 @@ impl<'a> LeaderStep<'a> {
         }
         let (counted, has) = self.counted(tally, self.step.after.history().promises(ballot));
         let missing = usize::from(tally.still_needed);
-        let needed = counted + missing;
         let promises = spell_count(counted, "promise");
-        let summary = format!("{id} {has} {counted} of {needed} promises");
         if missing == 0 {
             // Only with stepped local delivery: the leader has yet to hear from its scout.
-            let count = pluralize(counted, "promise", "promises");
             return Description {
-                notation: format!("{id} {has} {count} for {ballot}: its scout sends adopted."),
+                notation: format!("{id} {has} {promises}, so its scout sends adopted({ballot})."),
                 plain: format!("{id} {has} {promises}, which is enough."),
-                summary,
+                summary: format!("{id} {has} enough promises"),
             };
         }
-        let progress = Description {
-            notation: format!("{id} {has} {counted} of {needed} promises needed for {ballot}."),
-            plain: format!(
-                "{id} {has} {promises} and needs {} more.",
-                spell_number(missing)
-            ),
-            summary,
-        };
+        let more = spell_number(missing);
+        let progress = format!("{id} {has} {promises} and needs {more} more.");
+        let summary = format!("{id} needs {}", count_more(missing, "promise"));
         let reported = self
             .message()
             .map_or(ReportedVotes::None, ReportedVotes::in_message);
         let (Some(pvalues), Some(votes)) = (reported.notation(phrases), reported.plain(phrases))
         else {
-            return progress;
+            return Description {
+                notation: format!(
+                    "{id} {has} {promises} for ballot {ballot} and needs {more} more."
+                ),
+                plain: progress,
+                summary,
+            };
         };
         let count = pluralize(reported.count(), "pvalue", "pvalues");
-        let notation = |report| format!("{} {from} reports {report}.", progress.notation);
+        let with_report = |report| format!("{progress} {from} reports {report}.");
         Description {
-            notation: fit_line(notation(pvalues), notation(count)),
-            plain: format!("{} {from} reports {votes}.", progress.plain),
-            summary: progress.summary,
+            notation: fit_line([pvalues, count].map(with_report)),
+            plain: with_report(votes),
+            summary,
         }
     }
 
     fn becomes_active(self, ballot: Ballot) -> Description {
         let Self { step, id, .. } = self;
-        let context = step.after.world.context();
-        let promises = step.after.history().promises(ballot).count();
-        let headline = if promises >= context.quorum_size(Phase::One) {
-            format!("Ballot {ballot} is adopted by a quorum.")
-        } else {
-            let promises = pluralize(promises, "promise", "promises");
-            format!("Ballot {ballot} wins with just {promises}.")
-        };
         let mut proposals = Vec::new();
         let mut obligations = Vec::new();
         for branch in step.branches() {
@@ -320,133 +309,131 @@ impl<'a> LeaderStep<'a> {
                     proposals.push((pvalue.slot, pvalue.command));
                 }
                 // What a buggy leader picks is not what it must propose.
-                HandlerBranch::Pmax { accepted, own } if context.is_correct_paxos() => {
+                HandlerBranch::Pmax { accepted, own }
+                    if step.after.world.context().is_correct_paxos() =>
+                {
                     obligations.push(Obligation { accepted, own });
                 }
                 _ => {}
             }
         }
-        let (notation, plain) = self
-            .must_propose(&headline, &obligations, proposals.len())
-            .unwrap_or_else(|| {
-                let are_all_reported = obligations.len() == proposals.len();
-                let verb = if are_all_reported {
-                    "re-proposes"
-                } else {
-                    "proposes"
-                };
-                (
-                    self.proposes_in_notation(&headline, verb, &proposals),
-                    self.proposes_in_words(promises, &proposals),
-                )
-            });
-        Description {
-            notation,
-            plain,
-            summary: format!("{id} is active"),
-        }
-    }
-
-    fn proposes_in_notation(
-        self,
-        headline: &str,
-        verb: &str,
-        proposals: &[(Slot, CommandId)],
-    ) -> String {
-        let id = self.id;
-        if proposals.is_empty() {
-            return format!("{headline} {id} is active.");
-        }
-        let proposals = self.phrases.proposals(proposals);
-        fit_line(
-            format!("{headline} {id} is active and {verb} {proposals}."),
-            format!("{headline} {id} {verb} {proposals}."),
-        )
-    }
-
-    fn proposes_in_words(self, promises: usize, proposals: &[(Slot, CommandId)]) -> String {
-        let leads = format!(
-            "{} leads with {}",
-            self.id,
-            spell_count(promises, "promise")
-        );
-        if proposals.is_empty() {
-            return format!("{leads}.");
-        }
-        let proposals = self.phrases.proposals(proposals);
-        fit_line(
-            format!(
-                "{leads} and asks {} to accept {proposals}.",
-                self.acceptors()
-            ),
-            format!("{leads} and asks for {proposals}."),
-        )
-    }
-
-    /// Returns both wordings if phase 1 forces a command on the leader that it did not have.
-    fn must_propose(
-        self,
-        headline: &str,
-        obligations: &[Obligation],
-        total: usize,
-    ) -> Option<(String, String)> {
-        let Self { phrases, id, .. } = self;
         let forced: Vec<&Obligation> = obligations
             .iter()
             .filter(|obligation| obligation.own != Some(obligation.accepted.command))
             .collect();
-        let commands = match forced[..] {
-            [] => return None,
-            [only] => return Some(self.must_propose_one(headline, *only)),
-            _ => phrases.commands(
-                obligations
-                    .iter()
-                    .map(|obligation| obligation.accepted.command),
-            ),
+        let (notation, plain) = match forced[..] {
+            [] => self.proposes(ballot, &proposals, obligations.len()),
+            [only] => self.must_propose(ballot, *only),
+            _ => self.must_repropose(ballot, &obligations, proposals.len()),
         };
-        let notation = format!("{headline} {id} must re-propose {commands}.");
-        let plain = format!("{id} leads and must ask for {commands} again.");
-        if total == obligations.len() {
-            return Some((notation, plain));
+        Description {
+            notation,
+            plain,
+            summary: format!("{id} becomes active"),
         }
-        let others = total.saturating_sub(obligations.len());
-        let plain_with_others = format!("{plain} It adds {} of its own.", spell_number(others));
-        Some((notation, fit_line(plain_with_others, plain)))
     }
 
-    fn must_propose_one(self, headline: &str, obligation: Obligation) -> (String, String) {
+    /// Says that `ballot` is adopted, followed by the sentence `outcome`.
+    fn adopted(self, ballot: Ballot, outcome: &str) -> String {
+        let context = self.step.after.world.context();
+        let promises = self.step.after.history().promises(ballot).count();
+        if promises < context.quorum_size(Phase::One) {
+            let promises = spell_count(promises, "promise");
+            return format!("Ballot {ballot} wins with just {promises}. {outcome}");
+        }
+        let quorum = quorum_noun(context, Phase::One);
+        format!("Ballot {ballot} has a {quorum}. {outcome}")
+    }
+
+    /// Returns both wordings for a new leader that keeps its `proposals`, of which phase 1
+    /// reported `reported`.
+    fn proposes(
+        self,
+        ballot: Ballot,
+        proposals: &[(Slot, CommandId)],
+        reported: usize,
+    ) -> (String, String) {
+        let id = self.id;
+        let promises = self.step.after.history().promises(ballot).count();
+        let promises = spell_count(promises, "promise");
+        if proposals.is_empty() {
+            return (
+                self.adopted(ballot, &format!("{id} is now active.")),
+                format!("{id} wins the election with {promises}."),
+            );
+        }
+        let verb = if reported == proposals.len() {
+            "re-proposes"
+        } else {
+            "proposes"
+        };
+        let (acceptors, proposals) = (self.acceptors(), self.phrases.proposals(proposals));
+        (
+            self.adopted(ballot, &format!("{id} {verb} {proposals}.")),
+            fit_line([
+                format!("{id} wins with {promises} and asks {acceptors} to accept {proposals}."),
+                format!("{id} wins with {promises} and proposes {proposals}."),
+                format!("{id} wins and proposes {proposals}."),
+            ]),
+        )
+    }
+
+    /// Returns both wordings for a new leader on which phase 1 forces several commands, out of the
+    /// `total` that it proposes.
+    fn must_repropose(
+        self,
+        ballot: Ballot,
+        obligations: &[Obligation],
+        total: usize,
+    ) -> (String, String) {
         let Self { phrases, id, .. } = self;
-        let PValue {
-            slot,
-            ballot,
-            command,
-        } = obligation.accepted;
-        let name = phrases.command(command);
-        let rival_vote = self.outranked_vote(obligation.accepted);
-        let (instead, comma) = match obligation.own {
-            Some(own) => (format!(", not {}", phrases.command(own)), ","),
-            None => (String::new(), ""),
+        let pvalues = obligations.iter().map(|obligation| obligation.accepted);
+        let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
+        let proposals = phrases.proposals(&proposals);
+        let must = format!("{id} wins, but must re-propose {proposals}.");
+        let plain = match total.saturating_sub(obligations.len()) {
+            0 => must,
+            own => fit_line([
+                format!("{must} It adds {} of its own.", spell_number(own)),
+                must,
+            ]),
         };
+        let count = pluralize(obligations.len(), "command", "commands");
+        let notation = [proposals, count]
+            .map(|what| self.adopted(ballot, &format!("{id} must re-propose {what}.")));
+        (fit_line(notation), plain)
+    }
 
-        let short = format!("{headline} {id} must propose {name} for slot {slot}.");
-        let notation = match rival_vote {
-            Some(lower) => format!(
-                "Ballot {} is adopted. {id} must propose {name} for slot {slot}: {ballot} > {}.",
-                self.after.ballot_num, lower.ballot
-            ),
-            None => format!("{headline} {id} must propose {name}{instead}{comma} for slot {slot}."),
+    /// Returns both wordings for a new leader on which phase 1 forces one command.
+    fn must_propose(self, ballot: Ballot, obligation: Obligation) -> (String, String) {
+        let Self { phrases, id, .. } = self;
+        let Obligation { accepted, own } = obligation;
+        let (slot, higher) = (accepted.slot, accepted.ballot);
+        let name = phrases.command(accepted.command);
+        let lower = self.outranked_vote(accepted).map(|vote| vote.ballot);
+        let not_own = own.map_or_else(String::new, |own| format!(", not {}", phrases.command(own)));
+
+        let notation = if lower.is_some() {
+            format!(
+                "{id} wins and must propose {name} for slot {slot}: {name} has the highest ballot ({higher})."
+            )
+        } else {
+            let comma = if own.is_some() { "," } else { "" };
+            self.adopted(
+                ballot,
+                &format!("{id} must propose {name}{not_own}{comma} for slot {slot}."),
+            )
         };
-
-        let for_slot = phrases.for_slot(slot);
-        let must = format!("{id} leads, but must ask for {name}{for_slot}{instead}");
-        let reason = match rival_vote {
+        let proposal = phrases.proposal(slot, accepted.command);
+        let must = format!("{id} wins, but must propose {proposal}{not_own}");
+        let reason = match lower {
             _ if !phrases.shows_ballots() => format!("{name} was accepted before"),
-            Some(lower) => format!("ballot {ballot} is higher than {}", lower.ballot),
-            None => format!("{name} was accepted in {ballot}"),
+            Some(lower) => format!("ballot {higher} is higher than {lower}"),
+            None => format!("{name} was accepted in ballot {higher}"),
         };
         (
-            fit_line(notation, short),
-            fit_line(format!("{must}: {reason}."), format!("{must}.")),
+            notation,
+            fit_line([format!("{must}: {reason}."), format!("{must}.")]),
         )
     }
 
@@ -482,29 +469,25 @@ impl<'a> LeaderStep<'a> {
         }
         let (counted, has) = self.counted(tally, step.after.history().voters(&pvalue));
         let missing = usize::from(tally.still_needed);
-        let needed = counted + missing;
         let slot = pvalue.slot;
         let name = phrases.command(pvalue.command);
         let triple = phrases.pvalue(pvalue);
         let votes = spell_count(counted, "vote");
         if missing > 0 {
             let (proposal, more) = (self.commanded(pvalue), spell_number(missing));
+            let needs = format!("{id} needs {}", count_more(missing, "vote"));
             return Description {
-                notation: format!("{id} {has} {counted} of {needed} votes needed for {triple}."),
+                notation: format!("{id} {has} {votes} for {triple} and needs {more} more."),
                 plain: format!("{id} {has} {votes} for {proposal} and needs {more} more."),
-                summary: fit_summary(
-                    format!("{id} {has} {counted} of {needed} votes for {name}"),
-                    format!("{id} {has} {counted} of {needed} votes"),
-                ),
+                summary: fit_summary([format!("{needs} for {name}"), needs]),
             };
         }
-        let count = pluralize(counted, "vote", "votes");
         let replicas = phrases.processes(step.after.world.cluster().replicas(), "the replicas");
         Description {
             notation: format!(
-                "{id} {has} {count} for {triple} and sends decision({slot}, {name})."
+                "{id} {has} {votes} for {triple} and sends decision({slot}, {name})."
             ),
-            plain: format!("{id} {has} {votes} and tells {replicas} that slot {slot} is {name}."),
+            plain: format!("{id} {has} {votes} and tells {replicas} that {name} gets slot {slot}."),
             summary: format!("{id} decides {name} for slot {slot}"),
         }
     }
@@ -520,12 +503,12 @@ impl<'a> LeaderStep<'a> {
 
     fn sees_lower_ballot(self, pvalue: PValue, from: AcceptorId, exits: bool) -> Description {
         let id = self.id;
-        let notation = format!("{from} had not adopted {}", pvalue.ballot);
+        let notation = format!("{from} had not adopted ballot {}", pvalue.ballot);
         let plain = format!("{from} had not promised yet");
         if !exits {
             return Description {
-                notation: format!("{id} ignores the p2b: {notation}."),
-                plain: format!("{id} ignores the refusal: {plain}."),
+                notation: format!("{id} ignores the p2b because {notation}."),
+                plain: format!("{id} ignores the refusal because {plain}."),
                 summary: format!("{id} ignores a rejection"),
             };
         }
@@ -546,13 +529,13 @@ impl<'a> LeaderStep<'a> {
         let triple = phrases.pvalue(pvalue);
         let proposal = phrases.proposal(pvalue.slot, pvalue.command);
         Description {
-            notation: format!("{id} ends its commander for {triple}: {notation_reason}."),
+            notation: because(
+                &format!("{id} stops its commander for {triple}"),
+                notation_reason,
+            ),
             plain: fit_line(
-                format!(
-                    "{id} gives up on {}: {plain_reason}.",
-                    self.commanded(pvalue)
-                ),
-                format!("{id} gives up on {proposal}: {plain_reason}."),
+                [self.commanded(pvalue), proposal]
+                    .map(|proposal| because(&format!("{id} gives up on {proposal}"), plain_reason)),
             ),
             summary: format!("{id} abandons {triple}"),
         }
@@ -562,9 +545,14 @@ impl<'a> LeaderStep<'a> {
         let id = self.id;
         let has_promised = self.phrases.has_promised(by, ballot);
         Description {
-            notation: format!("{id} ends its scout for {ballot}: {from} has adopted {by}."),
-            plain: format!("{id} abandons an election: {from} {has_promised}."),
-            summary: format!("{id} abandons {ballot}"),
+            notation: format!(
+                "{id} stops its scout for ballot {ballot} because {from} has adopted {by}."
+            ),
+            plain: because(
+                &format!("{id} abandons an election"),
+                &format!("{from} {has_promised}"),
+            ),
+            summary: format!("{id} abandons ballot {ballot}"),
         }
     }
 
@@ -584,10 +572,11 @@ impl<'a> LeaderStep<'a> {
             _ => "an acceptor".to_owned(),
         };
         let has_promised = phrases.has_promised(by, self.before.ballot_num);
+        let effect = format!("{id} {stops}");
         let description = Description {
-            notation: format!("{id} is preempted by {by}."),
-            plain: format!("{id} {stops}: {witness} {has_promised}."),
-            summary: format!("{id} is preempted by {by}"),
+            notation: format!("{id} is preempted by ballot {by}."),
+            plain: because(&effect, &format!("{witness} {has_promised}")),
+            summary: format!("{id} is preempted by ballot {by}"),
         };
         match step.started_election() {
             Some(ballot) if !phrases.view.hidden_messages.contains(&MessageKind::P1a) => {
@@ -618,8 +607,10 @@ impl<'a> LeaderStep<'a> {
                 }
             }
             HandlerBranch::PingIgnored { .. } => Description {
-                notation: format!("{id} ignores the ping: it is neither active nor scouting."),
-                plain: format!("{id} doesn't answer: it isn't trying to lead."),
+                notation: format!(
+                    "{id} ignores the ping because it is neither active nor scouting."
+                ),
+                plain: format!("{id} doesn't answer because it isn't trying to lead."),
                 summary: format!("{id} ignores a ping"),
             },
             HandlerBranch::PingAnswered { .. } => Description {

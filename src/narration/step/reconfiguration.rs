@@ -67,7 +67,7 @@ impl ReconfigurationStep<'_> {
             notation: format!(
                 "{id} performs reconfiguration {name}: {members} take over at slot {first_slot}."
             ),
-            plain: format!("{id} adds {name}: {members} take over at slot {first_slot}."),
+            plain: format!("{id} performs {name}, so {members} take over at slot {first_slot}."),
             summary: format!("{id} reconfigures at slot {first_slot}"),
         })
     }
@@ -79,7 +79,7 @@ impl ReconfigurationStep<'_> {
             notation: format!(
                 "{id} learns of a new configuration and sends p1a({ballot}) to {members}."
             ),
-            plain: format!("{id} hears of a new group and asks {members} for a promise."),
+            plain: format!("{id} hears of new acceptors and asks {members} for a promise."),
             summary: format!("{id} scouts a new configuration"),
         }
     }
@@ -89,10 +89,10 @@ impl ReconfigurationStep<'_> {
         let members = self.members(configuration, "their acceptors");
         Description {
             notation: format!(
-                "{id} is active. For the other slots it sends p1a({ballot}) to {members}."
+                "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
             ),
-            plain: format!("{id} leads. For the other slots it asks {members} for a promise."),
-            summary: format!("{id} is active"),
+            plain: format!("{id} wins. For the other slots, it asks {members} for a promise."),
+            summary: format!("{id} becomes active"),
         }
     }
 

@@ -1,11 +1,11 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
 use crate::narration::phrases::Phrases;
-use crate::narration::visibility::ProcessField;
 use crate::protocol::{CommandId, HandlerBranch, ReplicaId, Slot};
 use crate::sim::Step;
+use crate::sim::format::pluralize;
 
-use super::{Description, fit_line};
+use super::{Description, because, fit_line, fit_summary};
 
 pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Description {
     let replica = ReplicaStep::new(phrases, step, id);
@@ -19,8 +19,8 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
         Some(HandlerBranch::RequestAlreadyQueued { command }) => {
             let name = phrases.command(command);
             Description {
-                notation: format!("{id} ignores the request: {name} is already queued."),
-                plain: format!("{id} ignores the message: {name} is already waiting."),
+                notation: format!("{id} ignores the request because {name} is already queued."),
+                plain: format!("{id} ignores the request because {name} is already waiting."),
                 summary: format!("{id} has already queued {name}"),
             }
         }
@@ -28,7 +28,7 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
             let name = phrases.command(command);
             Description {
                 notation: format!("{id} has already performed {name} and resends the response."),
-                plain: format!("{id} has already added {name} and answers again."),
+                plain: format!("{id} has already dealt with {name} and answers again."),
                 summary: format!("{id} resends its response to {name}"),
             }
         }
@@ -78,7 +78,7 @@ impl<'a> ReplicaStep<'a> {
         }
     }
 
-    /// Returns `A for slot 1`, naming the slot even in the story, or `A and B`.
+    /// Returns `A for slot 1`, naming the slot even in the story, or `A and B for slots 1 and 2`.
     fn proposals(&self) -> String {
         match self.proposed[..] {
             [(slot, command)] => format!("{} for slot {slot}", self.phrases.command(command)),
@@ -98,16 +98,22 @@ impl<'a> ReplicaStep<'a> {
                     format!("{id} has already sold seat {seat}, so {buyer} is too late.")
                 }
             }
-            _ => {
+            [(slot, command)] => {
                 let leaders = self.step.after.world.cluster().leaders();
                 let leaders = phrases.processes(leaders, "the leaders");
-                format!("{id} suggests {proposals} to {leaders}.")
+                let name = phrases.command(command);
+                format!("{id} asks {leaders} to put {name} in slot {slot}.")
             }
+            _ => format!("{id} suggests {proposals}."),
         };
+        let count = pluralize(self.proposed.len(), "command", "commands");
         Description {
             notation: format!("{id} proposes {proposals}."),
             plain,
-            summary: format!("{id} proposes {proposals}"),
+            summary: fit_summary([
+                format!("{id} proposes {proposals}"),
+                format!("{id} proposes {count}"),
+            ]),
         }
     }
 
@@ -116,9 +122,11 @@ impl<'a> ReplicaStep<'a> {
         let name = self.phrases.command(command);
         Description {
             notation: format!(
-                "{id} queues {name}: its window is full until it learns the decision of slot {slot_out}."
+                "{id} queues {name}: its window is full until it learns the decision for slot {slot_out}."
             ),
-            plain: format!("{id} holds on to {name}: it is still waiting for slot {slot_out}."),
+            plain: format!(
+                "{id} holds on to {name} because it is still waiting for slot {slot_out}."
+            ),
             summary: format!("{id} queues {name}"),
         }
     }
@@ -126,37 +134,36 @@ impl<'a> ReplicaStep<'a> {
     fn learns(&self, slot: Slot, command: CommandId) -> Description {
         let Self { id, slot_out, .. } = *self;
         let name = self.phrases.command(command);
-        let learns = format!("{id} learns that slot {slot} is {name}");
+        let learns = format!("{id} learns that {name} is decided for slot {slot}");
+        let hears = format!("{id} learns that {name} gets slot {slot}");
         if slot_out <= slot {
             return Description {
                 notation: format!("{learns}, but must perform slot {slot_out} first."),
-                plain: format!("{learns}, but must wait for slot {slot_out}."),
-                summary: format!("{id} learns slot {slot}: {name}"),
+                plain: format!("{hears}, but must wait for slot {slot_out}."),
+                summary: format!("{id} learns that {name} gets slot {slot}"),
             };
         }
         if let Some(earlier) = self.duplicate_of(slot) {
+            let skips = format!("{id} skips slot {slot}");
             return self.with_performed(Description {
-                notation: format!("{id} skips slot {slot}: it performed {name} in slot {earlier}."),
-                plain: format!("{id} skips slot {slot}: {name} is already in slot {earlier}."),
-                summary: format!("{id} skips duplicate {name}"),
+                notation: because(&skips, &format!("it performed {name} in slot {earlier}")),
+                plain: because(&skips, &format!("{name} already has slot {earlier}")),
+                summary: format!("{id} skips a duplicate of {name}"),
             });
         }
-        let performed = self.performed_commands();
-        let summary = format!("{id} performs {performed}");
-        let shows_log = self.phrases.view.shows_field(id.into(), ProcessField::Log);
-        let to_log = if shows_log { " to its log" } else { "" };
-        let adds = format!("{id} adds {performed}{to_log}.");
+        let (performs, serves) = self.performs();
+        let summary = format!("{id} {performs}");
         if !self.proposed.is_empty() {
             // Leaves room for a sentence about the new proposals.
             return Description {
                 notation: format!("{summary}."),
-                plain: adds,
+                plain: format!("{id} {serves}."),
                 summary,
             };
         }
         Description {
-            notation: format!("{learns} and performs {performed}."),
-            plain: fit_line(format!("{learns} and adds {performed}{to_log}."), adds),
+            notation: format!("{id} learns the decision for slot {slot} and {performs}."),
+            plain: fit_line([format!("{hears} and {serves}."), format!("{id} {serves}.")]),
             summary,
         }
     }
@@ -173,14 +180,14 @@ impl<'a> ReplicaStep<'a> {
         let id = self.id;
         let [name, known_name] = [command, known].map(|command| self.phrases.command(command));
         let sentence = if command == known {
-            format!("{id} already knows that slot {slot} is {name}.")
+            format!("{id} already knows that {name} gets slot {slot}.")
         } else {
             format!("{id} keeps {known_name} in slot {slot} and discards a decision for {name}.")
         };
         self.with_performed(Description {
             notation: sentence.clone(),
             plain: sentence,
-            summary: format!("{id} already knows slot {slot}"),
+            summary: format!("{id} gets a second decision"),
         })
     }
 
@@ -189,32 +196,40 @@ impl<'a> ReplicaStep<'a> {
         let Some(command) = known else {
             return Description {
                 notation: format!("{id} has no decision for slot {slot} and does not reply."),
-                plain: format!("{id} can't answer: it doesn't know slot {slot} either."),
-                summary: format!("{id} does not know slot {slot}"),
+                plain: format!(
+                    "{id} can't answer because it doesn't know about slot {slot} either."
+                ),
+                summary: format!("{id} has no decision to send"),
             };
         };
         let name = self.phrases.command(command);
         Description {
             notation: format!("{id} replies with decision({slot}, {name})."),
-            plain: format!("{id} answers that slot {slot} is {name}."),
+            plain: format!("{id} answers that {name} gets slot {slot}."),
             summary: format!("{id} sends decision({slot}, {name})"),
         }
     }
 
-    fn performed_commands(&self) -> String {
-        let commands = self.performed.iter().map(|(_, command)| *command);
-        self.phrases.commands(commands)
+    /// Returns `performs A, then B` in both wordings. In the story, a replica serves people.
+    fn performs(&self) -> (String, String) {
+        let mut commands = self.performed.iter().map(|(_, command)| *command);
+        let names = match self.performed[..] {
+            [(_, first), (_, second)] => [first, second]
+                .map(|command| self.phrases.command(command))
+                .join(", then "),
+            _ => self.phrases.commands(commands.clone()),
+        };
+        let are_people = commands.all(|command| self.phrases.is_person(command));
+        let verb = if are_people { "serves" } else { "performs" };
+        (format!("performs {names}"), format!("{verb} {names}"))
     }
 
     fn with_performed(&self, description: Description) -> Description {
         if self.performed.is_empty() {
             return description;
         }
-        let performed = self.performed_commands();
-        description.and(
-            &format!("It performs {performed}."),
-            &format!("It adds {performed}."),
-        )
+        let (notation, plain) = self.performs();
+        description.and(&format!("It {notation}."), &format!("It {plain}."))
     }
 
     /// Adds the proposals that a decision triggers, by displacing them or by opening the window.
@@ -224,8 +239,8 @@ impl<'a> ReplicaStep<'a> {
         }
         let proposals = self.proposals();
         description.and(
-            &format!("It proposes {proposals}."),
-            &format!("It suggests {proposals}."),
+            &format!("It also proposes {proposals}."),
+            &format!("It also suggests {proposals}."),
         )
     }
 }

@@ -34,14 +34,18 @@ pub(super) fn detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<
 }
 
 /// Returns what `process` is waiting for, the most important line first.
-pub(super) fn status_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
+pub(super) fn status_lines(
+    model: &RunViewModel<'_>,
+    process: ProcessId,
+    width: u16,
+) -> Vec<String> {
     let mut lines = Vec::new();
     if let ProcessId::Leader(leader) = process
         && let Some(countdown) = model.countdown(leader)
     {
         lines.extend(countdown_lines(&countdown));
     }
-    lines.extend(model.status(process).iter().map(ToString::to_string));
+    lines.extend(model.status(process, width.into()));
     lines
 }
 

@@ -4,7 +4,7 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 
 use crate::app::{MessageState, MessageView, RunViewModel};
-use crate::narration::{LabelLength, message_label, message_text};
+use crate::narration::{LabelLength, message_text};
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::highlight::highlight;
@@ -48,7 +48,8 @@ pub(super) fn label(
     };
     let notes = notes(model, message);
     let mut candidates = Vec::new();
-    for text in texts(model, &message.envelope) {
+    for length in LabelLength::ALL {
+        let text = message_text(&model.view, model.world(), &message.envelope, length);
         for note in notes.iter().map(String::as_str).chain([""]) {
             for ends in [&both_ends, &other_end] {
                 let label = format!("{digit}{mark} {ends} {text}{copies}{note}");
@@ -74,22 +75,6 @@ fn mark_and_style(state: MessageState, is_selected: bool, arrows: &Arrows) -> (c
         MessageState::JustDelivered => ('✓', DIM),
         MessageState::JustDropped => ('⊘', FAULT),
     }
-}
-
-/// Returns the candidate label texts for the message, longest first.
-fn texts(model: &RunViewModel<'_>, envelope: &Envelope) -> Vec<String> {
-    let mut texts = Vec::new();
-    if model.view.is_plain_english() {
-        texts.push(message_text(&model.view, model.world(), envelope));
-    } else {
-        let lengths = [
-            LabelLength::Full,
-            LabelLength::Compact,
-            LabelLength::Minimal,
-        ];
-        texts.extend(lengths.map(|length| message_label(&model.view, &envelope.message, length)));
-    }
-    texts
 }
 
 /// Returns the wordings of the note that follows the message, longest first.

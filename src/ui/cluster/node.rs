@@ -133,7 +133,7 @@ impl NodeBox<'_> {
             fields.retain(|field| field.field != ProcessField::Decisions);
         }
         let mut details = detail_lines(self.model, self.process);
-        let mut status = status_lines(self.model, self.process);
+        let mut status = status_lines(self.model, self.process, area.width);
         details.truncate(spare_rows.into());
         spare_rows -= details.len() as u16;
         let hidden_status = status.split_off(status.len().min(spare_rows.into()));

@@ -53,7 +53,7 @@ impl RunScreen {
         if let Some(action) = self.next_action.clone() {
             return self.take(&action);
         }
-        let hint = stuck_hint(&self.view, self.run.world());
+        let hint = stuck_hint(self.run.world());
         match self.mode {
             RunMode::Task(_) => Err(InputError::NoMessageSelected),
             RunMode::Sandbox => Err(InputError::NoNextAction { hint }),
