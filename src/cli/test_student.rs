@@ -39,7 +39,7 @@ pub(crate) struct Args {
     /// File that defines your acceptor, your leader, or both (runs with your permissions)
     ///
     /// Unless --once is given, a missing file is created from a template. You get the leader
-    /// template with --role leader or a name such as leader.py, and the acceptor template otherwise.
+    /// template with --role leader or a name like leader.py, and the acceptor template otherwise.
     #[arg(value_name = "FILE.py")]
     file: PathBuf,
     /// Test once and print the result. Exit codes: 0 passed, 1 failed, 2 could not be tested

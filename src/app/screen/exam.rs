@@ -36,17 +36,10 @@ pub struct ExamScreen {
 
 impl ExamScreen {
     /// Asks the question that follows from `history`.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the generated question cannot be replayed, which is a bug in the generator.
     pub fn new(history: PracticeHistory) -> Self {
         let question = history.next_question();
         Self {
-            run: question
-                .run
-                .to_run_tree()
-                .expect("a question is built from enabled actions"),
+            run: question.run.to_run_tree(),
             mock_exam_number: history.mock_exam_position().map(|answered| answered + 1),
             history,
             question,

@@ -120,7 +120,7 @@ impl StudentTestScreen {
                 return self.step_text(counterexample);
             }
             TestStatus::Finished(TestVerdict::Passed(pass)) => {
-                text.push(pass.next_step().to_owned())
+                text.push(pass.next_step().to_owned());
             }
             TestStatus::Running(_) | TestStatus::Error(_) => {}
         }

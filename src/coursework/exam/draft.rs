@@ -88,8 +88,8 @@ pub(super) fn describe_most_voted(run: &RunBuilder, accepted: &str) -> String {
         return "No acceptor has accepted anything.".to_owned();
     };
     if voters.len() < majority {
-        let votes = pluralize(voters.len(), "vote", "votes");
-        return format!("A majority is {majority}, but no ballot has more than {votes}.");
+        let count = pluralize(voters.len(), "vote", "votes");
+        return format!("A majority is {majority}, but no ballot has more than {count}.");
     }
     let (voters, command, ballot) = (join_with_and(voters), pvalue.command, pvalue.ballot);
     format!("{voters} {accepted} {command} in the same ballot, {ballot}.")

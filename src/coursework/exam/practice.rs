@@ -170,7 +170,7 @@ impl PracticeHistory {
     /// Returns the number of correct answers if the last answer completed a mock exam.
     pub fn mock_exam_score(&self) -> Option<usize> {
         let last_counts = self.answers.last()?.mock_exam_result().is_some();
-        if !last_counts || self.mock_exam_results().len() % MOCK_EXAM_LEN > 0 {
+        if !last_counts || !self.mock_exam_results().len().is_multiple_of(MOCK_EXAM_LEN) {
             return None;
         }
         self.mock_exam_scores().pop()

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::narration::{Concept, ViewItem, ViewOptions};
 use crate::protocol::{MessageKind, ProcessId};
 use crate::sim::rng::Rng;
-use crate::sim::{Action, Setup, SetupError};
+use crate::sim::{Action, Setup};
 use crate::timeline::RunTree;
 
 use super::draft::Draft;
@@ -28,30 +28,27 @@ pub enum Difficulty {
 /// The run behind a question.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExamRun {
-    /// The cluster and its initial proposals.
-    pub setup: Setup,
-    /// The actions that lead to the question, followed by those that demonstrate the answer.
-    pub actions: Vec<Action>,
-    /// Number of actions that lead to the question.
-    pub initial_step: usize,
+    setup: Setup,
+    /// The actions that lead to the question.
+    before: Vec<Action>,
+    /// The actions that then demonstrate the answer.
+    after: Vec<Action>,
 }
 
 impl ExamRun {
     /// Returns the run, positioned at the question with the answer's steps ahead.
     ///
-    /// # Errors
+    /// # Panics
     ///
-    /// Fails if [`Self::setup`] is invalid, which it never is in a generated question.
-    pub fn to_run_tree(&self) -> Result<RunTree, SetupError> {
-        let mut tree = RunTree::new(self.setup.clone())?;
-        let mut initial = tree.current();
-        for (action, number) in self.actions.iter().zip(1..) {
-            if tree.apply(action.clone()).is_ok() && number == self.initial_step {
-                initial = tree.current();
-            }
-        }
-        tree.jump(initial);
-        Ok(tree)
+    /// Panics if the run can't be replayed, which is a bug in the generator.
+    pub fn to_run_tree(&self) -> RunTree {
+        let mut tree = RunTree::new(self.setup.clone()).expect("the setup has been used before");
+        tree.queue_actions(self.before.clone())
+            .expect("the generator applied these actions");
+        tree.jump_to_end();
+        tree.queue_actions(self.after.clone())
+            .expect("the solver applied these actions");
+        tree
     }
 }
 
@@ -205,8 +202,8 @@ impl ExamQuestion {
             explanation: draft.explanation,
             run: ExamRun {
                 setup: draft.run.setup,
-                actions: solved.actions,
-                initial_step: draft.run.actions.len(),
+                after: solved.actions.split_off(draft.run.actions.len()),
+                before: solved.actions,
             },
             view: view_showing(&draft.visible_processes, draft.visible_messages),
         })

@@ -85,22 +85,32 @@ fn is_order_independent(start: &RunBuilder, groups: &[Vec<Delivery>]) -> bool {
     for group in groups {
         let mut after = run.clone();
         after.deliver_all(group);
-        // Rotations and their reversals cover every permutation of up to three deliveries.
-        let mut order = group.clone();
-        for _ in 0..group.len() {
-            order.rotate_left(1);
-            for _ in 0..2 {
-                order.reverse();
-                let mut reordered = run.clone();
-                reordered.deliver_all(&order);
-                if !after.is_equivalent_to(&reordered) {
-                    return false;
-                }
+        for order in permutations(group) {
+            let mut reordered = run.clone();
+            reordered.deliver_all(&order);
+            if !after.is_equivalent_to(&reordered) {
+                return false;
             }
         }
         run = after;
     }
     true
+}
+
+fn permutations(deliveries: &[Delivery]) -> Vec<Vec<Delivery>> {
+    if deliveries.is_empty() {
+        return vec![Vec::new()];
+    }
+    let mut all = Vec::new();
+    for index in 0..deliveries.len() {
+        let mut others = deliveries.to_vec();
+        let last = others.remove(index);
+        for mut order in permutations(&others) {
+            order.push(last);
+            all.push(order);
+        }
+    }
+    all
 }
 
 /// Explains why the chosen command is not its leader's own proposal, if it isn't.
@@ -127,11 +137,7 @@ pub(super) fn invalid_log_line(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Dr
     log.truncate(CANDIDATE_LINES.end);
     let mut end = start.clone();
     let explanation = match first_invalid_line(&mut end, &log) {
-        Some(index) => format!(
-            "Line {}: {}.",
-            index + 1,
-            explain_invalid_line(&end, &log[index])?
-        ),
+        Some(index) => explain_invalid_line(&end, &log[index])? + ".",
         None => "Every line follows the protocol.".to_owned(),
     };
     let offered = sample(choice_rng, CANDIDATE_LINES.collect(), 3);

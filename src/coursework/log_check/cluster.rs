@@ -18,49 +18,24 @@ pub(super) struct ClusterConfig {
 impl ClusterConfig {
     /// Fills in the defaults, and rejects a configuration in which the rules don't imply agreement.
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
-        let invalid = |field, message: String| {
-            let error = LogError::unusable(message).at(line.field(field));
-            Err(error.example(EventKind::Cluster))
-        };
         let mut acceptors = BTreeSet::new();
         for acceptor in &cluster.acceptors {
             if !acceptors.insert(acceptor.clone()) {
-                return invalid(
-                    "acceptors",
-                    format!("acceptor {} is listed twice", name(acceptor)),
-                );
+                let message = format!("acceptor {} is listed twice", name(acceptor));
+                return Err(invalid_field_error(&line, "acceptors", &message));
             }
         }
-        let size = acceptors.len();
-        if size == 0 {
-            return invalid("acceptors", "the cluster has no acceptors".to_owned());
+        if acceptors.is_empty() {
+            return Err(invalid_field_error(
+                &line,
+                "acceptors",
+                "the cluster has no acceptors",
+            ));
         }
-        let phase1_quorum = cluster.phase1_quorum.unwrap_or(size / 2 + 1);
-        let phase2_quorum = cluster.phase2_quorum.unwrap_or(size / 2 + 1);
-        for (field, quorum) in [
-            ("phase1_quorum", phase1_quorum),
-            ("phase2_quorum", phase2_quorum),
-        ] {
-            if !(1..=size).contains(&quorum) {
-                return invalid(field, format!("`{field}` must be between 1 and {size}"));
-            }
-        }
-        if phase1_quorum + phase2_quorum <= size {
-            let message = format!(
-                "quorums of {phase1_quorum} and {phase2_quorum} need not intersect: \
-                 `phase1_quorum` + `phase2_quorum` must exceed {size}"
-            );
-            // Two majorities intersect, so the log has set at least one of the sizes.
-            let field = match cluster.phase1_quorum {
-                Some(_) => "phase1_quorum",
-                None => "phase2_quorum",
-            };
-            return invalid(field, message);
-        }
-        let first_slot = cluster.first_slot.unwrap_or(1);
+        let (phase1_quorum, phase2_quorum) = validated_quorum_sizes(cluster, &line)?;
         Ok(Self {
             acceptors,
-            first_slot,
+            first_slot: cluster.first_slot.unwrap_or(1),
             phase1_quorum,
             phase2_quorum,
             line,
@@ -102,4 +77,39 @@ impl ClusterConfig {
             )
             .example(EventKind::Cluster)
     }
+}
+
+/// Returns the quorum sizes of phases 1 and 2, each of which defaults to a majority.
+fn validated_quorum_sizes(
+    cluster: &LogCluster,
+    line: &LogLine,
+) -> Result<(usize, usize), LogError> {
+    let size = cluster.acceptors.len();
+    let phase1 = cluster.phase1_quorum.unwrap_or(size / 2 + 1);
+    let phase2 = cluster.phase2_quorum.unwrap_or(size / 2 + 1);
+    for (field, quorum) in [("phase1_quorum", phase1), ("phase2_quorum", phase2)] {
+        if !(1..=size).contains(&quorum) {
+            let message = format!("`{field}` must be between 1 and {size}");
+            return Err(invalid_field_error(line, field, &message));
+        }
+    }
+    if phase1 + phase2 > size {
+        return Ok((phase1, phase2));
+    }
+    let message = format!(
+        "quorums of {phase1} and {phase2} need not intersect: `phase1_quorum` + `phase2_quorum` \
+         must exceed {size}"
+    );
+    // Two majorities intersect, so the log has set at least one of the sizes.
+    let field = match cluster.phase1_quorum {
+        Some(_) => "phase1_quorum",
+        None => "phase2_quorum",
+    };
+    Err(invalid_field_error(line, field, &message))
+}
+
+fn invalid_field_error(line: &LogLine, field: &str, message: &str) -> LogError {
+    LogError::unusable(message)
+        .at(line.field(field))
+        .example(EventKind::Cluster)
 }

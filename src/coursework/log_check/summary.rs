@@ -6,14 +6,18 @@ use super::event::{LogEvent, LogSlot};
 
 /// Counts for a log in which no event breaks a rule. `Display` prints them on one line.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[allow(missing_docs)]
 pub struct LogSummary {
     /// Number of events after `cluster`.
     pub events: usize,
+    /// Number of `promise` events.
     pub promises: usize,
+    /// Number of `propose` events.
     pub proposals: usize,
+    /// Number of `vote` events.
     pub votes: usize,
+    /// Number of `decide` events.
     pub decisions: usize,
+    /// Number of `apply` events.
     pub applies: usize,
     /// Number of slots in which a quorum voted for a command.
     pub chosen_slots: usize,

@@ -150,6 +150,19 @@ fn guessing_from_the_wording_scores_at_most_3_of_8() {
 }
 
 #[test]
+fn run_behind_a_question_replays_and_stops_before_the_answer() {
+    for question in SHEETS.iter().flat_map(|sheet| &sheet.questions) {
+        let run = question.run.to_run_tree();
+        match question.kind {
+            QuestionKind::ChosenCommand => assert_eq!(run.steps_ahead(), 0),
+            QuestionKind::AcceptorState => assert!(run.step_number() > 0 && run.steps_ahead() > 0),
+            QuestionKind::TraceOutcome => assert!(run.step_number() == 0 && run.steps_ahead() > 0),
+            _ => {}
+        }
+    }
+}
+
+#[test]
 fn every_frequent_choice_is_sometimes_correct() {
     let mut offered = BTreeMap::<_, [usize; 2]>::new();
     for sheet in SHEETS.iter() {
