@@ -14,6 +14,13 @@ use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LOG_LABEL_WIDTH: u16 = 7;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
+const MAX_LOG_CELL_WIDTH: u16 = 8;
+const MIN_VOTE_LABEL_WIDTH: u16 = 6;
+const MAX_VOTE_LABEL_WIDTH: u16 = 20;
+const MIN_VOTE_CELL_WIDTH: u16 = 3;
+const MAX_VOTE_CELL_WIDTH: u16 = 4;
+/// Fits the vote grid's heading.
+const MIN_VOTE_GRID_WIDTH: u16 = 22;
 const VERDICT_WIDTH: u16 = " chosen".len() as u16;
 /// Precedes the first slot of a new configuration.
 const RECONFIGURATION_MARK: char = '▸';
@@ -72,7 +79,7 @@ fn log_cell_width(model: &RunViewModel<'_>) -> u16 {
         .command_name(CommandId(commands.saturating_sub(1) as u16));
     let labels = model.view.command_labels.iter().chain([&newest]);
     let widest = labels.map(|label| columns(label)).max().unwrap_or(0);
-    (widest + 3).clamp(MIN_LOG_CELL_WIDTH, 8)
+    (widest + 3).clamp(MIN_LOG_CELL_WIDTH, MAX_LOG_CELL_WIDTH)
 }
 
 fn log_cell_text(model: &RunViewModel<'_>, cell: LogCell) -> (String, Style) {
@@ -141,10 +148,10 @@ fn centered(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
 /// Returns the minimum size that fits all of `table`.
 pub(super) fn vote_grid_size(model: &RunViewModel<'_>, table: &VoteTable) -> Size {
     let acceptors = model.world().cluster().acceptors().count() as u16;
-    let width = vote_label_width(model, table) + acceptors * 4 + VERDICT_WIDTH;
+    let width = vote_label_width(model, table) + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
     let has_footer = unchosen_footer(model, table).is_some();
     let height = VOTE_HEADER_ROWS + table.rows.len() as u16 + u16::from(has_footer);
-    Size::new(width.max(22), height)
+    Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
 }
 
 /// Returns the vote grid: the highest ballots that fit in `size`, and always the chosen one.
@@ -156,7 +163,8 @@ pub(super) fn vote_grid(
     let cluster = model.world().cluster();
     let label_width = vote_label_width(model, table);
     let room = size.width.saturating_sub(label_width + VERDICT_WIDTH - 1);
-    let cell_width = (room / cluster.acceptors().count() as u16).clamp(3, 4);
+    let cell_width =
+        (room / cluster.acceptors().count() as u16).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
 
     let mut names = Line::default();
     pad_to(&mut names, label_width);
@@ -214,7 +222,7 @@ fn vote_label_width(model: &RunViewModel<'_>, table: &VoteTable) -> u16 {
         .rows
         .iter()
         .map(|row| columns(&vote_label(model, row)));
-    (widths.max().unwrap_or(0) + 1).clamp(6, 20)
+    (widths.max().unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
 }
 
 fn vote_line(

@@ -22,6 +22,13 @@ const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
 /// The number of commands, and of elections, that even a short panel lists.
 const MIN_LISTED_COSTS: usize = 8;
 const FIGURES_WIDTH: u16 = 34;
+const MAX_PLOT_ROWS: u16 = 12;
+/// The limits on the plot's height when the statistics are below it.
+const MIN_STACKED_PLOT_ROWS: u16 = 5;
+const MAX_STACKED_PLOT_ROWS: u16 = 10;
+const MIN_HEIGHT_FOR_LEGEND: u16 = 6;
+/// The top of the plot, as a multiple of the best-case throughput.
+const PLOT_HEADROOM: f64 = 1.25;
 
 /// Returns the costs of the newest commands and elections, for a panel of `height` rows.
 pub(super) fn lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
@@ -68,19 +75,11 @@ pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffe
         let plot_rows = area
             .height
             .saturating_sub(figures.len() as u16)
-            .clamp(5, 10);
+            .clamp(MIN_STACKED_PLOT_ROWS, MAX_STACKED_PLOT_ROWS);
         Layout::vertical([Constraint::Length(plot_rows), Constraint::Fill(1)]).areas(area)
     };
-    draw_plot(
-        model,
-        clock,
-        now,
-        Rect {
-            height: plot.height.min(12),
-            ..plot
-        },
-        buf,
-    );
+    let [plot] = Layout::vertical([Constraint::Max(MAX_PLOT_ROWS)]).areas(plot);
+    draw_plot(model, clock, now, plot, buf);
     for ((name, value), row) in figures.into_iter().zip(table.rows()) {
         Line::from(name).render(row, buf);
         Line::from(value).right_aligned().render(row, buf);
@@ -121,7 +120,7 @@ pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, 
 
 /// Draws commands per second over time, on a fixed scale, with faults and elections on the axis.
 fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
-    let legend_rows = u16::from(area.height >= 6);
+    let legend_rows = u16::from(area.height >= MIN_HEIGHT_FOR_LEGEND);
     let heights = [
         Constraint::Length(1),
         Constraint::Fill(1),
@@ -133,7 +132,7 @@ fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect,
         .metrics()
         .throughput(now, PLOT_SPAN, area.width.into());
     let best_latency = MESSAGE_DELAYS_PER_COMMAND * clock.settings().delay.as_secs_f64().max(0.001);
-    let full_scale = 1.25 * f64::from(model.world().cluster().clients) / best_latency;
+    let full_scale = PLOT_HEADROOM * f64::from(model.world().cluster().clients) / best_latency;
     let to_bar = |rate: f64| (rate * 100.0) as u64;
 
     let name = if area.width >= 30 {
