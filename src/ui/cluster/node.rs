@@ -55,24 +55,26 @@ impl Widget for NodeBox<'_> {
         let badge = self.model.badge(self.process);
         let (border_set, border_style) = self.border(badge);
         let padding = Padding::horizontal(u16::from(area.width >= MIN_PADDED_WIDTH));
-        let block = Block::bordered().padding(padding);
+        let [name, state] = self.titles(badge, area.width - 2);
+        // Where the titles overlap, the last one is on top.
+        let mut block = Block::bordered()
+            .border_set(border_set)
+            .border_style(border_style)
+            .padding(padding)
+            .title(state.right_aligned())
+            .title(name);
         let inner = block.inner(area);
         let contents = match badge {
             Some(NodeBadge::Crashed) => self.crashed_contents(inner),
             _ => self.running_contents(inner),
         };
-        block
-            .border_set(border_set)
-            .border_style(border_style)
-            .render(area, buf);
-        self.draw_title(badge, area, buf);
-        draw_lines(contents.lines, inner, buf);
         if let Some(footer) = contents.footer {
             let footer = format!(" {} ", shorten_status(&footer, area.width - 4));
-            let line = highlight(self.model, &footer, Style::reset());
-            let row = Rect::new(area.x + 1, area.bottom() - 1, area.width - 2, 1);
-            line.right_aligned().render(row, buf);
+            block =
+                block.title_bottom(highlight(self.model, &footer, Style::reset()).right_aligned());
         }
+        block.render(area, buf);
+        draw_lines(contents.lines, inner, buf);
         if matches!(badge, Some(NodeBadge::Standby | NodeBadge::Retired)) {
             buf.set_style(inner, DIM);
         }
@@ -90,29 +92,26 @@ impl NodeBox<'_> {
         }
     }
 
-    fn draw_title(&self, badge: Option<NodeBadge>, area: Rect, buf: &mut Buffer) {
-        let row = Rect::new(area.x + 1, area.y, area.width - 2, 1);
+    /// Returns the left and right titles for a top border of `width` columns.
+    fn titles(&self, badge: Option<NodeBadge>, width: u16) -> [Line<'static>; 2] {
         let name = name_span(self.model, self.process);
         let mut right = Line::default().style(Style::reset());
         if let Some(badge) = badge {
             right.push_span(" ");
             right.push_span(badge_span(badge, self.process));
         }
-        let room = usize::from(row.width).saturating_sub(name.width() + right.width() + 2);
+        let room = usize::from(width).saturating_sub(name.width() + right.width() + 2);
         if let Some(overflow) = self.overflow_label(room) {
             right.spans.insert(0, Span::raw(overflow));
         }
         let role = format!(" {} ", role_name(self.process));
-        let has_room = role.len() + name.width() + right.width() + 2 <= row.width.into();
+        let has_room = role.len() + name.width() + right.width() + 2 <= width.into();
         let role = if has_room { role } else { " ".to_owned() };
         if right.width() > 0 {
             right.push_span(" ");
         }
         let left = Line::from_iter([Span::styled(role, BOLD), name, Span::raw(" ")]);
-        Block::new()
-            .title(right.right_aligned())
-            .title(left.style(Style::reset()))
-            .render(row, buf);
+        [left.style(Style::reset()), right]
     }
 
     /// Counts the messages that don't fit above the box, in at most `room` columns.

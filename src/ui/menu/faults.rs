@@ -8,7 +8,7 @@ use crate::app::{Availability, ClickTarget, FaultMenu, Intent, KeyHint};
 use crate::ui::ClickAreas;
 use crate::ui::key_bar::hint_line;
 use crate::ui::text::{heading, nth_row};
-use crate::ui::theme::SELECTED;
+use crate::ui::theme::{DIM, PLAIN, SELECTED};
 
 use super::list::{GroupedList, ListRow};
 
@@ -19,7 +19,7 @@ pub(super) fn list(menu: &FaultMenu) -> GroupedList {
         group: binding.group.to_string(),
         label: format!("[{}] {}", binding.key, binding.help),
         value: String::new(),
-        is_dimmed: obstacle.is_some(),
+        style: if obstacle.is_some() { DIM } else { PLAIN },
         click: ClickTarget::Key(binding.key),
     });
     GroupedList {

@@ -2,14 +2,16 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::Widget;
+use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::ClickTarget;
 use crate::ui::ClickAreas;
 use crate::ui::text::{columns, heading, nth_row, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN, SELECTED};
 
+/// A list that is scrolled so that the selected row is near the middle.
 pub(super) struct GroupedList {
     pub(super) title: String,
     pub(super) rows: Vec<ListRow>,
@@ -21,7 +23,7 @@ pub(super) struct ListRow {
     pub(super) group: String,
     pub(super) label: String,
     pub(super) value: String,
-    pub(super) is_dimmed: bool,
+    pub(super) style: Style,
     pub(super) click: ClickTarget,
 }
 
@@ -37,15 +39,16 @@ impl ListRow {
             group: String::new(),
             label,
             value,
-            is_dimmed: false,
+            style: PLAIN,
             click: ClickTarget::Row(index),
         }
     }
 }
 
-impl GroupedList {
-    /// Draws the list, scrolled so that the selected row is near the middle.
-    pub(super) fn draw(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+impl StatefulWidget for GroupedList {
+    type State = ClickAreas;
+
+    fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let items = self.items();
         let height = usize::from(area.height.saturating_sub(1));
         let selected = items
@@ -71,13 +74,20 @@ impl GroupedList {
                     Line::styled(truncate(group, area.width), BOLD).render(row_area, buf);
                 }
                 Item::Row(index, row) => {
-                    draw_row(row, *index == self.selected, row_area, buf);
+                    let style = if *index == self.selected {
+                        SELECTED
+                    } else {
+                        row.style
+                    };
+                    draw_row(row, style, row_area, buf);
                     clicks.push((row_area, row.click.clone()));
                 }
             }
         }
     }
+}
 
+impl GroupedList {
     fn items(&self) -> Vec<Item<'_>> {
         let mut items = Vec::new();
         let mut group = "";
@@ -92,12 +102,7 @@ impl GroupedList {
     }
 }
 
-fn draw_row(row: &ListRow, is_selected: bool, area: Rect, buf: &mut Buffer) {
-    let style = match (is_selected, row.is_dimmed) {
-        (true, _) => SELECTED,
-        (false, true) => DIM,
-        (false, false) => PLAIN,
-    };
+fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer) {
     let value_width = if row.value.is_empty() {
         0
     } else {

@@ -6,7 +6,7 @@ mod list;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::Line;
-use ratatui::widgets::{Block, Borders, Padding, Widget};
+use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
 use crate::app::{FilterOutcome, OptionsMenu, Overlay, Picker, PickerEntry};
 
@@ -32,14 +32,14 @@ pub(super) fn draw(overlay: &Overlay, area: Rect, buf: &mut Buffer, clicks: &mut
             lines.extend(markdown_lines(markdown));
             wrapped(lines).render(area, buf);
         }
-        Overlay::FaultMenu(menu) => faults::list(menu).draw(area, buf, clicks),
+        Overlay::FaultMenu(menu) => faults::list(menu).render(area, buf, clicks),
         Overlay::Picker(picker) => draw_picker(picker, area, buf, clicks),
         Overlay::Options(menu) => {
             let area = Rect {
                 width: area.width.min(MAX_OPTIONS_WIDTH),
                 ..area
             };
-            options_list(menu).draw(area, buf, clicks);
+            options_list(menu).render(area, buf, clicks);
         }
         Overlay::Prompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
     }
@@ -68,7 +68,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
     let list = picker_list(picker);
     let detail = picker.selected_entry().map_or("", |entry| &entry.detail);
     if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
-        list.draw(area, buf, clicks);
+        list.render(area, buf, clicks);
         return;
     }
     let (layout, block) = if area.width >= MIN_WIDTH_FOR_DETAILS_BESIDE {
@@ -87,7 +87,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
         )
     };
     let [list_area, detail_area] = layout.areas(area);
-    list.draw(list_area, buf, clicks);
+    list.render(list_area, buf, clicks);
     wrapped(markdown_lines(detail))
         .block(block.border_style(DIM))
         .render(detail_area, buf);
@@ -101,7 +101,7 @@ pub(super) fn draw_without_details(
     clicks: &mut ClickAreas,
 ) {
     match overlay {
-        Overlay::Picker(picker) => picker_list(picker).draw(area, buf, clicks),
+        Overlay::Picker(picker) => picker_list(picker).render(area, buf, clicks),
         other => draw(other, area, buf, clicks),
     }
 }
