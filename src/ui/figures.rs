@@ -2,12 +2,14 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use ratatui::widgets::StatefulWidget;
 
 use crate::app::{App, RunViewModel};
 
+use super::cluster::ClusterDiagram;
 use super::display::DisplayOptions;
 use super::text::draw_lines;
-use super::{cluster, grids, sequence_diagram};
+use super::{grids, sequence_diagram};
 
 /// Maximum number of steps in a sequence diagram. The newest are kept.
 const MAX_DIAGRAM_STEPS: u32 = 200;
@@ -26,7 +28,7 @@ pub fn render_cluster(
     size: (u16, u16),
 ) -> Buffer {
     render_cropped(display, size, |area, buf| {
-        cluster::draw(model, area, buf, &mut Vec::new());
+        ClusterDiagram::new(model).render(area, buf, &mut Vec::new());
     })
 }
 

@@ -2,39 +2,57 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
-use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::{App, RunViewModel};
 use crate::narration::{SafetyStatus, safety_status};
-use crate::timeline::{Mark, MarkKind};
 
 use super::highlight::{highlight, highlight_prose};
 use super::text::{columns, truncate};
-use super::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
+use super::timeline_bar::TimelineBar;
 
 /// Minimum width reserved for the page number next to a lesson's title.
 pub(super) const MIN_POSITION_WIDTH: u16 = 13;
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// Maximum number of marks examined per timeline column. The most important one is shown.
-const MAX_MARKS_PER_COLUMN: usize = 16;
 
-pub(super) fn draw(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+pub(super) struct Header<'a> {
+    pub(super) app: &'a App,
+    pub(super) model: &'a RunViewModel<'a>,
+}
+
+impl Widget for Header<'_> {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        let Self { app, model } = self;
+        if app.screen().text_panel().is_some() {
+            draw_lesson_header(app, model, area.inner(Margin::new(1, 0)), buf);
+            return;
+        }
+        match safety_status(&model.view, model.state()) {
+            status @ SafetyStatus::AgreementViolated(_) => draw_alarm(model, &status, area, buf),
+            status => draw_run_header(app, model, &status, area, buf),
+        }
+    }
+}
+
+fn draw_alarm(model: &RunViewModel<'_>, status: &SafetyStatus, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
-    if app.screen().text_panel().is_some() {
-        draw_lesson_header(app, model, inner, buf);
-        return;
-    }
-    let status = safety_status(&model.view, model.state());
-    if matches!(status, SafetyStatus::AgreementViolated(_)) {
-        let position = position(model);
-        let text = truncate(&status.to_string(), inner.width - columns(&position) - 1);
-        buf.set_style(area, VIOLATION);
-        Line::from(text).render(inner, buf);
-        Line::from(position).right_aligned().render(inner, buf);
-        return;
-    }
+    let position = position(model);
+    let text = truncate(&status.to_string(), inner.width - columns(&position) - 1);
+    buf.set_style(area, VIOLATION);
+    Line::from(text).render(inner, buf);
+    Line::from(position).right_aligned().render(inner, buf);
+}
+
+fn draw_run_header(
+    app: &App,
+    model: &RunViewModel<'_>,
+    status: &SafetyStatus,
+    area: Rect,
+    buf: &mut Buffer,
+) {
+    let inner = area.inner(Margin::new(1, 0));
     let title = Span::styled(
         truncate(&app.screen().heading().title, area.width / 3),
         BOLD,
@@ -63,7 +81,7 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Bu
     ];
     let [left_area, timeline_area, right_area] = Layout::horizontal(widths).spacing(1).areas(inner);
     title.render(left_area, buf);
-    draw_timeline(model, timeline_area, buf);
+    TimelineBar(model).render(timeline_area, buf);
     right.render(right_area, buf);
 }
 
@@ -81,22 +99,17 @@ fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut
     let headline = model
         .chosen_headline()
         .map(|text| highlight(model, &format!("  {text} "), PLAIN));
-    // Each part with its place from the left, the most important first.
-    let parts = [
-        (3, Line::from(spaced(&heading.position))),
-        (0, Line::from(warnings(app, model))),
-        (1, headline.unwrap_or_default()),
-        (2, Line::from(Span::styled(spaced(&heading.lesson), DIM))),
-    ];
-    let mut fitting = Vec::new();
-    for (place, part) in parts {
-        if let Some(left) = room.checked_sub(part.width()) {
-            room = left;
-            fitting.push((place, part));
-        }
-    }
-    fitting.sort_by_key(|(place, _)| *place);
-    let right: Line<'_> = fitting.into_iter().flat_map(|(_, part)| part).collect();
+    let mut if_room = |part: Line<'static>| {
+        room = room.checked_sub(part.width())?;
+        Some(part)
+    };
+    // The most important part claims its room first.
+    let position = if_room(Line::from(spaced(&heading.position)));
+    let warnings = if_room(Line::from(warnings(app, model)));
+    let headline = headline.and_then(&mut if_room);
+    let lesson = if_room(Line::from(Span::styled(spaced(&heading.lesson), DIM)));
+    let parts = [warnings, headline, lesson, position];
+    let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);
 }
 
@@ -130,70 +143,4 @@ fn warnings(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
         spans.extend([Span::raw("  "), Span::styled(" not saved ", SELECTED)]);
     }
     spans
-}
-
-/// Draws the current branch as a line with marks, and a dot at the current step.
-fn draw_timeline(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let Some(last_column) = area.width.checked_sub(1).filter(|column| *column > 0) else {
-        return;
-    };
-    buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
-    let (length, columns_per_run) = (
-        u64::from(model.run.branch_length().max(1)),
-        u64::from(last_column),
-    );
-    let first_step_in = |column: u16| (u64::from(column) * length).div_ceil(columns_per_run) as u32;
-    let current_column = (u64::from(model.run.step_number()) * columns_per_run / length) as u16;
-
-    let mut candidates = Vec::new();
-    for column in 0..last_column {
-        let Some(last_step) = first_step_in(column + 1)
-            .checked_sub(1)
-            .filter(|last| *last >= first_step_in(column))
-        else {
-            continue;
-        };
-        let marks = model
-            .run
-            .marks_in(first_step_in(column)..=last_step)
-            .iter()
-            .take(MAX_MARKS_PER_COLUMN);
-        let symbols = marks.filter_map(|mark| mark_symbol(model, mark));
-        candidates.extend(
-            symbols
-                .min_by_key(|(rank, ..)| *rank)
-                .map(|symbol| (symbol, column)),
-        );
-    }
-    candidates.sort_by_key(|((rank, ..), _)| *rank);
-    let current = current_column..current_column + 1;
-    let mut taken = vec![current];
-    for ((_, text, style), column) in candidates {
-        let span = column..column + columns(&text);
-        if span.end <= area.width
-            && taken
-                .iter()
-                .all(|other| span.end < other.start || other.end < span.start)
-        {
-            buf.set_string(area.x + column, area.y, text, Style::reset().patch(style));
-            taken.push(span);
-        }
-    }
-    buf.set_string(area.x + current_column, area.y, "●", Style::reset());
-}
-
-/// Returns the rank, text and style of a mark. Where marks collide, the lowest rank wins.
-fn mark_symbol(model: &RunViewModel<'_>, mark: &Mark) -> Option<(u8, String, Style)> {
-    Some(match &mark.kind {
-        MarkKind::Violation => (0, "!".to_owned(), FAULT.patch(BOLD)),
-        MarkKind::Crash(_) => (1, "✗".to_owned(), FAULT),
-        MarkKind::Partition => (1, "║".to_owned(), FAULT),
-        MarkKind::Election(ballot) => (2, ballot.to_string(), theme::leader(ballot.leader)),
-        MarkKind::Chosen(_) if model.now().is_some() => return None,
-        MarkKind::Chosen(vote) => (
-            3,
-            model.view.command_name(vote.command),
-            theme::command(vote.command),
-        ),
-    })
 }

@@ -3,13 +3,15 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
-use strum::VariantArray;
+use ratatui::widgets::Widget;
 
 use crate::app::{BINDINGS, HelpPage, KeyGroup};
 
 use super::highlight::highlight_prose;
-use super::text::{draw_lines, heading};
-use super::theme::{BOLD, DIM, PLAIN};
+use super::text::{columns, draw_lines, heading, tabs};
+use super::theme::{BOLD, PLAIN};
+
+const TITLE: &str = "Help";
 
 const KEY_COLUMNS: [&[KeyGroup]; 3] = [
     &[KeyGroup::Step, KeyGroup::Play],
@@ -23,7 +25,7 @@ const KEY_COLUMNS: [&[KeyGroup]; 3] = [
     &[KeyGroup::View, KeyGroup::General],
 ];
 /// Minimum width for the three-column key list.
-const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
+pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
 
 const KEYS_FOOTER: &str =
     "Action first, then its target: c A2 crashes A2, and d 3 drops message 3.";
@@ -180,20 +182,13 @@ const ACTIONS_FOOTER: &str =
     "Press : to type these. `paxoscope help formats` lists the whole language.";
 
 pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
-    let [tabs, body] = Layout::vertical([Constraint::Length(2), Constraint::Fill(1)]).areas(area);
-    let mut titles = Line::from(Span::styled("Help   ", BOLD));
-    for other in HelpPage::VARIANTS {
-        titles.push_span(Span::styled(
-            other.to_string(),
-            if *other == page {
-                BOLD.underlined()
-            } else {
-                DIM
-            },
-        ));
-        titles.push_span("  ");
-    }
-    draw_lines([titles], tabs, buf);
+    let [header, body] = Layout::vertical([Constraint::Length(2), Constraint::Fill(1)]).areas(area);
+    let [title, tab_bar] =
+        Layout::horizontal([Constraint::Length(columns(TITLE)), Constraint::Fill(1)])
+            .spacing(3)
+            .areas(header);
+    Span::styled(TITLE, BOLD).render(title, buf);
+    tabs(&page, 2).render(tab_bar, buf);
     match page {
         HelpPage::Keys => draw_keys(body, buf),
         HelpPage::Legend => draw_lines(definitions(LEGEND), body, buf),

@@ -1,54 +1,94 @@
 //! The key bar, and the input field that replaces it while the user types.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Margin, Position, Rect};
+use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Paragraph, Widget};
+use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
 
 use crate::app::{App, Availability, ClickTarget, Intent, KeyHint, Overlay, TextInput};
 
 use super::ClickAreas;
-use super::text::{columns, nth_row};
+use super::text::{columns, nth_row, side_by_side};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 
+/// The usual number of columns between two hints.
+const GAP: u16 = 2;
 const MAX_GAP: u16 = 3;
+/// In a narrower row, hints may be a single column apart.
+const MIN_WIDTH_FOR_USUAL_GAP: u16 = 100;
 
-pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let area = area.inner(Margin::new(1, 0));
-    let rows = app.key_hints();
-    let last_row = nth_row(area, area.height - 1);
-    if let Some(overlay) = app.overlay()
-        && let Some(input) = overlay.input()
-    {
-        let mut hints = rows.concat();
-        hints.retain(|hint| matches!(hint.intent, Intent::Confirm | Intent::Cancel));
-        let hints_width = total_width(&hints, 2);
-        let input_area = Rect {
-            width: area.width - hints_width - 1,
-            ..last_row
-        };
-        draw_input(overlay, input, input_area, buf);
-        draw_row(
-            hints,
-            Rect {
-                x: input_area.right() + 1,
-                width: hints_width,
-                ..last_row
-            },
-            buf,
-            clicks,
-        );
-        return;
-    }
-    for (hints, row) in rows.into_iter().rev().zip(area.rows().rev()) {
-        draw_row(hints, row, buf, clicks);
+pub(super) struct KeyBar<'a>(pub(super) &'a App);
+
+impl StatefulWidget for KeyBar<'_> {
+    type State = ClickAreas;
+
+    fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let area = area.inner(Margin::new(1, 0));
+        let rows = self.0.key_hints();
+        if let Some(overlay) = self.0.overlay()
+            && let Some(input) = overlay.input()
+        {
+            let mut hints = rows.concat();
+            hints.retain(|hint| matches!(hint.intent, Intent::Confirm | Intent::Cancel));
+            let [input_area, hints_area] = split_off_hints(nth_row(area, area.height - 1), &hints);
+            draw_input(overlay, input, input_area, buf);
+            HintRow(hints).render(hints_area, buf, clicks);
+            return;
+        }
+        for (hints, row) in rows.into_iter().rev().zip(area.rows().rev()) {
+            HintRow(hints).render(row, buf, clicks);
+        }
     }
 }
 
-/// Draws the panel's key hints in the last row of the side column.
-pub(super) fn draw_panel_keys(area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let hints = [Intent::NextPanel, Intent::Maximize, Intent::Jump].map(KeyHint::new);
-    draw_row(hints.into(), area, buf, clicks);
+/// As many hints as fit in one row. Help, Quit and Cancel are always shown, right-aligned.
+pub(super) struct HintRow(Vec<KeyHint>);
+
+impl HintRow {
+    /// Returns the hints below the panel in the side column.
+    pub(super) fn for_panel() -> Self {
+        Self(
+            [Intent::NextPanel, Intent::Maximize, Intent::Jump]
+                .map(KeyHint::new)
+                .into(),
+        )
+    }
+}
+
+impl StatefulWidget for HintRow {
+    type State = ClickAreas;
+
+    fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let is_way_out =
+            |hint: &KeyHint| matches!(hint.intent, Intent::Help | Intent::Quit | Intent::Cancel);
+        let (right, mut left): (Vec<_>, Vec<_>) = self.0.into_iter().partition(is_way_out);
+        let [left_area, right_area] = split_off_hints(area, &right);
+        let min_gap = if area.width < MIN_WIDTH_FOR_USUAL_GAP {
+            1
+        } else {
+            GAP
+        };
+        while left.len() > 1 && total_width(&left, min_gap) > left_area.width {
+            let irrelevant = left
+                .iter()
+                .rposition(|hint| hint.availability == Availability::Irrelevant);
+            left.remove(irrelevant.unwrap_or(left.len() - 1));
+        }
+        let gap =
+            (min_gap..=MAX_GAP).rfind(|gap| total_width(&left, *gap) + gap - 1 <= left_area.width);
+        draw_hints(&left, gap.unwrap_or(min_gap), left_area, buf, clicks);
+        draw_hints(&right, GAP, right_area, buf, clicks);
+    }
+}
+
+/// Splits `row` into a free area and, at its right end, the area for `hints`.
+fn split_off_hints(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
+    Layout::horizontal([
+        Constraint::Fill(1),
+        Constraint::Length(total_width(hints, GAP)),
+    ])
+    .spacing(u16::from(!hints.is_empty()))
+    .areas(row)
 }
 
 /// Returns `[key] label`.
@@ -67,69 +107,20 @@ pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
     ])
 }
 
-/// Draws as many hints as fit. Help, Quit and Cancel are always shown, right-aligned.
-fn draw_row(hints: Vec<KeyHint>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let is_way_out =
-        |hint: &KeyHint| matches!(hint.intent, Intent::Help | Intent::Quit | Intent::Cancel);
-    let (right, mut left): (Vec<_>, Vec<_>) = hints.into_iter().partition(is_way_out);
-    let right_width = total_width(&right, 2);
-    let room = area
-        .width
-        .saturating_sub(right_width + u16::from(!right.is_empty()));
-    // Only the narrowest screen squeezes the hints.
-    let min_gap = if area.width < 100 { 1 } else { 2 };
-    while left.len() > 1 && total_width(&left, min_gap) > room {
-        let irrelevant = left
-            .iter()
-            .rposition(|hint| hint.availability == Availability::Irrelevant);
-        left.remove(irrelevant.unwrap_or(left.len() - 1));
+fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let areas = side_by_side(hints.iter().map(hint_width), gap, area);
+    for (hint, area) in hints.iter().zip(areas) {
+        hint_line(hint).render(area, buf);
+        clicks.extend(hint.key().map(|key| (area, ClickTarget::Key(key))));
     }
-    let gap = (min_gap..=MAX_GAP).rfind(|gap| total_width(&left, *gap) + gap - 1 <= room);
-    draw_hints(
-        &left,
-        gap.unwrap_or(min_gap),
-        Rect {
-            width: room,
-            ..area
-        },
-        buf,
-        clicks,
-    );
-    let x = area.right().saturating_sub(right_width);
-    draw_hints(
-        &right,
-        2,
-        Rect {
-            x,
-            width: right_width,
-            ..area
-        }
-        .intersection(area),
-        buf,
-        clicks,
-    );
 }
 
-fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let mut x = area.x;
-    for hint in hints {
-        let line = hint_line(hint);
-        let hint_area = Rect {
-            x,
-            width: line.width() as u16,
-            ..area
-        }
-        .intersection(area);
-        x += hint_area.width + gap;
-        line.render(hint_area, buf);
-        clicks.extend(hint.key().map(|key| (hint_area, ClickTarget::Key(key))));
-    }
+fn hint_width(hint: &KeyHint) -> u16 {
+    hint_line(hint).width() as u16
 }
 
 fn total_width(hints: &[KeyHint], gap: u16) -> u16 {
-    let widths = hints
-        .iter()
-        .map(|hint| hint_line(hint).width() as u16 + gap);
+    let widths = hints.iter().map(|hint| hint_width(hint) + gap);
     widths.sum::<u16>().saturating_sub(gap)
 }
 
@@ -138,12 +129,9 @@ fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer
         Overlay::CommandLine(line) => (": ", line.suggestion().unwrap_or_default()),
         _ => ("/ ", "type to filter, ↑↓ to select"),
     };
-    Span::styled(prompt, BOLD).render(area, buf);
-    let field = Rect {
-        x: area.x + columns(prompt),
-        width: area.width - columns(prompt),
-        ..area
-    };
+    let [prompt_area, field] =
+        Layout::horizontal([Constraint::Length(columns(prompt)), Constraint::Fill(1)]).areas(area);
+    Span::styled(prompt, BOLD).render(prompt_area, buf);
     let cursor = u16::try_from(input.cursor()).unwrap_or(u16::MAX);
     let scroll = cursor.saturating_sub(field.width - 1);
     let text = match input.text() {

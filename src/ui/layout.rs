@@ -4,7 +4,7 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect};
 
 use crate::app::RunViewModel;
 
-use super::cluster::{self, COMFORTABLE_BOX_WIDTH};
+use super::cluster::{self, COMFORTABLE_BOX_WIDTH, TableBorder};
 
 const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
 const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
@@ -101,13 +101,14 @@ impl ScreenLayout {
             ..area
         };
         self.is_folded = dock == Dock::Maximized || !cluster::fits_as_boxes(model, above_panel);
-        let [with_borders, without_borders] = cluster::folded_heights(model);
+        let with_borders = cluster::tables_height(model, TableBorder::Rounded);
         let cluster_rows = if !self.is_folded && model.has_cluster() {
             above_panel.height
         } else if with_borders + PREFERRED_PANEL_ROWS <= area.height {
             with_borders
         } else {
-            without_borders.min(area.height.saturating_sub(MIN_PANEL_ROWS))
+            cluster::tables_height(model, TableBorder::None)
+                .min(area.height.saturating_sub(MIN_PANEL_ROWS))
         };
         let [cluster, panel] =
             Layout::vertical([Constraint::Length(cluster_rows), Constraint::Fill(1)]).areas(area);

@@ -11,14 +11,15 @@ use ratatui::widgets::StatefulWidget;
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusKind};
 use crate::narration::{LabelLength, message_text};
 
+use super::cluster::{ClusterDiagram, TableBorder};
 use super::display::DisplayOptions;
-use super::highlight::{highlight, highlight_prose};
+use super::highlight::highlight;
 use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
-    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, home, menu, status,
-    text_panel,
+    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, help, home, menu,
+    status, text_panel,
 };
 
 /// Maximum height of a section.
@@ -49,12 +50,12 @@ pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickA
     let model = app.view_model().filter(|_| !app.is_blank() && !has_menu)?;
     let mut size = Size::new(columns, rows);
     if !cluster::fits_as_boxes(&model, Rect::new(0, 0, columns, rows)) {
-        size.height = rows.max(cluster::folded_heights(&model)[0]);
+        size.height = rows.max(cluster::tables_height(&model, TableBorder::Rounded));
     }
     let NarrowSection {
         mut rows, targets, ..
-    } = section(size, true, |area, buf, clicks| {
-        cluster::draw(&model, area, buf, clicks);
+    } = NarrowSection::aligned(size, |area, buf, clicks| {
+        ClusterDiagram::new(&model).render(area, buf, clicks);
     });
     let height = buffer_to_string(&rows).lines().count() as u16;
     rows.resize(Rect::new(0, 0, columns, height));
@@ -73,7 +74,7 @@ pub fn text(app: &App, width: u16) -> Vec<NarrowSection> {
         && let Some(table) = model.vote_table()
     {
         let size = grids::vote_grid_size(&model, &table);
-        sections.push(section(size, true, |area, buf, _| {
+        sections.push(NarrowSection::aligned(size, |area, buf, _| {
             draw_lines(grids::vote_grid(&model, &table, size), area, buf);
         }));
     }
@@ -105,9 +106,8 @@ pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
         .filter_map(|message| message.digit)
         .max()
         .unwrap_or(0);
-    section(
+    NarrowSection::flowing(
         Size::new(UNWRAPPED_WIDTH, last_digit.into()),
-        false,
         |area, buf, clicks| {
             for (digit, row) in (1..).zip(area.rows()) {
                 let Some(message) = model
@@ -168,9 +168,8 @@ fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
         });
     }
     lines.retain(|line| line.width() > 0);
-    section(
+    NarrowSection::flowing(
         Size::new(UNWRAPPED_WIDTH, lines.len() as u16),
-        false,
         |area, buf, _| draw_lines(lines, area, buf),
     )
 }
@@ -183,25 +182,24 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
     let mut sections = Vec::new();
     match (app.overlay(), app.screen(), model) {
         (Some(overlay @ (Overlay::Help(_) | Overlay::Text { .. })), ..) => {
-            // A width below that of the three key columns lists the keys one per line.
-            let size = Size::new(STANDARD_SCREEN_SIZE.0 - 5, MAX_ROWS);
-            sections.push(section(size, false, |area, buf, clicks| {
+            let size = Size::new(help::MIN_WIDTH_FOR_COLUMNS - 1, MAX_ROWS);
+            sections.push(NarrowSection::flowing(size, |area, buf, clicks| {
                 menu::draw(overlay, area, buf, clicks);
             }));
         }
         (Some(overlay), ..) => {
             let size = Size::new(width.max(STANDARD_SCREEN_SIZE.0), MAX_ROWS);
-            sections.push(section(size, false, |area, buf, clicks| {
+            sections.push(NarrowSection::flowing(size, |area, buf, clicks| {
                 menu::draw_without_details(overlay, area, buf, clicks);
             }));
         }
         (None, Screen::Home(home), _) => {
-            sections.push(section(unwrapped, false, |area, buf, clicks| {
+            sections.push(NarrowSection::flowing(unwrapped, |area, buf, clicks| {
                 home::draw_list(home, area, buf, clicks);
             }));
         }
         (None, Screen::BuildPaxos(exercise), _) => {
-            sections.push(section(aligned, true, |area, buf, clicks| {
+            sections.push(NarrowSection::aligned(aligned, |area, buf, clicks| {
                 build_paxos::draw_narrow(exercise, area, buf, clicks);
             }));
         }
@@ -210,13 +208,8 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
         }
         (None, screen, _) => {
             if let Screen::Exam(exam) = screen {
-                let lines = exam
-                    .question()
-                    .lines
-                    .iter()
-                    .map(|line| highlight_prose(line, PLAIN));
-                sections.push(section(unwrapped, false, |area, buf, _| {
-                    draw_lines(lines, area, buf);
+                sections.push(NarrowSection::flowing(unwrapped, |area, buf, _| {
+                    draw_lines(text_panel::exam_state_lines(exam), area, buf);
                 }));
             }
             sections.extend(screen.text_panel().map(|text| {
@@ -224,7 +217,7 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
                     UNWRAPPED_WIDTH,
                     text_panel::body_height(&text, UNWRAPPED_WIDTH),
                 );
-                section(size, false, |area, buf, clicks| {
+                NarrowSection::flowing(size, |area, buf, clicks| {
                     text_panel::draw_body(&text, area, buf, clicks);
                 })
             }));
@@ -235,7 +228,7 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
 
 fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSection {
     let mut state = RenderState::new(app);
-    let section = section(Size::new(width, PANEL_ROWS), true, |area, buf, _| {
+    let section = NarrowSection::aligned(Size::new(width, PANEL_ROWS), |area, buf, _| {
         TabbedPanel::new(app, model).render(area, buf, &mut state);
     });
     NarrowSection {
@@ -245,19 +238,26 @@ fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSecti
     }
 }
 
-fn section(
-    size: Size,
-    has_columns: bool,
-    draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas),
-) -> NarrowSection {
-    let mut rows = Buffer::empty(Rect::new(0, 0, size.width, size.height));
-    let mut targets = Vec::new();
-    draw(rows.area, &mut rows, &mut targets);
-    DisplayOptions::default().apply(&mut rows);
-    NarrowSection {
-        rows,
-        targets,
-        has_columns,
-        panel_scroll: None,
+impl NarrowSection {
+    /// Draws a section whose rows the host may wrap.
+    fn flowing(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
+        let mut rows = Buffer::empty(Rect::new(0, 0, size.width, size.height));
+        let mut targets = Vec::new();
+        draw(rows.area, &mut rows, &mut targets);
+        DisplayOptions::default().apply(&mut rows);
+        Self {
+            rows,
+            targets,
+            has_columns: false,
+            panel_scroll: None,
+        }
+    }
+
+    /// Draws a section whose columns must stay aligned.
+    fn aligned(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
+        Self {
+            has_columns: true,
+            ..Self::flowing(size, draw)
+        }
     }
 }

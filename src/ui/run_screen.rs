@@ -2,67 +2,179 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
-use ratatui::text::Line;
 use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
 
 use crate::app::{App, Overlay, PanelSize, RunViewModel, Screen, TextPanel};
 
-use super::highlight::{highlight, highlight_prose};
+use super::cluster::{ClusterDiagram, ClusterForm};
+use super::header::{self, Header};
+use super::key_bar::{HintRow, KeyBar};
 use super::layout::{Dock, Rows, ScreenLayout, side_column_width};
-use super::panel::TabbedPanel;
-use super::text::{columns, draw_lines, nth_row, truncate};
-use super::text_panel::TextPanelLayout;
-use super::theme::{DIM, PLAIN};
-use super::{
-    ClickAreas, RenderState, cluster, grids, header, key_bar, menu, panel, status, text_panel,
-};
+use super::panel::{self, TabbedPanel};
+use super::text::{columns, draw_lines};
+use super::text_panel::{self, TextPanelLayout};
+use super::theme::DIM;
+use super::{ClickAreas, RenderState, menu, status};
 
 /// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_NOTE: u16 = 30;
-/// The width of the grids next to the boxes, for up to three acceptors.
-const INSET_GRID_WIDTH: u16 = 25;
+/// The header, the narration and the key bar around a page of text.
+const ROWS_AROUND_PAGE: u16 = 3;
 
-pub(super) fn draw(
-    app: &App,
-    model: &RunViewModel<'_>,
-    area: Rect,
-    buf: &mut Buffer,
-    state: &mut RenderState,
-) {
-    let text = app.screen().text_panel();
-    let layout = screen_layout(app, model, text.as_ref(), area);
-    header::draw(app, model, layout.header, buf);
-    match &text {
-        Some(text) if !model.has_cluster() && layout.bottom_panel.is_none() => {
-            let page = layout.cluster.union(layout.text);
-            text_panel::draw_page(
-                &app.screen().heading().title,
-                text,
-                page,
-                buf,
-                &mut state.clicks,
-            );
+pub(super) struct RunWidget<'a> {
+    app: &'a App,
+    model: &'a RunViewModel<'a>,
+    text: Option<TextPanel>,
+}
+
+impl StatefulWidget for RunWidget<'_> {
+    type State = RenderState;
+
+    fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let (app, model) = (self.app, self.model);
+        let layout = self.layout(area);
+        Header { app, model }.render(layout.header, buf);
+        self.draw_cluster_and_text(&layout, buf, &mut state.clicks);
+        if let Some(column) = layout.side_column {
+            self.draw_side_column(column, buf, state);
         }
-        Some(text) => {
-            draw_cluster(app, model, &layout, false, buf, &mut state.clicks);
-            text_panel::draw(model, text, layout.text, buf, &mut state.clicks);
+        if let Some(panel) = layout.bottom_panel {
+            self.draw_bottom_panel(panel, buf, state);
         }
-        None => draw_cluster(app, model, &layout, true, buf, &mut state.clicks),
+        self.draw_footer(&layout, buf, &mut state.clicks);
     }
-    draw_dock(app, model, &layout, buf, state);
-    match app.overlay() {
-        Some(Overlay::FaultMenu(menu)) if layout.side_column.is_none() => {
-            let below_cluster = layout.status.union(layout.keys);
-            Clear.render(below_cluster, buf);
-            state
-                .clicks
-                .retain(|(area, _)| !area.intersects(below_cluster));
-            menu::draw_compact_fault_menu(menu, below_cluster, buf, &mut state.clicks);
+}
+
+impl<'a> RunWidget<'a> {
+    pub(super) fn new(app: &'a App, model: &'a RunViewModel<'a>) -> Self {
+        let text = app.screen().text_panel();
+        Self { app, model, text }
+    }
+
+    fn layout(&self, area: Rect) -> ScreenLayout {
+        let model = self.model;
+        let dock = self.dock(area.width);
+        let side_width = side_column_width(model, area.width).filter(|_| dock == Dock::Required);
+        let text_size = Size::new(area.width - side_width.unwrap_or(0), area.height);
+        let rows = match &self.text {
+            Some(text) => Rows {
+                status: 1 + u16::from(model.is_interactive()),
+                text: TextPanelLayout::new(model, text, text_size).height,
+                keys: 1,
+            },
+            None => Rows {
+                status: 2 + u16::from(area.height >= MIN_HEIGHT_FOR_NOTE),
+                text: 0,
+                keys: 2,
+            },
+        };
+        ScreenLayout::new(model, area, &rows, dock)
+    }
+
+    fn dock(&self, screen_width: u16) -> Dock {
+        let has_side_column = side_column_width(self.model, screen_width).is_some();
+        // A projector needs calm.
+        let is_lesson = self.text.is_some() || !self.model.view.shows_everything();
+        match (self.app.overlay(), self.app.panel_request().1) {
+            (Some(Overlay::Picker(picker)), _) if menu::needs_full_width(picker) => Dock::Maximized,
+            (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => Dock::Required,
+            (Some(Overlay::FaultMenu(_)), _) if has_side_column => Dock::Required,
+            _ if !self.app.screen().accepts_injections() => Dock::Hidden,
+            (_, PanelSize::Maximized) => Dock::Maximized,
+            (_, PanelSize::Open) => Dock::Required,
+            (_, PanelSize::Automatic) if is_lesson => Dock::Hidden,
+            (_, PanelSize::Automatic) => Dock::IfRoom,
         }
-        _ => {
-            key_bar::draw(app, layout.keys, buf, &mut state.clicks);
-            status::draw(app, model, &layout, buf);
+    }
+
+    fn draw_cluster_and_text(
+        &self,
+        layout: &ScreenLayout,
+        buf: &mut Buffer,
+        clicks: &mut ClickAreas,
+    ) {
+        match &self.text {
+            Some(text) if !self.model.has_cluster() && layout.bottom_panel.is_none() => {
+                let title = self.app.screen().heading().title;
+                text_panel::draw_page(&title, text, layout.cluster.union(layout.text), buf, clicks);
+            }
+            Some(text) => {
+                self.draw_cluster(layout, buf, clicks);
+                text_panel::draw(self.model, text, layout.text, buf, clicks);
+            }
+            None => self.draw_cluster(layout, buf, clicks),
         }
+    }
+
+    fn draw_cluster(&self, layout: &ScreenLayout, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        if let Screen::Exam(exam) = self.app.screen()
+            && !exam.is_fully_drawable()
+        {
+            let area = layout.cluster.inner(Margin::new(1, 1));
+            draw_lines(text_panel::exam_state_lines(exam), area, buf);
+            return;
+        }
+        let form = if layout.is_folded {
+            ClusterForm::Tables
+        } else if self.text.is_none() && layout.side_column.is_none() {
+            ClusterForm::BoxesWithGrids
+        } else {
+            ClusterForm::Boxes
+        };
+        ClusterDiagram::new(self.model)
+            .form(form)
+            .render(layout.cluster, buf, clicks);
+    }
+
+    /// Draws the open menu, or else the grids and the panel.
+    fn draw_side_column(&self, column: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let block = Block::new()
+            .borders(Borders::LEFT)
+            .border_style(DIM)
+            .padding(Padding::horizontal(1));
+        let area = block.inner(column);
+        block.render(column, buf);
+        if let Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_) | Overlay::FaultMenu(_))) =
+            self.app.overlay()
+        {
+            menu::draw(overlay, area, buf, &mut state.clicks);
+            return;
+        }
+        let [grids, tabs, keys] = Layout::vertical([
+            Constraint::Length(panel::grids_height(self.model, area).min(area.height / 2)),
+            Constraint::Fill(1),
+            Constraint::Length(1),
+        ])
+        .areas(area);
+        panel::draw_grids(self.model, grids, buf);
+        TabbedPanel::new(self.app, self.model).render(tabs, buf, state);
+        HintRow::for_panel().render(keys, buf, &mut state.clicks);
+    }
+
+    /// Draws the open menu, or else the panel.
+    fn draw_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let area = area.inner(Margin::new(1, 0));
+        match self.app.overlay() {
+            Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
+                menu::draw(overlay, area, buf, &mut state.clicks);
+            }
+            _ => TabbedPanel::new(self.app, self.model).render(area, buf, state),
+        }
+    }
+
+    /// Draws the narration and the key bar, or a fault menu that has no side column to go in.
+    fn draw_footer(&self, layout: &ScreenLayout, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        if let Some(Overlay::FaultMenu(menu)) = self.app.overlay()
+            && layout.side_column.is_none()
+        {
+            let footer = layout.status.union(layout.keys);
+            Clear.render(footer, buf);
+            clicks.retain(|(area, _)| !area.intersects(footer));
+            menu::draw_compact_fault_menu(menu, footer, buf, clicks);
+            return;
+        }
+        KeyBar(self.app).render(layout.keys, buf, clicks);
+        status::draw(self.app, self.model, layout, buf);
     }
 }
 
@@ -71,169 +183,11 @@ pub fn fits(app: &App, (width, height): (u16, u16)) -> bool {
     let (Some(model), Some(text)) = (app.view_model(), app.screen().text_panel()) else {
         return true;
     };
-    let area = Rect::new(0, 0, width, height);
     let text_fits = if model.has_cluster() {
-        TextPanelLayout::new(&model, &text, area.as_size()).is_complete
+        TextPanelLayout::new(&model, &text, Size::new(width, height)).is_complete
     } else {
-        text_panel::page_fits(&text, Size::new(width, height - 3))
+        text_panel::page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
     };
     let title_room = width.saturating_sub(header::MIN_POSITION_WIDTH);
     text_fits && columns(&app.screen().heading().title) <= title_room
-}
-
-fn screen_layout(
-    app: &App,
-    model: &RunViewModel<'_>,
-    text: Option<&TextPanel>,
-    area: Rect,
-) -> ScreenLayout {
-    let is_tall = area.height >= MIN_HEIGHT_FOR_NOTE;
-    let dock = dock(app, model, text.is_some(), area.width);
-    let side_width = side_column_width(model, area.width).filter(|_| dock == Dock::Required);
-    let text_size = Size::new(area.width - side_width.unwrap_or(0), area.height);
-    let rows = Rows {
-        status: match text {
-            Some(_) => 1 + u16::from(model.is_interactive()),
-            None => 2 + u16::from(is_tall),
-        },
-        text: text.map_or(0, |text| {
-            TextPanelLayout::new(model, text, text_size).height
-        }),
-        keys: if text.is_some() { 1 } else { 2 },
-    };
-    ScreenLayout::new(model, area, &rows, dock)
-}
-
-fn dock(app: &App, model: &RunViewModel<'_>, has_text: bool, width: u16) -> Dock {
-    let has_side_column = side_column_width(model, width).is_some();
-    match (app.overlay(), app.panel_request().1) {
-        (Some(Overlay::Picker(picker)), _) if menu::needs_full_width(picker) => Dock::Maximized,
-        (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => Dock::Required,
-        (Some(Overlay::FaultMenu(_)), _) if has_side_column => Dock::Required,
-        _ if !app.screen().accepts_injections() => Dock::Hidden,
-        (_, PanelSize::Maximized) => Dock::Maximized,
-        (_, PanelSize::Open) => Dock::Required,
-        // A projector needs calm.
-        (_, PanelSize::Automatic) if has_text || !model.view.shows_everything() => Dock::Hidden,
-        (_, PanelSize::Automatic) => Dock::IfRoom,
-    }
-}
-
-fn draw_cluster(
-    app: &App,
-    model: &RunViewModel<'_>,
-    layout: &ScreenLayout,
-    wants_grids: bool,
-    buf: &mut Buffer,
-    clicks: &mut ClickAreas,
-) {
-    let area = layout.cluster;
-    if let Screen::Exam(exam) = app.screen()
-        && !exam.is_fully_drawable()
-    {
-        let lines = exam
-            .question()
-            .lines
-            .iter()
-            .map(|line| highlight_prose(line, PLAIN));
-        draw_lines(lines, area.inner(Margin::new(1, 1)), buf);
-        return;
-    }
-    if layout.is_folded {
-        cluster::draw_folded(model, area, buf, clicks);
-        return;
-    }
-    let extra_acceptors = (model.world().cluster().acceptors().count() as u16).saturating_sub(3);
-    let grid_width = (wants_grids && layout.side_column.is_none())
-        .then_some(INSET_GRID_WIDTH + 3 * extra_acceptors);
-    if let Some([upper, lower]) = cluster::draw_with_grids(model, grid_width, area, buf, clicks) {
-        draw_inset_grids(model, upper, lower, buf);
-    }
-}
-
-/// Draws the log grid next to the replicas, and the vote grid or the metrics next to the leaders.
-fn draw_inset_grids(model: &RunViewModel<'_>, upper: Rect, lower: Rect, buf: &mut Buffer) {
-    let padded = Block::new().padding(Padding::horizontal(1));
-    let (upper, lower) = (padded.inner(upper), padded.inner(lower));
-    let mut lines = vec![highlight(
-        model,
-        &model.chosen_headline().unwrap_or_default(),
-        PLAIN,
-    )];
-    lines.extend(grids::log_grid(
-        model,
-        Size::new(
-            upper.width,
-            (upper.height - 1).min(grids::log_grid_height(model) - 2),
-        ),
-    ));
-    let footers = [
-        grids::log_legend(model, upper.width),
-        newest_command_line(model, upper.width),
-    ];
-    lines.extend(footers.into_iter().flatten());
-    draw_lines(lines, upper, buf);
-
-    if model.run.clock().is_some() {
-        panel::draw_compact_metrics(model, lower, buf);
-    } else if let Some(table) = model.vote_table() {
-        let area = Rect {
-            y: lower.y + 1,
-            height: lower.height - 1,
-            ..lower
-        };
-        draw_lines(grids::vote_grid(model, &table, area.as_size()), area, buf);
-    }
-}
-
-/// Returns the newest command with its operation, such as `B = put k1 v2`.
-fn newest_command_line(model: &RunViewModel<'_>, width: u16) -> Option<Line<'static>> {
-    let id = model.newest_command()?;
-    let operation = &model.world().context().command(id)?.op;
-    let text = format!("{} = {operation}", model.view.command_name(id));
-    Some(highlight(model, &truncate(&text, width), PLAIN))
-}
-
-/// Draws the open menu or the panel, either in the side column or below the cluster.
-fn draw_dock(
-    app: &App,
-    model: &RunViewModel<'_>,
-    layout: &ScreenLayout,
-    buf: &mut Buffer,
-    state: &mut RenderState,
-) {
-    let area = match (layout.side_column, layout.bottom_panel) {
-        (Some(column), _) => {
-            let rule = Block::new()
-                .borders(Borders::LEFT)
-                .border_style(DIM)
-                .padding(Padding::horizontal(1));
-            let inner = rule.inner(column);
-            rule.render(column, buf);
-            inner
-        }
-        (None, Some(panel)) => panel.inner(Margin::new(1, 0)),
-        (None, None) => return,
-    };
-    match app.overlay() {
-        Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
-            menu::draw(overlay, area, buf, &mut state.clicks);
-        }
-        Some(overlay @ Overlay::FaultMenu(_)) if layout.side_column.is_some() => {
-            menu::draw(overlay, area, buf, &mut state.clicks);
-        }
-        _ if layout.side_column.is_some() => {
-            let grid_rows = panel::grids_height(model, area).min(area.height / 2);
-            let [grids, tabs, hint] = Layout::vertical([
-                Constraint::Length(grid_rows),
-                Constraint::Fill(1),
-                Constraint::Length(1),
-            ])
-            .areas(area);
-            panel::draw_grids(model, grids, buf);
-            TabbedPanel::new(app, model).render(tabs, buf, state);
-            key_bar::draw_panel_keys(nth_row(hint, 0), buf, &mut state.clicks);
-        }
-        _ => TabbedPanel::new(app, model).render(area, buf, state),
-    }
 }

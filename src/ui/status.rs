@@ -10,64 +10,78 @@ use crate::app::{App, Intent, KeyHint, RunViewModel, StatusKind, StatusLine};
 use super::highlight::{highlight, highlight_prose};
 use super::key_bar::hint_line;
 use super::layout::ScreenLayout;
-use super::text::{columns, nth_row, truncate};
+use super::text::{columns, draw_lines, nth_row, truncate, wrap_with_indent};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
+/// Maximum number of rows that an urgent line takes from the text panel.
+const MAX_ROWS_FROM_TEXT: u16 = 3;
 
+/// A status line, broken into rows.
+struct WrappedLine {
+    kind: StatusKind,
+    /// The label of the first row, or an empty string.
+    label: &'static str,
+    rows: Vec<String>,
+    text_width: u16,
+}
+
+/// Draws the narration in `layout.status`. An urgent line may extend below it.
 pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, buf: &mut Buffer) {
+    let mut area = layout.status.inner(Margin::new(1, 0));
     let lines = app.status_lines(Some(model));
-    let reserved = layout.status;
-    // The answer to a key may borrow rows from the text panel, or the upper row of the key bar.
-    let borrowed = match layout.text.height {
-        0 => layout.keys.y - reserved.bottom() + layout.keys.height - 1,
-        height => height.min(3),
-    };
-    let width = reserved.width.saturating_sub(2);
-    let shows_labels = model.is_interactive();
-    let rows = allot_rows(&lines, width, shows_labels, reserved.height, borrowed);
-
-    let height: u16 = rows.iter().sum();
-    if height > reserved.height {
-        let full_width = if layout.text.is_empty() {
-            layout.keys.width
-        } else {
-            reserved.width
-        };
-        Clear.render(
-            Rect::new(
-                reserved.x,
-                reserved.bottom(),
-                full_width,
-                height - reserved.height,
-            ),
-            buf,
-        );
-    }
-    let area = Rect {
-        height: height.max(reserved.height),
-        ..reserved
-    }
-    .inner(Margin::new(1, 0));
-    let mut last_width = 0;
-    let wrapped = lines
+    let lines: Vec<_> = lines
         .iter()
-        .zip(rows)
-        .flat_map(|(line, rows)| format_line(model, line, width, shows_labels, rows));
-    for (line, row) in wrapped.zip(area.rows()) {
-        last_width = if row.bottom() == area.bottom() {
-            line.width() as u16
-        } else {
-            0
-        };
-        line.render(row, buf);
-    }
+        .map(|line| WrappedLine::new(model, line, area.width))
+        .collect();
+    let below = borrowable_area(layout);
+    let heights = allot_rows(&lines, area.height, below.height);
+    let lines = lines.into_iter().zip(heights);
+    let rows: Vec<_> = lines
+        .flat_map(|(line, height)| line.into_rows(model, height))
+        .collect();
+
+    let borrowed = (rows.len() as u16).saturating_sub(area.height);
+    Clear.render(
+        Rect {
+            height: borrowed,
+            ..below
+        },
+        buf,
+    );
+    area.height += borrowed;
+    let bottom_row = rows.get(usize::from(area.height) - 1);
+    let free_width = area
+        .width
+        .saturating_sub(bottom_row.map_or(0, Line::width) as u16);
+    draw_lines(rows, area, buf);
+
     if app.overlay().is_none() && layout.text.is_empty() {
-        let fits = |hint: &String| last_width + columns(hint) + 2 <= area.width;
+        let fits = |hint: &String| columns(hint) + 2 <= free_width;
         if let Some(hint) = corner_hints(model, layout).into_iter().find(fits) {
             Line::from(Span::styled(hint, DIM))
                 .right_aligned()
                 .render(nth_row(area, area.height - 1), buf);
+        }
+    }
+}
+
+/// Returns the rows below the narration that an urgent line may cover: the top of the text panel,
+/// or else everything above the last row of the key bar.
+fn borrowable_area(layout: &ScreenLayout) -> Rect {
+    let y = layout.status.bottom();
+    if layout.text.is_empty() {
+        let height = layout.keys.bottom() - 1 - y;
+        Rect {
+            y,
+            height,
+            ..layout.keys
+        }
+    } else {
+        let height = layout.text.height.min(MAX_ROWS_FROM_TEXT);
+        Rect {
+            height,
+            ..layout.text
         }
     }
 }
@@ -107,37 +121,32 @@ fn corner_hints(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> 
 
 /// Returns the number of rows allocated to each line.
 ///
-/// Notices and explanations have priority and may use `borrowed` rows beyond the `reserved` ones.
-/// Every other line then gets one row, in order of importance, and long lines share the rest.
-fn allot_rows(
-    lines: &[StatusLine],
-    width: u16,
-    shows_labels: bool,
-    reserved: u16,
-    borrowed: u16,
-) -> Vec<u16> {
-    let needed = |line: &StatusLine| wrap(line, width, shows_labels).len() as u16;
+/// Urgent lines have priority and may use `borrowable` rows beyond the `reserved` ones. Every other
+/// line then gets one row, in order of importance, and long lines share the rest.
+fn allot_rows(lines: &[WrappedLine], reserved: u16, borrowable: u16) -> Vec<u16> {
     let mut order: Vec<usize> = (0..lines.len()).collect();
     order.sort_by_key(|index| importance(lines[*index].kind));
-    let mut rows = vec![0; lines.len()];
-    for is_first_pass in [true, false] {
+    let mut heights = vec![0; lines.len()];
+    for max_ordinary_height in [1, u16::MAX] {
         for index in order.iter().copied() {
-            let line = &lines[index];
-            let is_urgent = matches!(
-                line.kind,
-                StatusKind::Notice | StatusKind::Explanation | StatusKind::Violation
-            );
-            let limit = reserved + if is_urgent { borrowed } else { 0 };
-            let free = limit.saturating_sub(rows.iter().sum());
-            let wanted = if is_first_pass && !is_urgent {
-                1
+            let needed = lines[index].rows.len() as u16;
+            let (wanted, limit) = if is_urgent(lines[index].kind) {
+                (needed, reserved + borrowable)
             } else {
-                needed(line)
+                (needed.min(max_ordinary_height), reserved)
             };
-            rows[index] += wanted.saturating_sub(rows[index]).min(free);
+            let free = limit.saturating_sub(heights.iter().sum());
+            heights[index] = wanted.min(heights[index] + free);
         }
     }
-    rows
+    heights
+}
+
+const fn is_urgent(kind: StatusKind) -> bool {
+    matches!(
+        kind,
+        StatusKind::Notice | StatusKind::Explanation | StatusKind::Violation
+    )
 }
 
 const fn importance(kind: StatusKind) -> u8 {
@@ -151,47 +160,45 @@ const fn importance(kind: StatusKind) -> u8 {
     }
 }
 
-fn text_width(line: &StatusLine, width: u16, shows_labels: bool) -> u16 {
-    let has_label = shows_labels && !line.kind.label().is_empty();
-    width.saturating_sub(if has_label { LABEL_WIDTH } else { 0 })
-}
-
-fn wrap(line: &StatusLine, width: u16, shows_labels: bool) -> Vec<String> {
-    let rows = textwrap::wrap(
-        &line.text,
-        usize::from(text_width(line, width, shows_labels)).max(1),
-    );
-    rows.into_iter().map(String::from).collect()
-}
-
-/// Formats `line` in at most `max_rows` rows.
-fn format_line(
-    model: &RunViewModel<'_>,
-    line: &StatusLine,
-    width: u16,
-    shows_labels: bool,
-    max_rows: u16,
-) -> Vec<Line<'static>> {
-    let mut rows = wrap(line, width, shows_labels);
-    let text_width = text_width(line, width, shows_labels);
-    if rows.len() > max_rows.into() {
-        let rest = rows
-            .split_off(usize::from(max_rows).saturating_sub(1))
-            .join(" ");
-        rows.push(whole_sentences(&rest, text_width));
-        rows.truncate(max_rows.into());
+impl WrappedLine {
+    fn new(model: &RunViewModel<'_>, line: &StatusLine, width: u16) -> Self {
+        let label = if model.is_interactive() {
+            line.kind.label()
+        } else {
+            ""
+        };
+        let text_width = width.saturating_sub(label_width(label));
+        let rows = wrap_with_indent(&line.text, text_width, "");
+        Self {
+            kind: line.kind,
+            label,
+            rows,
+            text_width,
+        }
     }
-    let label_width = usize::from(width - text_width);
-    let labels = [line.kind.label()].into_iter().chain(std::iter::repeat(""));
-    let rows = rows.into_iter().zip(labels).map(|(text, label)| {
-        let mut row = Line::from(Span::styled(
-            format!("{label:<label_width$.label_width$}"),
-            DIM,
-        ));
-        row.extend(styled_text(model, line.kind, &text));
-        row
-    });
-    rows.collect()
+
+    /// Returns at most `height` styled rows.
+    fn into_rows(mut self, model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
+        let Some(last) = usize::from(height).checked_sub(1) else {
+            return Vec::new();
+        };
+        if self.rows.len() > height.into() {
+            let rest = self.rows.split_off(last).join(" ");
+            self.rows.push(whole_sentences(&rest, self.text_width));
+        }
+        let labels = [self.label].into_iter().chain(std::iter::repeat(""));
+        let width = usize::from(label_width(self.label));
+        let rows = self.rows.iter().zip(labels).map(|(text, label)| {
+            let mut row = Line::from(Span::styled(format!("{label:<width$}"), DIM));
+            row.extend(styled_text(model, self.kind, text));
+            row
+        });
+        rows.collect()
+    }
+}
+
+const fn label_width(label: &str) -> u16 {
+    if label.is_empty() { 0 } else { LABEL_WIDTH }
 }
 
 pub(super) fn styled_text(model: &RunViewModel<'_>, kind: StatusKind, text: &str) -> Line<'static> {

@@ -1,11 +1,13 @@
 //! Text helpers: truncation, Markdown and headings.
 
+use std::fmt::Display;
 use std::time::Duration;
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span, Text};
-use ratatui::widgets::{Paragraph, Widget, Wrap};
+use ratatui::widgets::{Paragraph, Tabs, Widget, Wrap};
+use strum::VariantArray;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::syntax::{Emphasis, parse_markdown};
@@ -71,6 +73,19 @@ pub(super) fn heading(title: &str, width: u16) -> Line<'static> {
     ])
 }
 
+/// Returns a tab for each variant of `T`, `gap` columns apart.
+pub(super) fn tabs<T: VariantArray + PartialEq + Display>(selected: &T, gap: u16) -> Tabs<'static> {
+    Tabs::new(
+        T::VARIANTS
+            .iter()
+            .map(|tab| Span::styled(tab.to_string(), DIM)),
+    )
+    .select(T::VARIANTS.iter().position(|tab| tab == selected))
+    .highlight_style(BOLD.underlined().not_dim())
+    .padding("", "")
+    .divider(" ".repeat(gap.into()))
+}
+
 /// Converts the Markdown subset of lessons into lines.
 pub(super) fn markdown_lines(markdown: &str) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
@@ -92,6 +107,14 @@ pub(super) fn wrapped<'a>(text: impl Into<Text<'a>>) -> Paragraph<'a> {
     Paragraph::new(text).wrap(Wrap { trim: false })
 }
 
+/// Breaks `text` into rows of at most `width` columns, and starts all but the first with `indent`.
+pub(super) fn wrap_with_indent(text: &str, width: u16, indent: &str) -> Vec<String> {
+    const MIN_WIDTH: u16 = 8;
+    let options = textwrap::Options::new(width.max(MIN_WIDTH).into()).subsequent_indent(indent);
+    let rows = textwrap::wrap(text, options).into_iter();
+    rows.map(String::from).collect()
+}
+
 /// Returns the number of rows that `paragraph` takes in `width` columns.
 pub(super) fn wrapped_height(paragraph: &Paragraph<'_>, width: u16) -> u16 {
     u16::try_from(paragraph.line_count(width)).unwrap_or(u16::MAX)
@@ -111,6 +134,25 @@ pub(super) fn draw_lines<'a>(
 /// Returns row `index` of `area`. The result is empty if `area` has no such row.
 pub(super) fn nth_row(area: Rect, index: u16) -> Rect {
     Rect::new(area.x, area.y + index, area.width, 1).intersection(area)
+}
+
+/// Returns areas of the given `widths` from the left of `row`, `gap` columns apart. Unlike a
+/// `Layout`, it clips the areas that don't fit instead of shrinking all of them.
+pub(super) fn side_by_side(
+    widths: impl Iterator<Item = u16>,
+    gap: u16,
+    row: Rect,
+) -> impl Iterator<Item = Rect> {
+    widths.scan(row.x, move |x, width| {
+        let area = Rect {
+            x: *x,
+            width,
+            ..row
+        }
+        .intersection(row);
+        *x += area.width + gap;
+        Some(area)
+    })
 }
 
 /// Returns the text of `buf`, without trailing spaces or trailing empty lines.

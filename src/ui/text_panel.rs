@@ -3,13 +3,14 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect, Size};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Paragraph, Widget};
+use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 
-use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel};
+use crate::app::{ChoiceRow, ClickTarget, ExamScreen, Key, RunViewModel, TextPanel};
 use crate::syntax::strip_markdown;
 
-use super::text::{columns, draw_lines, heading, markdown_lines, nth_row, wrapped, wrapped_height};
-use super::theme::{BOLD, PLAIN, SELECTED};
+use super::highlight::highlight_prose;
+use super::text::{columns, draw_lines, markdown_lines, wrapped, wrapped_height};
+use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, grids};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
@@ -17,6 +18,8 @@ const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
+/// The panel gets a third of the rows by which the screen is taller than this.
+const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
 /// Maximum text width, for readability.
 const MAX_PAGE_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
@@ -33,7 +36,7 @@ pub(super) struct TextPanelLayout {
 impl TextPanelLayout {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
-        let extra_rows = size.height.saturating_sub(28) / 3;
+        let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
         let grid = model
             .vote_table()
             .map(|table| grids::vote_grid_size(model, &table));
@@ -55,38 +58,35 @@ impl TextPanelLayout {
 pub(super) fn draw(
     model: &RunViewModel<'_>,
     text: &TextPanel,
-    area: Rect,
+    mut area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
     if area.is_empty() {
         return;
     }
-    let mut text_area = area;
     if let Some(table) = model.vote_table() {
         let size = grids::vote_grid_size(model, &table);
-        let text_width = area.width.saturating_sub(size.width + 1);
-        if needed_height(text, text_width).max(size.height) <= area.height {
-            text_area.width = text_width;
-            let grid_area = Rect {
-                x: text_area.right() + 1,
-                width: size.width,
-                ..area
-            };
+        let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
+        let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
+        if needed_height(text, text_area.width).max(size.height) <= area.height {
             draw_lines(
                 grids::vote_grid(model, &table, grid_area.as_size()),
                 grid_area,
                 buf,
             );
+            area = text_area;
         }
     }
-    heading("", text_area.width).render(nth_row(text_area, 0), buf);
-    let body = Rect::new(
-        area.x + 1,
-        area.y + 1,
-        body_width(text_area.width),
-        area.height - 1,
-    );
+    let block = Block::new()
+        .borders(Borders::TOP)
+        .border_style(DIM)
+        .padding(Padding::left(1));
+    let body = Rect {
+        width: body_width(area.width),
+        ..block.inner(area)
+    };
+    block.render(area, buf);
     draw_body(text, body, buf, clicks);
 }
 
@@ -99,17 +99,16 @@ pub(super) fn draw_page(
     clicks: &mut ClickAreas,
 ) {
     let width = area.width.min(MAX_PAGE_WIDTH);
-    let height = body_height(text, width)
-        + if text.choices.is_empty() {
-            TITLE_ROWS
-        } else {
-            1
-        };
-    let area = area.centered(Constraint::Length(width), Constraint::Length(height));
+    let centered = |extra_rows| {
+        let height = body_height(text, width) + extra_rows;
+        area.centered(Constraint::Length(width), Constraint::Length(height))
+    };
     if !text.choices.is_empty() {
-        draw_body(text, area, buf, clicks);
+        // The extra row separates the question from its choices.
+        draw_body(text, centered(1), buf, clicks);
         return;
     }
+    let area = centered(TITLE_ROWS);
     let rule = Line::from("━".repeat(columns(title).into()));
     let title_lines = [Line::styled(title.to_owned(), BOLD), Line::default(), rule];
     draw_lines(title_lines.map(Line::centered), area, buf);
@@ -162,6 +161,12 @@ fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
         &choice_paragraph(choice),
         width.saturating_sub(CHOICE_INDENT),
     )
+}
+
+/// Returns an exam question's own description of its state.
+pub(super) fn exam_state_lines(exam: &ExamScreen) -> impl Iterator<Item = Line<'static>> {
+    let lines = exam.question().lines.iter();
+    lines.map(|line| highlight_prose(line, PLAIN))
 }
 
 fn body_width(panel_width: u16) -> u16 {

@@ -5,6 +5,7 @@
 //! at least 3:1 on both, and no state is conveyed by color alone.
 
 use ratatui::style::{Color, Modifier, Style};
+use ratatui::widgets::{Block, BorderType};
 
 use crate::protocol::{CommandId, LeaderId};
 
@@ -34,6 +35,13 @@ const fn filled(foreground: Color, background: Color) -> Style {
     BOLD.remove_modifier(Modifier::DIM.union(Modifier::REVERSED))
         .fg(foreground)
         .bg(background)
+}
+
+/// Returns the border of a box that needs no attention.
+pub(super) fn rounded_block() -> Block<'static> {
+    Block::bordered()
+        .border_type(BorderType::Rounded)
+        .border_style(DIM)
 }
 
 /// Returns the style of a leader's name and of its ballots.

@@ -1,9 +1,10 @@
 //! The cluster collapsed into one table per role, for large clusters and short areas.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Margin, Rect};
+use ratatui::layout::{Constraint, Layout, Margin, Offset, Rect};
+use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, BorderType, Widget};
+use ratatui::widgets::Widget;
 
 use crate::app::{ClickTarget, MessageView, NodeBadge, RunViewModel};
 use crate::narration::ProcessField;
@@ -11,7 +12,7 @@ use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::ClickAreas;
 use crate::ui::text::{heading, nth_row};
-use crate::ui::theme::{BOLD, DIM, FAULT};
+use crate::ui::theme::{BOLD, DIM, FAULT, rounded_block};
 
 use super::Role;
 use super::fields::value_line;
@@ -33,6 +34,7 @@ const LEAVING: Arrows = Arrows {
 const MIN_CELL_WIDTH: u16 = 26;
 /// Minimum cell width for full badges and column titles.
 const MIN_WIDE_CELL_WIDTH: u16 = 70;
+const HEADER_ROWS: u16 = 1;
 const MAX_LIST_ENTRIES: usize = 12;
 
 /// A line of a table.
@@ -43,15 +45,43 @@ enum Entry {
     Wall,
 }
 
-struct RoleTable {
+/// The border around each table.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::ui) enum TableBorder {
+    Rounded,
+    None,
+}
+
+impl TableBorder {
+    /// Returns the thickness of the left, right and bottom edges. The top edge is the header.
+    const fn thickness(self) -> u16 {
+        match self {
+            Self::Rounded => 1,
+            Self::None => 0,
+        }
+    }
+}
+
+/// The arrangement that all tables share.
+#[derive(Clone, Copy)]
+struct Arrangement {
+    nodes_per_line: u16,
+    border: TableBorder,
+}
+
+struct RoleTable<'a> {
+    model: &'a RunViewModel<'a>,
     role: Role,
     entries: Vec<Entry>,
 }
 
-/// Returns the height of the tables with one node per line, with and without borders.
-pub(super) fn heights(model: &RunViewModel<'_>) -> [u16; 2] {
-    let tables = role_tables(model);
-    [true, false].map(|has_border| total_height(&tables, 1, has_border))
+/// Returns the height of the tables with one node per line.
+pub(in crate::ui) fn tables_height(model: &RunViewModel<'_>, border: TableBorder) -> u16 {
+    Arrangement {
+        nodes_per_line: 1,
+        border,
+    }
+    .total_height(&role_tables(model))
 }
 
 pub(super) fn draw(
@@ -61,21 +91,17 @@ pub(super) fn draw(
     clicks: &mut ClickAreas,
 ) {
     let tables = role_tables(model);
-    let has_border = total_height(&tables, 1, true) <= area.height;
-    let max_columns = (area.width / MIN_CELL_WIDTH).max(1);
-    let columns = (1..max_columns)
-        .find(|columns| total_height(&tables, *columns, false) <= area.height)
-        .unwrap_or(max_columns);
+    let arrangement = Arrangement::fitting(&tables, area);
     let heights = tables
         .iter()
-        .map(|table| Constraint::Max(table.height(columns, has_border)));
+        .map(|table| Constraint::Max(arrangement.height(table)));
     let areas = Layout::vertical(heights).split(area);
     for (table, table_area) in tables.iter().zip(areas.iter()) {
-        table.draw(model, columns, has_border, *table_area, buf, clicks);
+        table.draw(arrangement, *table_area, buf, clicks);
     }
 }
 
-fn role_tables(model: &RunViewModel<'_>) -> Vec<RoleTable> {
+fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
     let (visible, sides) = (model.visible_processes(), model.sides());
     let mut tables = Vec::new();
     for role in Role::ALL {
@@ -93,24 +119,46 @@ fn role_tables(model: &RunViewModel<'_>) -> Vec<RoleTable> {
             .collect();
         if groups.iter().any(|group| !group.is_empty()) {
             let entries = groups.join(&Entry::Wall);
-            tables.push(RoleTable { role, entries });
+            tables.push(RoleTable {
+                model,
+                role,
+                entries,
+            });
         }
     }
     tables
 }
 
-fn total_height(tables: &[RoleTable], columns: u16, has_border: bool) -> u16 {
-    tables
-        .iter()
-        .map(|table| table.height(columns, has_border))
-        .sum()
-}
-
-impl RoleTable {
-    fn height(&self, columns: u16, has_border: bool) -> u16 {
-        (self.entries.len() as u16).div_ceil(columns) + 1 + u16::from(has_border)
+impl Arrangement {
+    /// Returns the most spacious arrangement that fits in `area`, or else the densest.
+    fn fitting(tables: &[RoleTable<'_>], area: Rect) -> Self {
+        let bordered = Self {
+            nodes_per_line: 1,
+            border: TableBorder::Rounded,
+        };
+        let borderless = |nodes_per_line| Self {
+            nodes_per_line,
+            border: TableBorder::None,
+        };
+        let max_nodes_per_line = (area.width / MIN_CELL_WIDTH).max(1);
+        let mut candidates = [bordered]
+            .into_iter()
+            .chain((1..max_nodes_per_line).map(borderless));
+        let fitting = candidates.find(|candidate| candidate.total_height(tables) <= area.height);
+        fitting.unwrap_or(borderless(max_nodes_per_line))
     }
 
+    fn height(self, table: &RoleTable<'_>) -> u16 {
+        let lines = (table.entries.len() as u16).div_ceil(self.nodes_per_line);
+        HEADER_ROWS + lines + self.border.thickness()
+    }
+
+    fn total_height(self, tables: &[RoleTable<'_>]) -> u16 {
+        tables.iter().map(|table| self.height(table)).sum()
+    }
+}
+
+impl RoleTable<'_> {
     /// Returns the title of the table and the two fields that it shows.
     const fn columns(&self) -> (&'static str, [ProcessField; 2]) {
         match self.role {
@@ -128,71 +176,56 @@ impl RoleTable {
 
     fn draw(
         &self,
-        model: &RunViewModel<'_>,
-        columns: u16,
-        has_border: bool,
+        arrangement: Arrangement,
         area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
     ) {
-        if has_border {
-            let block = Block::bordered().border_type(BorderType::Rounded);
-            block.border_style(DIM).render(area, buf);
+        let Arrangement {
+            nodes_per_line,
+            border,
+        } = arrangement;
+        if border == TableBorder::Rounded {
+            rounded_block().render(area, buf);
         }
-        let area = area.inner(Margin::new(1 + u16::from(has_border), 0));
-        let rows = area.height.saturating_sub(1 + u16::from(has_border));
-        let cells = Layout::horizontal(vec![Constraint::Fill(1); columns.into()])
+        let area = area.inner(Margin::new(1 + border.thickness(), 0));
+        let rows = area.height.saturating_sub(HEADER_ROWS + border.thickness());
+        let cells = Layout::horizontal(vec![Constraint::Fill(1); nodes_per_line.into()])
             .spacing(1)
             .split(area);
-        let capacity = usize::from(rows * columns);
-        self.draw_header(
-            self.entries.len().saturating_sub(capacity),
-            cells[0],
-            area,
-            buf,
-        );
+        let capacity = usize::from(rows * nodes_per_line);
+        if cells[0].width >= MIN_WIDE_CELL_WIDTH {
+            self.draw_column_titles(nth_row(area, 0), buf);
+        } else {
+            heading(&self.summary(capacity), area.width).render(nth_row(area, 0), buf);
+        }
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
-            let cell = nth_row(cells[usize::from(index / rows)], 1 + index % rows);
+            let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
-                Entry::Node(process) => self.draw_node(model, *process, cell, buf, clicks),
+                Entry::Node(process) => self.draw_node(*process, cell, buf, clicks),
                 Entry::Wall => Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf),
             }
         }
     }
 
-    fn draw_header(&self, omitted: usize, first_cell: Rect, area: Rect, buf: &mut Buffer) {
+    /// Returns the heading of a narrow table that has room for `capacity` entries.
+    fn summary(&self, capacity: usize) -> String {
         let (title, fields) = self.columns();
         let [first, second] = fields.map(ProcessField::name);
-        let row = nth_row(area, 0);
-        if first_cell.width < MIN_WIDE_CELL_WIDTH {
-            let more = if omitted > 0 {
-                format!(" (+{omitted} not shown)")
-            } else {
-                String::new()
-            };
-            heading(&format!("{title}{more}: {first}, {second}"), row.width).render(row, buf);
-            return;
+        match self.entries.len().saturating_sub(capacity) {
+            0 => format!("{title}: {first}, {second}"),
+            omitted => format!("{title} (+{omitted} not shown): {first}, {second}"),
         }
+    }
+
+    fn draw_column_titles(&self, row: Rect, buf: &mut Buffer) {
+        let (title, [first, second]) = self.columns();
         heading("", row.width).render(row, buf);
-        let titles = [
-            title.to_owned(),
-            first.to_string(),
-            second.to_string(),
-            "in flight".to_owned(),
-        ];
+        let titles = [title, first.name(), second.name(), "in flight"];
         for (title, cell) in titles.into_iter().zip(self.split_cell(row)) {
-            let title = Span::styled(
-                format!(" {title} "),
-                ratatui::style::Style::reset().patch(BOLD),
-            );
-            title.render(
-                Rect {
-                    x: cell.x - 1,
-                    width: cell.width + 1,
-                    ..cell
-                },
-                buf,
-            );
+            // The space before a title goes in the gap between the columns.
+            let area = cell.union(cell - Offset::new(1, 0));
+            Span::styled(format!(" {title} "), Style::reset().patch(BOLD)).render(area, buf);
         }
     }
 
@@ -221,14 +254,8 @@ impl RoleTable {
         Layout::horizontal(widths).spacing(1).areas(cell)
     }
 
-    fn draw_node(
-        &self,
-        model: &RunViewModel<'_>,
-        process: ProcessId,
-        cell: Rect,
-        buf: &mut Buffer,
-        clicks: &mut ClickAreas,
-    ) {
+    fn draw_node(&self, process: ProcessId, cell: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let model = self.model;
         let [name_area, first_area, mut second_area, message_area] = self.split_cell(cell);
         let mut messages: Vec<&MessageView> = model.messages().iter().collect();
         messages.retain(|message| anchor(model, &message.envelope) == process);
@@ -260,26 +287,26 @@ impl RoleTable {
                 value_line(model, field, area.width).render(area, buf);
             }
         }
-        draw_message(model, process, messages, message_area, buf, clicks);
+        if let Some(message) = draw_message(model, process, messages, message_area, buf) {
+            clicks.push((message_area, ClickTarget::Message(message)));
+        }
     }
 }
 
-/// Draws the most relevant of the `messages` of `process`, and a count of the others.
+/// Draws the most relevant of the `messages` of `process`, and a count of the others. Returns
+/// the one that was drawn.
 fn draw_message(
     model: &RunViewModel<'_>,
     process: ProcessId,
     mut messages: Vec<&MessageView>,
     area: Rect,
     buf: &mut Buffer,
-    clicks: &mut ClickAreas,
-) {
+) -> Option<Envelope> {
     let more = match model.keep_most_relevant(&mut messages, 1).len() {
         0 => String::new(),
         count => format!(" +{count}"),
     };
-    let Some(message) = messages.first() else {
-        return;
-    };
+    let message = messages.first()?;
     let arrows = if message.envelope.to == process {
         &ENTERING
     } else {
@@ -290,7 +317,7 @@ fn draw_message(
     Line::from(Span::styled(more, DIM))
         .right_aligned()
         .render(area, buf);
-    clicks.push((area, ClickTarget::Message(message.envelope.clone())));
+    Some(message.envelope.clone())
 }
 
 /// Returns the process on whose line a message is listed: its receiver, if that has a line.

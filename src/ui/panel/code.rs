@@ -7,12 +7,14 @@ use crate::lesson::linked_pseudocode;
 use crate::narration::{ExecutedLine, executed_lines, timer_lines};
 use crate::sim::{Action, Step};
 use crate::ui::highlight::highlight;
-use crate::ui::text::{columns, heading, pad_to, truncate};
+use crate::ui::text::{columns, heading, pad_to, truncate, wrap_with_indent};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Column at which values start, if they fit beside the code.
 const VALUE_COLUMN: u16 = 44;
 const MIN_VALUE_WIDTH: u16 = 14;
+const MAX_VALUES: usize = 8;
+const CONTINUATION_INDENT: &str = "      ";
 
 pub(super) fn lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
     let code = model.run.last_step().map(executed_code).unwrap_or_default();
@@ -52,15 +54,12 @@ fn format_line(model: &RunViewModel<'_>, line: &ExecutedLine, width: u16) -> Vec
     } else {
         BOLD
     };
-    let options = textwrap::Options::new(width.max(8).into()).subsequent_indent("      ");
-    let rows = textwrap::wrap(line.text, options).into_iter();
-    let mut rows: Vec<Line<'static>> = rows
-        .map(|row| Span::styled(row.into_owned(), style).into())
-        .collect();
+    let rows = wrap_with_indent(line.text, width, CONTINUATION_INDENT).into_iter();
+    let mut rows: Vec<Line<'static>> = rows.map(|row| Span::styled(row, style).into()).collect();
     let values: Vec<String> = line
         .annotations
         .iter()
-        .take(8)
+        .take(MAX_VALUES)
         .map(ToString::to_string)
         .collect();
     if values.is_empty() {
@@ -68,7 +67,7 @@ fn format_line(model: &RunViewModel<'_>, line: &ExecutedLine, width: u16) -> Vec
     }
     let mut column = VALUE_COLUMN.max(columns(line.text) + 1);
     if column + MIN_VALUE_WIDTH > width {
-        column = 6;
+        column = columns(CONTINUATION_INDENT);
         rows.push(Line::default());
     }
     let values = truncate(

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect, Size};
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 use strum::VariantArray;
 
@@ -17,14 +17,15 @@ use crate::app::{App, ClickTarget, PanelSize, PanelTab, RunViewModel};
 use crate::narration::VoteTable;
 use crate::protocol::{ProcessId, Slot};
 
-use super::text::{columns, draw_lines, heading, nth_row};
-use super::theme::{BOLD, DIM};
+use super::text::{columns, draw_lines, heading, side_by_side, tabs};
+use super::theme::DIM;
 use super::{ClickAreas, RenderState, grids, sequence_diagram};
 
 pub(super) use costs::draw_compact_metrics;
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
+const MIN_WIDTH_FOR_SPACED_TABS: u16 = 42;
 /// Height of the vote grid, which fits three ballots.
 const VOTE_GRID_ROWS: u16 = 5;
 /// Minimum panel height for keeping the code visible below the other tabs.
@@ -137,25 +138,17 @@ pub(super) fn draw_grids(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer)
 }
 
 fn draw_tabs(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let gap = if area.width >= 42 { 2 } else { 1 };
-    let mut x = area.x;
-    for tab in PanelTab::VARIANTS {
-        let title = tab.to_string();
-        let tab_area = Rect {
-            x,
-            width: columns(&title),
-            ..nth_row(area, 0)
-        }
-        .intersection(area);
-        let style = if *tab == selected {
-            BOLD.underlined()
-        } else {
-            DIM
-        };
-        Span::styled(title, style).render(tab_area, buf);
-        clicks.push((tab_area, ClickTarget::Tab(*tab)));
-        x += tab_area.width + gap;
-    }
+    let gap = if area.width >= MIN_WIDTH_FOR_SPACED_TABS {
+        2
+    } else {
+        1
+    };
+    tabs(&selected, gap).render(area, buf);
+    let widths = PanelTab::VARIANTS
+        .iter()
+        .map(|tab| columns(&tab.to_string()));
+    let targets = PanelTab::VARIANTS.iter().copied().map(ClickTarget::Tab);
+    clicks.extend(side_by_side(widths, gap, area).zip(targets));
 }
 
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.

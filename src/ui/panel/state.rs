@@ -6,7 +6,7 @@ use crate::app::RunViewModel;
 use crate::protocol::{LeaderId, ProcessId, StableField};
 use crate::sim::{FieldValue, Invariant, process_fields};
 use crate::ui::highlight::highlight;
-use crate::ui::text::heading;
+use crate::ui::text::{heading, wrap_with_indent};
 use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// Maximum number of list entries shown. The newest are kept.
@@ -24,13 +24,7 @@ pub(super) fn lines(
         .and_then(|action| action.involved_processes().next());
     let inspected = inspected.filter(|process| world.cluster().contains(*process));
     let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
-    let wrap = |text: &str| {
-        let options = textwrap::Options::new(width.max(8).into()).subsequent_indent("  ");
-        textwrap::wrap(text, options)
-            .into_iter()
-            .map(String::from)
-            .collect::<Vec<_>>()
-    };
+    let wrap = |text: &str| wrap_with_indent(text, width, "  ");
 
     let mut lines = vec![heading(&format!("{process} ([i] inspects another)"), width)];
     for (name, value) in process_fields(world, process) {
