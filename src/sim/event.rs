@@ -66,6 +66,14 @@ impl Event {
         }
     }
 
+    /// Returns the message, if this event is the sending of one.
+    pub const fn sent(&self) -> Option<&Envelope> {
+        match self {
+            Self::Sent(envelope) => Some(envelope),
+            _ => None,
+        }
+    }
+
     /// Returns the id of the handler branch or environment event, or `None` for a sent message.
     pub fn id(&self) -> Option<&'static str> {
         match self {

@@ -46,7 +46,7 @@ pub use partition::{Partition, PartitionGroups};
 pub use predicate::{
     BallotNum, CountBound, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
 };
-pub use process::{AnyProcess, Process, ProcessInput, ProcessRef};
+pub use process::{Process, ProcessRef};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery::recovery_action;
 pub use schedule::workload::{Workload, next_request};

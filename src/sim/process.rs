@@ -19,15 +19,9 @@ pub struct Process<T> {
     pub state: Arc<T>,
 }
 
-impl<T: Clone> Process<T> {
-    pub(super) fn state_mut(&mut self) -> &mut T {
-        Arc::make_mut(&mut self.state)
-    }
-}
-
 /// The input that a process handles in one step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ProcessInput<'a> {
+pub(super) enum ProcessInput<'a> {
     /// A message arrives.
     Receive {
         /// The sender.
@@ -92,33 +86,44 @@ impl Driven for Leader {
     }
 }
 
-/// Applies one input to `process`.
-pub(super) fn handle_input<R: Driven>(
-    process: &mut Process<R>,
-    ctx: &Context,
-    input: &ProcessInput<'_>,
-    effects: &mut Effects,
-) {
-    let role = Arc::make_mut(&mut process.state);
-    match *input {
-        ProcessInput::Receive { from, message } => {
-            role.handle(ctx, from, message, effects);
-            if ctx.config.local == LocalDelivery::Instant {
-                deliver_local_messages(role, ctx, effects);
+impl<R: Clone> Process<R> {
+    pub(super) fn state_mut(&mut self) -> &mut R {
+        Arc::make_mut(&mut self.state)
+    }
+
+    /// Lets this process, whose id is `id`, handle one input. Returns the events in order.
+    pub(super) fn handle(
+        &mut self,
+        ctx: &Context,
+        id: ProcessId,
+        input: &ProcessInput<'_>,
+    ) -> Vec<Event>
+    where
+        R: Driven,
+    {
+        let role = Arc::make_mut(&mut self.state);
+        let mut effects = Effects::default();
+        match *input {
+            ProcessInput::Receive { from, message } => {
+                role.handle(ctx, from, message, &mut effects);
+                if ctx.config.local == LocalDelivery::Instant {
+                    deliver_local_messages(role, ctx, &mut effects);
+                }
             }
+            ProcessInput::Crash => {
+                role.lose_volatile_state(ctx);
+                self.up = false;
+            }
+            ProcessInput::Restart => {
+                // The process may still be up, or the set of stable fields may have shrunk since it
+                // crashed.
+                role.lose_volatile_state(ctx);
+                self.up = true;
+                role.trigger(ctx, input, &mut effects);
+            }
+            _ => role.trigger(ctx, input, &mut effects),
         }
-        ProcessInput::Crash => {
-            role.lose_volatile_state(ctx);
-            process.up = false;
-        }
-        ProcessInput::Restart => {
-            // The process may still be up, or the set of stable fields may have shrunk since it
-            // crashed.
-            role.lose_volatile_state(ctx);
-            process.up = true;
-            role.trigger(ctx, input, effects);
-        }
-        _ => role.trigger(ctx, input, effects),
+        collect_events(id, input, effects)
     }
 }
 
@@ -137,11 +142,7 @@ fn deliver_local_messages<R: Role>(role: &mut R, ctx: &Context, effects: &mut Ef
 
 /// Returns the events of one input: the environment's event, the handler branches, then the sent
 /// messages.
-pub(super) fn collect_events(
-    process: ProcessId,
-    input: &ProcessInput<'_>,
-    effects: Effects,
-) -> Vec<Event> {
+fn collect_events(process: ProcessId, input: &ProcessInput<'_>, effects: Effects) -> Vec<Event> {
     let environment = match input {
         ProcessInput::Crash => Some(EnvironmentEvent::Crash(process)),
         ProcessInput::Restart => Some(EnvironmentEvent::Restart),
@@ -166,19 +167,6 @@ pub(super) fn collect_events(
     events
 }
 
-/// An owned process of any role.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum AnyProcess {
-    /// A client.
-    Client(Process<Client>),
-    /// A replica.
-    Replica(Process<Replica>),
-    /// A leader.
-    Leader(Process<Leader>),
-    /// An acceptor.
-    Acceptor(Process<Acceptor>),
-}
-
 /// A borrowed process of any role.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProcessRef<'a> {
@@ -192,49 +180,7 @@ pub enum ProcessRef<'a> {
     Acceptor(&'a Process<Acceptor>),
 }
 
-impl AnyProcess {
-    /// Borrows this process.
-    pub fn as_ref(&self) -> ProcessRef<'_> {
-        match self {
-            Self::Client(process) => ProcessRef::Client(process),
-            Self::Replica(process) => ProcessRef::Replica(process),
-            Self::Leader(process) => ProcessRef::Leader(process),
-            Self::Acceptor(process) => ProcessRef::Acceptor(process),
-        }
-    }
-
-    /// Lets a copy of this process, whose id is `id`, handle `input`. Returns the copy and the
-    /// events.
-    #[must_use]
-    pub fn handle(
-        &self,
-        ctx: &Context,
-        id: ProcessId,
-        input: &ProcessInput<'_>,
-    ) -> (Self, Vec<Event>) {
-        let mut after = self.clone();
-        let mut effects = Effects::default();
-        match &mut after {
-            Self::Client(process) => handle_input(process, ctx, input, &mut effects),
-            Self::Replica(process) => handle_input(process, ctx, input, &mut effects),
-            Self::Leader(process) => handle_input(process, ctx, input, &mut effects),
-            Self::Acceptor(process) => handle_input(process, ctx, input, &mut effects),
-        }
-        (after, collect_events(id, input, effects))
-    }
-}
-
 impl ProcessRef<'_> {
-    /// Returns an owned copy, which shares the role's state.
-    pub fn to_owned(self) -> AnyProcess {
-        match self {
-            Self::Client(process) => AnyProcess::Client(process.clone()),
-            Self::Replica(process) => AnyProcess::Replica(process.clone()),
-            Self::Leader(process) => AnyProcess::Leader(process.clone()),
-            Self::Acceptor(process) => AnyProcess::Acceptor(process.clone()),
-        }
-    }
-
     /// Returns `true` if the process is running.
     pub fn is_up(self) -> bool {
         match self {

@@ -136,10 +136,7 @@ impl Step {
 
     /// Returns the messages that were sent, in order.
     pub fn sent(&self) -> impl Iterator<Item = &Envelope> {
-        self.events.iter().filter_map(|event| match event {
-            Event::Sent(envelope) => Some(envelope),
-            _ => None,
-        })
+        self.events.iter().filter_map(Event::sent)
     }
 
     /// Returns the ballot for which a leader started phase 1 in this step, if any.

@@ -3,14 +3,13 @@
 use std::sync::Arc;
 
 use crate::protocol::{
-    Ballot, ClientId, Command, CommandId, Effects, LeaderId, Op, OptionChange, ProcessId, ServerId,
-    Slot,
+    Ballot, ClientId, Command, CommandId, LeaderId, Op, OptionChange, ProcessId, ServerId, Slot,
 };
-use crate::sim::process::{collect_events, handle_input};
+use crate::sim::process::ProcessInput;
 use crate::sim::setup::check_config;
 use crate::sim::{
     Action, Envelope, EnvironmentEvent, Event, InvalidReconfiguration, Machine, Partition,
-    ProcessInput, SetupError,
+    SetupError,
 };
 
 use super::World;
@@ -355,26 +354,14 @@ impl World {
     ) -> Vec<Event> {
         let ctx = &self.context;
         let index = usize::from(process.index());
-        let mut effects = Effects::default();
-        match process {
-            ProcessId::Client(_) => {
-                handle_input(&mut self.clients[index], ctx, input, &mut effects);
-            }
-            ProcessId::Replica(_) => {
-                handle_input(&mut self.replicas[index], ctx, input, &mut effects);
-            }
-            ProcessId::Leader(_) => {
-                handle_input(&mut self.leaders[index], ctx, input, &mut effects);
-            }
-            ProcessId::Acceptor(_) => {
-                handle_input(&mut self.acceptors[index], ctx, input, &mut effects);
-            }
-        }
-        let events = collect_events(process, input, effects);
-        for event in &events {
-            if let Event::Sent(envelope) = event {
-                self.network.add(envelope.clone());
-            }
+        let events = match process {
+            ProcessId::Client(_) => self.clients[index].handle(ctx, process, input),
+            ProcessId::Replica(_) => self.replicas[index].handle(ctx, process, input),
+            ProcessId::Leader(_) => self.leaders[index].handle(ctx, process, input),
+            ProcessId::Acceptor(_) => self.acceptors[index].handle(ctx, process, input),
+        };
+        for envelope in events.iter().filter_map(Event::sent) {
+            self.network.add(envelope.clone());
         }
         events
     }

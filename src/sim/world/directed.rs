@@ -4,7 +4,8 @@
 //! replica's `propose`, so they preserve the invariants. Searches and random runs never use them.
 
 use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, ReplicaId, Slot};
-use crate::sim::{InitialCommand, InitialProposal, ProcessInput};
+use crate::sim::process::ProcessInput;
+use crate::sim::{InitialCommand, InitialProposal};
 
 use super::World;
 use super::apply::{ApplyResult, NotEnabled};

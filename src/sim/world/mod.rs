@@ -15,10 +15,11 @@ use crate::protocol::{
     LeaderStart, ProcessId, Replica, ReplicaId,
 };
 
+use super::process::ProcessInput;
 use super::setup::{
     ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, check_cluster, check_config,
 };
-use super::{Machine, Network, Partition, Process, ProcessInput, ProcessRef};
+use super::{Machine, Network, Partition, Process, ProcessRef};
 
 pub use apply::NotEnabled;
 pub(super) use directed::MAX_ROUND;

@@ -1,9 +1,8 @@
 //! Determines whether delivering a message would have any effect.
 
-use std::sync::Arc;
-
-use crate::protocol::{Message, Slot};
-use crate::sim::{AnyProcess, Envelope, Event, ProcessInput, ProcessRef};
+use crate::protocol::{Leader, Message, Slot};
+use crate::sim::process::{Driven, ProcessInput};
+use crate::sim::{Envelope, Event, Process, ProcessRef};
 
 use super::World;
 
@@ -43,20 +42,6 @@ impl World {
         }
     }
 
-    fn simulate_delivery(
-        &self,
-        receiver: ProcessRef<'_>,
-        envelope: &Envelope,
-    ) -> (AnyProcess, Vec<Event>) {
-        let input = ProcessInput::Receive {
-            from: envelope.from,
-            message: &envelope.message,
-        };
-        receiver
-            .to_owned()
-            .handle(self.context(), envelope.to, &input)
-    }
-
     /// Returns `true` if delivering `envelope` now would leave its receiver unchanged, and the same
     /// is true of every reply.
     ///
@@ -70,37 +55,48 @@ impl World {
                 .state
                 .monitored_ballots(self.context())
                 .contains(ballot),
-            (Some(receiver), _) => {
-                let before = receiver.to_owned();
-                let (after, events) = self.simulate_delivery(receiver, envelope);
-                let is_same =
-                    after == before || without_old_scouts(after) == without_old_scouts(before);
-                is_same && events.iter().all(|event| self.event_has_no_effect(event))
+            (Some(ProcessRef::Leader(leader)), _) => self.ignores(leader, envelope, is_same_leader),
+            (Some(ProcessRef::Client(client)), _) => self.ignores(client, envelope, PartialEq::eq),
+            (Some(ProcessRef::Replica(replica)), _) => {
+                self.ignores(replica, envelope, PartialEq::eq)
+            }
+            (Some(ProcessRef::Acceptor(acceptor)), _) => {
+                self.ignores(acceptor, envelope, PartialEq::eq)
             }
         }
+    }
+
+    /// Delivers `envelope` to a copy of `receiver`. Returns `true` if its state `is_same` as before
+    /// and no reply has an effect.
+    fn ignores<R: Driven>(
+        &self,
+        receiver: &Process<R>,
+        envelope: &Envelope,
+        is_same: fn(&R, &R) -> bool,
+    ) -> bool {
+        let input = ProcessInput::Receive {
+            from: envelope.from,
+            message: &envelope.message,
+        };
+        let mut after = receiver.clone();
+        let events = after.handle(self.context(), envelope.to, &input);
+        let mut replies = events.iter().filter_map(Event::sent);
+        is_same(&receiver.state, &after.state) && replies.all(|reply| self.has_no_effect(reply))
     }
 
     fn is_decided_at_all_replicas(&self, slot: Slot) -> bool {
         let mut replicas = self.replicas.iter();
         replicas.all(|found| found.state.decisions.contains_key(&slot))
     }
-
-    fn event_has_no_effect(&self, event: &Event) -> bool {
-        match event {
-            Event::Sent(reply) => self.has_no_effect(reply),
-            _ => true,
-        }
-    }
 }
 
-/// Removes the scouts of a leader's earlier ballots. They can no longer make it active, so their
-/// progress doesn't count as an effect.
-fn without_old_scouts(mut process: AnyProcess) -> AnyProcess {
-    if let AnyProcess::Leader(found) = &mut process {
-        let leader = Arc::make_mut(&mut found.state);
-        leader
-            .scouts
-            .retain(|ballot, _| *ballot >= leader.ballot_num);
-    }
-    process
+/// Compares two states of a leader, except for the scouts of its earlier ballots. Those can no
+/// longer make it active, so their progress doesn't count as an effect.
+fn is_same_leader(before: &Leader, after: &Leader) -> bool {
+    let without_old_scouts = |leader: &Leader| {
+        let mut copy = leader.clone();
+        copy.scouts.retain(|ballot, _| *ballot >= leader.ballot_num);
+        copy
+    };
+    before == after || without_old_scouts(before) == without_old_scouts(after)
 }
