@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::protocol::Ballot;
+use crate::protocol::{Ballot, BallotNum};
 
 /// Formats a count with its noun and thousands separators: `1 step`, `12,345 steps`.
 pub fn pluralize(number: impl fmt::Display, singular: &str, plural: &str) -> String {
@@ -31,7 +31,7 @@ pub fn sentence(clause: &str) -> String {
 
 /// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
 pub fn ballot_num(ballot: Option<Ballot>) -> String {
-    ballot.map_or_else(|| "0".to_owned(), |ballot| ballot.to_string())
+    BallotNum(ballot).to_string()
 }
 
 #[cfg(test)]

@@ -3,9 +3,9 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, ServerId};
-
-use super::ParseNameError;
+use crate::protocol::{
+    AcceptorId, Cluster, LeaderId, ParseNameError, ProcessId, ReplicaId, ServerId,
+};
 
 /// A machine. All processes on it crash and restart together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

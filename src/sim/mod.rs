@@ -19,7 +19,6 @@ mod history;
 mod invariants;
 mod machine;
 mod network;
-mod notation;
 mod partition;
 mod predicate;
 mod process;
@@ -40,11 +39,10 @@ pub(crate) use invariants::violates_agreement;
 pub use invariants::{Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use network::{Envelope, Network};
-pub use notation::ParseNameError;
-pub(crate) use notation::message_tokens;
 pub use partition::{Partition, PartitionGroups};
+pub(crate) use predicate::message_tokens;
 pub use predicate::{
-    BallotNum, CountBound, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
+    CountBound, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
 };
 pub use process::{Process, ProcessRef};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};

@@ -2,7 +2,9 @@
 
 use std::fmt;
 
-use crate::protocol::{AcceptorId, AppState, Ballot, CommandId, PValue, SharedMap, Slot};
+use crate::protocol::{
+    AcceptorId, AppState, Ballot, BallotNum, CommandId, PValue, SharedMap, Slot,
+};
 
 /// A variable's name, as in the paper, and its value.
 pub type Field = (&'static str, FieldValue);
@@ -93,8 +95,7 @@ impl fmt::Display for FieldValue {
             Self::None => f.write_str("none"),
             Self::Bool(flag) => flag.fmt(f),
             Self::Slot(slot) => slot.fmt(f),
-            Self::Ballot(Some(ballot)) => ballot.fmt(f),
-            Self::Ballot(None) => f.write_str("0"),
+            Self::Ballot(ballot) => BallotNum(*ballot).fmt(f),
             Self::Command(command) => command.fmt(f),
             Self::Text(text) => f.write_str(text),
             Self::Tuple(fields) => write_tuple(f, fields),

@@ -8,9 +8,9 @@ use serde::de::{Error as _, Unexpected};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, ProcessId, ReplicaId, Slot,
+    AcceptorId, Ballot, BallotNum, CommandId, LeaderId, MessageKind, ProcessId, ReplicaId, Slot,
 };
-use crate::sim::{Machine, ParseNameError, format};
+use crate::sim::Machine;
 
 use super::MessagePattern;
 
@@ -60,28 +60,6 @@ pub enum CountBound {
     AtMost(u64),
     /// The count is this number.
     Exactly(u64),
-}
-
-/// A `ballot_num`. `None` is the paper's ⊥, written `0`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct BallotNum(pub Option<Ballot>);
-
-impl FromStr for BallotNum {
-    type Err = ParseNameError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        if text == "0" {
-            Ok(Self(None))
-        } else {
-            text.parse().map(Some).map(Self)
-        }
-    }
-}
-
-impl fmt::Display for BallotNum {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&format::ballot_num(self.0))
-    }
 }
 
 impl CountBound {

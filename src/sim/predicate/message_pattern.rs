@@ -3,8 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::protocol::{Message, MessageKind};
-use crate::sim::notation::{ParseNameError, message_tokens};
+use crate::protocol::{Message, MessageKind, ParseNameError};
 
 /// Matches either every message of a kind (`p1a`) or one with given fields (`p1a(0.0)`).
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -47,6 +46,14 @@ impl FromStr for MessagePattern {
             text: text.to_owned(),
         })
     }
+}
+
+/// Splits the text of a message into its name, its values and its square brackets, so that two
+/// spellings can be compared regardless of spacing and other punctuation.
+pub(crate) fn message_tokens(text: &str) -> impl Iterator<Item = &str> {
+    text.split([' ', ',', '(', ')', '⟨', '⟩'])
+        .flat_map(|token| token.split_inclusive(['[', ']']))
+        .filter(|token| !token.is_empty())
 }
 
 #[cfg(test)]

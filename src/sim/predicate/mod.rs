@@ -6,15 +6,16 @@ mod message_pattern;
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId, SharedMap,
-    Slot,
+    AcceptorId, Ballot, BallotNum, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId,
+    SharedMap, Slot,
 };
 
 use super::{Envelope, History, Machine, ProcessRef, SetupError, State, World};
 use args::MentionsMachines;
 
-pub use args::{BallotNum, CountBound, Pattern, PredicateArg};
+pub use args::{CountBound, Pattern, PredicateArg};
 pub use message_pattern::MessagePattern;
+pub(crate) use message_pattern::message_tokens;
 
 /// A part of a state. An atomic predicate holds in a state if it holds for any part.
 #[derive(Clone, Copy, Debug)]

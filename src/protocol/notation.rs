@@ -6,12 +6,10 @@ use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
 
-use crate::protocol::{
+use super::{
     AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, OptionChange,
     PValue, ProcessId, ReplicaId, ServerId, SetChange, SharedSet, Slot,
 };
-
-use super::format::ballot_num;
 
 /// The error returned when text is not a valid process, ballot or command name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -65,6 +63,31 @@ impl FromStr for Ballot {
             seqnum: parse_plain_number(seqnum).ok_or(error)?,
             leader: LeaderId(parse_plain_number(leader).ok_or(error)?),
         })
+    }
+}
+
+/// A `ballot_num`. `None` is the paper's ⊥, written `0`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct BallotNum(pub Option<Ballot>);
+
+impl FromStr for BallotNum {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        if text == "0" {
+            Ok(Self(None))
+        } else {
+            text.parse().map(Some).map(Self)
+        }
+    }
+}
+
+impl fmt::Display for BallotNum {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            Some(ballot) => ballot.fmt(f),
+            None => f.write_str("0"),
+        }
     }
 }
 
@@ -141,19 +164,19 @@ impl fmt::Display for Message {
             }
             Self::Learn { slot } => write!(f, "{slot}")?,
             Self::Ping { .. } | Self::Pong { .. } | Self::P1a { .. } | Self::Preempted { .. } => {
-                f.write_str(&ballot_num(self.ballot()))?;
+                BallotNum(self.ballot()).fmt(f)?;
             }
             Self::P1b {
                 accepted: pvalues, ..
             }
             | Self::Adopted { pvalues, .. } => {
-                write!(f, "{}, ", ballot_num(self.ballot()))?;
+                write!(f, "{}, ", BallotNum(self.ballot()))?;
                 write_pvalues(f, pvalues)?;
             }
             Self::P2a { pvalue } => {
                 write!(f, "{}, {}, {}", pvalue.ballot, pvalue.slot, pvalue.command)?;
             }
-            Self::P2b { to, .. } => write!(f, "{}, {}", ballot_num(self.ballot()), to.slot)?,
+            Self::P2b { to, .. } => write!(f, "{}, {}", BallotNum(self.ballot()), to.slot)?,
         }
         if let Some(to) = self.request_ballot()
             && Some(to) != self.ballot()
@@ -176,14 +199,6 @@ fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &SharedSet<PValue>) -> fmt
         fmt::Display::fmt(pvalue, f)?;
     }
     f.write_str("]")
-}
-
-/// Splits the text of a message into its name, its values and its square brackets, so that two
-/// spellings can be compared regardless of spacing and other punctuation.
-pub(crate) fn message_tokens(text: &str) -> impl Iterator<Item = &str> {
-    text.split([' ', ',', '(', ')', '⟨', '⟩'])
-        .flat_map(|token| token.split_inclusive(['[', ']']))
-        .filter(|token| !token.is_empty())
 }
 
 impl OptionChange {
