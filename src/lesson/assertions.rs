@@ -5,7 +5,8 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{CommandId, ProcessId, Slot};
-use crate::sim::{SetupError, World, comma_separated, process_fields};
+use crate::sim::format::comma_separated;
+use crate::sim::{SetupError, World, process_fields};
 use crate::syntax::{ActionError, parse_action, suggestion};
 use crate::timeline::RunTree;
 

@@ -1,4 +1,4 @@
-//! Formats counts, sentences and ballots.
+//! Formats counts, lists, sentences and ballots.
 
 use std::fmt;
 
@@ -27,6 +27,12 @@ pub fn sentence(clause: &str) -> String {
         Some(first) if !is_name => format!("{}{}.", first.to_uppercase(), letters.as_str()),
         _ => format!("{clause}."),
     }
+}
+
+/// Joins `items` with commas: `A0, A1, A2`.
+pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    let items = items.into_iter().map(|item| item.to_string());
+    items.collect::<Vec<_>>().join(", ")
 }
 
 /// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.

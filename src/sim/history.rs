@@ -5,11 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
-use std::ops::RangeInclusive;
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, Configuration, Context, HandlerBranch, LeaderId, Message,
-    MessageKind, PValue, Phase, ProcessId, SharedMap, SharedSet, Slot,
+    AcceptorId, Ballot, CommandId, Configuration, Context, HandlerBranch, Message, MessageKind,
+    PValue, Phase, ProcessId, SharedMap, SharedSet, Slot,
 };
 
 use super::{Event, World};
@@ -155,7 +154,7 @@ impl History {
 
     /// Returns the accepted pvalues of `slot` in ballot order, each with its voters.
     pub fn votes_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, AcceptorSet)> {
-        let votes = self.votes.range(pvalues_in_slot(slot));
+        let votes = self.votes.range(PValue::range_of(slot));
         votes.map(|(pvalue, voters)| (pvalue, *voters))
     }
 
@@ -187,7 +186,7 @@ impl History {
     /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order, each with
     /// the number of commanders.
     pub fn commanders_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, u32)> {
-        let commanders = self.commanders.range(pvalues_in_slot(slot));
+        let commanders = self.commanders.range(PValue::range_of(slot));
         commanders.map(|(pvalue, count)| (pvalue, *count))
     }
 
@@ -279,7 +278,7 @@ impl History {
             if first > last {
                 continue;
             }
-            let pvalues = *pvalues_in_slot(first).start()..=*pvalues_in_slot(last).end();
+            let pvalues = *PValue::range_of(first).start()..=*PValue::range_of(last).end();
             slots.extend(
                 self.commanders
                     .range(pvalues.clone())
@@ -304,17 +303,4 @@ impl History {
                 self.voters(vote).contains(acceptor) && !earlier.voters(vote).contains(acceptor)
             })
     }
-}
-
-/// Returns the range that contains every possible pvalue of `slot`.
-pub(super) fn pvalues_in_slot(slot: Slot) -> RangeInclusive<PValue> {
-    let bound = |seqnum, leader, command| PValue {
-        slot,
-        ballot: Ballot {
-            seqnum,
-            leader: LeaderId(leader),
-        },
-        command: CommandId(command),
-    };
-    bound(0, 0, 0)..=bound(u32::MAX, u8::MAX, u16::MAX)
 }

@@ -33,7 +33,7 @@ mod world;
 pub use action::{Action, ActionKind};
 pub use costs::{Cost, Costs};
 pub use event::{EnvironmentEvent, Event};
-pub use fields::{Field, FieldChange, FieldValue, changed_fields, comma_separated, process_fields};
+pub use fields::{Field, FieldChange, FieldValue, changed_fields, process_fields};
 pub use history::{AcceptorSet, History};
 pub(crate) use invariants::violates_agreement;
 pub use invariants::{Invariant, Monitor, Violation};

@@ -7,7 +7,8 @@ use paxoscope::narration::{
     Concept, SUMMARY_WIDTH, ViewOptions, describe_action, narrate, process_status, summarize,
 };
 use paxoscope::protocol::{Ballot, CommandId, HandlerBranch, Leader, Phase, ProcessId};
-use paxoscope::sim::{Action, Machine, Step, World, comma_separated, process_fields};
+use paxoscope::sim::format::comma_separated;
+use paxoscope::sim::{Action, Machine, Step, World, process_fields};
 use paxoscope::syntax::format_action;
 use unicode_width::UnicodeWidthStr;
 

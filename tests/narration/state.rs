@@ -5,7 +5,8 @@ use paxoscope::narration::{
     process_status, safety_status, stale_leader_remark, stuck_hint, visible_fields,
 };
 use paxoscope::protocol::{CommandId, Slot};
-use paxoscope::sim::{Invariant, comma_separated};
+use paxoscope::sim::Invariant;
+use paxoscope::sim::format::comma_separated;
 
 use super::{
     L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,

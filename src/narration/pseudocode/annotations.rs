@@ -4,8 +4,8 @@ use crate::protocol::{
     Ballot, HandlerBranch, OnDuplicateRequest, P2aRule, PValue, Phase, ProcessId, ProtocolConfig,
     Replica,
 };
-use crate::sim::format::ballot_num;
-use crate::sim::{Step, comma_separated};
+use crate::sim::Step;
+use crate::sim::format::{ballot_num, comma_separated};
 
 use super::Annotation;
 use Relation::{AtLeast, Equal, Greater};

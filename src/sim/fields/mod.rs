@@ -130,9 +130,3 @@ pub fn changed_fields(before: &World, after: &World) -> Vec<FieldChange> {
     }
     changes
 }
-
-/// Joins `items` with commas: `A0, A1, A2`.
-pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    let items = items.into_iter().map(|item| item.to_string());
-    items.collect::<Vec<_>>().join(", ")
-}

@@ -11,9 +11,8 @@ use crate::protocol::{
     Acceptor, AcceptorId, AppState, Ballot, CommandId, Configuration, Context, LeaderId, Message,
     PValue, Phase, ReplicaId, SharedMap, SharedSet, Slot,
 };
-use crate::sim::format::ballot_num;
-use crate::sim::history::pvalues_in_slot;
-use crate::sim::{History, World, comma_separated};
+use crate::sim::format::{ballot_num, comma_separated};
+use crate::sim::{History, World};
 
 use super::Invariant;
 
@@ -515,6 +514,6 @@ pub(super) fn perform_decisions(
 /// high.
 fn covers(reported: &SharedSet<PValue>, vote: &PValue) -> bool {
     // Pvalues are sorted by slot, then by ballot.
-    let highest = reported.range(pvalues_in_slot(vote.slot)).next_back();
+    let highest = reported.range(PValue::range_of(vote.slot)).next_back();
     reported.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
 }

@@ -2,124 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{
-    Ballot, ClientId, Command, CommandId, LeaderId, Op, OptionChange, ProcessId, ServerId, Slot,
-};
+use crate::protocol::{ClientId, Command, CommandId, LeaderId, Op, OptionChange, ProcessId};
 use crate::sim::process::ProcessInput;
 use crate::sim::setup::check_config;
-use crate::sim::{
-    Action, Envelope, EnvironmentEvent, Event, InvalidReconfiguration, Machine, Partition,
-    SetupError,
-};
+use crate::sim::{Action, Envelope, EnvironmentEvent, Event, Machine, Partition};
 
-use super::World;
-
-/// The reason why an action can't be applied in a state.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum NotEnabled {
-    /// The process that would take the step is down.
-    #[error("{0} is crashed; restart it first")]
-    ProcessDown(ProcessId),
-    /// The machine to crash is already down.
-    #[error("{0} is already crashed")]
-    AlreadyDown(Machine),
-    /// The machine to wipe has no acceptor.
-    #[error("{0} is not an acceptor")]
-    NotAnAcceptor(Machine),
-    /// A fault names one process of a server instead of the whole server.
-    #[error(
-        "{process} runs on {server}: only the whole server can crash, restart or be partitioned, as in `crash {server}`"
-    )]
-    Colocated {
-        /// The process that was named.
-        process: ProcessId,
-        /// The server that it runs on.
-        server: ServerId,
-    },
-    /// The message is not in the network.
-    #[error("{} from {} to {} is not in flight", .0.message, .0.from, .0.to)]
-    NotInFlight(Box<Envelope>),
-    /// The message's receiver is down.
-    #[error("can't deliver: {0} is crashed; restart it first")]
-    ReceiverDown(ProcessId),
-    /// A partition separates the message's sender from its receiver.
-    #[error("can't deliver: a partition separates {from} from {to}; heal the network first")]
-    Partitioned {
-        /// The sender.
-        from: ProcessId,
-        /// The receiver.
-        to: ProcessId,
-    },
-    /// The message stays within one machine, so the network can't drop or duplicate it.
-    #[error("this message stays inside {0}: it cannot be lost or duplicated")]
-    LocalMessage(Machine),
-    /// The command to retry does not exist.
-    #[error("{0} was never requested")]
-    NeverRequested(CommandId),
-    /// The command to retry belongs to another client.
-    #[error(
-        "{command} is not a command of {client}: only the client that submitted it can retry it"
-    )]
-    WrongClient {
-        /// The client that tried to retry it.
-        client: ClientId,
-        /// The command.
-        command: CommandId,
-    },
-    /// All command ids are in use.
-    #[error("a run can have at most {0} commands")]
-    TooManyCommands(usize),
-    /// The run has reached the size limit of a [`RunTree`](crate::timeline::RunTree).
-    #[error(
-        "this run is full after {0} steps, and all of them are kept: go back or start a new run"
-    )]
-    RunIsFull(u32),
-    /// The action names a process that doesn't exist, or sets an invalid option.
-    #[error(transparent)]
-    InvalidSetup(#[from] SetupError),
-    /// There is no partition to heal.
-    #[error("the network is not partitioned")]
-    NotPartitioned,
-    /// A reconfiguration command names an impossible configuration.
-    #[error(transparent)]
-    InvalidReconfiguration(#[from] InvalidReconfiguration),
-    /// Replicas that used different windows could disagree on the configuration of a slot.
-    #[error(
-        "the window can't change after the first command in a cluster with standby acceptors: it \
-         determines where a new configuration takes effect"
-    )]
-    WindowIsFixed,
-    /// Acceptors have nothing to retransmit.
-    #[error("acceptors only reply: {0} has nothing to resend")]
-    NothingToResend(ProcessId),
-    /// The leader has no other leader to ping or suspect.
-    #[error("{0} is not monitoring another leader")]
-    NoRival(LeaderId),
-    /// A leader may not go back to a lower ballot or use one twice.
-    #[error("can't use ballot {ballot}: {} needs one higher than {current}", .ballot.leader)]
-    BallotTooLow {
-        /// The ballot that was asked for.
-        ballot: Ballot,
-        /// The leader's `ballot_num`.
-        current: Ballot,
-    },
-    /// The ballot's round exceeds this limit.
-    #[error("the round of a ballot can be at most {0}")]
-    RoundTooHigh(u32),
-    /// A direct proposal is before the first slot, or far beyond the end of the log.
-    #[error("can't propose for slot {slot}: expected a slot from {first} to {last}")]
-    SlotOutOfRange {
-        /// The slot that was asked for.
-        slot: Slot,
-        /// The lowest valid slot.
-        first: Slot,
-        /// The highest valid slot.
-        last: Slot,
-    },
-    /// Only a replica knows which configuration decides a slot.
-    #[error("with standby acceptors, proposals must come from a replica; use `request` instead")]
-    ProposalNeedsReplica,
-}
+use super::{NotEnabled, World};
 
 /// The limit on commands per run, set by the range of [`CommandId`].
 const MAX_COMMANDS: usize = u16::MAX as usize;

@@ -7,8 +7,8 @@ use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, Replic
 use crate::sim::process::ProcessInput;
 use crate::sim::{InitialCommand, InitialProposal};
 
-use super::World;
-use super::apply::{ApplyResult, NotEnabled};
+use super::apply::ApplyResult;
+use super::{NotEnabled, World};
 
 /// The highest round that can be picked. It leaves room for all later elections of a run.
 pub(crate) const MAX_ROUND: u32 = 1_000_000;

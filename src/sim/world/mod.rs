@@ -5,6 +5,7 @@ mod connectivity;
 mod deviation;
 mod directed;
 mod enabled;
+mod not_enabled;
 mod reconfiguration;
 mod relevance;
 
@@ -21,8 +22,8 @@ use super::setup::{
 };
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
-pub use apply::NotEnabled;
 pub(super) use directed::MAX_ROUND;
+pub use not_enabled::NotEnabled;
 pub use reconfiguration::AcceptorStatus;
 pub use relevance::Relevance;
 
