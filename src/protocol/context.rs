@@ -72,9 +72,8 @@ impl Context {
 
     /// Returns the quorum size for `phase`, in acceptors.
     ///
-    /// This is a majority (the paper's `|waitfor| < |acceptors| / 2`) unless the configuration sets
-    /// another size, as in Flexible Paxos. It ignores bugs; [`Self::effective_quorum_size`] applies
-    /// them.
+    /// This is a majority (the paper's `|waitfor| < |acceptors| / 2`) unless an option sets another
+    /// size, as in Flexible Paxos. It ignores bugs; [`Self::effective_quorum_size`] applies them.
     pub fn quorum_size(&self, phase: Phase) -> usize {
         let configured = match phase {
             Phase::One => self.config.phase1_quorum,

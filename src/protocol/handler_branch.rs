@@ -7,7 +7,7 @@ use super::command::CommandId;
 use super::configuration::Configuration;
 use super::process::AcceptorId;
 
-/// The progress of a scout or commander towards a quorum, after it has counted a reply.
+/// The progress of a scout or commander toward a quorum, after it has counted a reply.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tally {
     /// Whether the reply shrank `waitfor`. A duplicate does not.
@@ -244,7 +244,7 @@ pub enum HandlerBranch {
         from: AcceptorId,
         /// The ballot in the reply. It differs from `ballot` only under a bug.
         ballot_num: Option<Ballot>,
-        /// The progress towards a quorum.
+        /// The progress toward a quorum.
         count: Tally,
     },
     /// A scout has a quorum of promises, reports `adopted` and exits.
@@ -280,7 +280,7 @@ pub enum HandlerBranch {
         from: AcceptorId,
         /// The ballot in the reply. It differs from the pvalue's only under a bug.
         ballot_num: Option<Ballot>,
-        /// The progress towards a quorum.
+        /// The progress toward a quorum.
         count: Tally,
     },
     /// A commander has a quorum of votes, sends the decision and exits.

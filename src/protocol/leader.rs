@@ -66,7 +66,7 @@ impl Leader {
     /// Starts phase 1 by spawning a scout for a new ballot.
     ///
     /// Figure 7 does this at startup and on every preemption. Here the caller decides when, unless
-    /// the configuration says [`OnPreempted::Rescout`].
+    /// the options say [`OnPreempted::Rescout`].
     pub fn run_for_office(&mut self, ctx: &Context, effects: &mut Effects) {
         self.start_phase1(ctx, self.next_ballot(ctx), effects);
     }

@@ -56,7 +56,7 @@ impl Envelope {
 /// The multiset of messages in flight. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Network {
-    /// The keys are boxed to keep the tree nodes small, since every step copies some of them.
+    /// The keys are in an `Arc` to keep the tree nodes small, since every step copies some of them.
     copies: SharedMap<Arc<Envelope>, u32>,
 }
 

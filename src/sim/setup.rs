@@ -34,7 +34,7 @@ pub struct ClientRequest {
     pub op: Op,
 }
 
-/// A proposal that a leader holds before the first step.
+/// A proposal that is handed directly to a leader, in the setup or by the `propose` action.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct InitialProposal {
     /// The leader.
@@ -50,18 +50,18 @@ pub struct InitialProposal {
 pub enum InitialCommand {
     /// A new command with this operation.
     New(Op),
-    /// A command that an earlier initial proposal created.
+    /// A command that already exists.
     Existing(CommandId),
 }
 
-/// An invalid cluster, configuration or process name.
+/// An invalid cluster, option or process name.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum SetupError {
     /// The cluster has no process of this role.
     #[error("a cluster needs at least one {0}")]
     MissingRole(&'static str),
     /// A role has more than [`Cluster::MAX_PER_ROLE`] processes.
-    #[error("{count} {role}s are too many: at most {max} fit", max = Cluster::MAX_PER_ROLE)]
+    #[error("too many {role}s: got {count}, but the maximum is {max}", max = Cluster::MAX_PER_ROLE)]
     TooManyProcesses {
         /// The role's name.
         role: &'static str,
@@ -89,7 +89,7 @@ pub enum SetupError {
     #[error("window must be 1 or more: with 0 no slot could ever be proposed")]
     EmptyWindow,
     /// The first slot is so high that slot numbers could overflow.
-    #[error("first_slot must be {MAX_FIRST_SLOT} at most")]
+    #[error("first_slot must be at most {MAX_FIRST_SLOT}")]
     FirstSlotTooHigh,
     /// [`Bug::HalfQuorum`] is enabled but would have no effect.
     #[error(

@@ -98,7 +98,7 @@ fn duplicated_message_shows_its_count() {
 #[test]
 fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
     for (fault, reason) in [
-        ("crash A1", "A1 is crashed"),
+        ("crash A1", "A1 is down"),
         ("partition A1", "a partition separates L0 from A1"),
     ] {
         let mut session = sandbox_after(&format!("elect L0; {fault}"));

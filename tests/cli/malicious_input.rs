@@ -331,7 +331,7 @@ fn oversized_run_is_exported_up_to_the_limit() {
     assert_eq!(result.code, Some(2), "{}", result.err);
     assert!(!result.out.is_empty(), "what fits is shown");
     assert!(
-        result.err.contains("this run is full after"),
+        result.err.contains("reached its size limit"),
         "{}",
         result.err
     );

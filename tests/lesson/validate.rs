@@ -259,7 +259,7 @@ fn errors_state_the_expected_input() {
         (
             "first_slot: 1",
             "first_slot: 4000000000",
-            "first_slot must be 1000000000 at most",
+            "first_slot must be at most 1000000000",
         ),
         (
             "\"A leader runs for office\"",

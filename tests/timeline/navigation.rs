@@ -43,7 +43,7 @@ fn full_run_keeps_its_steps_and_can_still_branch() {
     };
     let steps = run.step_number();
     assert!(steps > 20_000, "{steps}");
-    assert!(error.to_string().starts_with("this run is full"));
+    assert!(error.to_string().contains("reached its size limit"));
     assert!(run.back());
     assert_eq!(run.steps_ahead(), 1);
     run.apply(Action::StartElection(LeaderId(0))).unwrap();

@@ -116,7 +116,7 @@ arguments! {
     CommandId: "a command such as \"A\"";
     MessageKind: "a kind of message such as \"p1a\"";
     MessagePattern: "a message such as \"p1a\" or \"p1a(0.0)\"";
-    String: "a text in quotes";
+    String: "a quoted string";
 }
 
 impl PredicateArg for Slot {

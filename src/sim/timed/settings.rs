@@ -97,7 +97,7 @@ pub enum InvalidTiming {
         delay: Duration,
     },
     /// The loss rate is above 100%.
-    #[error("the loss must be from 0 to 100%, not {0}%")]
+    #[error("the loss rate must be from 0 to 100%, not {0}%")]
     Loss(u8),
     /// The ping interval is zero, too long, or not a whole number of milliseconds.
     #[error("the ping interval must be from 1 to {MAX_MILLIS} ms, not {0:?}")]

@@ -9,8 +9,8 @@ impl World {
     /// Returns the enabled actions in a fixed order: those on messages, those of each process, and
     /// the next request of the workload.
     ///
-    /// [`World::apply`] accepts more than these: any request, partition or option change, for
-    /// example.
+    /// [`World::apply`] accepts more than these: any request, partition, wipe or option change,
+    /// for example, and a timeout of a leader that is idle rather than preempted.
     pub fn enabled(&self) -> Vec<Action> {
         self.enabled_where(|_| true)
     }
@@ -46,8 +46,8 @@ impl World {
 
     /// Returns the enabled actions of `kind`, in a fixed order.
     ///
-    /// The only request listed is the workload's next one. Partitions and option changes are never
-    /// listed, because there are too many.
+    /// The only request listed is the workload's next one. Pings and timeouts are listed only for
+    /// preempted leaders. Partitions, wipes and option changes are never listed.
     pub fn enabled_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         match kind {
             ActionKind::Heal if self.partition.is_some() => vec![Action::Heal],

@@ -158,7 +158,7 @@ impl World {
             .unwrap_or_default()
     }
 
-    /// Returns the cluster size, the configuration and the commands requested so far.
+    /// Returns the cluster size, the options and the commands requested so far.
     pub fn context(&self) -> &Context {
         &self.context
     }

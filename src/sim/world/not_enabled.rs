@@ -7,10 +7,10 @@ use crate::sim::{Envelope, InvalidReconfiguration, Machine, SetupError};
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum NotEnabled {
     /// The process that would take the step is down.
-    #[error("{0} is crashed; restart it first")]
+    #[error("{0} is down; restart it first")]
     ProcessDown(ProcessId),
     /// The machine to crash is already down.
-    #[error("{0} is already crashed")]
+    #[error("{0} is already down")]
     AlreadyDown(Machine),
     /// The machine to wipe has no acceptor.
     #[error("{0} is not an acceptor")]
@@ -29,7 +29,7 @@ pub enum NotEnabled {
     #[error("{} from {} to {} is not in flight", .0.message, .0.from, .0.to)]
     NotInFlight(Box<Envelope>),
     /// The message's receiver is down.
-    #[error("can't deliver: {0} is crashed; restart it first")]
+    #[error("can't deliver: {0} is down; restart it first")]
     ReceiverDown(ProcessId),
     /// A partition separates the message's sender from its receiver.
     #[error("can't deliver: a partition separates {from} from {to}; heal the network first")]
@@ -59,9 +59,7 @@ pub enum NotEnabled {
     #[error("a run can have at most {0} commands")]
     TooManyCommands(usize),
     /// The run has reached the size limit of a [`RunTree`](crate::timeline::RunTree).
-    #[error(
-        "this run is full after {0} steps, and all of them are kept: go back or start a new run"
-    )]
+    #[error("this run has reached its size limit after {0} steps; go back or start a new run")]
     RunIsFull(u32),
     /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]
