@@ -1,7 +1,7 @@
 //! Replays the first faulty step of a run with its bugs disabled, to show what correct Paxos does.
 
 use crate::protocol::{Bug, OptionChange, SetChange, StableField};
-use crate::sim::{Action, World};
+use crate::sim::{Action, Step, World};
 
 use super::tree::RunTree;
 
@@ -15,22 +15,18 @@ pub struct FixedReplay {
     pub run: RunTree,
     /// The action of the faulty step, followed by any action needed to see the difference.
     pub actions: Vec<Action>,
-    /// The Paxos rule that the bug violated, or an empty string if no bug was enabled.
+    /// The rule of Paxos that the faulty step broke.
     pub restored_rule: &'static str,
 }
 
 impl FixedReplay {
-    /// Rewinds a copy of `faulty_run`. Returns `None` if all its steps follow correct Paxos.
+    /// Rewinds a copy of `faulty_run`. Returns `None` if all its steps follow correct Paxos, or
+    /// if the cause can't be undone during a run, as with quorums that don't intersect.
     pub fn new(faulty_run: &RunTree) -> Option<Self> {
         let (faulty_node, faulty_step) = faulty_run.first_faulty_step()?;
         let mut run = faulty_run.clone();
         run.jump(faulty_node);
         run.back();
-        let bug = match faulty_step.action {
-            Action::Wipe(_) => Some(Bug::Amnesia),
-            _ => run.world().context().config.bugs.first().copied(),
-        };
-        let restored_rule = bug.map_or("", Bug::violated_rule);
         // If the bug was enabled just before, go back further instead of disabling it again.
         while matches!(run.last_action(), Some(Action::SetOption(_))) {
             run.back();
@@ -47,24 +43,32 @@ impl FixedReplay {
         Some(Self {
             run,
             actions,
-            restored_rule,
+            restored_rule: broken_rule(faulty_step)?,
         })
     }
+}
+
+fn broken_rule(faulty_step: &Step) -> Option<&'static str> {
+    if let Action::Wipe(_) = faulty_step.action {
+        return Some(Bug::Amnesia.violated_rule());
+    }
+    let config = &faulty_step.before.world.context().config;
+    if let Some(bug) = config.bugs.first() {
+        return Some(bug.violated_rule());
+    }
+    let has_volatile_fields = config.stable.len() < StableField::ALL.len();
+    has_volatile_fields.then_some("state that Paxos relies on is kept in stable storage")
 }
 
 /// Returns the actions that disable every bug and put every field back in stable storage.
 fn actions_to_disable_bugs(world: &World) -> Vec<Action> {
     let config = &world.context().config;
-    let mut actions = Vec::new();
-    for bug in &config.bugs {
-        let change = OptionChange::Bugs(SetChange::Remove(*bug));
-        actions.push(Action::SetOption(change));
-    }
-    for field in StableField::ALL {
-        if !config.stable.contains(&field) {
-            let change = OptionChange::Stable(SetChange::Add(field));
-            actions.push(Action::SetOption(change));
-        }
-    }
-    actions
+    let bugs = config.bugs.iter().copied();
+    let volatile = StableField::ALL
+        .into_iter()
+        .filter(|field| !config.stable.contains(field));
+    bugs.map(|bug| OptionChange::Bugs(SetChange::Remove(bug)))
+        .chain(volatile.map(|field| OptionChange::Stable(SetChange::Add(field))))
+        .map(Action::SetOption)
+        .collect()
 }

@@ -1,5 +1,6 @@
 //! Tests of the run tree.
 
+mod fixed_replay;
 mod messages;
 mod navigation;
 mod saving;

@@ -1,0 +1,32 @@
+//! Replaying the first faulty step of a run in correct Paxos.
+
+use paxoscope::timeline::FixedReplay;
+
+use super::run_after;
+
+#[test]
+fn replay_names_the_broken_rule_and_does_not_deviate() {
+    for (fault, rule) in [
+        ("deliver L0>A0, wipe A0", "survives a crash"),
+        (
+            "rule bugs +forget_ballot, deliver L0>A0, crash A0",
+            "ballot",
+        ),
+        (
+            "rule stable -leader.ballot_num, restart L0",
+            "stable storage",
+        ),
+    ] {
+        let faulty = run_after(&format!("elect L0, {fault}"));
+        let mut replay = FixedReplay::new(&faulty).expect(fault);
+        assert!(
+            replay.restored_rule.contains(rule),
+            "{}",
+            replay.restored_rule
+        );
+        for action in replay.actions {
+            replay.run.apply(action).unwrap();
+        }
+        assert!(!replay.run.state().monitor.has_deviated(), "{fault}");
+    }
+}
