@@ -185,7 +185,7 @@ impl Clock {
             Action::Deliver(envelope) | Action::Drop(envelope) => self.arrivals.remove(envelope),
             Action::Duplicate(envelope) => self.schedule_arrival(envelope, world),
             Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
-                self.reset_timers(*machine, world)
+                self.reset_timers(*machine, world);
             }
             Action::Ping(leader) => self.detectors.observe_ping(*leader, self.now),
             Action::Resend(process) => self.retransmissions.reset(*process),

@@ -162,7 +162,7 @@ impl Metrics {
         match *action {
             Action::Crash(machine) => self.mark(now, TimeMark::Crash(machine)),
             Action::Restart(machine) | Action::Wipe(machine) => {
-                self.mark(now, TimeMark::Restart(machine))
+                self.mark(now, TimeMark::Restart(machine));
             }
             Action::Partition(_) => self.mark(now, TimeMark::Partition),
             Action::Heal => self.mark(now, TimeMark::Heal),
