@@ -6,4 +6,5 @@ pub(crate) mod playback;
 pub(crate) mod pty;
 pub(crate) mod random_run;
 pub(crate) mod screen;
+pub(crate) mod source;
 pub(crate) mod strategies;
