@@ -16,50 +16,22 @@ pub struct QuizChoice {
 impl QuizChoice {
     /// Returns the choices of `question` in display order.
     ///
-    /// The order is shuffled deterministically, so the whole class sees the same one. Choices that
-    /// name a line of a log are sorted by line number.
+    /// The order is shuffled deterministically, so the whole class sees the same one.
     pub(super) fn all_of(question: &QuestionSpec) -> Vec<Self> {
         let new = |choice: &ChoiceSpec, is_correct| Self {
             text: choice.text.to_string(),
-            feedback: if question.poll {
-                choice.why.to_string()
+            feedback: if is_correct && !question.poll {
+                format!("Correct. {}", choice.why)
             } else {
-                feedback_text(is_correct, &choice.why)
+                choice.why.to_string()
             },
             is_correct,
         };
         let mut choices = vec![new(&question.right, true)];
         choices.extend(question.wrong.iter().map(|choice| new(choice, false)));
         let seed = stable_hash(0, &question.ask);
-        choices.sort_by_cached_key(|choice| {
-            let text = choice.text.clone();
-            (log_line_number(&text), stable_hash(seed, &text), text)
-        });
+        choices.sort_by_key(|choice| stable_hash(seed, &choice.text));
         choices
-    }
-}
-
-/// Returns the number in a choice such as `Line 4: A0 accepts A`.
-fn log_line_number(text: &str) -> Option<usize> {
-    let (number, _) = text.strip_prefix("Line ")?.split_once(':')?;
-    number.parse().ok()
-}
-
-/// Turns an author's `why` into feedback. One that starts in lowercase is a clause to be completed.
-fn feedback_text(is_correct: bool, why: &str) -> String {
-    match (is_correct, why) {
-        (true, "") => "Correct.".to_owned(),
-        (true, why) => format!("Correct. {}", capitalized(why)),
-        (false, why) if why.starts_with(char::is_uppercase) => why.to_owned(),
-        (false, why) => format!("No: {why}"),
-    }
-}
-
-fn capitalized(text: &str) -> String {
-    let mut chars = text.chars();
-    match chars.next() {
-        Some(first) => first.to_uppercase().chain(chars).collect(),
-        None => String::new(),
     }
 }
 
