@@ -126,7 +126,7 @@ impl Library {
         let index = lesson
             .pages
             .iter()
-            .position(|page| page.title.as_str() == progress.page)?;
+            .position(|page| page.title.as_str() == progress.position.page)?;
         let is_over = progress.is_finished && index + 1 == lesson.pages.len();
         (lesson.track == Some(Track::Lecture) || !is_over).then_some(index + 1)
     }

@@ -53,7 +53,7 @@ fn notes_for(progress: &Progress) -> Option<String> {
         return None;
     }
     let mut pages = lesson.pages.iter();
-    let page = pages.find(|page| page.title.as_str() == progress.page)?;
+    let page = pages.find(|page| page.title.as_str() == progress.position.page)?;
     let mut parts = vec![page.title.to_string()];
     if let Some(notes) = &page.notes {
         parts.push(notes.to_string());
@@ -73,11 +73,15 @@ fn notes_for(progress: &Progress) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::lesson::FramePosition;
 
     fn progress(lesson: &str, page: &str) -> Progress {
         Progress {
             lesson: lesson.to_owned(),
-            page: page.to_owned(),
+            position: FramePosition {
+                page: page.to_owned(),
+                offset: 0,
+            },
             ..Progress::default()
         }
     }

@@ -20,7 +20,7 @@ mod validate;
 
 pub use built_in::{BuiltInLesson, built_in_lessons, built_in_sources, split_page_suffix};
 pub use frames::{FrameKind, LessonFrame, fixed_replay_frames, lesson_frames};
-pub use progress::Progress;
+pub use progress::{FramePosition, Progress};
 pub use pseudocode_page::{LinkedCodeLine, linked_pseudocode};
 pub use quiz::QuizChoice;
 pub use task::Task;

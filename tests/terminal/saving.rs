@@ -139,7 +139,10 @@ fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
     write_five_page_lesson(data.path());
     let saved_page = || {
         let text = saved_files(data.path()).remove("lesson-own.ron");
-        Progress::parse("own", &text.unwrap()).unwrap().page
+        Progress::parse("own", &text.unwrap())
+            .unwrap()
+            .position
+            .page
     };
     let [mut stale, mut active] = [open_lesson(data.path()), open_lesson(data.path())];
     for page in ["Page 2", "Page 3", "Page 4"] {

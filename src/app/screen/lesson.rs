@@ -10,7 +10,7 @@ use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::lesson::{
-    FrameKind, LessonFrame, Progress, QuizChoice, fixed_replay_frames, lesson_frames,
+    FrameKind, FramePosition, LessonFrame, Progress, QuizChoice, fixed_replay_frames, lesson_frames,
 };
 use crate::narration::Visibility;
 use crate::sim::Action;
@@ -19,10 +19,6 @@ use crate::syntax::{FileError, Lesson, LinkedScreen};
 use super::build_paxos::BuildPaxosScreen;
 use super::run::{RunMode, RunScreen};
 use super::{ChoiceRow, Heading, Screen, TextPanel};
-
-/// A page title and a frame offset within that page. Unlike a frame index, it survives most edits
-/// to the lesson.
-type Position = (String, usize);
 
 /// An open lesson and its current frame.
 #[derive(Clone)]
@@ -37,7 +33,7 @@ pub struct LessonScreen {
     /// Whether the screen or menu on top was opened by the current frame, not by the user.
     is_showing_linked_screen: bool,
     /// The steps of unfinished tasks and scratch runs, to be replayed when their frame is shown.
-    attempts: BTreeMap<Position, Vec<String>>,
+    attempts: BTreeMap<FramePosition, Vec<String>>,
     /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
     /// The steps that solved each task, by page title.
@@ -80,16 +76,10 @@ impl LessonScreen {
         let first = screen
             .frames
             .iter()
-            .position(|frame| frame.page().title.as_str() == progress.page);
+            .position(|frame| frame.page().title.as_str() == progress.position.page);
         let page = screen.page_frames(first.unwrap_or(0));
-        screen.frame_index = (page.end - 1).min(page.start + progress.frame_offset);
-        screen.attempts.clone_from(&progress.other_attempts);
-        screen.attempts.extend(
-            progress
-                .attempt
-                .clone()
-                .map(|lines| (progress.position(), lines)),
-        );
+        screen.frame_index = (page.end - 1).min(page.start + progress.position.offset);
+        screen.attempts.clone_from(&progress.attempts);
         Ok(screen)
     }
 
@@ -424,20 +414,18 @@ impl LessonScreen {
         }
         let index = self.bookmark.unwrap_or(self.frame_index);
         let position = self.position(index);
-        let mut other_attempts = self.attempts.clone();
-        let earlier_attempt = other_attempts.remove(&position);
         let attempt = run_on_top
             .filter(|_| self.bookmark.is_none())
             .and_then(|run| self.attempt_in(run));
+        let mut attempts = self.attempts.clone();
+        attempts.extend(attempt.map(|lines| (position.clone(), lines)));
         Some(Progress {
             lesson: self.frames[index].lesson.id.clone(),
-            page: position.0,
+            position,
             page_number: self.frames[index].page,
-            frame_offset: position.1,
             is_finished: index + 1 == self.frames.len(),
             solutions: self.solutions.clone(),
-            attempt: attempt.or(earlier_attempt),
-            other_attempts,
+            attempts,
             ..Progress::default()
         })
     }
@@ -498,11 +486,11 @@ impl LessonScreen {
             ..self.frames.partition_point(|frame| frame.page <= page)
     }
 
-    fn position(&self, index: usize) -> Position {
-        (
-            self.frames[index].page().title.to_string(),
-            index - self.page_frames(index).start,
-        )
+    fn position(&self, index: usize) -> FramePosition {
+        FramePosition {
+            page: self.frames[index].page().title.to_string(),
+            offset: index - self.page_frames(index).start,
+        }
     }
 
     /// Returns the action that leads to the next frame, unless the class is asked to predict it.
