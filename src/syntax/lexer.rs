@@ -2,6 +2,9 @@
 
 use std::str::FromStr;
 
+use crate::protocol::ProcessId;
+use crate::sim::World;
+
 use super::error::{ActionError, quote, unknown_name};
 
 /// A piece of the input and its column, starting at 1. It is empty at the end of the input.
@@ -17,13 +20,25 @@ impl Token<'_> {
         self.text.to_ascii_uppercase().parse().ok()
     }
 
+    /// Parses the name of a process that exists in `world`.
+    pub(super) fn parse_process<T>(self, world: &World, expected: &str) -> Result<T, ActionError>
+    where
+        T: FromStr + Copy + Into<ProcessId>,
+    {
+        let process: T = self.as_node().ok_or_else(|| self.unexpected(expected))?;
+        match world.check_exists(process.into()) {
+            Ok(()) => Ok(process),
+            Err(error) => Err(ActionError::new(self.column, error)),
+        }
+    }
+
     /// Returns an error saying that `expected` should have come instead of this token.
     pub(super) fn unexpected(self, expected: &str) -> ActionError {
         if self.text.is_empty() {
             return ActionError::new(self.column, format!("expected {expected}"));
         }
         let found = quote(self.text);
-        ActionError::new(self.column, format!("found {found}, expected {expected}"))
+        ActionError::new(self.column, format!("expected {expected}, but found {found}"))
     }
 
     /// Returns an error saying that this token is not one of the valid `names` of its `kind`.

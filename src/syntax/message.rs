@@ -94,11 +94,7 @@ fn parse_endpoint(
     if token.text.is_empty() {
         return Err(lexer.take_rest().unexpected(expected));
     }
-    let process: ProcessId = token.as_node().ok_or_else(|| token.unexpected(expected))?;
-    world
-        .check_exists(process)
-        .map_err(|error| ActionError::new(token.column, error))?;
-    Ok(process)
+    token.parse_process(world, expected)
 }
 
 /// Returns the messages that equal `description`, or if there are none, those that start with it.

@@ -109,11 +109,15 @@ impl DryRun {
                 self.deliver_all(verb.column)
             }
             "phase1" => {
-                let leader = self.parse_leader(&mut lexer)?;
+                let leader = lexer
+                    .next_token()
+                    .parse_process(&self.world, EXPECTED_LEADER)?;
                 self.run_round_trip(RoundTrip::Phase1, leader, &mut lexer)
             }
             "phase2" => {
-                let leader = self.parse_leader(&mut lexer)?;
+                let leader = lexer
+                    .next_token()
+                    .parse_process(&self.world, EXPECTED_LEADER)?;
                 let slot = lexer.peek().text.parse().ok();
                 if slot.is_some() {
                     lexer.next_token();
@@ -156,15 +160,6 @@ impl DryRun {
         Err(ActionError::new(column, message))
     }
 
-    fn parse_leader(&self, lexer: &mut Lexer<'_>) -> Result<LeaderId, ActionError> {
-        let column = lexer.peek().column;
-        let leader = lexer.expect_node(EXPECTED_LEADER)?;
-        self.world
-            .check_exists(leader)
-            .map_err(|error| ActionError::new(column, error))?;
-        Ok(leader)
-    }
-
     /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
     fn run_round_trip(
         &mut self,
@@ -174,11 +169,9 @@ impl DryRun {
     ) -> Result<(), ActionError> {
         let mut replies = Vec::new();
         loop {
-            let column = lexer.peek().column;
-            let acceptor = lexer.expect_node("an acceptor, such as `A0`")?;
-            self.world
-                .check_exists(acceptor)
-                .map_err(|error| ActionError::new(column, error))?;
+            let token = lexer.next_token();
+            let column = token.column;
+            let acceptor = token.parse_process(&self.world, "an acceptor, such as `A0`")?;
             let requests = self.latest_requests(round_trip, leader, acceptor);
             if requests.is_empty() {
                 let message = round_trip.not_in_flight_message(leader, acceptor);

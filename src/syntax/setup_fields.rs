@@ -46,24 +46,21 @@ impl TryFrom<ClusterSpec> for Cluster {
     fn try_from(spec: ClusterSpec) -> Result<Self, Self::Error> {
         let default = Self::default();
         let clients = spec.clients.unwrap_or(default.clients);
-        match (
-            spec.servers,
-            spec.acceptors
-                .or(spec.standby)
-                .or(spec.leaders)
-                .or(spec.replicas),
-        ) {
-            (Some(servers), None) => Ok(Self::colocated(servers, clients)),
-            (Some(_), Some(_)) => Err(ClusterSpecError),
-            (None, _) => Ok(Self {
-                acceptors: spec.acceptors.unwrap_or(default.acceptors),
-                standby: spec.standby.unwrap_or(default.standby),
-                leaders: spec.leaders.unwrap_or(default.leaders),
-                replicas: spec.replicas.unwrap_or(default.replicas),
-                clients,
-                is_colocated: false,
-            }),
+        if let Some(servers) = spec.servers {
+            let role_counts = [spec.acceptors, spec.standby, spec.leaders, spec.replicas];
+            if role_counts.iter().any(Option::is_some) {
+                return Err(ClusterSpecError);
+            }
+            return Ok(Self::colocated(servers, clients));
         }
+        Ok(Self {
+            acceptors: spec.acceptors.unwrap_or(default.acceptors),
+            standby: spec.standby.unwrap_or(default.standby),
+            leaders: spec.leaders.unwrap_or(default.leaders),
+            replicas: spec.replicas.unwrap_or(default.replicas),
+            clients,
+            is_colocated: false,
+        })
     }
 }
 
