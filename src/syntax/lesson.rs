@@ -257,7 +257,6 @@ impl Lesson {
             visible: shows.map_or(Visibility::All, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
             wording_override: messages.or(self.messages),
-            ..ViewOptions::default()
         }
     }
 }

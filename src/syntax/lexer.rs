@@ -38,7 +38,10 @@ impl Token<'_> {
             return ActionError::new(self.column, format!("expected {expected}"));
         }
         let found = quote(self.text);
-        ActionError::new(self.column, format!("expected {expected}, but found {found}"))
+        ActionError::new(
+            self.column,
+            format!("expected {expected}, but found {found}"),
+        )
     }
 
     /// Returns an error saying that this token is not one of the valid `names` of its `kind`.

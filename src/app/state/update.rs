@@ -58,7 +58,7 @@ impl App {
             return;
         };
         // The library may have assigned an id that differs from the one in the file.
-        lesson.id = open.current_frame().lesson.id.clone();
+        lesson.id.clone_from(&open.current_frame().lesson.id);
         let file = lesson.file.clone();
         self.notice = Some(
             match LessonScreen::resume(&Arc::new(lesson), open.progress(None).as_ref()) {
