@@ -154,14 +154,18 @@ impl RunViewModel<'_> {
         }
     }
 
-    /// Truncates `messages` to the `capacity` most relevant, preserving their order. Returns the
-    /// removed messages that are still in flight.
-    pub fn keep_most_relevant<'m>(
+    /// Returns the `capacity` most relevant of the messages that satisfy `filter`, oldest first,
+    /// and the others that are still in flight.
+    pub fn most_relevant_messages(
         &self,
-        messages: &mut Vec<&'m MessageView>,
         capacity: usize,
-    ) -> Vec<&'m MessageView> {
-        let mut ranked: Vec<(usize, &MessageView)> = messages.drain(..).enumerate().collect();
+        filter: impl Fn(&Envelope) -> bool,
+    ) -> (Vec<&MessageView>, Vec<&MessageView>) {
+        let messages = self
+            .messages()
+            .iter()
+            .filter(|message| filter(&message.envelope));
+        let mut ranked: Vec<(usize, &MessageView)> = messages.enumerate().collect();
         ranked.sort_by_key(|(_, message)| {
             (
                 !self.is_selected(message),
@@ -169,11 +173,14 @@ impl RunViewModel<'_> {
                 message.digit.is_none(),
             )
         });
-        let removed = ranked.split_off(capacity.min(ranked.len()));
+        let others = ranked.split_off(capacity.min(ranked.len()));
         ranked.sort_by_key(|(index, _)| *index);
-        messages.extend(ranked.into_iter().map(|(_, message)| message));
-        let removed = removed.into_iter().map(|(_, message)| message);
-        removed.filter(|message| message.is_in_flight()).collect()
+        let shown = ranked.into_iter().map(|(_, message)| message);
+        let others = others.into_iter().map(|(_, message)| message);
+        (
+            shown.collect(),
+            others.filter(|message| message.is_in_flight()).collect(),
+        )
     }
 
     /// Returns `true` if `envelope` is a rejection and may be labeled as one.

@@ -53,11 +53,10 @@ pub(super) fn draw(
     };
     let mut left_over = Vec::new();
     for node in &layout.nodes {
-        let mut messages: Vec<&MessageView> = model.messages().iter().collect();
-        messages.retain(|message| anchor(layout, &message.envelope) == Some(node.process));
         let capacity = node.lane.height - u16::from(node.lane.height >= MIN_ROWS_FOR_WIRE_ROW);
-        let removed = model.keep_most_relevant(&mut messages, capacity.into());
-        left_over.extend(removed.into_iter().map(|message| (message, node)));
+        let is_here = |envelope: &Envelope| anchor(layout, envelope) == Some(node.process);
+        let (messages, others) = model.most_relevant_messages(capacity.into(), is_here);
+        left_over.extend(others.into_iter().map(|message| (message, node)));
         for (message, row) in messages.into_iter().zip(node.lane.rows().rev()) {
             lanes.draw_message(message, node, node.process, row, buf);
         }

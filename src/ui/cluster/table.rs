@@ -6,7 +6,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use crate::app::{ClickTarget, MessageView, NodeBadge, RunViewModel};
+use crate::app::{ClickTarget, NodeBadge, RunViewModel};
 use crate::narration::ProcessField;
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
@@ -257,9 +257,9 @@ impl RoleTable<'_> {
     fn draw_node(&self, process: ProcessId, cell: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let model = self.model;
         let [name_area, first_area, mut second_area, message_area] = self.split_cell(cell);
-        let mut messages: Vec<&MessageView> = model.messages().iter().collect();
-        messages.retain(|message| anchor(model, &message.envelope) == process);
-        if messages.is_empty() && cell.width < MIN_WIDE_CELL_WIDTH {
+        if let Some(message) = draw_message(model, process, message_area, buf) {
+            clicks.push((message_area, ClickTarget::Message(message)));
+        } else if cell.width < MIN_WIDE_CELL_WIDTH {
             second_area = second_area.union(message_area);
         }
         let badge = model.badge(process);
@@ -287,22 +287,20 @@ impl RoleTable<'_> {
                 value_line(model, field, area.width).render(area, buf);
             }
         }
-        if let Some(message) = draw_message(model, process, messages, message_area, buf) {
-            clicks.push((message_area, ClickTarget::Message(message)));
-        }
     }
 }
 
-/// Draws the most relevant of the `messages` of `process`, and a count of the others. Returns
+/// Draws the most relevant message of `process`, and a count of the others. Returns
 /// the one that was drawn.
 fn draw_message(
     model: &RunViewModel<'_>,
     process: ProcessId,
-    mut messages: Vec<&MessageView>,
     area: Rect,
     buf: &mut Buffer,
 ) -> Option<Envelope> {
-    let more = match model.keep_most_relevant(&mut messages, 1).len() {
+    let (messages, others) =
+        model.most_relevant_messages(1, |envelope| anchor(model, envelope) == process);
+    let more = match others.len() {
         0 => String::new(),
         count => format!(" +{count}"),
     };
