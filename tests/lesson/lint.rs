@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use paxoscope::app::{App, LessonScreen, Screen};
-use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons};
+use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons, built_in_sources};
+use paxoscope::protocol::Ballot;
 use paxoscope::syntax::{Lesson, Track, strip_markdown};
 use paxoscope::ui::{self, DisplayOptions};
 
@@ -26,6 +27,23 @@ fn lessons_are_concise_and_their_tasks_are_not_trivial() {
         "{}",
         problems.into_iter().collect::<Vec<_>>().join("\n")
     );
+}
+
+#[test]
+fn no_duration_would_be_highlighted_as_a_ballot() {
+    for lesson in built_in_sources() {
+        let words: Vec<&str> = lesson.text.split([' ', '*']).collect();
+        for pair in words.windows(2) {
+            let is_seconds =
+                pair[1].split(|char: char| !char.is_alphanumeric()).next() == Some("s");
+            assert!(
+                !(is_seconds && pair[0].parse::<Ballot>().is_ok()),
+                "{}: join {} to its unit with \\u{{a0}}",
+                lesson.file,
+                pair[0]
+            );
+        }
+    }
 }
 
 /// Returns a description of each problem in `file`.
