@@ -155,7 +155,8 @@ pub(super) fn side_by_side(
     })
 }
 
-/// Returns the text of `buf`, without trailing spaces or trailing empty lines.
+/// Returns the text of `buf`, without trailing spaces or trailing empty lines. The text is already
+/// wrapped, so no-break spaces become ordinary ones.
 pub fn buffer_to_string(buf: &Buffer) -> String {
     let width = usize::from(buf.area.width).max(1);
     let mut text = String::new();
@@ -164,5 +165,5 @@ pub fn buffer_to_string(buf: &Buffer) -> String {
         text += row.trim_end();
         text.push('\n');
     }
-    text.trim_end().to_owned()
+    text.trim_end().replace('\u{a0}', " ")
 }
