@@ -35,9 +35,10 @@ impl LinkedCodeLine {
 /// never executes.
 pub fn linked_pseudocode(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
     let mut lines = Vec::new();
-    for listing in LISTINGS.iter().filter(|listing| !listing.title.is_empty()) {
+    for listing in LISTINGS {
+        let Some(title) = listing.title else { continue };
         lines.push(LinkedCodeLine {
-            text: listing.title,
+            text: title,
             lesson_link: None,
         });
         let mut lesson_link = None;
@@ -59,7 +60,7 @@ mod tests {
 
     #[test]
     fn every_line_links_to_a_page_of_a_course_or_implementation_lesson() {
-        let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == text);
+        let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == Some(text));
         let has_valid_link = |line: &LinkedCodeLine| {
             let track = line.linked_page().and_then(|(lesson, _)| lesson.track);
             matches!(track, Some(Track::Course | Track::Implement))

@@ -6,7 +6,6 @@
 //! [`Wording`]s: the slides' notation, which is the default, and everyday words.
 
 mod actions;
-mod executed_lines;
 mod guarantees;
 mod hints;
 mod log_grid;
@@ -24,7 +23,6 @@ mod visible_fields;
 mod vote_table;
 
 pub use actions::{action_label, describe_action};
-pub use executed_lines::{ExecutedLine, executed_lines, timer_lines};
 pub use hints::{stale_leader_remark, stuck_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use messages::message_text;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use paxoscope::narration::pseudocode::LISTINGS;
+use paxoscope::narration::pseudocode::executed_lines;
 use paxoscope::narration::{ViewOptions, narrate};
 use paxoscope::protocol::HandlerBranch;
 use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
@@ -185,12 +185,16 @@ fn table_covers_every_branch() {
 }
 
 #[test]
-fn every_branch_has_pseudocode() {
-    let lines = || LISTINGS.iter().flat_map(|listing| listing.lines);
-    let unexplained = HandlerBranch::IDS
-        .iter()
-        .filter(|id| !lines().any(|line| line.is_run_by(id)));
-    assert_eq!(unexplained.collect::<Vec<_>>(), Vec::<&&str>::new());
+fn every_step_that_runs_a_handler_has_pseudocode() {
+    for case in cases() {
+        let step = last_step(&case);
+        let code = executed_lines(&ViewOptions::default(), &step);
+        assert!(
+            step.branches().next().is_none() || !code.is_empty(),
+            "{}",
+            case.name
+        );
+    }
 }
 
 #[test]

@@ -4,8 +4,7 @@ use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::lesson::linked_pseudocode;
-use crate::narration::{ExecutedLine, executed_lines, timer_lines};
-use crate::sim::{Action, Step};
+use crate::narration::pseudocode::{ExecutedLine, executed_lines};
 use crate::ui::highlight::highlight;
 use crate::ui::text::{columns, heading, pad_to, truncate, wrap_with_indent};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
@@ -17,7 +16,8 @@ const MAX_VALUES: usize = 8;
 const CONTINUATION_INDENT: &str = "      ";
 
 pub(super) fn lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
-    let code = model.run.last_step().map(executed_code).unwrap_or_default();
+    let step = model.run.last_step();
+    let code = step.map_or_else(Vec::new, |step| executed_lines(&model.view, step));
     if code.is_empty() {
         return vec![Line::styled("This step ran no protocol code.", DIM)];
     }
@@ -36,15 +36,6 @@ pub(super) fn with_full_listing(model: &RunViewModel<'_>, width: u16) -> Vec<Lin
         }
     }
     lines
-}
-
-fn executed_code(step: &Step) -> Vec<ExecutedLine> {
-    let mut code = timer_lines(step);
-    // A resend's own listing says it all.
-    if !matches!(step.action, Action::Resend(_)) {
-        code.extend(executed_lines(step));
-    }
-    code
 }
 
 /// Returns the line with its values beside it, or below it if there is no room.
@@ -70,10 +61,7 @@ fn format_line(model: &RunViewModel<'_>, line: &ExecutedLine, width: u16) -> Vec
         column = columns(CONTINUATION_INDENT);
         rows.push(Line::default());
     }
-    let values = truncate(
-        &model.view.substitute_labels(&values.join("; ")),
-        width.saturating_sub(column),
-    );
+    let values = truncate(&values.join("; "), width.saturating_sub(column));
     if let Some(row) = rows.last_mut() {
         pad_to(row, column);
         row.extend(highlight(model, &values, DIM));

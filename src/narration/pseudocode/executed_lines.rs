@@ -1,14 +1,15 @@
 //! The lines of pseudocode that a step executed, with the values they used.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
+use std::mem;
 
+use crate::narration::view_options::ViewOptions;
 use crate::protocol::{HandlerBranch, ProcessId};
 use crate::sim::{Action, Step};
 
-use super::pseudocode::{
-    Annotation, CLIENT_TIMER, CodeLine, ELECTION_TIMEOUT, LEADER_TIMER, LISTINGS, Listing,
-    REPLICA_TIMER,
-};
+use super::listing::{CodeLine, Listing};
+use super::listings::{CLIENT_TIMER, ELECTION_TIMEOUT, LEADER_TIMER, LISTINGS, REPLICA_TIMER};
+use super::trace::{Annotation, Execution, Tracer};
 
 /// A loop over slots is annotated for this many iterations. An election may have thousands.
 const MAX_ITERATIONS: usize = 8;
@@ -22,69 +23,58 @@ pub struct ExecutedLine {
     pub annotations: Vec<Annotation>,
 }
 
-/// Returns the lines that `step` executed, grouped by listing, in the order the listings ran.
-pub fn executed_lines(step: &Step) -> Vec<ExecutedLine> {
-    let branches = first_iterations(step);
-    let mut listings = Vec::new();
-    for listing in LISTINGS {
-        let lines = listing.lines.iter();
-        let (positions, lines): (Vec<usize>, Vec<ExecutedLine>) = lines
-            .filter_map(|line| find_execution(step, &branches, line))
-            .unzip();
-        listings.push((positions.into_iter().min(), lines));
-    }
-    listings.sort_by_key(|(position, _)| *position);
-    listings.into_iter().flat_map(|(_, lines)| lines).collect()
+/// Returns the lines that `step` executed: those of the timer that fired, if any, and then those of
+/// each listing, in the order in which the listings ran.
+pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    let tracer = Tracer { view, step };
+    let trace: Vec<Execution> = match step.action {
+        // The listing of a resend timer says it all.
+        Action::Resend(_) => Vec::new(),
+        _ => first_iterations(step)
+            .flat_map(|branch| tracer.trace(branch))
+            .collect(),
+    };
+    let first_execution = |line: &CodeLine| {
+        trace
+            .iter()
+            .position(|execution| line.block == Some(execution.block))
+    };
+    let mut listings = LISTINGS;
+    listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
+    let handler_lines = listings.into_iter().flat_map(|listing| listing.lines);
+    let timer_lines = timer_listing(step)
+        .into_iter()
+        .flat_map(|timer| timer.lines);
+    timer_lines
+        .chain(handler_lines.filter(|line| first_execution(line).is_some()))
+        .map(|line| ExecutedLine {
+            text: line.text(&step.before.world.context().config),
+            annotations: distinct_annotations(line, &trace),
+        })
+        .collect()
 }
 
 /// Returns the branches that ran in `step`, at most [`MAX_ITERATIONS`] of each kind.
-fn first_iterations(step: &Step) -> Vec<HandlerBranch> {
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut branches = Vec::new();
-    for branch in step.branches() {
-        let count = counts.entry(branch.id()).or_default();
+fn first_iterations(step: &Step) -> impl Iterator<Item = HandlerBranch> {
+    let mut counts = HashMap::new();
+    step.branches().copied().filter(move |branch| {
+        let count = counts.entry(mem::discriminant(branch)).or_insert(0);
         *count += 1;
-        if *count <= MAX_ITERATIONS {
-            branches.push(*branch);
-        }
-    }
-    branches
+        *count <= MAX_ITERATIONS
+    })
 }
 
-/// Returns `line` if one of `branches` executed it, with the position of the first that did.
-fn find_execution(
-    step: &Step,
-    branches: &[HandlerBranch],
-    line: &CodeLine,
-) -> Option<(usize, ExecutedLine)> {
-    let position = branches.iter().position(|branch| {
-        line.is_run_by(branch.id()) || line.annotation(step, *branch).is_some()
-    })?;
-    let mut annotations = Vec::new();
-    for annotation in branches
+fn distinct_annotations(line: &CodeLine, trace: &[Execution]) -> Vec<Annotation> {
+    let executions = trace
         .iter()
-        .filter_map(|branch| line.annotation(step, *branch))
-    {
-        if !annotations.contains(&annotation) {
-            annotations.push(annotation);
+        .filter(|execution| line.block == Some(execution.block));
+    let mut annotations = Vec::new();
+    for annotation in executions.filter_map(|execution| execution.annotation.as_ref()) {
+        if !annotations.contains(annotation) {
+            annotations.push(annotation.clone());
         }
     }
-    let text = line.text(&step.before.world.context().config);
-    Some((position, ExecutedLine { text, annotations }))
-}
-
-/// Returns the pseudocode of the timer that fired in `step`, or nothing if none did.
-pub fn timer_lines(step: &Step) -> Vec<ExecutedLine> {
-    let config = &step.after.world.context().config;
-    let lines = timer_listing(step)
-        .into_iter()
-        .flat_map(|timer| timer.lines);
-    lines
-        .map(|line| ExecutedLine {
-            text: line.text(config),
-            annotations: Vec::new(),
-        })
-        .collect()
+    annotations
 }
 
 fn timer_listing(step: &Step) -> Option<&'static Listing> {
@@ -126,7 +116,7 @@ mod tests {
                 .clone();
             let step = state.step(Action::Deliver(p1a)).unwrap();
             annotations.extend(
-                executed_lines(&step)
+                executed_lines(&ViewOptions::default(), &step)
                     .iter()
                     .flat_map(|line| &line.annotations)
                     .map(ToString::to_string),
@@ -145,7 +135,7 @@ mod tests {
                 break;
             };
             let step = state.step(action.clone()).unwrap();
-            for line in executed_lines(&step) {
+            for line in executed_lines(&ViewOptions::default(), &step) {
                 let is_condition = ["if ", "while "]
                     .iter()
                     .any(|word| line.text.contains(word));
