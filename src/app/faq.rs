@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::narration::{SpoilerLevel, join_with_and};
+use crate::narration::{Framing, SpoilerLevel, join_with_and};
 use crate::syntax::{Lesson, LessonText, PageKind};
 
 use super::AppEvent;
@@ -32,7 +32,7 @@ pub(super) fn faq_picker(
             .iter()
             .any(|title| title.as_str() == answer.entry.label)
     });
-    let model = model.filter(|model| !model.view.shows_seats());
+    let model = model.filter(|model| model.view.framing != Framing::TicketOffices);
 
     let related = related.into_iter();
     let mut entries: Vec<PickerEntry> = related

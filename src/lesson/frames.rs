@@ -251,7 +251,7 @@ impl PageFrames<'_> {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
-            shows_vote_table: view.has_command_labels() || view.shows(Concept::Chosen) || is_task,
+            shows_vote_table: view.framing.is_story() || view.shows(Concept::Chosen) || is_task,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),
             view,

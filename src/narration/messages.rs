@@ -51,12 +51,6 @@ fn plain_label(phrases: Phrases<'_>, message: &Message, length: LabelLength) -> 
         Message::Ping { .. } => "are you still there?".to_owned(),
         Message::Pong { .. } => "still here".to_owned(),
         Message::P1a { ballot } if phrases.shows_ballots() => format!("promise {ballot}?"),
-        // The slides on single-decree Paxos use Lamport's name for it.
-        Message::P1a { .. }
-            if phrases.view.has_command_labels() && !phrases.is_person(CommandId(0)) =>
-        {
-            "prepare".to_owned()
-        }
         Message::P1a { .. } => "promise?".to_owned(),
         Message::P1b { ballot_num, to, .. } if *ballot_num == Some(*to) => {
             promise_label(phrases, &ReportedVotes::in_message(message), length)

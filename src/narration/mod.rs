@@ -30,7 +30,7 @@ pub use notation::{LabelLength, message_label};
 pub use phrases::{NARRATION_WIDTH, join_with_and, join_with_or, quorum_noun};
 pub use status::process_status;
 pub use step::{SUMMARY_WIDTH, forecast, forecast_action, narrate, summarize};
-pub use view_options::{SpoilerLevel, ViewOptions, Wording};
+pub use view_options::{Framing, SpoilerLevel, ViewOptions, Wording};
 pub use violation::{SafetyStatus, describe_violation, safety_status};
 pub use visibility::{Concept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, Visibility};
 pub use visible_fields::{VisibleField, visible_fields};

@@ -110,10 +110,9 @@ impl<'a> Phrases<'a> {
         self.view.command_name(command)
     }
 
-    /// Returns `true` if the lesson has named `command` after a person. The slides on single-decree
-    /// Paxos label commands too, but with their own letters.
+    /// Returns `true` if `command` is a character in the story.
     pub(super) fn is_person(self, command: CommandId) -> bool {
-        self.command(command) != command.to_string()
+        self.view.framing.is_story() && usize::from(command.0) < self.view.command_labels.len()
     }
 
     pub(super) fn pvalue(self, pvalue: PValue) -> String {
@@ -132,7 +131,7 @@ impl<'a> Phrases<'a> {
 
     /// Returns ` for slot 2`, or nothing for the story's first slot.
     pub(super) fn for_slot(self, slot: Slot) -> String {
-        let is_story = self.view.has_command_labels() && self.view.is_plain_english();
+        let is_story = self.view.framing.is_story() && self.view.is_plain_english();
         if is_story && slot == self.first_slot {
             return String::new();
         }

@@ -12,6 +12,8 @@ use super::visibility::{Concept, ProcessField, ProcessGroup, ViewItem, Visibilit
 /// Display settings for a run. The default shows everything, in the slides' notation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ViewOptions {
+    /// Whether the run is presented as the protocol or as the story.
+    pub framing: Framing,
     /// Display names of the first commands, such as `Ann` and `Bob`, in order of first request.
     /// Later commands keep their letters.
     pub command_labels: Vec<String>,
@@ -21,6 +23,26 @@ pub struct ViewOptions {
     pub hidden_messages: BTreeSet<MessageKind>,
     /// The wording to use instead of the default; see [`Self::wording`].
     pub wording_override: Option<Wording>,
+}
+
+/// The terms in which a run is presented.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Framing {
+    /// Commands and slots, as on the slides.
+    #[default]
+    Protocol,
+    /// The beginners' story: labeled commands are people, who compete for a theater seat.
+    Story,
+    /// The opening of the story: replicas are ticket offices that sell the seat without consensus.
+    TicketOffices,
+}
+
+impl Framing {
+    /// Returns `true` for every part of the story, including its opening.
+    pub const fn is_story(self) -> bool {
+        matches!(self, Self::Story | Self::TicketOffices)
+    }
 }
 
 /// The vocabulary of message labels and narration.
@@ -56,12 +78,25 @@ pub enum SpoilerLevel {
 }
 
 impl ViewOptions {
-    /// Returns the wording in effect. Without an override, a view with command labels uses
-    /// everyday words and any other view uses notation.
+    /// Returns the default view for commands with these labels: the story, unless there are none.
+    pub fn with_labels(command_labels: Vec<String>) -> Self {
+        let framing = if command_labels.is_empty() {
+            Framing::Protocol
+        } else {
+            Framing::Story
+        };
+        Self {
+            framing,
+            command_labels,
+            ..Self::default()
+        }
+    }
+
+    /// Returns the wording in effect. Without an override, only the story uses everyday words.
     pub fn wording(&self) -> Wording {
         match self.wording_override {
             Some(wording) => wording,
-            None if self.has_command_labels() => Wording::Words,
+            None if self.framing.is_story() => Wording::Words,
             None => Wording::Notation,
         }
     }
@@ -69,11 +104,6 @@ impl ViewOptions {
     /// Returns `true` if text is in everyday words rather than notation.
     pub fn is_plain_english(&self) -> bool {
         self.wording() == Wording::Words
-    }
-
-    /// Returns `true` if commands have display names, as they do in the beginners' story.
-    pub fn has_command_labels(&self) -> bool {
-        !self.command_labels.is_empty()
     }
 
     /// Returns the label of `command`, or its letter if it has none.
@@ -109,13 +139,12 @@ impl ViewOptions {
         self.visible.contains(ViewItem::Concept(concept))
     }
 
-    /// Returns `true` if replicas are drawn as ticket offices that sell the first slot as a seat.
-    pub fn shows_seats(&self) -> bool {
-        self.visible.contains(ViewItem::SEATS)
-    }
-
     /// Returns `true` if `field` is displayed for `process`.
     pub fn shows_field(&self, process: ProcessId, field: ProcessField) -> bool {
+        if field == ProcessField::Seat {
+            return self.framing == Framing::TicketOffices
+                && matches!(process, ProcessId::Replica(_));
+        }
         let for_group = |group| self.visible.contains(ViewItem::GroupField(group, field));
         self.visible.contains(ViewItem::Field(process, field))
             || ProcessGroup::of(process).is_some_and(for_group)
@@ -165,7 +194,7 @@ impl ViewOptions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::{AcceptorId, LeaderId};
+    use crate::protocol::{AcceptorId, LeaderId, ReplicaId};
 
     #[test]
     fn labels_replace_only_whole_command_names() {
@@ -200,6 +229,6 @@ mod tests {
         assert!(!view.shows(Concept::Chosen));
         assert!(view.shows(Concept::Ballots));
         assert!(view.shows_process(LeaderId(4).into()));
-        assert!(!view.shows_seats());
+        assert!(!view.shows_field(ReplicaId(0).into(), ProcessField::Seat));
     }
 }

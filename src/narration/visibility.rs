@@ -53,7 +53,7 @@ pub enum ProcessField {
     Commanders,
     /// An acceptor's accepted pvalues.
     Accepted,
-    /// The buyer of a replica's first slot, in the ticket-office story.
+    /// The buyer of a replica's first slot, which only the ticket-office framing shows.
     Seat,
 }
 
@@ -143,13 +143,10 @@ pub enum ViewItem {
 }
 
 impl ViewItem {
-    /// The entry `replicas.seat 1`, which draws replicas as ticket offices.
-    pub const SEATS: Self = Self::GroupField(ProcessGroup::Replicas, ProcessField::Seat);
-
     /// Returns every item that exists in `cluster`.
     pub fn all(cluster: Cluster) -> impl Iterator<Item = Self> {
         let per_process = cluster.processes().flat_map(Self::fields_of);
-        Self::full_view().chain([Self::SEATS]).chain(per_process)
+        Self::full_view().chain(per_process)
     }
 
     /// Returns one item for each field of `process`.
@@ -188,7 +185,6 @@ impl FromStr for ViewItem {
             .split_once('.')
             .and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
         Self::full_view()
-            .chain([Self::SEATS])
             .chain(process.into_iter().flat_map(Self::fields_of))
             .find(|item| item.to_string() == text)
             .ok_or_else(|| UnknownViewItem(text.to_owned()))
@@ -206,14 +202,10 @@ pub enum Visibility {
 }
 
 impl Visibility {
-    /// Returns `true` if `item` is displayed. The story's seats must be listed explicitly.
+    /// Returns `true` if `item` is displayed.
     pub fn contains(&self, item: ViewItem) -> bool {
         match self {
-            Self::All => !matches!(
-                item,
-                ViewItem::GroupField(_, ProcessField::Seat)
-                    | ViewItem::Field(_, ProcessField::Seat)
-            ),
+            Self::All => true,
             Self::Only(items) => items.contains(&item),
         }
     }

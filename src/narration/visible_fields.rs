@@ -53,7 +53,7 @@ fn is_visible(view: &ViewOptions, process: ProcessId, field: ProcessField) -> bo
     // A leader's status and proposals make little sense without `active`, so they bring it along.
     // The story shows proposals before it has introduced elections.
     let implies_active = view.shows(Concept::Status)
-        || (view.shows_field(process, ProcessField::Proposals) && !view.has_command_labels());
+        || (view.shows_field(process, ProcessField::Proposals) && !view.framing.is_story());
     view.shows_field(process, field) || (field == ProcessField::Active && implies_active)
 }
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::narration::{ViewItem, ViewOptions, Visibility, Wording};
+use crate::narration::{Framing, ViewItem, ViewOptions, Visibility, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::Setup;
 
@@ -56,6 +56,8 @@ pub struct Lesson {
     /// Display names for the commands A, B, C and so on.
     #[serde(default)]
     pub labels: Vec<LessonText>,
+    /// How runs are presented: by default, as the story if they have labels.
+    pub framing: Option<Framing>,
     /// Whether messages start out in plain English or in notation.
     pub messages: Option<Wording>,
     /// The processes, fields and concepts to display, or `None` for all of them.
@@ -252,11 +254,13 @@ impl Lesson {
             .iter()
             .rev()
             .find_map(|page| page.messages);
+        let labeled = ViewOptions::with_labels(labels.iter().map(LessonText::to_string).collect());
         ViewOptions {
-            command_labels: labels.iter().map(LessonText::to_string).collect(),
+            framing: page.framing.or(self.framing).unwrap_or(labeled.framing),
             visible: shows.map_or(Visibility::All, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
             wording_override: messages.or(self.messages),
+            ..labeled
         }
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-use crate::narration::{ViewItem, Wording};
+use crate::narration::{Framing, ViewItem, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::{ActionKind, Predicate, Setup};
 
@@ -40,6 +40,8 @@ pub struct Page {
     /// A screen that opens at the end of the page.
     pub opens: Option<LinkedScreen>,
 
+    /// Overrides [`Lesson::framing`](super::Lesson::framing) for this page.
+    pub framing: Option<Framing>,
     /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
     pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.

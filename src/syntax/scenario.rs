@@ -159,10 +159,7 @@ impl Scenario {
 
     /// Returns the display settings for this scenario.
     pub fn view_options(&self) -> ViewOptions {
-        ViewOptions {
-            command_labels: self.labels.clone(),
-            ..ViewOptions::default()
-        }
+        ViewOptions::with_labels(self.labels.clone())
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.

@@ -6,7 +6,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::{App, RunViewModel};
-use crate::narration::{SafetyStatus, safety_status};
+use crate::narration::{Framing, SafetyStatus, safety_status};
 
 use super::highlight::{highlight, highlight_prose};
 use super::text::{columns, truncate};
@@ -131,7 +131,7 @@ fn warnings(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     let mut spans = Vec::new();
     let context = model.world().context();
     // In the story of seats, the protocol is not claimed to be Paxos.
-    if !context.is_correct_paxos() && !model.view.shows_seats() {
+    if !context.is_correct_paxos() && model.view.framing != Framing::TicketOffices {
         let text = match context.config.bugs.len() {
             1 if !model.view.is_plain_english() => "bug enabled".to_owned(),
             count @ 2.. if !model.view.is_plain_english() => format!("{count} bugs enabled"),

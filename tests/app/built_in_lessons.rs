@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use paxoscope::app::{App, Key, LessonScreen, RunMode, Screen};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
+use paxoscope::narration::Framing;
 use paxoscope::sim::{Action, plan_preemption};
 use paxoscope::syntax::{Lesson, format_action};
 
@@ -37,7 +38,7 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
                 screen.seek_to_frame(index);
             }
             let model = session.app.view_model().unwrap();
-            if model.has_cluster() && !model.view.shows_seats() {
+            if model.has_cluster() && model.view.framing != Framing::TicketOffices {
                 check(&mut session);
             }
         }

@@ -31,10 +31,7 @@ fn words() -> ViewOptions {
 
 /// The story's view, with nothing hidden.
 fn story() -> ViewOptions {
-    ViewOptions {
-        command_labels: ["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec(),
-        ..ViewOptions::default()
-    }
+    ViewOptions::with_labels(["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec())
 }
 
 /// The story's view, restricted to `items`.

@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::narration::{
-    Concept, LabelLength, describe_action, forecast, forecast_action, message_label, message_text,
-    narrate, summarize,
+    Concept, Framing, LabelLength, ViewOptions, describe_action, forecast, forecast_action,
+    message_label, message_text, narrate, summarize,
 };
 
 use super::{
@@ -291,12 +291,15 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
 }
 
 #[test]
-fn seat_wording_is_used_only_when_seats_are_visible() {
+fn seat_wording_is_used_only_in_the_ticket_office_framing() {
     let mut run = Run::new(
         "cluster: (clients: 2)",
         "request C0 put k a; request C1 put k b",
     );
-    let seats = story_showing(&["replicas.seat 1"]);
+    let seats = ViewOptions {
+        framing: Framing::TicketOffices,
+        ..story_showing(&[])
+    };
     let step = run.play("deliver C0>R0").unwrap();
     assert_eq!(narrate(&seats, &step), "R0 sells seat 1 to Ann.");
     assert_eq!(

@@ -169,10 +169,9 @@ impl BuildPaxosScreen {
             None => ("Build Paxos: a run with correct rules", paxos_example_run()),
         };
         let view = ViewOptions {
-            command_labels: BUYER_NAMES.map(str::to_owned).to_vec(),
             visible: VISIBLE_ITEMS.into_iter().collect(),
             hidden_messages: [MessageKind::Decision].into(),
-            ..ViewOptions::default()
+            ..ViewOptions::with_labels(BUYER_NAMES.map(str::to_owned).to_vec())
         };
         let example = self.example();
         let conclusion = match example.outcome {

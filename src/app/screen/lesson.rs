@@ -319,7 +319,7 @@ impl LessonScreen {
     pub(super) fn scratch_run(&self) -> RunScreen {
         let frame = self.current_frame();
         let mut view = frame.view.clone();
-        if !view.has_command_labels() {
+        if !view.framing.is_story() {
             view.visible = Visibility::All;
             view.hidden_messages.clear();
         }

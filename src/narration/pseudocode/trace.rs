@@ -8,8 +8,8 @@ use crate::protocol::{
     Ballot, CommandId, Configuration, Context, HandlerBranch as Branch, PValue, Phase, ProcessId,
     Slot, Tally,
 };
-use crate::sim::format::{ballot_num, comma_separated};
 use crate::sim::Step;
+use crate::sim::format::{ballot_num, comma_separated};
 
 use super::listing::{Block, caches_results, p2a_adopts_higher_ballots};
 

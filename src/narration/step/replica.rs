@@ -1,6 +1,7 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
 use crate::narration::phrases::Phrases;
+use crate::narration::view_options::Framing;
 use crate::protocol::{CommandId, HandlerBranch, ReplicaId, Slot};
 use crate::sim::Step;
 use crate::sim::format::pluralize;
@@ -90,7 +91,7 @@ impl<'a> ReplicaStep<'a> {
         let Self { phrases, id, .. } = *self;
         let proposals = self.proposals();
         let plain = match self.proposed[..] {
-            [(slot, command), ..] if phrases.view.shows_seats() => {
+            [(slot, command), ..] if phrases.view.framing == Framing::TicketOffices => {
                 let (seat, buyer) = (phrases.first_slot, phrases.command(command));
                 if slot == seat {
                     format!("{id} sells seat {seat} to {buyer}.")

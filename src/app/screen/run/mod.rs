@@ -17,7 +17,7 @@ use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::lesson::{LessonFrame, Task};
-use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark};
+use crate::narration::{Framing, SpoilerLevel, ViewOptions, stale_leader_remark};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{Action, Setup, SetupError, TimingSettings, next_request};
 use crate::syntax::{FieldError, FileError, Scenario};
@@ -152,7 +152,8 @@ impl RunScreen {
     ///
     /// If there is only one leader, a second is added to take over after a crash or preemption.
     pub(super) fn scratch(run: &RunTree, view: ViewOptions) -> Self {
-        let needs_rival = run.world().cluster().leaders == 1 && !view.shows_seats();
+        let needs_rival =
+            run.world().cluster().leaders == 1 && view.framing != Framing::TicketOffices;
         let with_rival = needs_rival.then(|| with_second_leader(run)).flatten();
         let run = with_rival.unwrap_or_else(|| run.clone());
         Self::new("Sandbox (lesson paused)", run, view, RunMode::Scratch)

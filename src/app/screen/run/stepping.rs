@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::app::keymap::{Intent, move_selection};
 use crate::app::view_model::MessageState;
 use crate::app::{AppEvent, Exit, InputError, UpdateResult};
-use crate::narration::{Concept, stuck_hint, summarize};
+use crate::narration::{Concept, Framing, stuck_hint, summarize};
 use crate::sim::{Action, Envelope, NotEnabled, Workload};
 use crate::timeline::{NodeId, RunTree};
 
@@ -32,7 +32,7 @@ impl RunScreen {
             RunMode::Sandbox => Workload::Continuous,
             _ => Workload::Manual,
         };
-        if self.view.shows_seats() {
+        if self.view.framing == Framing::TicketOffices {
             // The story has no leaders yet, so only the buyers' requests are delivered.
             let mut deliverable = self.run.world().deliverable();
             return deliverable
@@ -126,7 +126,7 @@ impl RunScreen {
 
     /// Makes the processes and the kind of message that `action` involves visible.
     fn reveal(&mut self, action: &Action) {
-        if self.view.shows_seats() {
+        if self.view.framing == Framing::TicketOffices {
             return;
         }
         for process in action.involved_processes() {
