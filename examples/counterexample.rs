@@ -5,6 +5,7 @@
 use std::error::Error;
 
 use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::narration::{ViewOptions, describe_violation};
 use paxoscope::sim::{ActionKind, State};
 use paxoscope::syntax::{Scenario, format_action};
 
@@ -41,8 +42,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         for violation in state.monitor.new_violations() {
             println!(
                 "     violates {}: {}",
-                violation.invariant.code(),
-                violation.description
+                violation.invariant().code(),
+                describe_violation(&ViewOptions::default(), &state.world, &violation)
             );
         }
     }

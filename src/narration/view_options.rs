@@ -114,21 +114,6 @@ impl ViewOptions {
         }
     }
 
-    /// Returns `text`, which the engine wrote, with command letters replaced by their labels.
-    pub fn substitute_labels(&self, text: &str) -> String {
-        let is_separator = |char: char| !char.is_alphanumeric();
-        let mut result = String::new();
-        for chunk in text.split_inclusive(is_separator) {
-            let word = chunk.trim_end_matches(is_separator);
-            match word.parse() {
-                Ok(command) => result.push_str(&self.command_name(command)),
-                Err(_) => result.push_str(word),
-            }
-            result.push_str(&chunk[word.len()..]);
-        }
-        result
-    }
-
     /// Returns `true` if no concept or field is hidden.
     pub fn shows_everything(&self) -> bool {
         self.visible == Visibility::All
@@ -195,18 +180,6 @@ impl ViewOptions {
 mod tests {
     use super::*;
     use crate::protocol::{AcceptorId, LeaderId, ReplicaId};
-
-    #[test]
-    fn labels_replace_only_whole_command_names() {
-        let view = ViewOptions {
-            command_labels: vec!["Ann".to_owned()],
-            ..ViewOptions::default()
-        };
-        assert_eq!(
-            view.substitute_labels("p1b(0.1, [(0.0, 1, A)]) from A0: log [A, B], Any"),
-            "p1b(0.1, [(0.0, 1, Ann)]) from A0: log [Ann, B], Any"
-        );
-    }
 
     #[test]
     fn restricted_view_shows_only_the_listed_items() {

@@ -1,165 +1,260 @@
 //! Reports of invariant violations, for the header and for the narration.
 
-use std::fmt;
+use crate::protocol::Phase;
+use crate::sim::format::{ballot_num, comma_separated};
+use crate::sim::{Conflict, ConflictKind, Invariant, State, Violation, World};
 
-use crate::protocol::{CommandId, ReplicaId, Slot};
-use crate::sim::format::sentence;
-use crate::sim::{Invariant, State, Violation};
-
-use super::phrases::{Phrases, join_with_and};
+use super::phrases::{Phrases, join_with_and, quorum_noun};
 use super::view_options::ViewOptions;
 
-/// The verdict on a run's invariants, for the header. It displays as one line.
-#[derive(Clone, PartialEq, Eq, Debug)]
+/// The verdict on a run's invariants.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SafetyStatus {
     /// No invariant has been violated so far.
     Holds,
-    /// A slot has two commands. The text says which: `A and B chosen for slot 1 (D2)`.
-    AgreementViolated(String),
+    /// A slot has two commands.
+    AgreementViolated(Conflict),
     /// Another invariant is violated in this state or by the last step.
     InvariantViolated(Invariant),
     /// All invariants hold now, but this one did not at an earlier step.
     ViolatedEarlier(Invariant),
 }
 
-impl fmt::Display for SafetyStatus {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl SafetyStatus {
+    /// Returns the most serious violation in the run up to `state`, or [`Self::Holds`].
+    pub fn of(state: &State) -> Self {
+        let violations = state.monitor.violations();
+        let conflicts = violations.iter().filter_map(|violation| match violation {
+            Violation::Conflict(conflict) => Some(*conflict),
+            _ => None,
+        });
+        // Two chosen commands are the cause, and replicas that disagree are the effect.
+        let is_effect = |conflict: &Conflict| matches!(conflict.kind, ConflictKind::Learned(_));
+        if let Some(conflict) = conflicts.min_by_key(is_effect) {
+            return Self::AgreementViolated(conflict);
+        }
+        if let Some(violation) = violations.first() {
+            return Self::InvariantViolated(violation.invariant());
+        }
+        let earlier = state.monitor.ever_violated().first();
+        earlier.map_or(Self::Holds, |invariant| Self::ViolatedEarlier(*invariant))
+    }
+
+    /// Returns the verdict as one line, for the header.
+    pub fn label(self, view: &ViewOptions) -> String {
         match self {
-            Self::Holds => f.write_str("invariants hold"),
-            Self::AgreementViolated(conflict) => write!(f, "SAFETY VIOLATION: {conflict}"),
+            Self::Holds => "invariants hold".to_owned(),
+            Self::AgreementViolated(conflict) => {
+                let names =
+                    join_with_and(conflict.commands.map(|command| view.command_name(command)));
+                let verb = match conflict.kind {
+                    ConflictKind::Chosen => "chosen",
+                    ConflictKind::Decided | ConflictKind::Learned(_) => "decided",
+                };
+                let (slot, code) = (conflict.slot, conflict.invariant().code());
+                format!("SAFETY VIOLATION: {names} {verb} for slot {slot} ({code})")
+            }
             Self::InvariantViolated(invariant) => {
-                write!(f, "invariant violated: {invariant} ({})", invariant.code())
+                format!("invariant violated: {invariant} ({})", invariant.code())
             }
             Self::ViolatedEarlier(invariant) => {
-                write!(f, "violated earlier: {invariant} ({})", invariant.code())
+                format!("violated earlier: {invariant} ({})", invariant.code())
             }
         }
     }
 }
 
-/// Returns the most serious violation in the run up to `state`, or [`SafetyStatus::Holds`].
-pub fn safety_status(view: &ViewOptions, state: &State) -> SafetyStatus {
-    let mut violations = state.monitor.violations();
-    // Two chosen commands are the cause, and replicas that disagree are the effect.
-    violations.sort_by_key(|violation| violation.invariant != Invariant::OneCommandChosen);
-    for violation in &violations {
-        if let Some(conflict) = Conflict::find(state, violation) {
-            let code = violation.invariant.code();
-            return SafetyStatus::AgreementViolated(format!(
-                "{} ({code})",
-                conflict.headline(view)
-            ));
+/// Returns a sentence about `violation`, which occurred in `world`.
+pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
+    let phrases = Phrases::new(view, world);
+    let name = |command| phrases.command(command);
+    let triple = |pvalue| phrases.pvalue(pvalue);
+    match *violation {
+        Violation::Conflict(conflict) => describe_conflict(phrases, conflict),
+        Violation::MissingDecision { replica, slot } => {
+            format!("{replica} has moved past slot {slot} without knowing its decision.")
         }
-    }
-    if let Some(violation) = violations.first() {
-        return SafetyStatus::InvariantViolated(violation.invariant);
-    }
-    match state.monitor.ever_violated().first() {
-        Some(invariant) => SafetyStatus::ViolatedEarlier(*invariant),
-        None => SafetyStatus::Holds,
+        Violation::WrongLog {
+            replica,
+            ref performed,
+            ref expected,
+        } => {
+            let [performed, expected] =
+                [performed, expected].map(|log| comma_separated(log.iter().copied().map(name)));
+            format!("{replica} has performed [{performed}] instead of [{expected}].")
+        }
+        Violation::SlotOutDecreased { replica, from, to } => {
+            format!("{replica} has lowered its slot_out from {from} to {to}.")
+        }
+        Violation::OutsideWindow {
+            replica,
+            slot,
+            slot_out,
+        } => {
+            format!(
+                "{replica} has reached slot {slot}, outside the window that starts at slot {slot_out}."
+            )
+        }
+        Violation::PromiseDecreased { acceptor, from, to } => {
+            let [from, to] = [from, to].map(ballot_num);
+            format!("The ballot_num of {acceptor} has dropped from {from} to {to}.")
+        }
+        Violation::VoteInOtherBallot {
+            acceptor,
+            vote,
+            ballot_num: own,
+        } => {
+            format!(
+                "{acceptor} has accepted {} although its ballot_num is {}.",
+                triple(vote),
+                ballot_num(own)
+            )
+        }
+        Violation::LostVote { acceptor, vote } => {
+            format!(
+                "{acceptor} has forgotten that it accepted {}.",
+                triple(vote)
+            )
+        }
+        Violation::TwoVotesInBallot(votes) => {
+            format!(
+                "Both {} have been accepted, in the same ballot.",
+                join_with_and(votes.map(triple))
+            )
+        }
+        Violation::VoteAgainstChosen {
+            chosen,
+            vote,
+            voters,
+        } => {
+            let (chosen, other) = (name(chosen), name(vote.command));
+            let voters = join_with_and(voters.iter());
+            format!(
+                "{chosen} is chosen for slot {}, but {voters} accepted {other}.",
+                vote.slot
+            )
+        }
+        Violation::RepeatedCommander(pvalue) => {
+            format!("Two commanders have been started for {}.", triple(pvalue))
+        }
+        Violation::TwoProposalsInBallot(proposals) => {
+            format!(
+                "Both {} have been proposed, in the same ballot.",
+                join_with_and(proposals.map(triple))
+            )
+        }
+        Violation::ProposalAgainstChosen { chosen, proposal } => {
+            let (chosen, other) = (name(chosen), name(proposal.command));
+            let (slot, leader) = (proposal.slot, proposal.ballot.leader);
+            format!("{chosen} is chosen for slot {slot}, but {leader} proposes {other}.")
+        }
+        Violation::DecidedButNotChosen { slot, command } => {
+            let quorum = quorum_noun(world.context(), Phase::Two);
+            format!(
+                "{} is decided for slot {slot}, but no {quorum} accepted it in one ballot.",
+                name(command)
+            )
+        }
+        Violation::DecidedButNotRequested { slot, command } => {
+            format!(
+                "{} is decided for slot {slot}, but no client requested it.",
+                name(command)
+            )
+        }
+        Violation::BrokenPromise {
+            acceptor,
+            promised,
+            ballot_num: own,
+        } => {
+            let [promised, own] = [promised, own].map(ballot_num);
+            format!(
+                "{acceptor} has sent a p1b for ballot {promised}, but its ballot_num is now {own}."
+            )
+        }
+        Violation::InventedReport { acceptor, pvalue } => {
+            format!(
+                "{acceptor} reports {} in a p1b, but never accepted it.",
+                triple(pvalue)
+            )
+        }
+        Violation::UnreportedVote { acceptor, vote } => {
+            format!(
+                "{acceptor} has sent a p1b that leaves out its vote for {}.",
+                triple(vote)
+            )
+        }
+        Violation::InventedVote { acceptor, pvalue } => {
+            format!(
+                "{acceptor} says that it accepted {}, but it never did.",
+                triple(pvalue)
+            )
+        }
+        Violation::ActiveWithoutQuorum {
+            leader,
+            ballot,
+            promises,
+            needed,
+        } => {
+            format!(
+                "{leader} is active with only {promises} of the {needed} promises that ballot {ballot} needs."
+            )
+        }
+        Violation::BallotDecreased { leader, from, to } => {
+            format!("The ballot_num of {leader} has dropped from {from} to {to}.")
+        }
+        Violation::ForeignBallot { leader, ballot } => {
+            format!(
+                "{leader} is using ballot {ballot}, which belongs to {}.",
+                ballot.leader
+            )
+        }
+        Violation::ReusedBallot(ballot) => {
+            format!("Ballot {ballot} has been used for more than one election.")
+        }
+        Violation::BallotAhead {
+            leader,
+            ahead,
+            ballot_num,
+        } => {
+            format!(
+                "{leader} has a scout or commander for ballot {ahead}, but its ballot_num is {ballot_num}."
+            )
+        }
+        Violation::UnsafeProposal { lower, higher } => {
+            let (leader, [lower, higher]) = (higher.ballot.leader, [lower, higher].map(triple));
+            format!("{leader} proposes {higher}, but {lower} is chosen or still can be.")
+        }
+        Violation::TwoConfigurations {
+            slot,
+            configurations,
+        } => {
+            let members =
+                |configuration| comma_separated(world.context().acceptors_of(configuration));
+            let [first, second] = configurations.map(members);
+            format!("Slot {slot} is assigned to both {{{first}}} and {{{second}}}.")
+        }
     }
 }
 
-/// Returns a sentence about `violation`, which must be one of the violations of `state`.
-///
 /// In the story, a conflict between two people over the first slot is a seat that is sold twice.
-pub fn describe_violation(view: &ViewOptions, state: &State, violation: &Violation) -> String {
-    let Some(conflict) = Conflict::find(state, violation) else {
-        return sentence(&view.substitute_labels(&violation.description));
-    };
-    let phrases = Phrases::new(view, &state.world);
-    let slot = conflict.slot;
-    let is_seat = view.is_plain_english()
-        && slot == phrases.first_slot
-        && conflict
-            .commands
-            .iter()
-            .all(|command| phrases.is_person(*command));
-    let headline = if is_seat {
+fn describe_conflict(phrases: Phrases<'_>, conflict: Conflict) -> String {
+    let Conflict {
+        slot,
+        commands,
+        kind,
+    } = conflict;
+    let are_people = commands.iter().all(|command| phrases.is_person(*command));
+    let headline = if are_people && slot == phrases.first_slot && phrases.view.is_plain_english() {
         format!("Seat {slot} is sold twice")
     } else {
         format!("Safety violation in slot {slot}")
     };
-    let [first_command, second_command] =
-        conflict.commands.map(|command| view.command_name(command));
-    match conflict.evidence {
-        Evidence::Chosen => {
-            format!("{headline}: both {first_command} and {second_command} are chosen.")
-        }
-        Evidence::Decided => {
-            format!("{headline}: both {first_command} and {second_command} are decided.")
-        }
-        Evidence::Replicas([first, second]) => {
-            format!("{headline}: {first} has {first_command}, but {second} has {second_command}.")
+    let [one, other] = commands.map(|command| phrases.command(command));
+    match kind {
+        ConflictKind::Chosen => format!("{headline}: both {one} and {other} are chosen."),
+        ConflictKind::Decided => format!("{headline}: both {one} and {other} are decided."),
+        ConflictKind::Learned([first, second]) => {
+            format!("{headline}: {first} has {one}, but {second} has {other}.")
         }
     }
-}
-
-/// Two different commands in one slot.
-struct Conflict {
-    slot: Slot,
-    commands: [CommandId; 2],
-    evidence: Evidence,
-}
-
-enum Evidence {
-    /// A quorum accepted each command.
-    Chosen,
-    /// A decision was sent for each command.
-    Decided,
-    /// These replicas hold the two commands, in order.
-    Replicas([ReplicaId; 2]),
-}
-
-impl Conflict {
-    /// Returns the conflict behind `violation`, or `None` if it is not about agreement.
-    fn find(state: &State, violation: &Violation) -> Option<Self> {
-        let slot = state.monitor.first_violated_slot(violation.invariant)?;
-        match violation.invariant {
-            Invariant::OneCommandChosen => Self::in_history(state, slot),
-            Invariant::SameDecisions => Self::between_replicas(state, slot),
-            _ => None,
-        }
-    }
-
-    fn in_history(state: &State, slot: Slot) -> Option<Self> {
-        let history = state.history();
-        let chosen = history.chosen(slot).map(|(command, _)| command);
-        let (commands, evidence) = match first_two(chosen) {
-            Some(commands) => (commands, Evidence::Chosen),
-            None => (first_two(history.decided(slot))?, Evidence::Decided),
-        };
-        Some(Self {
-            slot,
-            commands,
-            evidence,
-        })
-    }
-
-    fn between_replicas(state: &State, slot: Slot) -> Option<Self> {
-        let mut decisions = state.world.replicas().iter().filter_map(|replica| {
-            let command = replica.state.decisions.get(&slot)?;
-            Some((replica.state.id, *command))
-        });
-        let (first, first_command) = decisions.next()?;
-        let (second, second_command) = decisions.find(|(_, command)| *command != first_command)?;
-        Some(Self {
-            slot,
-            commands: [first_command, second_command],
-            evidence: Evidence::Replicas([first, second]),
-        })
-    }
-
-    fn headline(&self, view: &ViewOptions) -> String {
-        let commands = join_with_and(self.commands.map(|command| view.command_name(command)));
-        let verb = match self.evidence {
-            Evidence::Chosen => "chosen",
-            Evidence::Decided | Evidence::Replicas(_) => "decided",
-        };
-        format!("{commands} {verb} for slot {}", self.slot)
-    }
-}
-
-fn first_two(mut commands: impl Iterator<Item = CommandId>) -> Option<[CommandId; 2]> {
-    Some([commands.next()?, commands.next()?])
 }

@@ -2,7 +2,7 @@
 
 use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, SharedMap, Slot};
 use crate::sim::format::ballot_num;
-use crate::sim::{ProcessRef, World};
+use crate::sim::{Field, FieldValue, ProcessRef, World};
 
 use super::view_options::ViewOptions;
 use super::visibility::{Concept, ProcessField};
@@ -47,6 +47,27 @@ pub fn visible_fields(
     };
     fields.retain(|shown| is_visible(view, process, shown.field));
     fields
+}
+
+/// Returns `value` with each command in it replaced by its name in `view`.
+pub fn with_command_names(view: &ViewOptions, value: FieldValue) -> FieldValue {
+    let in_value = |value| with_command_names(view, value);
+    let in_fields = |fields: Vec<Field>| {
+        let fields = fields.into_iter();
+        fields
+            .map(|(name, value)| (name, in_value(value)))
+            .collect()
+    };
+    match value {
+        FieldValue::Command(command) => FieldValue::Text(view.command_name(command)),
+        FieldValue::List(items) => FieldValue::list(items.into_iter().map(in_value)),
+        FieldValue::Tuple(fields) => FieldValue::Tuple(in_fields(fields)),
+        FieldValue::Thread { asked, waitfor } => FieldValue::Thread {
+            asked: in_fields(asked),
+            waitfor,
+        },
+        other => other,
+    }
 }
 
 fn is_visible(view: &ViewOptions, process: ProcessId, field: ProcessField) -> bool {

@@ -36,7 +36,7 @@ pub use event::{EnvironmentEvent, Event};
 pub use fields::{Field, FieldChange, FieldValue, changed_fields, process_fields};
 pub use history::{AcceptorSet, History};
 pub(crate) use invariants::violates_agreement;
-pub use invariants::{Invariant, Monitor, Violation};
+pub use invariants::{Conflict, ConflictKind, Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use network::{Envelope, Network};
 pub use partition::{Partition, PartitionGroups};

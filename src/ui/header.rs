@@ -6,7 +6,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::{App, RunViewModel};
-use crate::narration::{Framing, SafetyStatus, safety_status};
+use crate::narration::{Framing, SafetyStatus};
 
 use super::highlight::{highlight, highlight_prose};
 use super::text::{columns, truncate};
@@ -29,17 +29,20 @@ impl Widget for Header<'_> {
             draw_lesson_header(app, model, area.inner(Margin::new(1, 0)), buf);
             return;
         }
-        match safety_status(&model.view, model.state()) {
-            status @ SafetyStatus::AgreementViolated(_) => draw_alarm(model, &status, area, buf),
-            status => draw_run_header(app, model, &status, area, buf),
+        match SafetyStatus::of(model.state()) {
+            status @ SafetyStatus::AgreementViolated(_) => draw_alarm(model, status, area, buf),
+            status => draw_run_header(app, model, status, area, buf),
         }
     }
 }
 
-fn draw_alarm(model: &RunViewModel<'_>, status: &SafetyStatus, area: Rect, buf: &mut Buffer) {
+fn draw_alarm(model: &RunViewModel<'_>, status: SafetyStatus, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
     let position = position(model);
-    let text = truncate(&status.to_string(), inner.width - columns(&position) - 1);
+    let text = truncate(
+        &status.label(&model.view),
+        inner.width - columns(&position) - 1,
+    );
     buf.set_style(area, VIOLATION);
     Line::from(text).render(inner, buf);
     Line::from(position).right_aligned().render(inner, buf);
@@ -48,7 +51,7 @@ fn draw_alarm(model: &RunViewModel<'_>, status: &SafetyStatus, area: Rect, buf: 
 fn draw_run_header(
     app: &App,
     model: &RunViewModel<'_>,
-    status: &SafetyStatus,
+    status: SafetyStatus,
     area: Rect,
     buf: &mut Buffer,
 ) {
@@ -70,7 +73,7 @@ fn draw_run_header(
     right.push_span(match status {
         SafetyStatus::Holds => Span::styled("✓ invariants hold", HEALTHY),
         violated => Span::styled(
-            truncate(&violated.to_string(), area.width * 2 / 5),
+            truncate(&violated.label(&model.view), area.width * 2 / 5),
             FAULT.patch(BOLD),
         ),
     });

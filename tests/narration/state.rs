@@ -2,11 +2,11 @@
 
 use paxoscope::narration::{
     LogCell, LogGrid, ProcessField, SafetyStatus, ViewOptions, VoteTable, describe_violation,
-    process_status, safety_status, stale_leader_remark, stuck_hint, visible_fields,
+    process_status, stale_leader_remark, stuck_hint, visible_fields, with_command_names,
 };
 use paxoscope::protocol::{CommandId, Slot};
-use paxoscope::sim::Invariant;
 use paxoscope::sim::format::comma_separated;
+use paxoscope::sim::{Invariant, process_fields};
 
 use super::{
     L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,
@@ -28,8 +28,8 @@ fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
     let violations = run.state.monitor.violations();
     let violation = violations
         .iter()
-        .find(|violation| violation.invariant == invariant);
-    describe_violation(view, &run.state, violation.unwrap())
+        .find(|violation| violation.invariant() == invariant);
+    describe_violation(view, &run.state.world, violation.unwrap())
 }
 
 #[test]
@@ -140,20 +140,24 @@ fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
 
 #[test]
 fn safety_status_escalates_to_a_safety_violation() {
-    let header = |run: &Run| safety_status(&notation(), &run.state);
+    let header = |run: &Run| SafetyStatus::of(&run.state);
     let mut run = Run::new(
         &format!("{RIVALS}, rules: (bugs: [ignore_pvals])"),
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
     );
-    assert_eq!(header(&run).to_string(), "invariants hold");
+    assert_eq!(header(&run).label(&notation()), "invariants hold");
     run.play("deliver A1>L1");
     assert_eq!(
         header(&run),
         SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen)
     );
+    assert_eq!(
+        violation(&run, &story(), Invariant::LeadersKeepChosen),
+        "Ann is chosen for slot 1, but L1 proposes Bob."
+    );
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
     assert_eq!(
-        header(&run).to_string(),
+        header(&run).label(&notation()),
         "SAFETY VIOLATION: A and B chosen for slot 1 (D2)"
     );
     assert_eq!(
@@ -175,7 +179,7 @@ fn safety_status_remembers_an_earlier_violation() {
     let script = "elect L0; deliver L0>A0; drop A0>L0; restart A0; deliver L0>A1";
     let run = Run::new("rules: (bugs: [amnesia])", script);
     assert_eq!(
-        safety_status(&notation(), &run.state),
+        SafetyStatus::of(&run.state),
         SafetyStatus::ViolatedEarlier(Invariant::BallotNeverDecreases)
     );
 }
@@ -269,4 +273,18 @@ fn visible_fields_keep_the_newest_entries_and_mark_changes() {
     assert_eq!(fields[1].field, ProcessField::Accepted);
     assert_eq!(fields[1].values, [("⟨0.0, 2, B⟩".to_owned(), true)]);
     assert_eq!(fields[1].omitted, 1);
+}
+
+#[test]
+fn command_names_replace_the_letters_in_nested_values() {
+    let run = two_slots_in_phase_2();
+    let fields = process_fields(&run.state.world, "R0".parse().unwrap());
+    let (_, proposals) = fields
+        .into_iter()
+        .find(|(name, _)| *name == "proposals")
+        .unwrap();
+    assert_eq!(
+        with_command_names(&story(), proposals).to_string(),
+        "[(1, Ann), (2, Bob)]"
+    );
 }

@@ -121,7 +121,9 @@ impl Outcome {
 
     fn observe(&mut self, state: &State, number: usize) {
         for violation in state.monitor.violations() {
-            self.violations.entry(violation.invariant).or_insert(number);
+            self.violations
+                .entry(violation.invariant())
+                .or_insert(number);
         }
         if state.history().chosen(Slot(1)).count() > 1 {
             self.chosen.get_or_insert(self.steps);

@@ -100,7 +100,7 @@ fn scout_that_needs_one_promise_violates_agreement() {
     let states = states_of("adopted_too_early");
     let violates_agreement = |state: &State| {
         let mut violations = state.monitor.violations().into_iter();
-        violations.any(|violation| violation.invariant == Invariant::OneCommandChosen)
+        violations.any(|violation| violation.invariant() == Invariant::OneCommandChosen)
     };
     let first_violation = states.iter().position(violates_agreement);
     assert_eq!(first_violation, Some(states.len() - 1));

@@ -56,7 +56,7 @@ impl Run {
         events.map_err(|error| error.to_string())?;
         let violations = self.state.monitor.violations();
         self.violated
-            .extend(violations.iter().map(|violation| violation.invariant));
+            .extend(violations.iter().map(|violation| violation.invariant()));
         Ok(())
     }
 

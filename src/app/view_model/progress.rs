@@ -4,7 +4,7 @@ use crate::narration::{
     Concept, ProcessField, VoteTable, describe_violation, join_with_and, narrate,
 };
 use crate::protocol::{CommandId, MessageKind, Slot};
-use crate::sim::{Action, Invariant};
+use crate::sim::{Action, Violation};
 
 use super::RunViewModel;
 
@@ -27,13 +27,9 @@ impl RunViewModel<'_> {
         self.highlighted_step()?;
         let violations = self.state().monitor.new_violations();
         let violation = violations.iter().find(|violation| {
-            self.view.shows_everything()
-                || matches!(
-                    violation.invariant,
-                    Invariant::OneCommandChosen | Invariant::SameDecisions
-                )
+            self.view.shows_everything() || matches!(violation, Violation::Conflict(_))
         })?;
-        Some(describe_violation(&self.view, self.state(), violation))
+        Some(describe_violation(&self.view, self.world(), violation))
     }
 
     /// Returns the command that became chosen in the last step, if the view may reveal it.

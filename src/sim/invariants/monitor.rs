@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::protocol::{HandlerBranch, PValue, Slot};
+use crate::protocol::{HandlerBranch, PValue};
 use crate::sim::{Action, Event, History, World};
 
 use super::incremental_check::Transition;
@@ -70,25 +70,16 @@ impl Monitor {
         self.merge_step_violations(self.state_violations.first_of_each())
     }
 
-    /// Returns the lowest slot in which the current state violates `invariant`, or `None` if the
-    /// invariant holds or is not checked per slot.
-    pub fn first_violated_slot(&self, invariant: Invariant) -> Option<Slot> {
-        match self.state_violations.first_scope(invariant)? {
-            Scope::Slot(slot) => Some(slot),
-            _ => None,
-        }
-    }
-
     /// Like [`Self::violations`], but only for those that began with the last step.
     ///
     /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from it.
     pub fn new_violations(&self) -> Vec<Violation> {
         let newly_violated = self.newly_violated.iter();
-        let described = newly_violated.filter_map(|&(invariant, scope)| {
-            Some((invariant, self.state_violations.get(invariant, scope)?))
-        });
-        let mut violations = self.merge_step_violations(described);
-        violations.sort_by_key(|violation| violation.invariant != Invariant::OneCommandChosen);
+        let mut violations = self.merge_step_violations(
+            newly_violated
+                .filter_map(|&(invariant, scope)| self.state_violations.get(invariant, scope)),
+        );
+        violations.sort_by_key(|violation| violation.invariant() != Invariant::OneCommandChosen);
         violations
     }
 
@@ -109,10 +100,7 @@ impl Monitor {
         });
 
         self.step_violations = check_step(before, after, events);
-        let violated = self
-            .step_violations
-            .iter()
-            .map(|violation| violation.invariant);
+        let violated = self.step_violations.iter().map(Violation::invariant);
         self.ever_violated.extend(violated);
 
         self.newly_violated.clear();
@@ -143,32 +131,27 @@ impl Monitor {
     fn check_scopes(&mut self, world: &World, scopes: BTreeSet<Scope>) {
         let check = InvariantCheck::new(world, &self.history);
         for scope in scopes {
-            for (invariant, description) in check.check_scope(scope) {
-                if description.is_some() && self.state_violations.get(invariant, scope).is_none() {
+            let found = check.check_scope(scope);
+            for invariant in found.iter().map(Violation::invariant) {
+                if self.state_violations.get(invariant, scope).is_none() {
                     self.newly_violated.insert((invariant, scope));
                     self.ever_violated.insert(invariant);
                 }
-                self.state_violations.set(invariant, scope, description);
             }
+            self.state_violations.set(scope, found);
         }
     }
 
     /// Returns the first violation of each invariant, preferring those of the last step.
     fn merge_step_violations<'a>(
         &'a self,
-        state_violations: impl Iterator<Item = (Invariant, &'a str)>,
+        state_violations: impl Iterator<Item = &'a Violation>,
     ) -> Vec<Violation> {
-        let step_violations = self.step_violations.iter();
-        let step_violations =
-            step_violations.map(|violation| (violation.invariant, violation.description.as_str()));
         let mut first = BTreeMap::new();
-        for (invariant, description) in step_violations.chain(state_violations) {
-            first.entry(invariant).or_insert_with(|| Violation {
-                invariant,
-                description: description.to_owned(),
-            });
+        for violation in self.step_violations.iter().chain(state_violations) {
+            first.entry(violation.invariant()).or_insert(violation);
         }
-        first.into_values().collect()
+        first.into_values().cloned().collect()
     }
 }
 

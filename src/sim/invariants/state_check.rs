@@ -1,20 +1,18 @@
 //! Checks the invariants that constrain a single state.
 //!
 //! Each invariant is a method that returns `None` if it holds in one [`Scope`], and otherwise a
-//! description of the violation. If you add one, or make one depend on more of the state, make sure
+//! [`Violation`]. If you add one, or make one depend on more of the state, make sure
 //! that [`super::incremental_check`] selects its scope whenever a step could affect it.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use crate::protocol::{
     Acceptor, AcceptorId, AppState, Ballot, CommandId, Configuration, Context, LeaderId, Message,
     PValue, Phase, ReplicaId, SharedMap, SharedSet, Slot,
 };
-use crate::sim::format::{ballot_num, comma_separated};
 use crate::sim::{History, World};
 
-use super::Invariant;
+use super::{Conflict, ConflictKind, Invariant, Violation};
 
 /// The process or slot for which an invariant is checked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -25,25 +23,29 @@ pub(super) enum Scope {
     Slot(Slot),
 }
 
-/// The violations in one state, each with its description.
+/// The violations in one state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Violations(SharedMap<Invariant, SharedMap<Scope, Arc<str>>>);
+pub(super) struct Violations(SharedMap<Invariant, SharedMap<Scope, Violation>>);
 
 impl Violations {
-    pub(super) fn get(&self, invariant: Invariant, scope: Scope) -> Option<&str> {
-        self.0.get(&invariant)?.get(&scope).map(Arc::as_ref)
+    pub(super) fn get(&self, invariant: Invariant, scope: Scope) -> Option<&Violation> {
+        self.0.get(&invariant)?.get(&scope)
     }
 
-    /// Records the result of a check: `None` means that `invariant` holds in `scope`.
-    pub(super) fn set(&mut self, invariant: Invariant, scope: Scope, description: Option<String>) {
-        if self.get(invariant, scope) == description.as_deref() {
-            return;
+    /// Replaces the violations in `scope` with `found`.
+    pub(super) fn set(&mut self, scope: Scope, found: Vec<Violation>) {
+        let violated = self
+            .0
+            .iter()
+            .filter(|(_, scopes)| scopes.contains_key(&scope));
+        let outdated: Vec<Invariant> = violated.map(|(invariant, _)| *invariant).collect();
+        for invariant in outdated {
+            self.0.entry(invariant).or_default().remove(&scope);
         }
-        let scopes = self.0.entry(invariant).or_default();
-        match description {
-            Some(description) => scopes.insert(scope, description.into()),
-            None => scopes.remove(&scope),
-        };
+        for violation in found {
+            let scopes = self.0.entry(violation.invariant()).or_default();
+            scopes.insert(scope, violation);
+        }
     }
 
     pub(super) fn has_any_in(&self, scope: Scope) -> bool {
@@ -54,17 +56,9 @@ impl Violations {
         self.0.values().flat_map(|scopes| scopes.keys().copied())
     }
 
-    pub(super) fn first_scope(&self, invariant: Invariant) -> Option<Scope> {
-        let (scope, _) = self.0.get(&invariant)?.first_key_value()?;
-        Some(*scope)
-    }
-
-    /// Returns each violated invariant with its description in the first scope.
-    pub(super) fn first_of_each(&self) -> impl Iterator<Item = (Invariant, &str)> {
-        self.0.iter().filter_map(|(invariant, scopes)| {
-            let (_, description) = scopes.first_key_value()?;
-            Some((*invariant, description.as_ref()))
-        })
+    /// Returns the violation of each invariant in its first scope.
+    pub(super) fn first_of_each(&self) -> impl Iterator<Item = &Violation> {
+        self.0.values().filter_map(|scopes| scopes.values().next())
     }
 }
 
@@ -99,71 +93,37 @@ impl<'a> InvariantCheck<'a> {
         scopes
     }
 
-    /// Returns each invariant of `scope`, with a description if it is violated.
-    pub(super) fn check_scope(&self, scope: Scope) -> Vec<(Invariant, Option<String>)> {
-        match scope {
-            Scope::Replica(id) => self.check_replica(id).into(),
-            Scope::Leader(id) => self.check_leader(id).into(),
-            Scope::Acceptor(id) => self.check_acceptor(id).into(),
-            Scope::Slot(slot) => self.check_slot(slot).into(),
-        }
-    }
-
-    fn check_replica(&self, id: ReplicaId) -> [(Invariant, Option<String>); 2] {
-        [
-            (Invariant::NoGaps, self.no_gaps(id)),
-            (Invariant::PerformedInOrder, self.performed_in_order(id)),
-        ]
-    }
-
-    fn check_leader(&self, id: LeaderId) -> [(Invariant, Option<String>); 3] {
-        [
-            (Invariant::LeaderHasMajority, self.leader_has_majority(id)),
-            (Invariant::BallotsUsedOnce, self.ballots_used_once(id)),
-            (Invariant::NoBallotAhead, self.no_ballot_ahead(id)),
-        ]
-    }
-
-    fn check_acceptor(&self, id: AcceptorId) -> [(Invariant, Option<String>); 3] {
-        [
-            (Invariant::AcceptedIsKept, self.accepted_is_kept(id)),
-            (
-                Invariant::PromiseReportsVotes,
+    /// Returns the violations in `scope`, at most one per invariant.
+    pub(super) fn check_scope(&self, scope: Scope) -> Vec<Violation> {
+        let results = match scope {
+            Scope::Replica(id) => vec![self.no_gaps(id), self.performed_in_order(id)],
+            Scope::Leader(id) => vec![
+                self.leader_has_majority(id),
+                self.ballots_used_once(id),
+                self.no_ballot_ahead(id),
+            ],
+            Scope::Acceptor(id) => vec![
+                self.accepted_is_kept(id),
                 self.promise_reports_votes(id),
-            ),
-            (
-                Invariant::ReportedVotesAreReal,
                 self.reported_votes_are_real(id),
-            ),
-        ]
-    }
-
-    fn check_slot(&self, slot: Slot) -> [(Invariant, Option<String>); 10] {
-        let chosen = &self.chosen(slot);
-        [
-            (Invariant::SameDecisions, self.same_decisions(slot)),
-            (Invariant::OneCommandPerBallot, self.one_per_ballot(slot)),
-            (
-                Invariant::ChosenStaysChosen,
-                self.stays_chosen(slot, chosen),
-            ),
-            (Invariant::OneCommander, self.one_commander(slot)),
-            (
-                Invariant::LeadersKeepChosen,
-                self.leaders_keep_chosen(slot, chosen),
-            ),
-            (
-                Invariant::DecidedIsChosen,
-                self.decided_is_chosen(slot, chosen),
-            ),
-            (
-                Invariant::OneCommandChosen,
-                self.one_command_chosen(slot, chosen),
-            ),
-            (Invariant::DecidedWasRequested, self.was_requested(slot)),
-            (Invariant::ProposalsAreSafe, self.proposals_are_safe(slot)),
-            (Invariant::OneConfiguration, self.one_configuration(slot)),
-        ]
+            ],
+            Scope::Slot(slot) => {
+                let chosen = &self.chosen(slot);
+                vec![
+                    self.same_decisions(slot),
+                    self.one_per_ballot(slot),
+                    self.stays_chosen(slot, chosen),
+                    self.one_commander(slot),
+                    self.leaders_keep_chosen(slot, chosen),
+                    self.decided_is_chosen(slot, chosen),
+                    self.one_command_chosen(slot, chosen),
+                    self.was_requested(slot),
+                    self.proposals_are_safe(slot),
+                    self.one_configuration(slot),
+                ]
+            }
+        };
+        results.into_iter().flatten().collect()
     }
 
     fn chosen(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
@@ -179,40 +139,34 @@ impl<'a> InvariantCheck<'a> {
         slots
     }
 
-    fn same_decisions(&self, slot: Slot) -> Option<String> {
-        let mut first: Option<(ReplicaId, CommandId)> = None;
-        for process in self.world.replicas() {
-            let replica = &process.state;
-            let Some(&command) = replica.decisions.get(&slot) else {
-                continue;
-            };
-            let (other, known) = *first.get_or_insert((replica.id, command));
-            if known != command {
-                return Some(format!(
-                    "slot {slot} is {known} at {other} but {command} at {}",
-                    replica.id
-                ));
-            }
-        }
-        None
+    fn same_decisions(&self, slot: Slot) -> Option<Violation> {
+        let mut decisions =
+            self.world.replicas().iter().filter_map(|replica| {
+                Some((replica.state.id, *replica.state.decisions.get(&slot)?))
+            });
+        let (first, known) = decisions.next()?;
+        let (second, other) = decisions.find(|(_, command)| *command != known)?;
+        Some(Violation::Conflict(Conflict {
+            slot,
+            commands: [known, other],
+            kind: ConflictKind::Learned([first, second]),
+        }))
     }
 
-    fn no_gaps(&self, id: ReplicaId) -> Option<String> {
+    fn no_gaps(&self, id: ReplicaId) -> Option<Violation> {
         let replica = &self.world.replica(id)?.state;
         let slot_out = replica.slot_out;
         let mut slot = self.world.context().config.first_slot;
         while slot < slot_out {
             if !replica.decisions.contains_key(&slot) {
-                return Some(format!(
-                    "{id} has slot_out {slot_out} but does not know the decision of slot {slot}"
-                ));
+                return Some(Violation::MissingDecision { replica: id, slot });
             }
             slot = slot.next();
         }
         None
     }
 
-    fn performed_in_order(&self, id: ReplicaId) -> Option<String> {
+    fn performed_in_order(&self, id: ReplicaId) -> Option<Violation> {
         let replica = &self.world.replica(id)?.state;
         let decided = replica
             .decisions
@@ -223,16 +177,21 @@ impl<'a> InvariantCheck<'a> {
         if replica.app == app && replica.log == log {
             return None;
         }
-        let expected = comma_separated(&log);
-        let log = comma_separated(&replica.log);
-        Some(format!("{id} performed [{log}] instead of [{expected}]"))
+        Some(Violation::WrongLog {
+            replica: id,
+            performed: replica.log.iter().copied().collect(),
+            expected: log,
+        })
     }
 
-    fn accepted_is_kept(&self, id: AcceptorId) -> Option<String> {
+    fn accepted_is_kept(&self, id: AcceptorId) -> Option<Violation> {
         let acceptor = &self.world.acceptor(id)?.state;
         let mut votes = self.history.votes_of(id);
         let lost = votes.find(|vote| !self.remembers(acceptor, vote))?;
-        Some(format!("{id} accepted {lost} and no longer has it"))
+        Some(Violation::LostVote {
+            acceptor: id,
+            vote: *lost,
+        })
     }
 
     /// State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
@@ -241,102 +200,91 @@ impl<'a> InvariantCheck<'a> {
             || (self.history.has_discarded_pvalues() && covers(&acceptor.accepted, vote))
     }
 
-    fn one_per_ballot(&self, slot: Slot) -> Option<String> {
+    fn one_per_ballot(&self, slot: Slot) -> Option<Violation> {
         let votes = self.history.votes_in_slot(slot).map(|(vote, _)| vote);
-        let (first, second) = first_pair_with_same_ballot(votes)?;
-        Some(format!(
-            "under ballot {} both {} and {} were accepted for slot {slot}",
-            first.ballot, first.command, second.command
-        ))
+        Some(Violation::TwoVotesInBallot(first_pair_with_same_ballot(
+            votes,
+        )?))
     }
 
-    fn stays_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<String> {
+    fn stays_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
         for (chosen, ballot) in chosen {
             for (vote, voters) in self.history.votes_in_slot(slot) {
                 if vote.ballot > *ballot && vote.command != *chosen {
-                    let voters: Vec<String> = voters.iter().map(|id| id.to_string()).collect();
-                    return Some(format!(
-                        "{chosen} is chosen for slot {slot}, but {} accepted {}",
-                        voters.join(" and "),
-                        vote.command
-                    ));
+                    return Some(Violation::VoteAgainstChosen {
+                        chosen: *chosen,
+                        vote: *vote,
+                        voters,
+                    });
                 }
             }
         }
         None
     }
 
-    fn one_commander(&self, slot: Slot) -> Option<String> {
+    fn one_commander(&self, slot: Slot) -> Option<Violation> {
         for (pvalue, count) in self.history.commanders_in_slot(slot) {
             if count > 1 {
-                return Some(format!("two commanders were started for {pvalue}"));
+                return Some(Violation::RepeatedCommander(*pvalue));
             }
         }
         let started = self
             .history
             .commanders_in_slot(slot)
             .map(|(pvalue, _)| pvalue);
-        let (first, second) = first_pair_with_same_ballot(started)?;
-        Some(format!(
-            "in ballot {}, commanders were started for both {} and {} in slot {slot}",
-            first.ballot, first.command, second.command
+        Some(Violation::TwoProposalsInBallot(
+            first_pair_with_same_ballot(started)?,
         ))
     }
 
-    fn leaders_keep_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<String> {
+    fn leaders_keep_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
         for (chosen, ballot) in chosen {
             for (started, _) in self.history.commanders_in_slot(slot) {
                 if started.ballot > *ballot && started.command != *chosen {
-                    return Some(format!(
-                        "{chosen} is chosen for slot {slot}, but {} proposes {}",
-                        started.ballot.leader, started.command
-                    ));
+                    return Some(Violation::ProposalAgainstChosen {
+                        chosen: *chosen,
+                        proposal: *started,
+                    });
                 }
             }
         }
         None
     }
 
-    fn decided_is_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<String> {
+    fn decided_is_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
         let mut decided = self.history.decided(slot);
         let command = decided.find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
-        Some(format!(
-            "{command} is decided for slot {slot}, but no majority accepted {command} in one ballot"
-        ))
+        Some(Violation::DecidedButNotChosen { slot, command })
     }
 
-    fn one_command_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<String> {
-        if let [(first, first_ballot), (second, second_ballot), ..] = chosen {
-            return Some(format!(
-                "slot {slot}: a majority accepted {first} under {first_ballot}, and a majority {second} under {second_ballot}"
-            ));
-        }
-        let decided = self.history.decided(slot);
-        let decided: Vec<String> = decided.map(|command| command.to_string()).collect();
-        if decided.len() < 2 {
-            return None;
-        }
-        let commands = decided.join(" and as ");
-        Some(format!("slot {slot} was decided as {commands}"))
+    fn one_command_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
+        let mut decided = self.history.decided(slot);
+        let (commands, kind) = match *chosen {
+            [(first, _), (second, _), ..] => ([first, second], ConflictKind::Chosen),
+            _ => ([decided.next()?, decided.next()?], ConflictKind::Decided),
+        };
+        Some(Violation::Conflict(Conflict {
+            slot,
+            commands,
+            kind,
+        }))
     }
 
-    fn was_requested(&self, slot: Slot) -> Option<String> {
+    fn was_requested(&self, slot: Slot) -> Option<Violation> {
         let context = self.world.context();
         let mut decided = self.history.decided(slot);
         let command = decided.find(|command| context.command(*command).is_none())?;
-        Some(format!(
-            "slot {slot} was decided as {command}, which was never requested"
-        ))
+        Some(Violation::DecidedButNotRequested { slot, command })
     }
 
-    fn promise_reports_votes(&self, id: AcceptorId) -> Option<String> {
+    fn promise_reports_votes(&self, id: AcceptorId) -> Option<Violation> {
         let mut sent = self.world.network().sent_by(id.into());
         sent.find_map(|(envelope, _)| self.false_promise(id, &envelope.message))
     }
 
-    /// Describes the violation if `message` is a `p1b` that contradicts the acceptor's state or
+    /// Returns the violation if `message` is a `p1b` that contradicts the acceptor's state or
     /// votes.
-    fn false_promise(&self, id: AcceptorId, message: &Message) -> Option<String> {
+    fn false_promise(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
         let Message::P1b {
             ballot_num: promised,
             accepted: reported,
@@ -345,45 +293,44 @@ impl<'a> InvariantCheck<'a> {
         else {
             return None;
         };
-        let describe = |problem: String| {
-            let ballot = ballot_num(*promised);
-            Some(format!("{id} answered with ballot_num {ballot}{problem}"))
-        };
-        let current = self.world.acceptor(id)?.state.ballot_num;
-        if *promised > current {
-            let current = ballot_num(current);
-            return describe(format!(", but its ballot_num is {current} now"));
+        let (acceptor, promised) = (id, *promised);
+        let ballot_num = self.world.acceptor(id)?.state.ballot_num;
+        if promised > ballot_num {
+            return Some(Violation::BrokenPromise {
+                acceptor,
+                promised,
+                ballot_num,
+            });
         }
-        for pvalue in reported {
-            if !self.history.voters(pvalue).contains(id) {
-                return describe(format!(" and {pvalue}, which it never accepted"));
-            }
+        let is_invented = |pvalue: &&PValue| !self.history.voters(pvalue).contains(id);
+        if let Some(&pvalue) = reported.iter().find(is_invented) {
+            return Some(Violation::InventedReport { acceptor, pvalue });
         }
-        for vote in self.history.votes_of(id) {
-            if Some(vote.ballot) < *promised && !covers(reported, vote) {
-                return describe(format!(", and did not report its vote for {vote}"));
-            }
-        }
-        None
+        let mut votes = self.history.votes_of(id);
+        let vote = *votes.find(|vote| Some(vote.ballot) < promised && !covers(reported, vote))?;
+        Some(Violation::UnreportedVote { acceptor, vote })
     }
 
-    fn reported_votes_are_real(&self, id: AcceptorId) -> Option<String> {
+    fn reported_votes_are_real(&self, id: AcceptorId) -> Option<Violation> {
         let mut sent = self.world.network().sent_by(id.into());
         sent.find_map(|(envelope, _)| self.false_vote(id, &envelope.message))
     }
 
-    /// Describes the violation if `message` is a `p2b` that reports a vote that was never cast.
-    pub(super) fn false_vote(&self, id: AcceptorId, message: &Message) -> Option<String> {
+    /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
+    pub(super) fn false_vote(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
         let Message::P2b { ballot_num, to } = message else {
             return None;
         };
         if *ballot_num != Some(to.ballot) || self.history.voters(to).contains(id) {
             return None;
         }
-        Some(format!("{id} says it accepted {to}, but never did"))
+        Some(Violation::InventedVote {
+            acceptor: id,
+            pvalue: *to,
+        })
     }
 
-    fn leader_has_majority(&self, id: LeaderId) -> Option<String> {
+    fn leader_has_majority(&self, id: LeaderId) -> Option<Violation> {
         let leader = &self.world.leader(id)?.state;
         let ballot = leader.ballot_num;
         let quorum_size = self.world.context().quorum_size(Phase::One);
@@ -403,49 +350,46 @@ impl<'a> InvariantCheck<'a> {
         if !leader.active || count >= quorum_size {
             return None;
         }
-        Some(format!(
-            "{id} is active, but only {count} of the required {quorum_size} acceptors have adopted {ballot} or higher"
-        ))
+        Some(Violation::ActiveWithoutQuorum {
+            leader: id,
+            ballot,
+            promises: count,
+            needed: quorum_size,
+        })
     }
 
-    fn ballots_used_once(&self, id: LeaderId) -> Option<String> {
+    fn ballots_used_once(&self, id: LeaderId) -> Option<Violation> {
         let ballot = self.world.leader(id)?.state.ballot_num;
-        let owner = ballot.leader;
-        let scouts = self.history.scouts(ballot);
-        if owner != id {
-            Some(format!(
-                "{id} runs with ballot {ballot}, which belongs to {owner}"
-            ))
-        } else if scouts > 1 {
-            Some(format!(
-                "{scouts} scouts were started with the same ballot {ballot}"
-            ))
-        } else {
-            None
+        if ballot.leader != id {
+            return Some(Violation::ForeignBallot { leader: id, ballot });
         }
+        (self.history.scouts(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
     }
 
-    fn no_ballot_ahead(&self, id: LeaderId) -> Option<String> {
+    fn no_ballot_ahead(&self, id: LeaderId) -> Option<Violation> {
         let leader = &self.world.leader(id)?.state;
         let current = leader.ballot_num;
         let scouts = leader.scouts.keys().copied();
         let commanders = leader.commanders.keys().map(|pvalue| pvalue.ballot);
         let ahead = scouts.chain(commanders).find(|ballot| *ballot > current)?;
-        Some(format!(
-            "{id} has a scout or commander for ballot {ahead}, but its ballot_num is {current}"
-        ))
+        Some(Violation::BallotAhead {
+            leader: id,
+            ahead,
+            ballot_num: current,
+        })
     }
 
-    fn proposals_are_safe(&self, slot: Slot) -> Option<String> {
+    fn proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
         for (lower, _) in self.history.commanders_in_slot(slot) {
             for (higher, _) in self.history.commanders_in_slot(slot) {
                 if higher.ballot > lower.ballot
                     && higher.command != lower.command
                     && self.could_be_chosen(lower)
                 {
-                    return Some(format!(
-                        "{lower} is chosen or can still be, but a commander of {higher} was started"
-                    ));
+                    return Some(Violation::UnsafeProposal {
+                        lower: *lower,
+                        higher: *higher,
+                    });
                 }
             }
         }
@@ -464,26 +408,26 @@ impl<'a> InvariantCheck<'a> {
         possible_voters.count() >= context.quorum_size(Phase::Two)
     }
 
-    fn one_configuration(&self, slot: Slot) -> Option<String> {
+    fn one_configuration(&self, slot: Slot) -> Option<Violation> {
         let mut configurations = self.history.configurations_of(slot);
-        let [first, second] = [configurations.next()?, configurations.next()?]
-            .map(|configuration| comma_separated(self.world.context().acceptors_of(configuration)));
-        Some(format!(
-            "slot {slot} is assigned to both {{{first}}} and {{{second}}}"
-        ))
+        let configurations = [configurations.next()?, configurations.next()?];
+        Some(Violation::TwoConfigurations {
+            slot,
+            configurations,
+        })
     }
 }
 
 /// Returns the first two of `pvalues` that share a ballot. They must be sorted by ballot.
 fn first_pair_with_same_ballot<'a>(
     pvalues: impl Iterator<Item = &'a PValue>,
-) -> Option<(&'a PValue, &'a PValue)> {
+) -> Option<[PValue; 2]> {
     let mut previous: Option<&PValue> = None;
     for pvalue in pvalues {
         if let Some(previous) = previous
             && previous.ballot == pvalue.ballot
         {
-            return Some((previous, pvalue));
+            return Some([*previous, *pvalue]);
         }
         previous = Some(pvalue);
     }

@@ -1,10 +1,9 @@
 //! Checks the invariants that constrain a step rather than a state: R4, R5, A1, A2 and part of D7.
 
-use crate::protocol::{Context, HandlerBranch, ProcessId, Replica, StableField};
-use crate::sim::format::ballot_num;
+use crate::protocol::{Context, HandlerBranch, ProcessId, Replica, Slot, StableField};
 use crate::sim::{Event, World};
 
-use super::{Invariant, Violation};
+use super::Violation;
 
 /// Returns the violations committed by the step from `before` to `after`.
 pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec<Violation> {
@@ -14,20 +13,16 @@ pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec
         violations.extend(within_window(&old.state, &new.state, after.context()));
     }
     for (old, new) in before.leaders().iter().zip(after.leaders()) {
-        let id = new.state.id;
-        let (old, new) = (old.state.ballot_num, new.state.ballot_num);
-        if new < old {
-            let description = format!("{id}'s ballot_num went from {old} to {new}");
-            violations.push(violation(Invariant::BallotsUsedOnce, description));
+        let (leader, from, to) = (new.state.id, old.state.ballot_num, new.state.ballot_num);
+        if to < from {
+            violations.push(Violation::BallotDecreased { leader, from, to });
         }
     }
     let acceptors = before.acceptors().iter().zip(after.acceptors());
-    for (id, (old, new)) in after.cluster().acceptors().zip(acceptors) {
-        let (old, new) = (old.state.ballot_num, new.state.ballot_num);
-        if new < old {
-            let (old, new) = (ballot_num(old), ballot_num(new));
-            let description = format!("{id}'s ballot_num went from {old} to {new}");
-            violations.push(violation(Invariant::BallotNeverDecreases, description));
+    for (acceptor, (old, new)) in after.cluster().acceptors().zip(acceptors) {
+        let (from, to) = (old.state.ballot_num, new.state.ballot_num);
+        if to < from {
+            violations.push(Violation::PromiseDecreased { acceptor, from, to });
         }
     }
     violations.extend(
@@ -43,11 +38,11 @@ fn slot_out_grows(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violati
     if new.slot_out >= old.slot_out || !ctx.config.is_stable(StableField::ReplicaSlotOut) {
         return None;
     }
-    let description = format!(
-        "{}'s slot_out went from {} to {}",
-        new.id, old.slot_out, new.slot_out
-    );
-    Some(violation(Invariant::SlotOutGrows, description))
+    Some(Violation::SlotOutDecreased {
+        replica: new.id,
+        from: old.slot_out,
+        to: new.slot_out,
+    })
 }
 
 fn within_window(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violation> {
@@ -61,9 +56,11 @@ fn within_window(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violatio
     if slot_in <= old.slot_in || slot_in.0 <= slot_out.0.saturating_add(window) {
         return None;
     }
-    let description =
-        format!("{id} has slot_in {slot_in} with slot_out {slot_out}, window {window}");
-    Some(violation(Invariant::WithinWindow, description))
+    Some(Violation::OutsideWindow {
+        replica: id,
+        slot: Slot(slot_in.0 - 1),
+        slot_out,
+    })
 }
 
 fn accepts_only_promised(event: &Event, after: &World) -> Option<Violation> {
@@ -78,16 +75,9 @@ fn accepts_only_promised(event: &Event, after: &World) -> Option<Violation> {
     if current == Some(pvalue.ballot) {
         return None;
     }
-    let description = format!(
-        "{id} accepted {pvalue} with ballot_num {}",
-        ballot_num(current)
-    );
-    Some(violation(Invariant::AcceptsOnlyPromised, description))
-}
-
-fn violation(invariant: Invariant, description: String) -> Violation {
-    Violation {
-        invariant,
-        description,
-    }
+    Some(Violation::VoteInOtherBallot {
+        acceptor: id,
+        vote: pvalue,
+        ballot_num: current,
+    })
 }

@@ -3,6 +3,7 @@
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
+use crate::narration::with_command_names;
 use crate::protocol::{LeaderId, ProcessId, StableField};
 use crate::sim::{FieldValue, Invariant, process_fields};
 use crate::ui::highlight::highlight;
@@ -28,7 +29,7 @@ pub(super) fn lines(
 
     let mut lines = vec![heading(&format!("{process} ([i] inspects another)"), width)];
     for (name, value) in process_fields(world, process) {
-        let value = model.view.substitute_labels(&abbreviate(value));
+        let value = abbreviate(with_command_names(&model.view, value));
         let tag = if is_on_disk(model, process, name) {
             " (disk)"
         } else {
