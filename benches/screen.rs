@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use divan::Bencher;
-use paxoscope::app::{App, Key, RunMode, RunScreen};
+use paxoscope::app::{App, Key, RunScreen};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
 use paxoscope::sim::Workload;
@@ -31,7 +31,7 @@ fn sandbox(steps: u32, keys: &str) -> App {
         run.apply(action.expect("the run never ends"))
             .expect("the action is enabled");
     }
-    let screen = RunScreen::new("Sandbox", run, ViewOptions::default(), RunMode::Sandbox);
+    let screen = RunScreen::sandbox_from_run("Sandbox", run, ViewOptions::default());
     let mut app = App::showing(screen);
     for key in keys.split_whitespace() {
         app.handle_key(key.parse().expect("the key exists"));

@@ -32,6 +32,15 @@ pub enum SaveKey {
     ExamPractice,
 }
 
+/// The file to which a sandbox run is saved.
+#[derive(Default)]
+pub(super) struct RunFile {
+    /// The name without directory or extension, or `None` until the run is first saved.
+    pub(super) stem: Option<String>,
+    /// Whether the run has changed since it was opened or last saved.
+    pub(super) is_outdated: bool,
+}
+
 impl SaveData {
     /// Returns the key of the file that stores this data.
     pub fn key(&self) -> SaveKey {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use paxoscope::app::{App, Key, LessonScreen, RunMode, Screen};
+use paxoscope::app::{App, Key, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
 use paxoscope::narration::Framing;
 use paxoscope::sim::{Action, plan_preemption};
@@ -100,7 +100,7 @@ fn answer(session: &mut Session) {
 fn solve(session: &mut Session, solution: &[Action]) {
     for action in solution {
         assert!(
-            matches!(session.run_screen().mode(), RunMode::Task(_)),
+            matches!(session.app.screen(), Screen::Task(_)),
             "{}",
             session.text()
         );

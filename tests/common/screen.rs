@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, ClickTarget, Effect, LessonScreen, Library, Overlay, RunMode, RunScreen, Screen, Settings,
+    App, ClickTarget, Effect, LessonScreen, Library, Overlay, RunScreen, Screen, Settings,
 };
 use paxoscope::lesson::{LessonFrame, Progress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
@@ -64,11 +64,10 @@ impl Session {
     }
 
     pub(crate) fn run(run: &RunTree) -> Self {
-        Self::of(RunScreen::new(
+        Self::of(RunScreen::sandbox_from_run(
             "Sandbox",
             run.clone(),
             ViewOptions::default(),
-            RunMode::Sandbox,
         ))
     }
 

@@ -75,7 +75,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
         }
     }
     let messages = match (app.screen(), app.overlay(), app.view_model()) {
-        (Screen::Run(_), None | Some(Overlay::Prompt(_)), Some(model)) => {
+        (Screen::Run(_) | Screen::Task(_), None | Some(Overlay::Prompt(_)), Some(model)) => {
             html::section(&narrow_layout::messages(&model), &mut targets)
         }
         _ => Vec::new(),

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, BuildPaxosScreen, ClickTarget, Effect, Intent, LessonScreen, Library, RunMode, RunScreen,
-    SaveKey, Screen, Settings,
+    App, BuildPaxosScreen, ClickTarget, Effect, Intent, LessonScreen, Library, RunScreen, SaveKey,
+    Screen, Settings,
 };
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
@@ -293,7 +293,7 @@ fn link_to(screen: &Screen) -> Option<Link> {
         Screen::Home(_) | Screen::StudentTest(_) => None,
         Screen::Exam(_) => Some(Link::Exam),
         Screen::BuildPaxos(exercise) => Some(Link::BuildPaxos(Some(exercise.to_string()))),
-        Screen::Run(run) if matches!(run.mode(), RunMode::Task(_)) && !run.has_progressed() => None,
+        Screen::Task(task) => Some(Link::File(task.attempt_as_scenario()?.to_ron())),
         Screen::Run(run) => Some(Link::File(run.to_scenario().to_ron())),
         Screen::Lesson(lesson) => {
             let frame = lesson.current_frame();

@@ -1,6 +1,6 @@
 //! The buttons that stand in for the keyboard on a touch screen.
 
-use paxoscope::app::{App, Availability, Intent, KeyGroup, KeyHint, PanelSize, RunMode, Screen};
+use paxoscope::app::{App, Availability, Intent, KeyGroup, KeyHint, PanelSize, Screen};
 
 use crate::html::escape;
 
@@ -12,7 +12,7 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let primary = take(&mut hints, &[Intent::Step, Intent::Confirm])
         .or_else(|| take(&mut hints, &[Intent::Cancel]));
     let mut toolbar = vec![back_button(app)];
-    if matches!(app.screen(), Screen::Run(_)) {
+    if matches!(app.screen(), Screen::Run(_) | Screen::Task(_)) {
         while let Some(hint) = take(&mut hints, &[Intent::Autoplay, Intent::FaultMenu]) {
             toolbar.push(button(&hint, ""));
         }
@@ -20,7 +20,7 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
     toolbar.push(match (primary, app.screen()) {
         (Some(hint), _) => button(&hint, "primary"),
-        (None, Screen::Run(_)) => placeholder("tap a message"),
+        (None, Screen::Run(_) | Screen::Task(_)) => placeholder("tap a message"),
         (None, _) => placeholder("tap an answer"),
     });
     let menu = hints.iter().map(|hint| button(hint, "")).collect();
@@ -39,7 +39,7 @@ fn hints(app: &App) -> Vec<KeyHint> {
     }
     let is_free_play = matches!(
         app.screen(),
-        Screen::Run(run) if matches!(run.mode(), RunMode::Sandbox | RunMode::Scratch)
+        Screen::Run(run) if run.is_free_play()
     );
     if is_free_play && app.overlay().is_none() {
         // The fault menu lists these.

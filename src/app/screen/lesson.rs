@@ -17,7 +17,8 @@ use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen};
 
 use super::build_paxos::BuildPaxosScreen;
-use super::run::{RunMode, RunScreen};
+use super::run::RunScreen;
+use super::task::TaskScreen;
 use super::{ChoiceRow, Heading, Screen, TextPanel};
 
 /// An open lesson and its current frame.
@@ -309,7 +310,10 @@ impl LessonScreen {
             (Intent::Timed, _) => Ok(Some(AppEvent::OpenScreen(
                 self.scratch_run().with_timed_autoplay()?.into(),
             ))),
-            (Intent::ReplayWithoutBug, _) => self.scratch_run().replay_without_bug(),
+            (Intent::ReplayWithoutBug, _) => {
+                let replay = RunScreen::fixed_replay(&self.scratch_run().run)?;
+                Ok(Some(AppEvent::OpenScreen(replay.into())))
+            }
             (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
             _ => Err(InputError::Unsupported(intent)),
         }
@@ -339,22 +343,19 @@ impl LessonScreen {
         let frame = &self.frames[self.frame_index];
         self.is_showing_linked_screen =
             matches!(frame.kind, FrameKind::Task(_) | FrameKind::OpenScreen(_));
-        let mut run = match &frame.kind {
-            FrameKind::Task(task) => RunScreen::task(task.clone(), frame),
+        let screen = match &frame.kind {
+            FrameKind::Task(task) => {
+                Screen::Task(Box::new(TaskScreen::new(task.clone(), frame, &attempt)))
+            }
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
-                return Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
-                    pseudocode_picker(&frame.run),
-                ))));
+                let list = Overlay::Picker(pseudocode_picker(&frame.run));
+                return Ok(Some(AppEvent::OpenOverlay(list)));
             }
             FrameKind::OpenScreen(LinkedScreen::Build) => {
-                return Ok(Some(AppEvent::OpenScreen(Screen::BuildPaxos(
-                    BuildPaxosScreen::default(),
-                ))));
+                Screen::BuildPaxos(BuildPaxosScreen::default())
             }
             FrameKind::OpenScreen(LinkedScreen::Timed) => {
-                return Ok(Some(AppEvent::OpenScreen(
-                    self.scratch_run().with_timed_autoplay()?.into(),
-                )));
+                self.scratch_run().with_timed_autoplay()?.into()
             }
             FrameKind::OpenScreen(LinkedScreen::Costs) => {
                 // The panel is part of this frame, not something that closes.
@@ -362,32 +363,33 @@ impl LessonScreen {
                 return Ok(None);
             }
             _ if attempt.is_empty() => return Ok(None),
-            _ => self.scratch_run(),
+            _ => self.scratch_run().with_attempt(&attempt).into(),
         };
-        run.replay(&attempt);
-        Ok(Some(AppEvent::OpenScreen(run.into())))
+        Ok(Some(AppEvent::OpenScreen(screen)))
     }
 
-    /// Returns the steps of `run` that belong to the current frame. On a task's frame, those of a
+    /// Returns the steps on `screen` that belong to the current frame. On a task's frame, those of a
     /// scratch run must not replace the attempt at the task.
-    fn attempt_in(&self, run: &RunScreen) -> Option<Vec<String>> {
+    fn attempt_in(&self, screen: &Screen) -> Option<Vec<String>> {
         let is_at_task = matches!(self.current_frame().kind, FrameKind::Task(_));
-        if is_at_task && !matches!(run.mode(), RunMode::Task(_)) {
-            return None;
+        match screen {
+            Screen::Task(task) => task.run.attempted_lines(),
+            Screen::Run(scratch) if !is_at_task => scratch.run.attempted_lines(),
+            _ => None,
         }
-        run.attempted_lines()
     }
 
-    /// Stores the attempt when a task is closed. A scratch run is discarded.
-    pub(in crate::app) fn on_run_closed(&mut self, screen: &RunScreen) {
-        let is_task = matches!(screen.mode(), RunMode::Task(_));
-        if let Some(lines) = self.attempt_in(screen) {
+    /// Stores the attempt if `closed` is a task. A scratch run is discarded.
+    pub(in crate::app) fn store_attempt(&mut self, closed: &Screen) {
+        let mut attempt = self.attempt_in(closed);
+        if let Screen::Task(task) = closed {
+            self.frames[self.frame_index].run = task.run().clone();
+        } else if let Some(lines) = &mut attempt {
             // An empty attempt, unlike a missing one, replaces the one in the saved file.
-            let lines = if is_task { lines } else { Vec::new() };
-            self.attempts.insert(self.position(self.frame_index), lines);
+            lines.clear();
         }
-        if is_task {
-            self.frames[self.frame_index].run = screen.run().clone();
+        if let Some(lines) = attempt {
+            self.attempts.insert(self.position(self.frame_index), lines);
         }
     }
 
@@ -407,16 +409,16 @@ impl LessonScreen {
         }
     }
 
-    /// Returns the progress to save, including the steps of `run_on_top`.
-    pub(in crate::app) fn progress(&self, run_on_top: Option<&RunScreen>) -> Option<Progress> {
+    /// Returns the progress to save, including the steps taken on the screen `on_top`.
+    pub(in crate::app) fn progress(&self, on_top: Option<&Screen>) -> Option<Progress> {
         if self.is_faq_answer {
             return None;
         }
         let index = self.bookmark.unwrap_or(self.frame_index);
         let position = self.position(index);
-        let attempt = run_on_top
+        let attempt = on_top
             .filter(|_| self.bookmark.is_none())
-            .and_then(|run| self.attempt_in(run));
+            .and_then(|screen| self.attempt_in(screen));
         let mut attempts = self.attempts.clone();
         attempts.extend(attempt.map(|lines| (position.clone(), lines)));
         Some(Progress {

@@ -3,13 +3,14 @@
 mod build_paxos;
 mod exam;
 mod home;
+mod interactive_run;
 mod lesson;
 mod run;
 mod student_test;
+mod task;
 
 use crate::sim::{Action, Envelope};
 use crate::syntax::Scenario;
-use crate::timeline::NodeId;
 
 use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
@@ -21,9 +22,11 @@ use super::{Exit, UpdateResult};
 pub use build_paxos::{BuildPaxosScreen, BuildStage, RepairFeedback};
 pub use exam::ExamScreen;
 pub use home::{HomeItem, HomeScreen};
+pub(super) use interactive_run::Destination;
 pub use lesson::LessonScreen;
-pub use run::{RunMode, RunScreen};
+pub use run::RunScreen;
 pub use student_test::StudentTestScreen;
+pub use task::TaskScreen;
 
 /// A full-screen view. Screens are stacked, and `q` returns to the one below.
 pub enum Screen {
@@ -31,8 +34,10 @@ pub enum Screen {
     Home(Box<HomeScreen>),
     /// A lesson, the slides, or an answer from the FAQ.
     Lesson(Box<LessonScreen>),
-    /// An interactive run: the sandbox, a task or a demonstration.
+    /// The sandbox, a scratch copy of a lesson's run, or a demonstration.
     Run(Box<RunScreen>),
+    /// An attempt at a lesson's task.
+    Task(Box<TaskScreen>),
     /// The Build Paxos exercise.
     BuildPaxos(BuildPaxosScreen),
     /// Exam practice.
@@ -108,6 +113,7 @@ impl Screen {
         match self {
             Self::Lesson(lesson) => Some(lesson.scene()),
             Self::Run(run) => Some(run.scene()),
+            Self::Task(task) => Some(task.scene()),
             Self::Exam(exam) => Some(exam.scene()),
             Self::StudentTest(test) => Some(test.scene()),
             Self::Home(_) | Self::BuildPaxos(_) => None,
@@ -124,6 +130,7 @@ impl Screen {
             Self::Home(_) => titled("Paxoscope"),
             Self::Lesson(lesson) => lesson.heading(),
             Self::Run(run) => run.heading(),
+            Self::Task(task) => task.heading(),
             Self::BuildPaxos(_) => titled("Build Paxos"),
             Self::Exam(exam) => exam.heading(),
             Self::StudentTest(test) => titled(&test.title()),
@@ -135,6 +142,7 @@ impl Screen {
         match self {
             Self::Lesson(lesson) => Some(lesson.text_panel()),
             Self::Run(run) => run.text_panel(),
+            Self::Task(task) => Some(task.text_panel()),
             Self::Exam(exam) => Some(exam.text_panel()),
             Self::StudentTest(test) => Some(TextPanel::of(test.text().join("\n"))),
             Self::Home(_) | Self::BuildPaxos(_) => None,
@@ -143,7 +151,7 @@ impl Screen {
 
     /// Returns `true` if faults can be injected, into the run itself or into a copy of it.
     pub const fn accepts_injections(&self) -> bool {
-        matches!(self, Self::Lesson(_) | Self::Run(_))
+        matches!(self, Self::Lesson(_) | Self::Run(_) | Self::Task(_))
     }
 
     pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
@@ -151,6 +159,7 @@ impl Screen {
             Self::Home(home) => home.handle(intent, library),
             Self::Lesson(lesson) => lesson.handle(intent),
             Self::Run(run) => run.handle(intent, library),
+            Self::Task(task) => task.handle(intent),
             Self::BuildPaxos(exercise) => exercise.handle(intent),
             Self::Exam(exam) => exam.handle(intent),
             Self::StudentTest(test) => test.handle(intent),
@@ -161,6 +170,7 @@ impl Screen {
         match self {
             Self::Lesson(lesson) => lesson.scratch_run().open_with(injection),
             Self::Run(run) => run.inject(injection),
+            Self::Task(task) => task.inject(injection),
             _ => Ok(None),
         }
     }
@@ -177,6 +187,7 @@ impl Screen {
     pub(super) fn deliver(&mut self, envelope: Envelope) -> UpdateResult {
         match self {
             Self::Run(run) => run.deliver(envelope),
+            Self::Task(task) => task.take(&Action::Deliver(envelope)),
             _ => self.inject(&Injection::Actions(vec![Action::Deliver(envelope)])),
         }
     }
@@ -188,23 +199,19 @@ impl Screen {
         }
     }
 
-    pub(super) fn go_to_step(&mut self, step: u32) -> UpdateResult {
+    pub(super) fn go_to(&mut self, destination: Destination) -> UpdateResult {
         match self {
-            Self::Run(run) => run.go_to_step(step),
-            _ => Ok(None),
-        }
-    }
-
-    pub(super) fn go_to_node(&mut self, node: NodeId) -> UpdateResult {
-        match self {
-            Self::Run(run) => run.go_to_node(node),
+            Self::Run(run) => run.go_to(destination),
+            Self::Task(task) => task.go_to(destination),
             _ => Ok(None),
         }
     }
 
     pub(super) fn rename_run(&mut self, title: String) {
-        if let Self::Run(run) = self {
-            run.rename(title);
+        match self {
+            Self::Run(run) => run.rename(title),
+            Self::Task(task) => task.run.title = title,
+            _ => {}
         }
     }
 
@@ -231,6 +238,7 @@ impl Screen {
             Self::Run(run) => return run.key_hints(),
             Self::Home(home) => (home.key_hints(library), "quit"),
             Self::Lesson(lesson) => (lesson.key_hints(), lesson.quit_label()),
+            Self::Task(task) => (task.key_hints(), "return"),
             Self::BuildPaxos(exercise) => (exercise.key_hints(), "leave"),
             Self::Exam(exam) => (exam.key_hints(), "leave"),
             Self::StudentTest(test) => (test.key_hints(), "leave"),

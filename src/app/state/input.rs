@@ -10,7 +10,7 @@ use crate::app::overlay::{
     CommandLine, FaultMenu, OptionsMenu, Overlay, TargetPrompt, check_available,
 };
 use crate::app::panel::{PanelSize, PanelTab};
-use crate::app::screen::{RunMode, Screen};
+use crate::app::screen::Screen;
 use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::{Concept, Wording};
@@ -90,6 +90,7 @@ impl App {
         match self.screen() {
             Screen::Lesson(lesson) => Some(lesson.current_frame().run.step_number()),
             Screen::Run(screen) => Some(screen.run().step_number()),
+            Screen::Task(task) => Some(task.run().step_number()),
             _ => None,
         }
     }
@@ -206,7 +207,7 @@ impl App {
                 CommandLine::new(world, &self.command_history, Some(request.op.to_string())).into()
             }
             Intent::Options => match self.screen() {
-                Screen::Run(run) if matches!(run.mode(), RunMode::Sandbox | RunMode::Scratch) => {
+                Screen::Run(run) if run.is_free_play() => {
                     Overlay::Options(Box::new(OptionsMenu::new(run.options(self.preferences))))
                 }
                 _ => return self.forward_to_screen(intent),

@@ -15,7 +15,7 @@ use super::library::Library;
 use super::overlay::{Overlay, Preferences};
 use super::panel::{Panel, PanelSize, PanelTab};
 use super::save_data::SaveData;
-use super::screen::{RunMode, RunScreen, Screen};
+use super::screen::{RunScreen, Screen};
 use super::status::{StatusKind, StatusLine, narration_lines};
 use super::view_model::{RunViewModel, UserState};
 use super::{AppEvent, UpdateResult};
@@ -235,7 +235,8 @@ impl App {
         self.animation_start.is_some()
             || match (&self.overlay, self.screen()) {
                 (Some(Overlay::Search(search)), _) => search.is_running(),
-                (None, Screen::Run(run)) => run.is_busy(),
+                (None, Screen::Run(run)) => run.is_playing(),
+                (None, Screen::Task(task)) => task.is_searching(),
                 (_, Screen::StudentTest(test)) => test.is_running(),
                 _ => false,
             }
@@ -265,6 +266,10 @@ impl App {
                 AppEvent::OpenScreen(demo.into())
             })),
             (None, Some(Screen::Run(run))) => run.tick(elapsed),
+            (None, Some(Screen::Task(task))) => {
+                task.advance_search();
+                Ok(None)
+            }
             (_, Some(Screen::StudentTest(test))) => {
                 if test.receive_updates() {
                     self.effects.push(Effect::Redraw);
@@ -280,6 +285,6 @@ impl App {
     }
 
     fn is_in_task(&self) -> bool {
-        matches!(self.screen(), Screen::Run(run) if matches!(run.mode(), RunMode::Task(_)))
+        matches!(self.screen(), Screen::Task(_))
     }
 }

@@ -32,7 +32,7 @@ impl App {
     /// Returns the save key of the open run, lesson or exam practice.
     pub fn open_work(&self) -> Option<SaveKey> {
         match self.screens.get(1)? {
-            Screen::Run(run) => run.file.clone().map(SaveKey::Run),
+            Screen::Run(run) => run.file()?.stem.clone().map(SaveKey::Run),
             _ => self.saving.baseline.as_ref().map(SaveData::key),
         }
     }
@@ -68,14 +68,15 @@ impl App {
         let Some(Screen::Run(screen)) = self.screens.get_mut(1) else {
             return;
         };
-        if !std::mem::take(&mut screen.has_unsaved_changes) {
+        let Some(file) = screen.file_mut().filter(|file| file.is_outdated) else {
             return;
-        }
-        let file = screen.file.get_or_insert_with(|| {
+        };
+        file.is_outdated = false;
+        let stem = file.stem.get_or_insert_with(|| {
             self.saving.run_count += 1;
             format!("{}-{}", self.settings.window_id, self.saving.run_count)
         });
-        let data = SaveData::Run(file.clone(), screen.to_scenario());
+        let data = SaveData::Run(stem.clone(), screen.to_scenario());
         self.saving.last_run_save = self.uptime;
         self.record(data);
     }
@@ -85,10 +86,9 @@ impl App {
     fn save_progress(&mut self) {
         let current = match &self.screens[1..] {
             [Screen::Exam(exam), ..] => Some(SaveData::ExamPractice(exam.history().clone())),
-            [Screen::Lesson(lesson), Screen::Run(run), ..] => {
-                lesson.progress(Some(run)).map(SaveData::LessonProgress)
+            [Screen::Lesson(lesson), above @ ..] => {
+                lesson.progress(above.first()).map(SaveData::LessonProgress)
             }
-            [Screen::Lesson(lesson), ..] => lesson.progress(None).map(SaveData::LessonProgress),
             _ => None,
         };
         let baseline = std::mem::replace(&mut self.saving.baseline, current.clone());

@@ -115,8 +115,7 @@ impl App {
                 self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
             }
             AppEvent::GoToFrame(index) => self.screen_mut().go_to_frame(index),
-            AppEvent::GoToStep(step) => self.screen_mut().go_to_step(step),
-            AppEvent::GoToNode(node) => self.screen_mut().go_to_node(node),
+            AppEvent::GoTo(destination) => self.screen_mut().go_to(destination),
             AppEvent::Inject(injection) => self.screen_mut().inject(&injection),
             AppEvent::Inspect(process) => {
                 self.panel.inspected = Some(process);
@@ -162,10 +161,8 @@ impl App {
         }
         self.save_run();
         self.panel.close();
-        if let (Some(Screen::Run(run)), Screen::Lesson(lesson)) =
-            (self.screens.pop(), self.screen_mut())
-        {
-            lesson.on_run_closed(&run);
+        if let (Some(closed), Screen::Lesson(lesson)) = (self.screens.pop(), self.screen_mut()) {
+            lesson.store_attempt(&closed);
         }
         self.screen_mut().on_return(exit)
     }
@@ -204,7 +201,9 @@ impl App {
     /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
         let (mut run, error) = RunScreen::load(name, text)?;
-        run.file = file_stem.filter(|_| error.is_none()).map(str::to_owned);
+        if let (Some(file), None) = (run.file_mut(), &error) {
+            file.stem = file_stem.map(str::to_owned);
+        }
         self.notice = error.map(|error| error.to_string());
         self.open_screen(run.into())
     }
@@ -216,9 +215,6 @@ impl App {
         let Screen::Run(screen) = self.screen_mut() else {
             return Ok(None);
         };
-        if screen.run().world().cluster() != options.cluster {
-            **screen = screen.with_cluster(options.cluster)?;
-        }
         let result = screen.apply_options(options);
         self.show_costs_in_timed_mode();
         result

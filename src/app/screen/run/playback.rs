@@ -1,107 +1,103 @@
-//! Running by itself: autoplay and timed mode.
+//! What a run does by itself: which action comes next, and when autoplay takes it.
 
+use std::collections::VecDeque;
+use std::fmt;
 use std::time::Duration;
 
-use crate::app::{AppEvent, InputError, UpdateResult};
-use crate::sim::TimingSettings;
+use crate::sim::Action;
+use crate::timeline::RunTree;
 
-use super::autoplay::Autoplay;
-use super::task::TaskAttempt;
-use super::{RunMode, RunScreen};
+/// The time between two steps at normal speed, outside timed mode.
+const STEP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Bounds the work of one autoplay tick, so that keys are answered even if it falls behind.
-const MAX_STEPS_PER_TICK: usize = 200;
+/// The state of autoplay, and the actions that are queued for it or for Space.
+#[derive(Default)]
+pub(super) struct Playback {
+    pub(super) is_playing: bool,
+    pub(super) speed: Speed,
+    /// The remaining actions of a preemption. Any other action cancels them.
+    pub(super) queued: VecDeque<Action>,
+    /// The time since the last step, multiplied by the speed.
+    waited: Duration,
+}
 
-impl RunScreen {
-    /// Returns `true` if the screen changes without a key press.
-    pub(in crate::app) fn is_busy(&self) -> bool {
-        self.autoplay.is_playing || self.attempt().is_some_and(TaskAttempt::is_searching)
+impl Playback {
+    /// Returns the action that is queued, recorded or scheduled by the clock, in that order.
+    pub(super) fn scheduled_action(&self, run: &RunTree) -> Option<Action> {
+        let known = self.queued.front().or(run.next_action_skipping_undone());
+        known
+            .cloned()
+            .or_else(|| run.next_timed().map(|(_, action)| action))
     }
 
-    /// Lets `elapsed` pass: continues a task's search, and takes the autoplay steps that are due.
-    pub(in crate::app) fn tick(&mut self, elapsed: Duration) -> UpdateResult {
-        if let RunMode::Task(attempt) = &mut self.mode {
-            attempt.advance_search(&self.run);
-        }
-        if !self.autoplay.is_playing {
-            return Ok(None);
-        }
-        self.autoplay.advance(elapsed);
-        for _ in 0..MAX_STEPS_PER_TICK {
-            let Some(left) = self.autoplay.waited.checked_sub(self.time_to_next_step()) else {
-                return Ok(None);
-            };
-            let Some(action) = self.next_action.clone() else {
-                self.autoplay.is_playing = false;
-                break;
-            };
-            let result = self.take(&action);
-            self.autoplay.waited = left;
-            if result.is_err() || self.shows_new_violation() {
-                self.autoplay.is_playing = false;
-                self.autoplay.waited = Duration::ZERO;
-                return result;
-            }
-        }
-        self.autoplay.waited = Duration::ZERO;
-        Ok(None)
+    /// Lets `elapsed` real time pass.
+    pub(super) fn wait(&mut self, elapsed: Duration) {
+        self.waited += elapsed.mul_f64(self.speed.factor());
     }
 
-    /// A restricted view doesn't mention every invariant, and must not pause for no visible reason.
-    fn shows_new_violation(&self) -> bool {
-        let violations = self.run.state().monitor.new_violations();
-        !violations.is_empty() && self.view_model().new_violation().is_some()
+    /// Starts waiting for the next step, of which `head_start` has already passed.
+    pub(super) const fn restart_wait(&mut self, head_start: Duration) {
+        self.waited = head_start;
+    }
+
+    pub(super) const fn stop(&mut self) {
+        self.is_playing = false;
+        self.waited = Duration::ZERO;
+    }
+
+    /// Returns how long the next step of `run` is overdue, or `None` if it isn't due yet.
+    pub(super) fn time_overdue(&self, run: &RunTree) -> Option<Duration> {
+        self.waited.checked_sub(self.time_to_next_step(run))
     }
 
     /// Returns the virtual time, including what has passed since the last step.
-    pub(super) fn now(&self) -> Option<Duration> {
-        Some(self.run.clock()?.now() + self.autoplay.waited.min(self.time_to_next_step()))
+    pub(super) fn now(&self, run: &RunTree) -> Option<Duration> {
+        Some(run.clock()?.now() + self.waited.min(self.time_to_next_step(run)))
     }
 
-    fn time_to_next_step(&self) -> Duration {
-        let Some(clock) = self.run.clock() else {
-            return Autoplay::STEP_INTERVAL;
+    fn time_to_next_step(&self, run: &RunTree) -> Duration {
+        let Some(clock) = run.clock() else {
+            return STEP_INTERVAL;
         };
-        let due = match self.run.next_action_skipping_undone() {
+        let due = match run.next_action_skipping_undone() {
             _ if !self.queued.is_empty() => None,
-            Some(_) => self.run.time_at_step(self.run.step_number() + 1),
-            None => self.run.next_timed().map(|(time, _)| time),
+            Some(_) => run.time_at_step(run.step_number() + 1),
+            None => run.next_timed().map(|(time, _)| time),
         };
         due.unwrap_or_default().saturating_sub(clock.now())
     }
+}
 
-    pub(super) fn change_speed(&mut self, change: i32) -> UpdateResult {
-        self.autoplay.change_speed(change);
-        if self.autoplay.is_playing {
-            return Ok(None);
+/// An autoplay speed: a power of two from 1/8 to 16.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Speed {
+    exponent: i32,
+}
+
+impl Speed {
+    pub(super) fn doubled(self) -> Self {
+        let exponent = (self.exponent + 1).min(4);
+        Self { exponent }
+    }
+
+    pub(super) fn halved(self) -> Self {
+        let exponent = (self.exponent - 1).max(-3);
+        Self { exponent }
+    }
+
+    fn factor(self) -> f64 {
+        2_f64.powi(self.exponent)
+    }
+}
+
+impl fmt::Display for Speed {
+    /// Writes the speed, such as `2×` or `1/4×`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let factor = 1 << self.exponent.abs();
+        if self.exponent < 0 {
+            write!(f, "1/{factor}×")
+        } else {
+            write!(f, "{factor}×")
         }
-        Ok(Some(AppEvent::Notify(format!(
-            "Autoplay speed: {}. Press g to play.",
-            self.autoplay
-        ))))
-    }
-
-    pub(super) fn toggle_timed_mode(&mut self) -> UpdateResult {
-        let timing = self.run.clock().is_none().then(|| self.timing.clone());
-        self.autoplay.is_playing = timing.is_some();
-        self.set_timing(timing)
-    }
-
-    pub(super) fn next_back_off(&mut self) -> UpdateResult {
-        let Some(clock) = self.run.clock() else {
-            return Err(InputError::NotTimed);
-        };
-        self.timing = clock.settings().clone();
-        self.timing.back_off = self.timing.back_off.next();
-        self.set_timing(Some(self.timing.clone()))?;
-        Ok(Some(AppEvent::Notify(format!(
-            "Back-off policy: {}. The metrics start over.",
-            self.timing.back_off
-        ))))
-    }
-
-    pub(super) fn set_timing(&mut self, timing: Option<TimingSettings>) -> UpdateResult {
-        self.run.set_timing(timing)?;
-        self.navigate(|_| {})
     }
 }

@@ -1,0 +1,236 @@
+//! A run that the user steps through, as in the sandbox or a task.
+
+use std::time::Duration;
+
+use crate::app::injection::{Injection, Plan};
+use crate::app::keymap::{Intent, move_selection};
+use crate::app::library::SavedRun;
+use crate::app::overlay::{Picker, PickerEntry};
+use crate::app::view_model::{MessageState, Presentation, RunViewModel, Scene};
+use crate::app::{AppEvent, InputError};
+use crate::narration::{Concept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize};
+use crate::sim::{Action, NotEnabled};
+use crate::syntax::Scenario;
+use crate::timeline::{Mark, MarkKind, NodeId, RunTree};
+
+/// Maximum number of events, and of other runs, in the jump list.
+const MAX_JUMP_ENTRIES: usize = 200;
+
+/// A run, the way it is displayed, and the action that the user has selected in it.
+pub(in crate::app) struct InteractiveRun {
+    pub(super) title: String,
+    pub(super) tree: RunTree,
+    pub(super) view: ViewOptions,
+    /// The earliest step that the user can rewind to.
+    pub(super) first_step: u32,
+    /// The action that Space applies.
+    pub(super) next_action: Option<Action>,
+}
+
+/// A recorded state to move to.
+#[derive(Clone, Copy)]
+pub(in crate::app) enum Destination {
+    /// The state before the last step or undo group.
+    Previous,
+    /// The state after the next step or undo group.
+    Next,
+    /// The earliest state that the user can rewind to.
+    Start,
+    /// The end of the current branch.
+    End,
+    /// A step of the current branch.
+    Step(u32),
+    /// A state on any branch.
+    Node(NodeId),
+}
+
+impl InteractiveRun {
+    /// Creates a run that can't be rewound past its current step.
+    pub(super) fn new(title: &str, tree: RunTree, view: ViewOptions) -> Self {
+        Self {
+            title: title.to_owned(),
+            first_step: tree.step_number(),
+            tree,
+            view,
+            next_action: None,
+        }
+    }
+
+    pub(super) fn has_progressed(&self) -> bool {
+        self.tree.step_number() > self.first_step
+    }
+
+    pub(super) fn to_scenario(&self) -> Scenario {
+        self.tree.to_scenario(&self.title, &self.view)
+    }
+
+    pub(super) fn scene<'a>(&'a self, presentation: Presentation<'a>) -> Scene<'a> {
+        Scene {
+            run: &self.tree,
+            view: self.view.clone(),
+            next_action: self.next_action.clone(),
+            presentation,
+        }
+    }
+
+    pub(super) fn go_to(&mut self, destination: Destination) -> Result<(), InputError> {
+        let last = self.tree.branch_length();
+        match destination {
+            Destination::Previous => _ = self.tree.undo(),
+            Destination::Next => _ = self.tree.redo(),
+            Destination::Start => self.tree.jump_to_step(self.first_step),
+            Destination::End => self.tree.jump_to_end(),
+            Destination::Step(step) if step > last => {
+                return Err(InputError::NoSuchStep { step, last });
+            }
+            Destination::Step(step) => self.tree.jump_to_step(step.max(self.first_step)),
+            Destination::Node(node) => self.tree.jump(node),
+        }
+        Ok(())
+    }
+
+    /// Returns `true` if `action` is the recorded next step.
+    pub(super) fn is_recorded(&self, action: &Action) -> bool {
+        self.tree.next_action() == Some(action)
+    }
+
+    /// Applies `action`. In timed mode, a new step happens at the virtual time `now`.
+    pub(super) fn apply(
+        &mut self,
+        action: &Action,
+        now: Option<Duration>,
+    ) -> Result<(), NotEnabled> {
+        let is_new = !self.is_recorded(action);
+        let starts_branch = is_new && self.tree.steps_ahead() > 0;
+        match now {
+            Some(now) if is_new => self.tree.apply_at(now, action.clone())?,
+            _ => self.tree.apply(action.clone())?,
+        }
+        let step = self.tree.last_step().expect("a step was just taken");
+        let branch_name = starts_branch.then(|| summarize(&self.view, step));
+        if step.started_election().is_some() {
+            // From now on, one command can be accepted in two ballots.
+            self.view.reveal(Concept::Ballots);
+        }
+        if let Some(name) = branch_name {
+            self.tree.set_branch_name(self.tree.current(), &name);
+        }
+        Ok(())
+    }
+
+    /// Returns the actions that carry out `injection`, or `None` if there is nothing to do.
+    pub(super) fn plan(&self, injection: &Injection) -> Result<Option<Plan>, InputError> {
+        let plan = injection.plan(self.tree.world())?;
+        if !plan.immediate.is_empty() {
+            return Ok(Some(plan));
+        }
+        match stale_leader_remark(&self.view, self.tree.world()) {
+            Some(remark) => Err(InputError::AlreadyPreempted { remark }),
+            None => Ok(None),
+        }
+    }
+
+    /// Returns the delivery of the message that is labeled with `digit`.
+    pub(super) fn delivery_of_digit(&self, digit: u8) -> Result<Action, InputError> {
+        let model = self.view_model_with_digits();
+        let mut messages = model.messages().iter();
+        match messages.find(|message| message.digit == Some(digit)) {
+            Some(message) => Ok(Action::Deliver(message.envelope.clone())),
+            None => Err(InputError::NoSuchDigit((b'0' + digit).into())),
+        }
+    }
+
+    /// Makes the delivery of the previous or next message the next action.
+    pub(super) fn select_message(&mut self, intent: Intent) -> Result<(), InputError> {
+        let model = self.view_model_with_digits();
+        let mut messages = Vec::from_iter(model.messages());
+        messages.retain(|message| message.is_in_flight());
+        messages.sort_by_key(|message| {
+            let is_deliverable = message.state == MessageState::Deliverable;
+            (!is_deliverable, message.digit.is_none(), message.digit)
+        });
+        let selected = messages
+            .iter()
+            .position(|message| model.is_selected(message));
+        let index = move_selection(selected, messages.len(), intent)
+            .ok_or(InputError::NoMessageInFlight)?;
+        self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
+        Ok(())
+    }
+
+    fn view_model_with_digits(&self) -> RunViewModel<'_> {
+        let presentation = Presentation::Interactive {
+            shows_digits: true,
+            spoiler_level: SpoilerLevel::All,
+            now: None,
+        };
+        self.scene(presentation).into()
+    }
+
+    /// Returns the user's steps as action lines, or `None` if the user never took a step.
+    pub(super) fn attempted_lines(&self) -> Option<Vec<String>> {
+        (self.has_progressed() || self.tree.steps_ahead() > 0)
+            .then(|| self.tree.lines_since(self.first_step))
+    }
+
+    /// Replays the action `lines` from the first step, stopping at the first one that fails.
+    pub(super) fn replay(&mut self, lines: &[String]) {
+        if !lines.is_empty() {
+            self.tree.jump_to_step(self.first_step);
+            // The lesson may have changed since the lines were saved.
+            let _ = lines.iter().try_for_each(|line| self.tree.apply_line(line));
+        }
+    }
+
+    /// Returns a picker of the events on this branch, the other branches and `other_runs`.
+    pub(super) fn jump_list(&self, other_runs: &[&SavedRun]) -> Picker {
+        let entry = |group: &str, label: &str, step: u32, event| {
+            PickerEntry::new(label, event)
+                .group(group)
+                .status(format!("step {step}"))
+        };
+        let go_to_step = |step| AppEvent::GoTo(Destination::Step(step));
+        let mut entries = vec![entry("This branch", "Start", 0, go_to_step(0))];
+        for mark in self.tree.marks().iter().rev().take(MAX_JUMP_ENTRIES).rev() {
+            let label = self.describe_mark(mark);
+            entries.push(entry(
+                "This branch",
+                &label,
+                mark.step,
+                go_to_step(mark.step),
+            ));
+        }
+        for branch in self.tree.branches() {
+            let name = self.tree.branch_name(branch.start);
+            let mut label = name.unwrap_or("First branch").to_owned();
+            if branch.is_current {
+                label += " (current)";
+            }
+            let event = AppEvent::GoTo(Destination::Node(branch.end));
+            entries.push(entry("Ends of branches", &label, branch.length, event));
+        }
+        for &run in other_runs.iter().take(MAX_JUMP_ENTRIES) {
+            let event = AppEvent::OpenSavedRun(run.clone());
+            entries.push(entry("Other runs", &run.title, run.step, event));
+        }
+        Picker::new("Jump to a step number or event", entries).with_number_entry(|step| {
+            PickerEntry::new(
+                format!("Step {step}"),
+                AppEvent::GoTo(Destination::Step(step)),
+            )
+        })
+    }
+
+    fn describe_mark(&self, mark: &Mark) -> String {
+        match &mark.kind {
+            MarkKind::Election(ballot) => format!("Election for {ballot}"),
+            MarkKind::Chosen(vote) => {
+                let command = self.view.command_name(vote.command);
+                format!("Slot {}: {command} is chosen", vote.slot)
+            }
+            MarkKind::Crash(machine) => format!("{machine} crashes"),
+            MarkKind::Partition => "Partition".to_owned(),
+            MarkKind::Violation => "Invariant violation".to_owned(),
+        }
+    }
+}
