@@ -1,12 +1,10 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
-use std::collections::BTreeSet;
-
 use crate::protocol::{ClientId, CommandId, Op, OptionChange, SetChange};
-use crate::sim::{Action, Envelope, Machine, Partition, World};
+use crate::sim::{Action, Envelope, Partition, World};
 
 use super::messages::quoted_label;
-use super::phrases::{Phrases, join_with_and, monitored_leaders};
+use super::phrases::{Phrases, join_with_and, monitored_leaders, subject_and_verb};
 use super::view_options::ViewOptions;
 
 /// Returns a sentence that names `action` without its outcome, for the "Next" line:
@@ -17,10 +15,12 @@ pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> St
     action_label(view, world, action) + "."
 }
 
-/// Like [`describe_action`], but without the final period, for menus and diagrams.
-pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> String {
+/// Like [`describe_action`], but without the final period.
+pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -> String {
     let phrases = Phrases::new(view, world);
     let plain = view.is_plain_english();
+    let crashes = phrases.worded("crashes", "fails");
+    let restarts = phrases.worded("restarts", "comes back");
     match action {
         Action::Deliver(Envelope { from, to, message }) => {
             let label = quoted_label(phrases, message);
@@ -31,7 +31,7 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
         }
         Action::Drop(Envelope { from, to, message }) if !world.is_up(*to) => {
             let label = quoted_label(phrases, message);
-            let noun = if plain { "message " } else { "" };
+            let noun = phrases.worded("", "message ");
             format!("The {noun}{label} from {from} is lost because {to} is down")
         }
         Action::Drop(Envelope { from, to, message }) if plain => {
@@ -61,33 +61,25 @@ pub fn action_label(view: &ViewOptions, world: &World, action: &Action) -> Strin
                 proposal.leader, proposal.slot
             )
         }
-        Action::Timeout(leader) if plain => {
-            format!(
-                "{leader} gives up waiting for {}",
-                monitored_leaders(world, *leader)
-            )
-        }
         Action::Timeout(leader) => {
+            let times_out = phrases.worded("times out", "gives up");
             format!(
-                "{leader} times out waiting for {}",
+                "{leader} {times_out} waiting for {}",
                 monitored_leaders(world, *leader)
             )
         }
-        Action::Ping(leader) if plain => {
-            format!("{leader} checks on {}", monitored_leaders(world, *leader))
+        Action::Ping(leader) => {
+            let pings = phrases.worded("pings", "checks on");
+            format!("{leader} {pings} {}", monitored_leaders(world, *leader))
         }
-        Action::Ping(leader) => format!("{leader} pings {}", monitored_leaders(world, *leader)),
-        Action::Crash(machine) if plain => format!("{machine} fails"),
-        Action::Crash(machine) => format!("{machine} crashes"),
-        Action::Restart(machine) => match (plain, world.is_machine_up(*machine)) {
-            (true, true) => format!("{machine} fails and comes back"),
-            (true, false) => format!("{machine} comes back"),
-            (false, true) => format!("{machine} crashes and restarts"),
-            (false, false) => format!("{machine} restarts"),
-        },
+        Action::Crash(machine) => format!("{machine} {crashes}"),
+        Action::Restart(machine) if world.is_machine_up(*machine) => {
+            format!("{machine} {crashes} and {restarts}")
+        }
+        Action::Restart(machine) => format!("{machine} {restarts}"),
         Action::Wipe(machine) => format!("{machine} loses its disk"),
         Action::Resend(process) => format!("The resend timer fires at {process}"),
-        Action::Partition(partition) => partition_label(partition, plain),
+        Action::Partition(partition) => partition_label(phrases, partition),
         Action::Heal if plain => "The network is reconnected".to_owned(),
         Action::Heal => "The partition heals".to_owned(),
         Action::SetOption(change) => option_change(*change),
@@ -108,24 +100,17 @@ fn request(phrases: Phrases<'_>, world: &World, client: ClientId, op: &Op) -> St
     format!("{client} submits a command: {op}")
 }
 
-fn partition_label(partition: &Partition, plain: bool) -> String {
-    match &partition.groups_by_size()[..] {
-        [larger, smaller] if plain => separation(smaller, "cut off", larger),
-        [larger, smaller] => separation(smaller, "partitioned", larger),
-        _ if plain => format!("The network splits: {partition}"),
-        _ => format!("The network is partitioned: {partition}"),
-    }
-}
-
-/// Returns `L0 and A0 are cut off from A1`, if `participle` is `cut off`.
-pub(super) fn separation(
-    group: &BTreeSet<Machine>,
-    participle: &str,
-    others: &BTreeSet<Machine>,
-) -> String {
-    let verb = if group.len() == 1 { "is" } else { "are" };
-    let [group, others] = [group, others].map(join_with_and);
-    format!("{group} {verb} {participle} from {others}")
+fn partition_label(phrases: Phrases<'_>, partition: &Partition) -> String {
+    let [larger, smaller] = &partition.groups_by_size()[..] else {
+        let splits = phrases.worded("is partitioned", "splits");
+        return format!("The network {splits}: {partition}");
+    };
+    let separated = phrases.worded("partitioned", "cut off");
+    format!(
+        "{} {separated} from {}",
+        subject_and_verb(smaller),
+        join_with_and(larger)
+    )
 }
 
 fn option_change(change: OptionChange) -> String {

@@ -22,14 +22,14 @@ mod visibility;
 mod visible_fields;
 mod vote_table;
 
-pub use actions::{action_label, describe_action};
+pub use actions::describe_action;
 pub use hints::{stale_leader_remark, stuck_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use messages::message_text;
 pub use notation::{LabelLength, message_label};
 pub use phrases::{NARRATION_WIDTH, join_with_and, join_with_or, quorum_noun};
 pub use status::process_status;
-pub use step::{SUMMARY_WIDTH, forecast, forecast_action, narrate, summarize};
+pub use step::{SUMMARY_WIDTH, forecast_action, narrate, summarize};
 pub use view_options::{Framing, SpoilerLevel, ViewOptions, Wording};
 pub use violation::{SafetyStatus, describe_violation};
 pub use visibility::{Concept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, Visibility};

@@ -1,15 +1,17 @@
 //! Noun phrases and lists that sentences are built from.
 
+use std::collections::BTreeSet;
+
 use unicode_width::UnicodeWidthStr;
 
 use crate::protocol::{
     Ballot, CommandId, Context, LeaderId, Message, PValue, Phase, ProcessId, Slot,
 };
-use crate::sim::World;
 use crate::sim::format::pluralize;
+use crate::sim::{Machine, World};
 
 use super::notation::{LabelLength, message_label, pvalue_label};
-use super::view_options::ViewOptions;
+use super::view_options::{ViewOptions, Wording};
 use super::visibility::Concept;
 
 /// Width that the narration of a step aims to fit, in columns.
@@ -58,6 +60,12 @@ pub fn quorum_noun(context: &Context, phase: Phase) -> &'static str {
     }
 }
 
+/// Returns `A0 is` or `L0 and A0 are`.
+pub(super) fn subject_and_verb(machines: &BTreeSet<Machine>) -> String {
+    let verb = if machines.len() == 1 { "is" } else { "are" };
+    format!("{} {verb}", join_with_and(machines))
+}
+
 /// Returns `count`, as a word if it is small.
 pub(super) fn spell_number(count: usize) -> String {
     match ["no", "one", "two", "three", "four", "five"].get(count) {
@@ -100,6 +108,14 @@ impl<'a> Phrases<'a> {
     pub(super) fn new(view: &'a ViewOptions, world: &World) -> Self {
         let first_slot = world.context().config.first_slot;
         Self { view, first_slot }
+    }
+
+    /// Returns whichever of the two texts is in the view's wording.
+    pub(super) fn worded<T>(self, notation: T, words: T) -> T {
+        match self.view.wording() {
+            Wording::Notation => notation,
+            Wording::Words => words,
+        }
     }
 
     pub(super) fn shows_ballots(self) -> bool {

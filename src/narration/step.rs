@@ -1,7 +1,7 @@
 //! Narration of steps, in the present tense.
 //!
-//! Each role's module turns a step into a [`Description`], which holds both wordings and the event
-//! summary side by side. Node names, ballots and commands are always separate words, so that the
+//! Each role's module turns a step into a [`Description`], which holds its narration and its event
+//! summary. Node names, ballots and commands are always separate words, so that the
 //! screen can color them, and no sentence begins with the article "A".
 
 mod acceptor;
@@ -14,10 +14,10 @@ mod replica;
 use unicode_width::UnicodeWidthStr;
 
 use crate::protocol::ProcessId;
-use crate::sim::{Action, Envelope, NotEnabled, State, Step};
+use crate::sim::{Action, NotEnabled, State, Step};
 
 use super::phrases::{NARRATION_WIDTH, Phrases, fit};
-use super::view_options::{ViewOptions, Wording};
+use super::view_options::ViewOptions;
 use super::visibility::Concept;
 
 /// Maximum width of an event summary, in columns.
@@ -29,14 +29,14 @@ pub const SUMMARY_WIDTH: usize = 32;
 /// step that an injected bug changes: there it goes on to say what correct Paxos would have done,
 /// unless the view hides [`Concept::Rules`].
 pub fn narrate(view: &ViewOptions, step: &Step) -> String {
-    let actual = describe(view, step).into_text(view);
+    let actual = describe(view, step).text;
     if !view.shows(Concept::Rules) || step.before.monitor.has_deviated() {
         return actual;
     }
     let Some(correct_step) = step.replay_without_bugs() else {
         return actual;
     };
-    let correct = describe(view, &correct_step).into_text(view);
+    let correct = describe(view, &correct_step).text;
     if correct == actual {
         return actual;
     }
@@ -89,11 +89,6 @@ pub fn forecast_action(view: &ViewOptions, state: &State, action: &Action) -> St
     }
 }
 
-/// Like [`forecast_action`], for the delivery of `envelope`.
-pub fn forecast(view: &ViewOptions, state: &State, envelope: &Envelope) -> String {
-    forecast_action(view, state, &Action::Deliver(envelope.clone()))
-}
-
 fn describe(view: &ViewOptions, step: &Step) -> Description {
     let phrases = Phrases::new(view, &step.after.world);
     if let Some(description) = reconfiguration::describe(phrases, step) {
@@ -128,13 +123,11 @@ fn describe(view: &ViewOptions, step: &Step) -> Description {
     }
 }
 
-/// The three texts for one step.
+/// The texts for one step.
 struct Description {
-    /// Full sentences in notation and standard terms.
-    notation: String,
-    /// Full sentences in everyday words.
-    plain: String,
-    /// A line for the event list, without a period.
+    /// Full sentences, in the view's wording.
+    text: String,
+    /// A line for the event list, in notation and without a period.
     summary: String,
 }
 
@@ -143,24 +136,15 @@ impl Description {
     fn ignored(process: impl Into<ProcessId>) -> Self {
         let process = process.into();
         Self {
-            notation: format!("{process} ignores the message."),
-            plain: format!("{process} ignores the message."),
+            text: format!("{process} ignores the message."),
             summary: format!("{process} ignores a message"),
         }
     }
 
-    /// Appends a sentence to each wording.
-    fn and(mut self, notation: &str, plain: &str) -> Self {
-        self.notation = format!("{} {notation}", self.notation);
-        self.plain = format!("{} {plain}", self.plain);
+    /// Appends `sentence` to the text.
+    fn and(mut self, sentence: &str) -> Self {
+        self.text = format!("{} {sentence}", self.text);
         self
-    }
-
-    fn into_text(self, view: &ViewOptions) -> String {
-        match view.wording() {
-            Wording::Notation => self.notation,
-            Wording::Words => self.plain,
-        }
     }
 }
 

@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::narration::{
-    Concept, Framing, LabelLength, ViewOptions, describe_action, forecast, forecast_action,
-    message_label, message_text, narrate, summarize,
+    Concept, Framing, LabelLength, ViewOptions, describe_action, forecast_action, message_label,
+    message_text, narrate, summarize,
 };
 
 use super::{
@@ -258,9 +258,9 @@ fn rejection_label_mentions_preemption_unless_the_message_is_dropped() {
 #[test]
 fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     let mut run = Run::new(RIVALS, L0_IS_ELECTED);
-    let p2a = run.message("L0>A0 p2a");
+    let p2a = run.action("deliver L0>A0 p2a");
     assert_eq!(
-        forecast(&notation(), &run.state, &p2a),
+        forecast_action(&notation(), &run.state, &p2a),
         "A0 accepts ⟨0.0, 1, A⟩."
     );
     assert_eq!(
@@ -269,7 +269,7 @@ fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     );
     run.play("crash A0");
     assert_eq!(
-        forecast(&notation(), &run.state, &p2a),
+        forecast_action(&notation(), &run.state, &p2a),
         "The message can't be delivered while A0 is down."
     );
 }
@@ -337,7 +337,7 @@ fn replica_announces_a_reconfiguration() {
     );
     let run = Run::new("cluster: (standby: 1)", &script);
     assert_eq!(
-        forecast(&notation(), &run.state, &run.message("L0>R0")),
+        forecast_action(&notation(), &run.state, &run.action("deliver L0>R0")),
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 6."
     );
 }

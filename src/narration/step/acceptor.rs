@@ -68,20 +68,22 @@ impl AcceptorStep<'_> {
         let is_binding = phrases.view.may_claim_promises_hold(context);
         let promise = self.promise(ballot);
         Description {
-            notation: match reported.notation(phrases) {
-                Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
-                None if is_binding => {
-                    format!("{id} adopts ballot {ballot} and will reject lower ballots.")
-                }
-                None => format!("{id} adopts ballot {ballot}."),
-            },
-            plain: match reported.plain(phrases) {
-                Some(votes) => format!("{id} promises {promise} and reports {votes}."),
-                None if is_binding && phrases.shows_ballots() => {
-                    format!("{id} promises {promise} and will refuse lower ballots.")
-                }
-                None => format!("{id} promises {promise}."),
-            },
+            text: phrases.worded(
+                match reported.notation(phrases) {
+                    Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
+                    None if is_binding => {
+                        format!("{id} adopts ballot {ballot} and will reject lower ballots.")
+                    }
+                    None => format!("{id} adopts ballot {ballot}."),
+                },
+                match reported.plain(phrases) {
+                    Some(votes) => format!("{id} promises {promise} and reports {votes}."),
+                    None if is_binding && phrases.shows_ballots() => {
+                        format!("{id} promises {promise} and will refuse lower ballots.")
+                    }
+                    None => format!("{id} promises {promise}."),
+                },
+            ),
             summary: format!("{id} adopts ballot {ballot}"),
         }
     }
@@ -90,11 +92,15 @@ impl AcceptorStep<'_> {
         let Self { phrases, id, .. } = self;
         let leader = ballot.leader;
         Description {
-            notation: format!("{id} has already adopted ballot {ballot} and sends another p1b."),
-            plain: match self.reported().plain(phrases) {
-                Some(votes) => format!("{id} repeats its promise to {leader} and reports {votes}."),
-                None => format!("{id} repeats its promise to {leader}."),
-            },
+            text: phrases.worded(
+                format!("{id} has already adopted ballot {ballot} and sends another p1b."),
+                match self.reported().plain(phrases) {
+                    Some(votes) => {
+                        format!("{id} repeats its promise to {leader} and reports {votes}.")
+                    }
+                    None => format!("{id} repeats its promise to {leader}."),
+                },
+            ),
             summary: format!("{id} confirms ballot {ballot}"),
         }
     }
@@ -106,32 +112,35 @@ impl AcceptorStep<'_> {
         } else {
             ballot.leader.to_string()
         };
-        let (notation, plain) = self.rejection_cause(ballot, ballot_num);
+        let cause = self.rejection_cause(ballot, ballot_num);
         Description {
-            notation: because(&format!("{id} rejects p1a({ballot})"), &notation),
-            plain: because(&format!("{id} refuses {refused}"), &plain),
+            text: phrases.worded(
+                because(&format!("{id} rejects p1a({ballot})"), &cause),
+                because(&format!("{id} refuses {refused}"), &cause),
+            ),
             summary: format!("{id} rejects ballot {ballot}"),
         }
     }
 
-    /// Returns why an acceptor at `ballot_num` rejects a message in `ballot`, in both wordings.
-    fn rejection_cause(self, ballot: Ballot, ballot_num: Option<Ballot>) -> (String, String) {
+    /// Returns why an acceptor at `ballot_num` rejects a message in `ballot`.
+    fn rejection_cause(self, ballot: Ballot, ballot_num: Option<Ballot>) -> String {
+        let phrases = self.phrases;
         let promisers = self.step.before.history().promises(ballot);
         match ballot_num {
-            Some(adopted) if adopted > ballot => (
+            Some(adopted) if adopted > ballot => phrases.worded(
                 format!("it has adopted ballot {adopted}"),
-                format!("it {}", self.phrases.has_promised(adopted, ballot)),
+                format!("it {}", phrases.has_promised(adopted, ballot)),
             ),
             // Only a bug makes an acceptor reject its own ballot.
-            Some(adopted) if adopted == ballot => (
+            Some(adopted) if adopted == ballot => phrases.worded(
                 "it has already voted in that slot".to_owned(),
                 "it has already voted".to_owned(),
             ),
-            _ if promisers.contains(self.id) => (
+            _ if promisers.contains(self.id) => phrases.worded(
                 format!("it has forgotten adopting {ballot}"),
                 "it has forgotten its promise".to_owned(),
             ),
-            _ => (
+            _ => phrases.worded(
                 format!("it has not adopted ballot {ballot} yet"),
                 format!("it hasn't promised {} yet", self.promise(ballot)),
             ),
@@ -140,16 +149,18 @@ impl AcceptorStep<'_> {
 
     fn rejects_p2a(self, pvalue: PValue, ballot_num: Option<Ballot>) -> Description {
         let Self { phrases, id, .. } = self;
-        let (notation, plain) = self.rejection_cause(pvalue.ballot, ballot_num);
+        let cause = self.rejection_cause(pvalue.ballot, ballot_num);
         let triple = phrases.pvalue(pvalue);
         let proposal = phrases.proposal(pvalue.slot, pvalue.command);
         let in_ballot = phrases.in_ballot(pvalue.ballot);
         Description {
-            notation: because(&format!("{id} rejects p2a({triple})"), &notation),
-            plain: fit_line([
-                because(&format!("{id} refuses {proposal}{in_ballot}"), &plain),
-                because(&format!("{id} refuses {proposal}"), &plain),
-            ]),
+            text: phrases.worded(
+                because(&format!("{id} rejects p2a({triple})"), &cause),
+                fit_line([
+                    because(&format!("{id} refuses {proposal}{in_ballot}"), &cause),
+                    because(&format!("{id} refuses {proposal}"), &cause),
+                ]),
+            ),
             summary: format!("{id} rejects {triple}"),
         }
     }
@@ -164,31 +175,30 @@ impl AcceptorStep<'_> {
         let after = self.state_in(&step.after.world);
         let triple = phrases.pvalue(pvalue);
         let proposal = phrases.proposal(pvalue.slot, pvalue.command);
-        let (notation, plain) = if before.accepted.contains(&pvalue) {
-            (
+        let text = if before.accepted.contains(&pvalue) {
+            phrases.worded(
                 format!("{id} has already accepted {triple} and sends another p2b."),
                 format!("{id} has already accepted {proposal} and says so again."),
             )
         } else if !after.accepted.contains(&pvalue) {
-            (
+            phrases.worded(
                 format!("{id} votes for {triple} but does not record it."),
                 format!("{id} says yes to {proposal} but keeps no record of it."),
             )
         } else if after.ballot_num != before.ballot_num {
             let promise = self.promise(pvalue.ballot);
-            (
+            phrases.worded(
                 format!("{id} adopts ballot {} and accepts {triple}.", pvalue.ballot),
                 format!("{id} promises {promise} and accepts {proposal}."),
             )
         } else {
-            (
+            phrases.worded(
                 format!("{id} accepts {triple}."),
                 format!("{id} accepts {proposal}."),
             )
         };
         Description {
-            notation,
-            plain,
+            text,
             summary: format!("{id} accepts {triple}"),
         }
     }
@@ -202,12 +212,10 @@ impl AcceptorStep<'_> {
         let Some(discarded) = discarded else {
             return description;
         };
-        let append = |text: String, sentence: &str| fit_line([format!("{text} {sentence}"), text]);
-        Description {
-            notation: append(description.notation, &format!("It discards {discarded}.")),
-            plain: append(description.plain, "It discards its earlier vote."),
-            summary: description.summary,
-        }
+        let discarded = self.phrases.worded(discarded.as_str(), "its earlier vote");
+        let Description { text, summary } = description;
+        let text = fit_line([format!("{text} It discards {discarded}."), text]);
+        Description { text, summary }
     }
 
     fn completes_quorum(self, pvalue: PValue) -> Description {
@@ -220,14 +228,16 @@ impl AcceptorStep<'_> {
         let quorum = quorum_noun(step.after.world.context(), Phase::Two);
         let chosen = format!("{command} is chosen for slot {slot}");
         Description {
-            notation: fit_line([
-                format!("{id} accepts {triple}, completing a {quorum}: {chosen}."),
-                format!("{id} accepts {triple}, so {chosen}."),
-            ]),
-            plain: fit_line([
-                format!("{id} accepts {command}. With {votes}{in_ballot}, {chosen}."),
-                format!("{id} accepts {command}. With {votes}, {chosen}."),
-            ]),
+            text: phrases.worded(
+                fit_line([
+                    format!("{id} accepts {triple}, completing a {quorum}: {chosen}."),
+                    format!("{id} accepts {triple}, so {chosen}."),
+                ]),
+                fit_line([
+                    format!("{id} accepts {command}. With {votes}{in_ballot}, {chosen}."),
+                    format!("{id} accepts {command}. With {votes}, {chosen}."),
+                ]),
+            ),
             summary: fit_summary([format!("{id} accepts, so {command} is chosen"), chosen]),
         }
     }

@@ -15,8 +15,10 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ClientId) -> Descr
         Some(HandlerBranch::ClientResponse { command, .. }) => {
             let name = phrases.command(command);
             Description {
-                notation: format!("{id} ignores a duplicate response to {name}."),
-                plain: format!("{id} ignores the answer because it already has one for {name}."),
+                text: phrases.worded(
+                    format!("{id} ignores a duplicate response to {name}."),
+                    format!("{id} ignores the answer because it already has one for {name}."),
+                ),
                 summary: format!("{id} ignores a duplicate"),
             }
         }
@@ -34,13 +36,17 @@ fn submits(phrases: Phrases<'_>, step: &Step, id: ClientId, command: CommandId) 
     };
     match &step.action {
         Action::Request(_, op) => Description {
-            notation: format!("{id} submits command {name}: {op}."),
-            plain: format!("{sends}."),
+            text: phrases.worded(
+                format!("{id} submits command {name}: {op}."),
+                format!("{sends}."),
+            ),
             summary: format!("{id} submits {name}"),
         },
         _ => Description {
-            notation: format!("{id} resubmits command {name}."),
-            plain: format!("{sends} again."),
+            text: phrases.worded(
+                format!("{id} resubmits command {name}."),
+                format!("{sends} again."),
+            ),
             summary: format!("{id} resubmits {name}"),
         },
     }
@@ -58,12 +64,14 @@ fn receives_response(
     };
     let name = phrases.command(command);
     Description {
-        notation: format!("{id} receives the response to {name}: {result}."),
-        plain: if phrases.is_person(command) {
-            format!("{name} gets the answer.")
-        } else {
-            format!("{id} gets the answer to {name}: {result}.")
-        },
+        text: phrases.worded(
+            format!("{id} receives the response to {name}: {result}."),
+            if phrases.is_person(command) {
+                format!("{name} gets the answer.")
+            } else {
+                format!("{id} gets the answer to {name}: {result}.")
+            },
+        ),
         summary: format!("{id} gets its response to {name}"),
     }
 }

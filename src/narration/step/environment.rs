@@ -2,33 +2,26 @@
 
 use std::collections::BTreeSet;
 
-use crate::narration::actions::{action_label, separation};
+use crate::narration::actions::action_label;
 use crate::narration::hints::too_few_acceptors;
 use crate::narration::messages::quoted_label;
-use crate::narration::phrases::{Phrases, join_with_and};
+use crate::narration::phrases::{Phrases, join_with_and, subject_and_verb};
 use crate::narration::visibility::Concept;
 use crate::protocol::{OptionChange, ProcessId, SetChange, StableField};
 use crate::sim::format::pluralize;
-use crate::sim::{Envelope, Machine, Partition, Step};
+use crate::sim::{Envelope, Machine, Partition, Step, World};
 
 use super::{Description, fit_line, fit_summary};
 
 /// Describes a step whose label says all there is to say.
 pub(super) fn labeled(phrases: Phrases<'_>, step: &Step, summary: String) -> Description {
-    same_in_both(label(phrases, step) + ".", summary)
+    let text = label(phrases, step) + ".";
+    Description { text, summary }
 }
 
 /// Returns the action's label, which is already in the view's wording.
 fn label(phrases: Phrases<'_>, step: &Step) -> String {
     action_label(phrases.view, &step.before.world, &step.action)
-}
-
-fn same_in_both(text: String, summary: String) -> Description {
-    Description {
-        notation: text.clone(),
-        plain: text,
-        summary,
-    }
 }
 
 pub(super) fn message_fault(
@@ -47,29 +40,29 @@ pub(super) fn message_fault(
 }
 
 pub(super) fn partition(phrases: Phrases<'_>, step: &Step, partition: &Partition) -> Description {
-    let world = &step.after.world;
+    let listing = format!("Partition: {partition}");
     let unspecific = "The network is partitioned".to_owned();
-    let splits_cluster = world.cluster().processes().all(|process| {
-        let is_listed = partition
-            .machines()
-            .iter()
-            .any(|machine| machine.hosts(process));
-        is_listed || matches!(process, ProcessId::Client(_))
-    });
     let summary = match &partition.groups_by_size()[..] {
-        [larger, smaller] => fit_summary([
-            separation(smaller, "cut off", larger),
-            if splits_cluster {
-                let verb = if smaller.len() == 1 { "is" } else { "are" };
-                format!("{} {verb} cut off", join_with_and(smaller))
-            } else {
-                format!("Partition: {partition}")
-            },
-            unspecific,
-        ]),
-        _ => fit_summary([format!("Partition: {partition}"), unspecific]),
+        [larger, smaller] if splits_cluster(&step.after.world, partition) => {
+            let cut_off = format!("{} cut off", subject_and_verb(smaller));
+            fit_summary([
+                format!("{cut_off} from {}", join_with_and(larger)),
+                cut_off,
+                unspecific,
+            ])
+        }
+        _ => fit_summary([listing, unspecific]),
     };
     labeled(phrases, step, summary)
+}
+
+/// Returns `true` if every process but the clients is on a side of `partition`.
+fn splits_cluster(world: &World, partition: &Partition) -> bool {
+    let machines = partition.machines();
+    world.cluster().processes().all(|process| {
+        matches!(process, ProcessId::Client(_))
+            || machines.iter().any(|machine| machine.hosts(process))
+    })
 }
 
 fn hosts_acceptor(machine: Machine) -> bool {
@@ -88,7 +81,7 @@ pub(super) fn option_change(
             if bug.volatile_fields().is_empty() {
                 return description;
             }
-            description.and("Try it.", "Try it.")
+            description.and("Try it.")
         }
         OptionChange::Bugs(SetChange::Remove(bug)) => {
             labeled(phrases, step, format!("Remove bug {bug}"))
@@ -101,100 +94,72 @@ pub(super) fn crash(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Desc
     let description = labeled(phrases, step, format!("{machine} crashes"));
     match too_few_acceptors(&step.after.world) {
         Some(hint) if hosts_acceptor(machine) && phrases.view.shows(Concept::Chosen) => {
-            description.and(&hint, &hint)
+            description.and(&hint)
         }
         _ => description,
     }
 }
 
 pub(super) fn restart(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
-    let label = label(phrases, step);
-    let summary = format!("{machine} restarts");
-    if let Some(ballot) = step.started_election() {
-        let election = format!("{} starts an election", ballot.leader);
-        let with_ballot = phrases.with_ballot(ballot);
-        return Description {
-            notation: format!("{label}. {election} with ballot {ballot}."),
-            plain: format!("{label}. {election}{with_ballot}."),
-            summary,
-        };
-    }
-    // "A0 crashes and restarts" already has its "and".
-    let and = if step.before.world.is_machine_up(machine) {
-        ". It"
-    } else {
-        " and"
-    };
-    let (notation, plain) = match recovery(phrases, step, machine) {
-        Recovery::Complete => (
-            format!("{and} recovers its state from disk"),
-            " with everything it saved on disk".to_owned(),
+    let outcome = match step.started_election() {
+        Some(ballot) => format!(
+            ". {} starts an election{}",
+            ballot.leader,
+            phrases.with_ballot(ballot)
         ),
-        Recovery::BallotOnly => (
-            format!("{and} recovers its ballot_num from disk"),
-            String::new(),
-        ),
-        Recovery::Partial => (
-            ", but has lost state that was not on disk".to_owned(),
-            ", but has forgotten what it didn't save".to_owned(),
-        ),
-        Recovery::EmptyDisk => (
-            " with an empty disk".to_owned(),
-            " without its disk".to_owned(),
-        ),
-        Recovery::Unmentioned => (String::new(), String::new()),
+        None => recovery(phrases, step, machine),
     };
     Description {
-        notation: format!("{label}{notation}."),
-        plain: format!("{label}{plain}."),
-        summary,
+        text: format!("{}{outcome}.", label(phrases, step)),
+        summary: format!("{machine} restarts"),
     }
 }
 
 pub(super) fn wipe(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
     let label = label(phrases, step);
     Description {
-        notation: format!("{label} and restarts with no ballot_num and no pvalues."),
-        plain: format!("{label} and comes back without its promises and votes."),
+        text: phrases.worded(
+            format!("{label} and restarts with no ballot_num and no pvalues."),
+            format!("{label} and comes back without its promises and votes."),
+        ),
         summary: format!("{machine} loses its disk"),
     }
 }
 
-/// The portion of its durable state that a restarted machine recovers.
-enum Recovery {
-    Complete,
-    /// All that a leader keeps.
-    BallotOnly,
-    Partial,
-    EmptyDisk,
-    /// The machine has no disk, or the learner is meant to find out what it lacks.
-    Unmentioned,
-}
-
-fn recovery(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Recovery {
+/// Returns the clause that says how much of its durable state a restarted machine recovers.
+///
+/// It is empty if the machine has no disk, or if the learner is meant to find out what is missing.
+fn recovery(phrases: Phrases<'_>, step: &Step, machine: Machine) -> String {
     let context = step.after.world.context();
-    let fields: Vec<StableField> = machine
-        .processes()
-        .flat_map(durable_fields)
-        .copied()
-        .collect();
-    let is_stable = |field: &StableField| context.config.is_stable(*field);
-    if fields.is_empty() {
-        return Recovery::Unmentioned;
-    }
-    let is_acceptor = matches!(machine, Machine::Process(ProcessId::Acceptor(_)));
-    if is_acceptor && !fields.iter().any(is_stable) {
-        return Recovery::EmptyDisk;
-    }
-    if phrases.view.conceals_bug(context) {
-        return Recovery::Unmentioned;
-    }
-    if !fields.iter().all(is_stable) {
-        return Recovery::Partial;
-    }
+    let fields = machine.processes().flat_map(durable_fields);
+    let (kept, lost): (Vec<StableField>, Vec<StableField>) =
+        fields.partition(|field| context.config.is_stable(**field));
+    // "A0 crashes and restarts" already has its "and".
+    let and = if step.before.world.is_machine_up(machine) {
+        ". It"
+    } else {
+        " and"
+    };
     match machine {
-        Machine::Process(ProcessId::Leader(_)) => Recovery::BallotOnly,
-        _ => Recovery::Complete,
+        Machine::Process(ProcessId::Client(_)) => String::new(),
+        Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => phrases
+            .worded(" with an empty disk", " without its disk")
+            .to_owned(),
+        _ if phrases.view.conceals_bug(context) => String::new(),
+        _ if !lost.is_empty() => phrases
+            .worded(
+                ", but has lost state that was not on disk",
+                ", but has forgotten what it didn't save",
+            )
+            .to_owned(),
+        Machine::Process(ProcessId::Leader(_)) => phrases.worded(
+            format!("{and} recovers its ballot_num from disk"),
+            String::new(),
+        ),
+        _ => phrases.worded(
+            format!("{and} recovers its state from disk"),
+            " with everything it saved on disk".to_owned(),
+        ),
     }
 }
 
@@ -219,8 +184,10 @@ const fn durable_fields(process: ProcessId) -> &'static [StableField] {
 pub(super) fn resend(phrases: Phrases<'_>, step: &Step, process: ProcessId) -> Description {
     let Some(first) = step.sent().next() else {
         return Description {
-            notation: format!("{process} has nothing to resend."),
-            plain: format!("{process} has nothing to send again."),
+            text: phrases.worded(
+                format!("{process} has nothing to resend."),
+                format!("{process} has nothing to send again."),
+            ),
             summary: format!("{process} has nothing to resend"),
         };
     };
@@ -228,12 +195,16 @@ pub(super) fn resend(phrases: Phrases<'_>, step: &Step, process: ProcessId) -> D
     let summary = format!("{process} resends {count}");
     let counted = format!("{process} times out and resends {count}.");
     if step.sent().any(|other| other.message != first.message) {
-        return same_in_both(counted, summary);
+        return Description {
+            text: counted,
+            summary,
+        };
     }
     let receivers: BTreeSet<ProcessId> = step.sent().map(|envelope| envelope.to).collect();
     let group = pluralize(receivers.len(), "node", "nodes");
     let receivers = phrases.processes(receivers, &group);
     let label = quoted_label(phrases, &first.message);
     let named = format!("{process} resends {label} to {receivers}.");
-    same_in_both(fit_line([named, counted]), summary)
+    let text = fit_line([named, counted]);
+    Description { text, summary }
 }

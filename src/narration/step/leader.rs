@@ -98,7 +98,7 @@ impl<'a> LeaderStep<'a> {
                 pvalue,
                 from,
                 by: Some(by),
-            } => self.commander_exits(pvalue, from, by),
+            } => self.abandons(pvalue, &self.has_moved_on(from, by, pvalue.ballot)),
             HandlerBranch::P2bLower {
                 pvalue,
                 from,
@@ -152,8 +152,10 @@ impl<'a> LeaderStep<'a> {
         let id = self.id;
         let kind = self.message().map_or("reply", |reply| reply.kind().name());
         Description {
-            notation: because(&format!("{id} ignores the {kind}"), reason),
-            plain: format!("{id} ignores the answer because it no longer needs it."),
+            text: self.phrases.worded(
+                because(&format!("{id} ignores the {kind}"), reason),
+                format!("{id} ignores the answer because it no longer needs it."),
+            ),
             summary: format!("{id} ignores a stale {kind}"),
         }
     }
@@ -165,11 +167,13 @@ impl<'a> LeaderStep<'a> {
             let with_ballot = phrases.with_ballot(ballot);
             let starts = format!("starts an election with ballot {ballot}");
             return Description {
-                notation: fit_line([
-                    format!("{id} times out waiting for {rival} and {starts}."),
-                    format!("{id} times out and {starts}."),
-                ]),
-                plain: format!("{id} gives up on {rival} and starts an election{with_ballot}."),
+                text: phrases.worded(
+                    fit_line([
+                        format!("{id} times out waiting for {rival} and {starts}."),
+                        format!("{id} times out and {starts}."),
+                    ]),
+                    format!("{id} gives up on {rival} and starts an election{with_ballot}."),
+                ),
                 summary: format!("{id} times out and tries {ballot}"),
             };
         }
@@ -179,13 +183,15 @@ impl<'a> LeaderStep<'a> {
             "for a promise".to_owned()
         };
         Description {
-            notation: format!(
-                "{id} starts an election by sending p1a({ballot}) to {}.",
-                self.all_acceptors()
-            ),
-            plain: format!(
-                "{id} starts an election and asks {} {request}.",
-                self.acceptors()
+            text: phrases.worded(
+                format!(
+                    "{id} starts an election by sending p1a({ballot}) to {}.",
+                    self.all_acceptors()
+                ),
+                format!(
+                    "{id} starts an election and asks {} {request}.",
+                    self.acceptors()
+                ),
             ),
             summary: format!("{id} starts an election with {ballot}"),
         }
@@ -197,10 +203,9 @@ impl<'a> LeaderStep<'a> {
         let proposal = phrases.proposal(slot, command);
         if !self.before.active {
             return Description {
-                notation: format!(
+text: phrases.worded(format!(
                     "{id} is passive, so it just records the proposal of {name} for slot {slot}."
-                ),
-                plain: format!("{id} isn't leading yet, so it just makes a note of {proposal}."),
+                ), format!("{id} isn't leading yet, so it just makes a note of {proposal}.")),
                 summary: format!("{id} records {name} for slot {slot}"),
             };
         }
@@ -211,11 +216,13 @@ impl<'a> LeaderStep<'a> {
             command,
         });
         Description {
-            notation: format!(
-                "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
-                self.all_acceptors()
+            text: phrases.worded(
+                format!(
+                    "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
+                    self.all_acceptors()
+                ),
+                format!("{id} asks {} to accept {proposal}.", self.acceptors()),
             ),
-            plain: format!("{id} asks {} to accept {proposal}.", self.acceptors()),
             summary: format!("{id} starts phase 2 for slot {slot}"),
         }
     }
@@ -229,8 +236,7 @@ impl<'a> LeaderStep<'a> {
             format!("{id} ignores {name} because it already has {kept_name} for slot {slot}.")
         };
         Description {
-            notation: sentence.clone(),
-            plain: sentence,
+            text: sentence,
             summary: format!("{id} keeps {kept_name} for slot {slot}"),
         }
     }
@@ -252,8 +258,7 @@ impl<'a> LeaderStep<'a> {
         let id = self.id;
         let sentence = format!("{id} has already counted this {noun} from {from}.");
         Description {
-            notation: sentence.clone(),
-            plain: sentence,
+            text: sentence,
             summary: format!("{id} has already counted {from}"),
         }
     }
@@ -269,8 +274,10 @@ impl<'a> LeaderStep<'a> {
         if missing == 0 {
             // Only with stepped local delivery: the leader has yet to hear from its scout.
             return Description {
-                notation: format!("{id} {has} {promises}, so its scout sends adopted({ballot})."),
-                plain: format!("{id} {has} {promises}, which is enough."),
+                text: phrases.worded(
+                    format!("{id} {has} {promises}, so its scout sends adopted({ballot})."),
+                    format!("{id} {has} {promises}, which is enough."),
+                ),
                 summary: format!("{id} {has} enough promises"),
             };
         }
@@ -283,18 +290,20 @@ impl<'a> LeaderStep<'a> {
         let (Some(pvalues), Some(votes)) = (reported.notation(phrases), reported.plain(phrases))
         else {
             return Description {
-                notation: format!(
-                    "{id} {has} {promises} for ballot {ballot} and needs {more} more."
+                text: phrases.worded(
+                    format!("{id} {has} {promises} for ballot {ballot} and needs {more} more."),
+                    progress,
                 ),
-                plain: progress,
                 summary,
             };
         };
         let count = pluralize(reported.count(), "pvalue", "pvalues");
         let with_report = |report| format!("{progress} {from} reports {report}.");
         Description {
-            notation: fit_line([pvalues, count].map(with_report)),
-            plain: with_report(votes),
+            text: phrases.worded(
+                fit_line([pvalues, count].map(with_report)),
+                with_report(votes),
+            ),
             summary,
         }
     }
@@ -321,14 +330,13 @@ impl<'a> LeaderStep<'a> {
             .iter()
             .filter(|obligation| obligation.own != Some(obligation.accepted.command))
             .collect();
-        let (notation, plain) = match forced[..] {
+        let text = match forced[..] {
             [] => self.proposes(ballot, &proposals, obligations.len()),
             [only] => self.must_propose(ballot, *only),
             _ => self.must_repropose(ballot, &obligations, proposals.len()),
         };
         Description {
-            notation,
-            plain,
+            text,
             summary: format!("{id} becomes active"),
         }
     }
@@ -345,19 +353,14 @@ impl<'a> LeaderStep<'a> {
         format!("Ballot {ballot} has a {quorum}. {outcome}")
     }
 
-    /// Returns both wordings for a new leader that keeps its `proposals`, of which phase 1
+    /// Narrates a new leader that keeps its `proposals`, of which phase 1
     /// reported `reported`.
-    fn proposes(
-        self,
-        ballot: Ballot,
-        proposals: &[(Slot, CommandId)],
-        reported: usize,
-    ) -> (String, String) {
+    fn proposes(self, ballot: Ballot, proposals: &[(Slot, CommandId)], reported: usize) -> String {
         let id = self.id;
         let promises = self.step.after.history().promises(ballot).count();
         let promises = spell_count(promises, "promise");
         if proposals.is_empty() {
-            return (
+            return self.phrases.worded(
                 self.adopted(ballot, &format!("{id} is now active.")),
                 format!("{id} wins the election with {promises}."),
             );
@@ -368,7 +371,7 @@ impl<'a> LeaderStep<'a> {
             "proposes"
         };
         let (acceptors, proposals) = (self.acceptors(), self.phrases.proposals(proposals));
-        (
+        self.phrases.worded(
             self.adopted(ballot, &format!("{id} {verb} {proposals}.")),
             fit_line([
                 format!("{id} wins with {promises} and asks {acceptors} to accept {proposals}."),
@@ -378,14 +381,9 @@ impl<'a> LeaderStep<'a> {
         )
     }
 
-    /// Returns both wordings for a new leader on which phase 1 forces several commands, out of the
+    /// Narrates a new leader on which phase 1 forces several commands, out of the
     /// `total` that it proposes.
-    fn must_repropose(
-        self,
-        ballot: Ballot,
-        obligations: &[Obligation],
-        total: usize,
-    ) -> (String, String) {
+    fn must_repropose(self, ballot: Ballot, obligations: &[Obligation], total: usize) -> String {
         let Self { phrases, id, .. } = self;
         let pvalues = obligations.iter().map(|obligation| obligation.accepted);
         let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
@@ -401,11 +399,11 @@ impl<'a> LeaderStep<'a> {
         let count = pluralize(obligations.len(), "command", "commands");
         let notation = [proposals, count]
             .map(|what| self.adopted(ballot, &format!("{id} must re-propose {what}.")));
-        (fit_line(notation), plain)
+        phrases.worded(fit_line(notation), plain)
     }
 
-    /// Returns both wordings for a new leader on which phase 1 forces one command.
-    fn must_propose(self, ballot: Ballot, obligation: Obligation) -> (String, String) {
+    /// Narrates a new leader on which phase 1 forces one command.
+    fn must_propose(self, ballot: Ballot, obligation: Obligation) -> String {
         let Self { phrases, id, .. } = self;
         let Obligation { accepted, own } = obligation;
         let (slot, higher) = (accepted.slot, accepted.ballot);
@@ -431,7 +429,7 @@ impl<'a> LeaderStep<'a> {
             Some(lower) => format!("ballot {higher} is higher than {lower}"),
             None => format!("{name} was accepted in ballot {higher}"),
         };
-        (
+        phrases.worded(
             notation,
             fit_line([format!("{must}: {reason}."), format!("{must}.")]),
         )
@@ -477,17 +475,19 @@ impl<'a> LeaderStep<'a> {
             let (proposal, more) = (self.commanded(pvalue), spell_number(missing));
             let needs = format!("{id} needs {}", count_more(missing, "vote"));
             return Description {
-                notation: format!("{id} {has} {votes} for {triple} and needs {more} more."),
-                plain: format!("{id} {has} {votes} for {proposal} and needs {more} more."),
+                text: phrases.worded(
+                    format!("{id} {has} {votes} for {triple} and needs {more} more."),
+                    format!("{id} {has} {votes} for {proposal} and needs {more} more."),
+                ),
                 summary: fit_summary([format!("{needs} for {name}"), needs]),
             };
         }
         let replicas = phrases.processes(step.after.world.cluster().replicas(), "the replicas");
         Description {
-            notation: format!(
-                "{id} {has} {votes} for {triple} and sends decision({slot}, {name})."
+            text: phrases.worded(
+                format!("{id} {has} {votes} for {triple} and sends decision({slot}, {name})."),
+                format!("{id} {has} {votes} and tells {replicas} that {name} gets slot {slot}."),
             ),
-            plain: format!("{id} {has} {votes} and tells {replicas} that {name} gets slot {slot}."),
             summary: format!("{id} decides {name} for slot {slot}"),
         }
     }
@@ -503,39 +503,40 @@ impl<'a> LeaderStep<'a> {
 
     fn sees_lower_ballot(self, pvalue: PValue, from: AcceptorId, exits: bool) -> Description {
         let id = self.id;
-        let notation = format!("{from} had not adopted ballot {}", pvalue.ballot);
-        let plain = format!("{from} had not promised yet");
-        if !exits {
-            return Description {
-                notation: format!("{id} ignores the p2b because {notation}."),
-                plain: format!("{id} ignores the refusal because {plain}."),
-                summary: format!("{id} ignores a rejection"),
-            };
+        let cause = self.phrases.worded(
+            format!("{from} had not adopted ballot {}", pvalue.ballot),
+            format!("{from} had not promised yet"),
+        );
+        if exits {
+            return self.abandons(pvalue, &cause);
         }
-        self.abandons(pvalue, &notation, &plain)
+        let reply = self.phrases.worded("p2b", "refusal");
+        Description {
+            text: format!("{id} ignores the {reply} because {cause}."),
+            summary: format!("{id} ignores a rejection"),
+        }
     }
 
-    fn commander_exits(self, pvalue: PValue, from: AcceptorId, by: Ballot) -> Description {
-        let has_promised = self.phrases.has_promised(by, pvalue.ballot);
-        self.abandons(
-            pvalue,
-            &format!("{from} has adopted {by}"),
-            &format!("{from} {has_promised}"),
+    /// Returns the reason why `acceptor`, which is at ballot `by`, rejects `ballot`.
+    fn has_moved_on(self, acceptor: AcceptorId, by: Ballot, ballot: Ballot) -> String {
+        self.phrases.worded(
+            format!("{acceptor} has adopted {by}"),
+            format!("{acceptor} {}", self.phrases.has_promised(by, ballot)),
         )
     }
 
-    fn abandons(self, pvalue: PValue, notation_reason: &str, plain_reason: &str) -> Description {
+    fn abandons(self, pvalue: PValue, cause: &str) -> Description {
         let Self { phrases, id, .. } = self;
         let triple = phrases.pvalue(pvalue);
-        let proposal = phrases.proposal(pvalue.slot, pvalue.command);
+        let proposals = [
+            self.commanded(pvalue),
+            phrases.proposal(pvalue.slot, pvalue.command),
+        ];
+        let gives_up = |proposal| because(&format!("{id} gives up on {proposal}"), cause);
         Description {
-            notation: because(
-                &format!("{id} stops its commander for {triple}"),
-                notation_reason,
-            ),
-            plain: fit_line(
-                [self.commanded(pvalue), proposal]
-                    .map(|proposal| because(&format!("{id} gives up on {proposal}"), plain_reason)),
+            text: phrases.worded(
+                because(&format!("{id} stops its commander for {triple}"), cause),
+                fit_line(proposals.map(gives_up)),
             ),
             summary: format!("{id} abandons {triple}"),
         }
@@ -543,15 +544,12 @@ impl<'a> LeaderStep<'a> {
 
     fn scout_exits(self, ballot: Ballot, from: AcceptorId, by: Ballot) -> Description {
         let id = self.id;
-        let has_promised = self.phrases.has_promised(by, ballot);
+        let effect = self.phrases.worded(
+            format!("{id} stops its scout for ballot {ballot}"),
+            format!("{id} abandons an election"),
+        );
         Description {
-            notation: format!(
-                "{id} stops its scout for ballot {ballot} because {from} has adopted {by}."
-            ),
-            plain: because(
-                &format!("{id} abandons an election"),
-                &format!("{from} {has_promised}"),
-            ),
+            text: because(&effect, &self.has_moved_on(from, by, ballot)),
             summary: format!("{id} abandons ballot {ballot}"),
         }
     }
@@ -574,16 +572,16 @@ impl<'a> LeaderStep<'a> {
         let has_promised = phrases.has_promised(by, self.before.ballot_num);
         let effect = format!("{id} {stops}");
         let description = Description {
-            notation: format!("{id} is preempted by ballot {by}."),
-            plain: because(&effect, &format!("{witness} {has_promised}")),
+            text: phrases.worded(
+                format!("{id} is preempted by ballot {by}."),
+                because(&effect, &format!("{witness} {has_promised}")),
+            ),
             summary: format!("{id} is preempted by ballot {by}"),
         };
         match step.started_election() {
             Some(ballot) if !phrases.view.hidden_messages.contains(&MessageKind::P1a) => {
-                description.and(
-                    &format!("It starts an election with ballot {ballot}."),
-                    "It runs again.",
-                )
+                let in_notation = format!("It starts an election with ballot {ballot}.");
+                description.and(phrases.worded(&in_notation, "It runs again."))
             }
             _ => description,
         }
@@ -601,28 +599,34 @@ impl<'a> LeaderStep<'a> {
             HandlerBranch::PingSent { .. } => {
                 let rival = monitored_leaders(&self.step.before.world, id);
                 Description {
-                    notation: format!("{id} pings {rival}."),
-                    plain: format!("{id} checks on {rival}: \"are you still there?\""),
+                    text: self.phrases.worded(
+                        format!("{id} pings {rival}."),
+                        format!("{id} checks on {rival}: \"are you still there?\""),
+                    ),
                     summary: format!("{id} pings {rival}"),
                 }
             }
             HandlerBranch::PingIgnored { .. } => Description {
-                notation: format!(
-                    "{id} ignores the ping because it is neither active nor scouting."
+                text: self.phrases.worded(
+                    format!("{id} ignores the ping because it is neither active nor scouting."),
+                    format!("{id} doesn't answer because it isn't trying to lead."),
                 ),
-                plain: format!("{id} doesn't answer because it isn't trying to lead."),
                 summary: format!("{id} ignores a ping"),
             },
             HandlerBranch::PingAnswered { .. } => Description {
-                notation: format!("{id} answers the ping with a pong."),
-                plain: format!("{id} answers that it is still there."),
+                text: self.phrases.worded(
+                    format!("{id} answers the ping with a pong."),
+                    format!("{id} answers that it is still there."),
+                ),
                 summary: format!("{id} answers a ping"),
             },
             HandlerBranch::PongReceived { ballot, .. } if self.is_monitoring(ballot) => {
                 let rival = ballot.leader;
                 Description {
-                    notation: format!("{id} receives a pong from {rival} and keeps waiting."),
-                    plain: format!("{id} hears that {rival} is still there and keeps waiting."),
+                    text: self.phrases.worded(
+                        format!("{id} receives a pong from {rival} and keeps waiting."),
+                        format!("{id} hears that {rival} is still there and keeps waiting."),
+                    ),
                     summary: format!("{id} gets a pong from {rival}"),
                 }
             }

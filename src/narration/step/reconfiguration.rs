@@ -64,10 +64,9 @@ impl ReconfigurationStep<'_> {
         let name = self.phrases.command(command);
         let members = self.members(configuration, "the new acceptors");
         Some(Description {
-            notation: format!(
+text: self.phrases.worded(format!(
                 "{id} performs reconfiguration {name}: {members} take over at slot {first_slot}."
-            ),
-            plain: format!("{id} performs {name}, so {members} take over at slot {first_slot}."),
+            ), format!("{id} performs {name}, so {members} take over at slot {first_slot}.")),
             summary: format!("{id} reconfigures at slot {first_slot}"),
         })
     }
@@ -76,10 +75,10 @@ impl ReconfigurationStep<'_> {
         let id = self.id;
         let members = self.members(configuration, "its acceptors");
         Description {
-            notation: format!(
-                "{id} learns of a new configuration and sends p1a({ballot}) to {members}."
+            text: self.phrases.worded(
+                format!("{id} learns of a new configuration and sends p1a({ballot}) to {members}."),
+                format!("{id} hears of new acceptors and asks {members} for a promise."),
             ),
-            plain: format!("{id} hears of new acceptors and asks {members} for a promise."),
             summary: format!("{id} scouts a new configuration"),
         }
     }
@@ -88,10 +87,12 @@ impl ReconfigurationStep<'_> {
         let id = self.id;
         let members = self.members(configuration, "their acceptors");
         Description {
-            notation: format!(
-                "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
+            text: self.phrases.worded(
+                format!(
+                    "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
+                ),
+                format!("{id} wins. For the other slots, it asks {members} for a promise."),
             ),
-            plain: format!("{id} wins. For the other slots, it asks {members} for a promise."),
             summary: format!("{id} becomes active"),
         }
     }
@@ -100,10 +101,10 @@ impl ReconfigurationStep<'_> {
         let id = self.id;
         let name = self.phrases.command(command);
         Description {
-            notation: format!(
-                "{id} holds {name} until the acceptors of slot {slot} adopt its ballot."
+            text: self.phrases.worded(
+                format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
+                format!("{id} keeps {name} until the acceptors of slot {slot} have promised."),
             ),
-            plain: format!("{id} keeps {name} until the acceptors of slot {slot} have promised."),
             summary: format!("{id} holds {name} for slot {slot}"),
         }
     }
@@ -111,10 +112,10 @@ impl ReconfigurationStep<'_> {
     fn resumes(self, slot: Slot) -> Description {
         let id = self.id;
         Description {
-            notation: format!(
-                "{id} learns the configuration of slot {slot} and starts phase 2 for it."
+            text: self.phrases.worded(
+                format!("{id} learns the configuration of slot {slot} and starts phase 2 for it."),
+                format!("{id} learns which acceptors decide slot {slot} and asks them to vote."),
             ),
-            plain: format!("{id} learns which acceptors decide slot {slot} and asks them to vote."),
             summary: format!("{id} starts phase 2 for slot {slot}"),
         }
     }

@@ -20,16 +20,20 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
         Some(HandlerBranch::RequestAlreadyQueued { command }) => {
             let name = phrases.command(command);
             Description {
-                notation: format!("{id} ignores the request because {name} is already queued."),
-                plain: format!("{id} ignores the request because {name} is already waiting."),
+                text: phrases.worded(
+                    format!("{id} ignores the request because {name} is already queued."),
+                    format!("{id} ignores the request because {name} is already waiting."),
+                ),
                 summary: format!("{id} has already queued {name}"),
             }
         }
         Some(HandlerBranch::RequestAlreadyPerformed { command }) => {
             let name = phrases.command(command);
             Description {
-                notation: format!("{id} has already performed {name} and resends the response."),
-                plain: format!("{id} has already dealt with {name} and answers again."),
+                text: phrases.worded(
+                    format!("{id} has already performed {name} and resends the response."),
+                    format!("{id} has already dealt with {name} and answers again."),
+                ),
                 summary: format!("{id} resends its response to {name}"),
             }
         }
@@ -109,8 +113,7 @@ impl<'a> ReplicaStep<'a> {
         };
         let count = pluralize(self.proposed.len(), "command", "commands");
         Description {
-            notation: format!("{id} proposes {proposals}."),
-            plain,
+            text: phrases.worded(format!("{id} proposes {proposals}."), plain),
             summary: fit_summary([
                 format!("{id} proposes {proposals}"),
                 format!("{id} proposes {count}"),
@@ -122,12 +125,11 @@ impl<'a> ReplicaStep<'a> {
         let Self { id, slot_out, .. } = *self;
         let name = self.phrases.command(command);
         Description {
-            notation: format!(
+text: self.phrases.worded(format!(
                 "{id} queues {name}: its window is full until it learns the decision for slot {slot_out}."
-            ),
-            plain: format!(
+            ), format!(
                 "{id} holds on to {name} because it is still waiting for slot {slot_out}."
-            ),
+            )),
             summary: format!("{id} queues {name}"),
         }
     }
@@ -139,34 +141,36 @@ impl<'a> ReplicaStep<'a> {
         let hears = format!("{id} learns that {name} gets slot {slot}");
         if slot_out <= slot {
             return Description {
-                notation: format!("{learns}, but must perform slot {slot_out} first."),
-                plain: format!("{hears}, but must wait for slot {slot_out}."),
+                text: self.phrases.worded(
+                    format!("{learns}, but must perform slot {slot_out} first."),
+                    format!("{hears}, but must wait for slot {slot_out}."),
+                ),
                 summary: format!("{id} learns that {name} gets slot {slot}"),
             };
         }
         if let Some(earlier) = self.duplicate_of(slot) {
             let skips = format!("{id} skips slot {slot}");
             return self.with_performed(Description {
-                notation: because(&skips, &format!("it performed {name} in slot {earlier}")),
-                plain: because(&skips, &format!("{name} already has slot {earlier}")),
+                text: self.phrases.worded(
+                    because(&skips, &format!("it performed {name} in slot {earlier}")),
+                    because(&skips, &format!("{name} already has slot {earlier}")),
+                ),
                 summary: format!("{id} skips a duplicate of {name}"),
             });
         }
-        let (performs, serves) = self.performs();
-        let summary = format!("{id} {performs}");
-        if !self.proposed.is_empty() {
+        let performs = self.performs();
+        let short = format!("{id} {performs}.");
+        let text = if self.proposed.is_empty() {
+            let learns = self
+                .phrases
+                .worded(format!("{id} learns the decision for slot {slot}"), hears);
+            fit_line([format!("{learns} and {performs}."), short])
+        } else {
             // Leaves room for a sentence about the new proposals.
-            return Description {
-                notation: format!("{summary}."),
-                plain: format!("{id} {serves}."),
-                summary,
-            };
-        }
-        Description {
-            notation: format!("{id} learns the decision for slot {slot} and {performs}."),
-            plain: fit_line([format!("{hears} and {serves}."), format!("{id} {serves}.")]),
-            summary,
-        }
+            short
+        };
+        let summary = format!("{id} performs {}", self.performed_names());
+        Description { text, summary }
     }
 
     /// Returns the earlier slot with the same command, if the replica skipped `slot`.
@@ -186,8 +190,7 @@ impl<'a> ReplicaStep<'a> {
             format!("{id} keeps {known_name} in slot {slot} and discards a decision for {name}.")
         };
         self.with_performed(Description {
-            notation: sentence.clone(),
-            plain: sentence,
+            text: sentence,
             summary: format!("{id} gets a second decision"),
         })
     }
@@ -196,41 +199,51 @@ impl<'a> ReplicaStep<'a> {
         let id = self.id;
         let Some(command) = known else {
             return Description {
-                notation: format!("{id} has no decision for slot {slot} and does not reply."),
-                plain: format!(
-                    "{id} can't answer because it doesn't know about slot {slot} either."
+                text: self.phrases.worded(
+                    format!("{id} has no decision for slot {slot} and does not reply."),
+                    format!("{id} can't answer because it doesn't know about slot {slot} either."),
                 ),
                 summary: format!("{id} has no decision to send"),
             };
         };
         let name = self.phrases.command(command);
         Description {
-            notation: format!("{id} replies with decision({slot}, {name})."),
-            plain: format!("{id} answers that {name} gets slot {slot}."),
+            text: self.phrases.worded(
+                format!("{id} replies with decision({slot}, {name})."),
+                format!("{id} answers that {name} gets slot {slot}."),
+            ),
             summary: format!("{id} sends decision({slot}, {name})"),
         }
     }
 
-    /// Returns `performs A, then B` in both wordings. In the story, a replica serves people.
-    fn performs(&self) -> (String, String) {
-        let mut commands = self.performed.iter().map(|(_, command)| *command);
-        let names = match self.performed[..] {
+    /// Returns `A` or `A, then B`.
+    fn performed_names(&self) -> String {
+        let commands = self.performed.iter().map(|(_, command)| *command);
+        match self.performed[..] {
             [(_, first), (_, second)] => [first, second]
                 .map(|command| self.phrases.command(command))
                 .join(", then "),
-            _ => self.phrases.commands(commands.clone()),
-        };
-        let are_people = commands.all(|command| self.phrases.is_person(command));
-        let verb = if are_people { "serves" } else { "performs" };
-        (format!("performs {names}"), format!("{verb} {names}"))
+            _ => self.phrases.commands(commands),
+        }
+    }
+
+    /// Returns `performs A, then B`. In the story, a replica serves people.
+    fn performs(&self) -> String {
+        let are_people = self
+            .performed
+            .iter()
+            .all(|(_, command)| self.phrases.is_person(*command));
+        let verb = self
+            .phrases
+            .worded("performs", if are_people { "serves" } else { "performs" });
+        format!("{verb} {}", self.performed_names())
     }
 
     fn with_performed(&self, description: Description) -> Description {
         if self.performed.is_empty() {
             return description;
         }
-        let (notation, plain) = self.performs();
-        description.and(&format!("It {notation}."), &format!("It {plain}."))
+        description.and(&format!("It {}.", self.performs()))
     }
 
     /// Adds the proposals that a decision triggers, by displacing them or by opening the window.
@@ -238,10 +251,7 @@ impl<'a> ReplicaStep<'a> {
         if self.proposed.is_empty() {
             return description;
         }
-        let proposals = self.proposals();
-        description.and(
-            &format!("It also proposes {proposals}."),
-            &format!("It also suggests {proposals}."),
-        )
+        let proposes = self.phrases.worded("proposes", "suggests");
+        description.and(&format!("It also {proposes} {}.", self.proposals()))
     }
 }
