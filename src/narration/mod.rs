@@ -6,7 +6,6 @@
 //! [`Wording`]s: the slides' notation, which is the default, and everyday words.
 
 mod actions;
-mod guarantees;
 mod hints;
 mod log_grid;
 mod messages;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
-use crate::protocol::{CommandId, MessageKind, ProcessId};
+use crate::protocol::{Bug, CommandId, Context, MessageKind, ProcessId, StableField};
 use crate::sim::{Envelope, Machine};
 
 use super::visibility::{Concept, ProcessField, ProcessGroup, ViewItem, Visibility};
@@ -156,6 +156,25 @@ impl ViewOptions {
     pub fn shows_message(&self, envelope: &Envelope) -> bool {
         !self.hidden_messages.contains(&envelope.message.kind())
             && (self.shows_process(envelope.from) || self.shows_process(envelope.to))
+    }
+
+    /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
+    /// give it away, not even by leaving out a claim that it makes under other bugs.
+    pub fn conceals_bug(&self, context: &Context) -> bool {
+        !self.shows(Concept::Rules) && !context.is_correct_paxos()
+    }
+
+    /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
+    pub(super) fn may_claim_promises_hold(&self, context: &Context) -> bool {
+        if self.conceals_bug(context) {
+            return false;
+        }
+        let config = &context.config;
+        let mut acceptor_bugs = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
+        let has_bug = acceptor_bugs.any(|bug| config.has_bug(*bug));
+        let has_disk = config.is_stable(StableField::AcceptorBallotNum)
+            && config.is_stable(StableField::AcceptorAccepted);
+        has_disk && !has_bug
     }
 
     /// Hides `concept`.

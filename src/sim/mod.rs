@@ -15,6 +15,7 @@ mod costs;
 mod event;
 mod fields;
 pub mod format;
+mod guarantees;
 mod history;
 mod invariants;
 mod machine;

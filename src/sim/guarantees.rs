@@ -1,12 +1,8 @@
 //! Conservative checks that back claims about the future, such as "final" or "can never happen".
 
-use crate::protocol::{
-    Bug, CommandId, Context, LeaderId, Message, OnDuplicateRequest, Phase, Slot, StableField,
-};
-use crate::sim::{AcceptorSet, State};
+use crate::protocol::{CommandId, LeaderId, Message, OnDuplicateRequest, Phase, Slot};
 
-use super::view_options::ViewOptions;
-use super::visibility::Concept;
+use super::{AcceptorSet, State};
 
 impl State {
     /// Returns `true` if chosen commands are guaranteed to stay chosen.
@@ -118,26 +114,5 @@ impl State {
             }
         }
         count >= world.context().quorum_size(phase)
-    }
-}
-
-impl ViewOptions {
-    /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
-    /// give it away, not even by leaving out a claim that it makes under other bugs.
-    pub fn conceals_bug(&self, context: &Context) -> bool {
-        !self.shows(Concept::Rules) && !context.is_correct_paxos()
-    }
-
-    /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
-    pub(super) fn may_claim_promises_hold(&self, context: &Context) -> bool {
-        if self.conceals_bug(context) {
-            return false;
-        }
-        let config = &context.config;
-        let mut acceptor_bugs = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
-        let has_bug = acceptor_bugs.any(|bug| config.has_bug(*bug));
-        let has_disk = config.is_stable(StableField::AcceptorBallotNum)
-            && config.is_stable(StableField::AcceptorAccepted);
-        has_disk && !has_bug
     }
 }

@@ -1,0 +1,169 @@
+//! Narration of the step in which a leader's ballot is adopted, and of what it must then propose.
+
+use crate::narration::phrases::{quorum_noun, spell_count, spell_number};
+use crate::narration::step::{Description, fit_line};
+use crate::protocol::{Ballot, CommandId, HandlerBranch, Message, PValue, Phase, Slot};
+use crate::sim::format::pluralize;
+
+use super::LeaderStep;
+
+/// A command that phase 1 obliges the new leader to propose (invariant C2).
+#[derive(Clone, Copy)]
+struct Obligation {
+    /// The reported pvalue with the highest ballot in its slot.
+    accepted: PValue,
+    /// The leader's own proposal for that slot.
+    own: Option<CommandId>,
+}
+
+impl LeaderStep<'_> {
+    pub(super) fn becomes_active(self, ballot: Ballot) -> Description {
+        let Self { step, id, .. } = self;
+        let mut proposals = Vec::new();
+        let mut obligations = Vec::new();
+        for branch in step.branches() {
+            match *branch {
+                HandlerBranch::SpawnCommander { pvalue } => {
+                    proposals.push((pvalue.slot, pvalue.command));
+                }
+                // What a buggy leader picks is not what it must propose.
+                HandlerBranch::Pmax { accepted, own }
+                    if step.after.world.context().is_correct_paxos() =>
+                {
+                    obligations.push(Obligation { accepted, own });
+                }
+                _ => {}
+            }
+        }
+        let forced: Vec<&Obligation> = obligations
+            .iter()
+            .filter(|obligation| obligation.own != Some(obligation.accepted.command))
+            .collect();
+        let text = match forced[..] {
+            [] => self.proposes(ballot, &proposals, obligations.len()),
+            [only] => self.must_propose(ballot, *only),
+            _ => self.must_repropose(ballot, &obligations, proposals.len()),
+        };
+        Description {
+            text,
+            summary: format!("{id} becomes active"),
+        }
+    }
+
+    /// Says that `ballot` is adopted, followed by the sentence `outcome`.
+    fn adopted(self, ballot: Ballot, outcome: &str) -> String {
+        let context = self.step.after.world.context();
+        let promises = self.step.after.history().promises(ballot).count();
+        if promises < context.quorum_size(Phase::One) {
+            let promises = spell_count(promises, "promise");
+            return format!("Ballot {ballot} wins with just {promises}. {outcome}");
+        }
+        let quorum = quorum_noun(context, Phase::One);
+        format!("Ballot {ballot} has a {quorum}. {outcome}")
+    }
+
+    /// Narrates a new leader that keeps its `proposals`, of which phase 1
+    /// reported `reported`.
+    fn proposes(self, ballot: Ballot, proposals: &[(Slot, CommandId)], reported: usize) -> String {
+        let id = self.id;
+        let promises = self.step.after.history().promises(ballot).count();
+        let promises = spell_count(promises, "promise");
+        if proposals.is_empty() {
+            return self.phrases.worded(
+                self.adopted(ballot, &format!("{id} is now active.")),
+                format!("{id} wins the election with {promises}."),
+            );
+        }
+        let verb = if reported == proposals.len() {
+            "re-proposes"
+        } else {
+            "proposes"
+        };
+        let (acceptors, proposals) = (self.acceptors(), self.phrases.proposals(proposals));
+        self.phrases.worded(
+            self.adopted(ballot, &format!("{id} {verb} {proposals}.")),
+            fit_line([
+                format!("{id} wins with {promises} and asks {acceptors} to accept {proposals}."),
+                format!("{id} wins with {promises} and proposes {proposals}."),
+                format!("{id} wins and proposes {proposals}."),
+            ]),
+        )
+    }
+
+    /// Narrates a new leader on which phase 1 forces several commands, out of the
+    /// `total` that it proposes.
+    fn must_repropose(self, ballot: Ballot, obligations: &[Obligation], total: usize) -> String {
+        let Self { phrases, id, .. } = self;
+        let pvalues = obligations.iter().map(|obligation| obligation.accepted);
+        let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
+        let proposals = phrases.proposals(&proposals);
+        let must = format!("{id} wins, but must re-propose {proposals}.");
+        let plain = match total.saturating_sub(obligations.len()) {
+            0 => must,
+            own => fit_line([
+                format!("{must} It adds {} of its own.", spell_number(own)),
+                must,
+            ]),
+        };
+        let count = pluralize(obligations.len(), "command", "commands");
+        let notation = [proposals, count]
+            .map(|what| self.adopted(ballot, &format!("{id} must re-propose {what}.")));
+        phrases.worded(fit_line(notation), plain)
+    }
+
+    /// Narrates a new leader on which phase 1 forces one command.
+    fn must_propose(self, ballot: Ballot, obligation: Obligation) -> String {
+        let Self { phrases, id, .. } = self;
+        let Obligation { accepted, own } = obligation;
+        let (slot, higher) = (accepted.slot, accepted.ballot);
+        let name = phrases.command(accepted.command);
+        let lower = self.outranked_vote(accepted).map(|vote| vote.ballot);
+        let not_own = own.map_or_else(String::new, |own| format!(", not {}", phrases.command(own)));
+
+        let notation = if lower.is_some() {
+            format!(
+                "{id} wins and must propose {name} for slot {slot}: {name} has the highest ballot ({higher})."
+            )
+        } else {
+            let comma = if own.is_some() { "," } else { "" };
+            self.adopted(
+                ballot,
+                &format!("{id} must propose {name}{not_own}{comma} for slot {slot}."),
+            )
+        };
+        let proposal = phrases.proposal(slot, accepted.command);
+        let must = format!("{id} wins, but must propose {proposal}{not_own}");
+        let reason = match lower {
+            _ if !phrases.shows_ballots() => format!("{name} was accepted before"),
+            Some(lower) => format!("ballot {higher} is higher than {lower}"),
+            None => format!("{name} was accepted in ballot {higher}"),
+        };
+        phrases.worded(
+            notation,
+            fit_line([format!("{must}: {reason}."), format!("{must}.")]),
+        )
+    }
+
+    /// Returns the highest reported vote for another command in the slot of `winner`.
+    fn outranked_vote(self, winner: PValue) -> Option<PValue> {
+        let collected = self.before.scouts.get(&self.before.ballot_num);
+        let collected = collected.map(|scout| &scout.pvalues);
+        let received = match self.message() {
+            Some(
+                Message::P1b {
+                    accepted: pvalues, ..
+                }
+                | Message::Adopted { pvalues, .. },
+            ) => Some(pvalues),
+            _ => None,
+        };
+        let lower_votes = collected.into_iter().chain(received).flat_map(|pvalues| {
+            let descending = pvalues.range(..winner).rev();
+            descending.take_while(move |vote| vote.slot == winner.slot)
+        });
+        lower_votes
+            .filter(|vote| vote.command != winner.command)
+            .max()
+            .copied()
+    }
+}
