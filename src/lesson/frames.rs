@@ -314,7 +314,7 @@ pub fn fixed_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
     let rule = replay.restored_rule;
     let mut before = faulty.clone();
     before.run = replay.run;
-    before.text = "Now replay that step without the bug.".to_owned();
+    before.text = String::from("Now replay that step without the bug.");
     before.kind = FrameKind::Read;
     before.spoiler_level = SpoilerLevel::Page;
     before.narrates_last_step = false;

@@ -65,6 +65,7 @@ impl SafetyStatus {
 }
 
 /// Returns a sentence about `violation`, which occurred in `world`.
+#[expect(clippy::too_many_lines, reason = "one exhaustive table")]
 pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
     let phrases = Phrases::new(view, world);
     let name = |command| phrases.command(command);

@@ -1,7 +1,6 @@
 //! The lines of pseudocode that a step executed, with the values they used.
 
-use std::collections::HashMap;
-use std::mem;
+use std::collections::BTreeMap;
 
 use crate::narration::view_options::ViewOptions;
 use crate::protocol::{HandlerBranch, ProcessId};
@@ -56,9 +55,9 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
 
 /// Returns the branches that ran in `step`, at most [`MAX_ITERATIONS`] of each kind.
 fn first_iterations(step: &Step) -> impl Iterator<Item = HandlerBranch> {
-    let mut counts = HashMap::new();
+    let mut counts = BTreeMap::new();
     step.branches().copied().filter(move |branch| {
-        let count = counts.entry(mem::discriminant(branch)).or_insert(0);
+        let count = counts.entry(branch.id()).or_insert(0);
         *count += 1;
         *count <= MAX_ITERATIONS
     })

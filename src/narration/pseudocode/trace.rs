@@ -93,6 +93,7 @@ pub(super) struct Tracer<'a> {
 
 impl<'a> Tracer<'a> {
     /// Returns the blocks that `branch` executed.
+    #[expect(clippy::too_many_lines, reason = "one exhaustive table")]
     pub(super) fn trace(self, branch: Branch) -> Vec<Execution> {
         use Block as B;
         let name = |command| self.view.command_name(command);

@@ -43,11 +43,13 @@ pub(super) fn partition(phrases: Phrases<'_>, step: &Step, partition: &Partition
     let listing = format!("Partition: {partition}");
     let unspecific = "The network is partitioned".to_owned();
     let summary = match &partition.groups_by_size()[..] {
-        [larger, smaller] if splits_cluster(&step.after.world, partition) => {
+        [larger, smaller] => {
             let cut_off = format!("{} cut off", subject_and_verb(smaller));
+            let in_full = format!("{cut_off} from {}", join_with_and(larger));
+            let is_split = splits_cluster(&step.after.world, partition);
             fit_summary([
-                format!("{cut_off} from {}", join_with_and(larger)),
-                cut_off,
+                in_full,
+                if is_split { cut_off } else { listing },
                 unspecific,
             ])
         }

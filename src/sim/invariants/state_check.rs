@@ -179,7 +179,7 @@ impl<'a> InvariantCheck<'a> {
         }
         Some(Violation::WrongLog {
             replica: id,
-            performed: replica.log.iter().copied().collect(),
+            performed: replica.log.clone(),
             expected: log,
         })
     }
