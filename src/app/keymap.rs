@@ -301,14 +301,3 @@ impl KeyHint {
         }
     }
 }
-
-/// Returns the index that `Up` or `Down` moves to in a list of `len` items, wrapping around.
-pub(super) fn move_selection(selected: Option<usize>, len: usize, intent: Intent) -> Option<usize> {
-    let last = len.checked_sub(1)?;
-    Some(match (intent, selected) {
-        (Intent::Up, None | Some(0)) => last,
-        (Intent::Up, Some(index)) => index - 1,
-        (_, Some(index)) if index < last => index + 1,
-        _ => 0,
-    })
-}

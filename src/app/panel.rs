@@ -4,6 +4,8 @@ use strum::VariantArray;
 
 use crate::protocol::ProcessId;
 
+use super::direction::Direction;
+
 /// A tab of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, VariantArray)]
 pub enum PanelTab {
@@ -59,11 +61,10 @@ impl Panel {
         }
     }
 
-    /// Opens the tab that is `offset` positions to the right, wrapping around.
-    pub(super) fn cycle(&mut self, offset: isize) {
+    /// Opens the neighboring tab, wrapping around.
+    pub(super) fn cycle(&mut self, direction: Direction) {
         let tabs = PanelTab::VARIANTS;
-        let index = (self.tab as isize + offset).rem_euclid(tabs.len() as isize);
-        self.open(tabs[index as usize]);
+        self.open(tabs[direction.cycle(self.tab as usize, tabs.len())]);
     }
 
     pub(super) fn toggle_maximized(&mut self) {

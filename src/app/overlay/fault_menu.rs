@@ -1,8 +1,9 @@
 //! The fault menu: the bindings that change a run, with an explanation of each.
 
+use crate::app::direction::Direction;
 use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::key::Key;
-use crate::app::keymap::{BINDINGS, Intent, KeyBinding, KeyGroup, move_selection};
+use crate::app::keymap::{BINDINGS, Intent, KeyBinding, KeyGroup};
 use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, UpdateResult};
 
@@ -30,17 +31,19 @@ impl FaultMenu {
     }
 
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
-        let intent = match Intent::of(key) {
-            Some(intent @ (Intent::Up | Intent::Down)) => {
-                self.selected =
-                    move_selection(Some(self.selected), self.rows.len(), intent).unwrap_or(0);
-                return Ok(None);
+        let len = self.rows.len();
+        match Intent::of(key) {
+            Some(Intent::Up) => self.selected = Direction::Previous.cycle(self.selected, len),
+            Some(Intent::Down) => self.selected = Direction::Next.cycle(self.selected, len),
+            Some(Intent::Confirm | Intent::Step) => {
+                return Ok(Some(AppEvent::Intent(self.rows[self.selected].0.intent)));
             }
-            Some(Intent::Confirm | Intent::Step) => self.rows[self.selected].0.intent,
-            Some(intent) if KeyGroup::FAULTS.contains(&intent.binding().group) => intent,
+            Some(intent) if KeyGroup::FAULTS.contains(&intent.binding().group) => {
+                return Ok(Some(AppEvent::Intent(intent)));
+            }
             _ => return Err(InputError::OverlayIsOpen),
-        };
-        Ok(Some(AppEvent::Intent(intent)))
+        }
+        Ok(None)
     }
 
     pub(super) fn explanation(&self) -> Vec<String> {

@@ -2,6 +2,7 @@
 
 use strum::VariantArray;
 
+use crate::app::direction::Direction;
 use crate::app::key::Key;
 use crate::app::{InputError, UpdateResult};
 
@@ -20,12 +21,12 @@ pub enum HelpPage {
 
 impl HelpPage {
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
-        let offset = match key {
-            Key::Tab | Key::Right | Key::SPACE => 1,
-            Key::BackTab | Key::Left => Self::VARIANTS.len() - 1,
+        let direction = match key {
+            Key::Tab | Key::Right | Key::SPACE => Direction::Next,
+            Key::BackTab | Key::Left => Direction::Previous,
             _ => return Err(InputError::OverlayIsOpen),
         };
-        *self = Self::VARIANTS[(*self as usize + offset) % Self::VARIANTS.len()];
+        *self = Self::VARIANTS[direction.cycle(*self as usize, Self::VARIANTS.len())];
         Ok(None)
     }
 }

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use strum::VariantArray;
 
+use crate::app::direction::Direction;
 use crate::app::key::Key;
-use crate::app::keymap::{Intent, move_selection};
+use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::Wording;
 use crate::protocol::{Cluster, OptionChange, ProtocolConfig, SetChange, StableField};
@@ -125,15 +126,16 @@ impl OptionsMenu {
 
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         let setting = self.settings[self.selected];
+        let len = self.settings.len();
         match Intent::of(key) {
-            Some(intent @ (Intent::Up | Intent::Down)) => {
-                self.selected =
-                    move_selection(Some(self.selected), self.settings.len(), intent).unwrap_or(0);
-            }
+            Some(Intent::Up) => self.selected = Direction::Previous.cycle(self.selected, len),
+            Some(Intent::Down) => self.selected = Direction::Next.cycle(self.selected, len),
             Some(Intent::Forward | Intent::Step | Intent::Faster) => {
-                setting.adjust(&mut self.draft, 1)
+                setting.adjust(&mut self.draft, Direction::Next)
             }
-            Some(Intent::Back | Intent::Slower) => setting.adjust(&mut self.draft, -1),
+            Some(Intent::Back | Intent::Slower) => {
+                setting.adjust(&mut self.draft, Direction::Previous)
+            }
             Some(Intent::Confirm) => {
                 return Ok(Some(AppEvent::ApplyOptions(Box::new(self.draft.clone()))));
             }
@@ -254,8 +256,8 @@ impl Setting {
         }
     }
 
-    /// Increments (`direction` 1) or decrements (-1) the value by one step.
-    fn adjust(self, options: &mut Options, direction: i8) {
+    /// Changes the value by one notch.
+    fn adjust(self, options: &mut Options, direction: Direction) {
         let Options {
             cluster,
             config,
@@ -266,7 +268,7 @@ impl Setting {
         } = options;
         let count = |value: u8, min, max: u8| {
             value
-                .saturating_add_signed(direction)
+                .saturating_add_signed(direction.sign())
                 .clamp(min, max.max(value))
         };
         let millis = |value, notches| next_notch(value, notches, direction);
@@ -295,7 +297,7 @@ impl Setting {
             Self::Loss => {
                 timing.loss_percent = timing
                     .loss_percent
-                    .saturating_add_signed(5 * direction)
+                    .saturating_add_signed(5 * direction.sign())
                     .min(50);
             }
             Self::SlowNode => {
@@ -319,11 +321,14 @@ impl Setting {
                 timing.ping_interval =
                     millis(timing.ping_interval, &[50, 100, 200, 500, 1000, 2000]);
             }
-            Self::Seed => timing.seed = timing.seed.saturating_add_signed(direction.into()),
+            Self::Seed => timing.seed = timing.seed.saturating_add_signed(direction.sign().into()),
             Self::Outcome => preferences.shows_outcome ^= true,
             Self::StaleMessages => preferences.shows_stale_messages ^= true,
             Self::Window => {
-                config.window = config.window.saturating_add_signed(direction.into()).max(1);
+                config.window = config
+                    .window
+                    .saturating_add_signed(direction.sign().into())
+                    .max(1);
             }
             Self::Variant(option) => {
                 let change = cycle(
@@ -415,18 +420,17 @@ fn is_in_effect(change: OptionChange, config: &ProtocolConfig) -> bool {
 }
 
 /// Returns the item before or after the current one in `items`, wrapping around.
-fn cycle<T: Copy>(items: &[T], is_current: impl Fn(&T) -> bool, direction: i8) -> T {
-    let index = items.iter().position(is_current).unwrap_or(0) + items.len();
-    items[index.saturating_add_signed(direction.into()) % items.len()]
+fn cycle<T: Copy>(items: &[T], is_current: impl Fn(&T) -> bool, direction: Direction) -> T {
+    let index = items.iter().position(is_current).unwrap_or(0);
+    items[direction.cycle(index, items.len())]
 }
 
 /// Returns the next preset above or below `value`. `notches` holds the presets in milliseconds.
-fn next_notch(value: Duration, notches: &[u64], direction: i8) -> Duration {
+fn next_notch(value: Duration, notches: &[u64], direction: Direction) -> Duration {
     let mut notches = notches.iter().map(|millis| Duration::from_millis(*millis));
-    let next = if direction > 0 {
-        notches.find(|notch| *notch > value)
-    } else {
-        notches.rfind(|notch| *notch < value)
+    let next = match direction {
+        Direction::Previous => notches.rfind(|notch| *notch < value),
+        Direction::Next => notches.find(|notch| *notch > value),
     };
     next.unwrap_or(value)
 }

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::app::direction::Direction;
 use crate::app::key::Key;
-use crate::app::keymap::{Intent, move_selection};
+use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 
 use super::filter::Filter;
@@ -200,9 +201,8 @@ impl Picker {
         }
         let len = self.visible_indices().len();
         self.selected = match Intent::of(key) {
-            Some(intent @ (Intent::Up | Intent::Down)) => {
-                move_selection(Some(self.selected), len, intent).unwrap_or(0)
-            }
+            Some(Intent::Up) => Direction::Previous.cycle(self.selected, len),
+            Some(Intent::Down) => Direction::Next.cycle(self.selected, len),
             Some(Intent::First) => 0,
             Some(Intent::Last) => len.saturating_sub(1),
             Some(Intent::Confirm | Intent::Step) => return Ok(self.pick(self.selected)),

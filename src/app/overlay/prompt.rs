@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use crate::app::direction::Direction;
 use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
-use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::keymap::{Intent, KeyHint};
 use crate::app::view_model::{PromptTargets, RunViewModel};
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::{ViewOptions, describe_action, forecast_action, join_with_and};
@@ -96,8 +97,10 @@ impl TargetPrompt {
 
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         match key {
-            Key::Up => self.move_selection(Intent::Up),
-            Key::Down => self.move_selection(Intent::Down),
+            Key::Up => {
+                self.selected = Direction::Previous.cycle(self.selected, self.target_count())
+            }
+            Key::Down => self.selected = Direction::Next.cycle(self.selected, self.target_count()),
             Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.take_typed_node(),
             Key::Enter => return Ok(self.event_for(self.suggestion())),
             Key::SPACE => {}
@@ -107,11 +110,6 @@ impl TargetPrompt {
             _ => return Err(InputError::OverlayIsOpen),
         }
         Ok(None)
-    }
-
-    fn move_selection(&mut self, intent: Intent) {
-        self.selected =
-            move_selection(Some(self.selected), self.target_count(), intent).unwrap_or(0);
     }
 
     pub(super) fn pick_message(&self, envelope: &Envelope) -> Option<AppEvent> {

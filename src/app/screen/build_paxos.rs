@@ -6,7 +6,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::direction::Direction;
+use crate::app::keymap::{Intent, KeyHint};
 use crate::app::{AppEvent, Exit, InputError, UpdateResult};
 use crate::coursework::build_paxos::{
     BUYER_NAMES, Example, Flaw, Outcome, ParseRuleSetError, RULE_COUNT, RuleSet, paxos_example,
@@ -56,12 +57,6 @@ pub enum RepairFeedback {
     OtherRuleFails,
     /// The new variant has a failing run of its own.
     NewVariantFails,
-}
-
-#[derive(Clone, Copy)]
-enum Direction {
-    Next,
-    Previous,
 }
 
 /// The state of the Build Paxos exercise.
@@ -219,7 +214,8 @@ impl BuildPaxosScreen {
             }
             // Moving on during a question would skip its answer.
             Intent::Up | Intent::Down if self.is_awaiting_guess() => self.advance(),
-            Intent::Up | Intent::Down => self.move_selection(intent),
+            Intent::Up => self.move_selection(Direction::Previous),
+            Intent::Down => self.move_selection(Direction::Next),
             Intent::Forward if self.can_change_selected_rule() => {
                 self.change_variant(Direction::Next);
             }
@@ -302,12 +298,10 @@ impl BuildPaxosScreen {
         }
     }
 
-    fn move_selection(&mut self, intent: Intent) {
+    fn move_selection(&mut self, direction: Direction) {
         // During the repair, the arrow keys must not give the solution away.
         let row_count = RULE_COUNT + usize::from(!self.is_repairing());
-        let Some(row) = move_selection(Some(self.selected_row), row_count, intent) else {
-            return;
-        };
+        let row = direction.cycle(self.selected_row, row_count);
         if self.is_repairing() {
             self.select_rule_to_repair(row);
         } else {
@@ -365,11 +359,7 @@ impl BuildPaxosScreen {
         let Some(rule) = self.selected_rule() else {
             return;
         };
-        let offset = match direction {
-            Direction::Next => 1,
-            Direction::Previous => rules()[rule].variant_count() - 1,
-        };
-        let variant = self.rule_set.variant(rule) + offset;
+        let variant = direction.cycle(self.rule_set.variant(rule), rules()[rule].variant_count());
         let changed = self.rule_set.with_variant(rule, variant);
         if self.is_repairing() {
             self.try_repair(rule, changed);

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use crate::app::direction::Direction;
 use crate::app::injection::NodeOperation;
-use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::Overlay;
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::app::{AppEvent, Exit, InputError, UpdateResult};
@@ -159,8 +160,12 @@ impl ExamScreen {
             (Intent::Digit(digit), false) if usize::from(digit) <= choices => {
                 self.answer(Some(usize::from(digit) - 1))
             }
-            (Intent::Up | Intent::Down, false) => {
-                self.selected_choice = move_selection(self.selected_choice, choices, intent);
+            (Intent::Up, false) => {
+                self.selected_choice = Direction::Previous.select(self.selected_choice, choices);
+                Ok(None)
+            }
+            (Intent::Down, false) => {
+                self.selected_choice = Direction::Next.select(self.selected_choice, choices);
                 Ok(None)
             }
             _ => Err(InputError::Unsupported(intent)),

@@ -3,7 +3,8 @@
 use strum::VariantArray;
 
 use crate::app::catalog::{lesson_picker, saved_run_picker};
-use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::direction::Direction;
+use crate::app::keymap::{Intent, KeyHint};
 use crate::app::library::Library;
 use crate::app::overlay::Overlay;
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
@@ -195,14 +196,15 @@ impl HomeScreen {
                 *self = Self::new(items[usize::from(digit) - 1]);
                 self.open(library)
             }
-            Intent::Up | Intent::Down | Intent::Back | Intent::Forward => {
-                let direction = if matches!(intent, Intent::Up | Intent::Back) {
-                    Intent::Up
-                } else {
-                    Intent::Down
-                };
-                let index = move_selection(Some(self.selected as usize), items.len(), direction);
-                *self = Self::new(items[index.unwrap_or(0)]);
+            Intent::Up | Intent::Back => {
+                *self = Self::new(
+                    items[Direction::Previous.cycle(self.selected as usize, items.len())],
+                );
+                Ok(None)
+            }
+            Intent::Down | Intent::Forward => {
+                *self =
+                    Self::new(items[Direction::Next.cycle(self.selected as usize, items.len())]);
                 Ok(None)
             }
             Intent::Reset if self.selected == HomeItem::Sandbox => new_sandbox(),

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use crate::app::direction::Direction;
 use crate::app::injection::{Injection, Plan};
-use crate::app::keymap::{Intent, move_selection};
 use crate::app::library::SavedRun;
 use crate::app::overlay::{Picker, PickerEntry};
 use crate::app::view_model::{MessageState, Presentation, RunViewModel, Scene};
-use crate::app::{AppEvent, InputError};
+use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::{Concept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize};
 use crate::sim::{Action, NotEnabled};
 use crate::syntax::Scenario;
@@ -141,7 +141,7 @@ impl InteractiveRun {
     }
 
     /// Makes the delivery of the previous or next message the next action.
-    pub(super) fn select_message(&mut self, intent: Intent) -> Result<(), InputError> {
+    pub(super) fn select_message(&mut self, direction: Direction) -> UpdateResult {
         let model = self.view_model_with_digits();
         let mut messages = Vec::from_iter(model.messages());
         messages.retain(|message| message.is_in_flight());
@@ -152,10 +152,11 @@ impl InteractiveRun {
         let selected = messages
             .iter()
             .position(|message| model.is_selected(message));
-        let index = move_selection(selected, messages.len(), intent)
+        let index = direction
+            .select(selected, messages.len())
             .ok_or(InputError::NoMessageInFlight)?;
         self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
-        Ok(())
+        Ok(None)
     }
 
     fn view_model_with_digits(&self) -> RunViewModel<'_> {

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::app::catalog::pseudocode_picker;
+use crate::app::direction::Direction;
 use crate::app::injection::NodeOperation;
-use crate::app::keymap::{Intent, KeyHint, move_selection};
+use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::view_model::{Presentation, RunViewModel, Scene};
 use crate::app::{AppEvent, Exit, InputError, UpdateResult};
@@ -274,6 +275,7 @@ impl LessonScreen {
 
     pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
         let kind = &self.current_frame().kind;
+        let choice_count = self.text_panel().choices.len();
         match (intent, kind) {
             (Intent::Step | Intent::Confirm, FrameKind::Question(_)) if !self.shows_feedback => {
                 match self.selected_choice {
@@ -289,10 +291,11 @@ impl LessonScreen {
                 self.enter_frame(self.frame_index + 1)
             }
             (Intent::Back | Intent::Retreat, _) => self.back(),
-            (Intent::Digit(digit), _) if usize::from(digit) <= self.text_panel().choices.len() => {
+            (Intent::Digit(digit), _) if usize::from(digit) <= choice_count => {
                 self.pick_choice(usize::from(digit) - 1)
             }
-            (Intent::Up | Intent::Down, _) => self.select_choice(intent),
+            (Intent::Up, _) if choice_count > 0 => self.select_choice(Direction::Previous),
+            (Intent::Down, _) if choice_count > 0 => self.select_choice(Direction::Next),
             (Intent::Reset, _) if self.bookmark.is_some() => {
                 self.enter_frame(self.bookmark.unwrap_or(0))
             }
@@ -509,11 +512,11 @@ impl LessonScreen {
         self.selected_choice.or(correct).unwrap_or(0)
     }
 
-    fn select_choice(&mut self, intent: Intent) -> UpdateResult {
+    fn select_choice(&mut self, direction: Direction) -> UpdateResult {
         let choices = self.text_panel().choices;
         let selected = choices.iter().position(|choice| choice.is_selected);
-        let Some(index) = move_selection(selected, choices.len(), intent) else {
-            return Err(InputError::Unsupported(intent));
+        let Some(index) = direction.select(selected, choices.len()) else {
+            return Ok(None);
         };
         if !self.is_awaiting_answer() {
             return self.pick_choice(index);

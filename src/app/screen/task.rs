@@ -1,5 +1,6 @@
 //! A learner's attempt at a task of a lesson, with hints and a way out of dead ends.
 
+use crate::app::direction::Direction;
 use crate::app::injection::{Injection, MessageOperation, NodeOperation, Plan};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, STEPS_PER_SLICE};
@@ -123,7 +124,8 @@ impl TaskScreen {
         match intent {
             Intent::Step | Intent::Confirm => self.step(),
             Intent::Digit(digit) => self.take(&self.run.delivery_of_digit(digit)?),
-            Intent::Up | Intent::Down => self.run.select_message(intent).map(|()| None),
+            Intent::Up => self.run.select_message(Direction::Previous),
+            Intent::Down => self.run.select_message(Direction::Next),
             Intent::Back | Intent::Retreat if self.run.has_progressed() => {
                 self.go_to(Destination::Previous)
             }

@@ -2,6 +2,7 @@
 
 use crate::app::catalog::bug_picker;
 use crate::app::click::ClickTarget;
+use crate::app::direction::Direction;
 use crate::app::faq::faq_picker;
 use crate::app::injection::Injection;
 use crate::app::key::Key;
@@ -173,10 +174,10 @@ impl App {
             // The remaining screens have neither a panel nor a run to change.
             _ if !self.screen().accepts_injections() => return self.forward_to_screen(intent),
             Intent::NextPanel | Intent::PreviousPanel if self.is_panel_hidden() => {
-                self.panel.cycle(0)
+                self.panel.open(self.panel.tab)
             }
-            Intent::NextPanel => self.panel.cycle(1),
-            Intent::PreviousPanel => self.panel.cycle(-1),
+            Intent::NextPanel => self.panel.cycle(Direction::Next),
+            Intent::PreviousPanel => self.panel.cycle(Direction::Previous),
             Intent::Maximize => self.panel.toggle_maximized(),
             Intent::Up if is_panel_maximized => self.panel.scroll -= 1,
             Intent::Down if is_panel_maximized => self.panel.scroll += 1,

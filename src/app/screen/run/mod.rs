@@ -5,6 +5,7 @@ mod playback;
 
 use std::time::Duration;
 
+use crate::app::direction::Direction;
 use crate::app::injection::Injection;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::library::{Library, SavedRun};
@@ -314,7 +315,8 @@ impl RunScreen {
             Intent::Retreat if is_endless => Ok(Some(AppEvent::CloseScreen(Exit::WentBack))),
             Intent::Step | Intent::Confirm | Intent::Advance => self.step(),
             Intent::Digit(digit) => self.take(&self.run.delivery_of_digit(digit)?),
-            Intent::Up | Intent::Down => self.run.select_message(intent).map(|()| None),
+            Intent::Up => self.run.select_message(Direction::Previous),
+            Intent::Down => self.run.select_message(Direction::Next),
             Intent::Back | Intent::Retreat => self.back(),
             Intent::Forward if self.run().steps_ahead() == 0 => Err(InputError::AtLastStep),
             Intent::Forward => self.go_to(Destination::Next),
