@@ -179,10 +179,10 @@ fn search_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
         return Vec::new();
     }
     let goals = suggested_goals(model.run, &model.view).into_iter();
-    let entries = goals.map(|(text, goal)| {
+    let entries = goals.map(|goal| {
         PickerEntry::new(
-            format!("Can it happen that {text}?"),
-            AppEvent::Search(text, goal),
+            format!("Can it happen that {}?", goal.text),
+            AppEvent::Search(goal),
         )
         .group(SEARCH_GROUP)
         .detail("Enter searches for a run from here that gets there.")

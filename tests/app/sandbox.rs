@@ -298,7 +298,11 @@ fn long_run_is_saved_within_a_second_and_on_quitting() {
 fn save_command_writes_the_run_to_a_file() {
     let mut session = sandbox();
     session.press("space").enter(":", "save run.ron");
-    let Some(Effect::WriteFile(file, text)) = session.effects.last() else {
+    let Some(Effect::WriteFile {
+        path: file,
+        contents: text,
+    }) = session.effects.last()
+    else {
         panic!("nothing was written: {:?}", session.effects)
     };
     assert_eq!(file, "run.ron");

@@ -135,7 +135,10 @@ impl Session {
             match effect {
                 Effect::Save(_) if self.is_demo => {}
                 Effect::Save(data) => self.saves.push(*data),
-                Effect::WriteFile(name, text) => {
+                Effect::WriteFile {
+                    path: name,
+                    contents: text,
+                } => {
                     let notice = format!("Downloaded {name}. To open it, drop it on this page.");
                     self.app.notice = Some(notice);
                     self.response.download = Some(Download { name, text });

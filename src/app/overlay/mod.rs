@@ -25,7 +25,7 @@ pub(super) use options::{Options, Preferences};
 pub use picker::{FilterOutcome, Picker, PickerEntry};
 pub use prompt::TargetPrompt;
 pub use search::Search;
-pub(super) use search::{STEPS_PER_SLICE, suggested_goals};
+pub(super) use search::{DescribedGoal, STEPS_PER_SLICE, suggested_goals};
 pub use text_input::TextInput;
 
 /// A menu or prompt on top of a screen.

@@ -39,6 +39,13 @@ const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
     MessageKind::P2b,
 ];
 
+/// A goal that the user can search for.
+pub(in crate::app) struct DescribedGoal {
+    /// The goal as a clause, such as "L1 becomes active".
+    pub(in crate::app) text: String,
+    goal: Goal,
+}
+
 /// A search from the current state for a run that reaches a goal.
 pub struct Search {
     /// The goal as a clause, such as "L1 becomes active".
@@ -67,12 +74,11 @@ pub(in crate::app) struct Witness {
 }
 
 impl Search {
-    pub(in crate::app) fn new(
-        goal_text: String,
-        goal: Goal,
-        run: RunTree,
-        view: ViewOptions,
-    ) -> Self {
+    pub(in crate::app) fn new(goal: DescribedGoal, run: RunTree, view: ViewOptions) -> Self {
+        let DescribedGoal {
+            text: goal_text,
+            goal,
+        } = goal;
         let start = run
             .state()
             .clone()
@@ -196,8 +202,8 @@ impl Search {
     }
 }
 
-/// Returns the goals to offer in the current state of `run`, each with its description.
-pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<(String, Goal)> {
+/// Returns the goals to offer in the current state of `run`.
+pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<DescribedGoal> {
     let world = run.world();
     let command_count = world.context().commands.len();
     let commands = || {
@@ -222,14 +228,17 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
 
     let mut goals: Vec<_> = predicates
         .into_iter()
-        .map(|(text, predicate)| (text, Goal::Predicate(predicate)))
+        .map(|(text, predicate)| DescribedGoal {
+            text,
+            goal: Goal::Predicate(predicate),
+        })
         .collect();
     // The answer would make no sense while the lesson hides a bug.
     if !view.conceals_bug(world.context()) {
-        goals.push((
-            "two commands are chosen for one slot".to_owned(),
-            Goal::AgreementViolated,
-        ));
+        goals.push(DescribedGoal {
+            text: "two commands are chosen for one slot".to_owned(),
+            goal: Goal::AgreementViolated,
+        });
     }
     goals
 }

@@ -22,14 +22,21 @@ use super::run::RunScreen;
 use super::task::TaskScreen;
 use super::{ChoiceRow, Heading, Screen, TextPanel};
 
+/// The learner's choice in a quiz, by index.
+#[derive(Clone, Copy)]
+enum Choice {
+    /// Selected with the arrows, but not confirmed.
+    Highlighted(usize),
+    /// Given as the answer, so that its feedback is shown.
+    Picked(usize),
+}
+
 /// An open lesson and its current frame.
 #[derive(Clone)]
 pub struct LessonScreen {
     frames: Vec<LessonFrame>,
     frame_index: usize,
-    selected_choice: Option<usize>,
-    /// Whether the text explains why the selected choice is wrong.
-    shows_feedback: bool,
+    choice: Option<Choice>,
     /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
     is_faq_answer: bool,
     /// Whether the screen or menu on top was opened by the current frame, not by the user.
@@ -52,8 +59,7 @@ impl LessonScreen {
         Ok(Self {
             frames: lesson_frames(lesson)?,
             frame_index: 0,
-            selected_choice: None,
-            shows_feedback: false,
+            choice: None,
             is_faq_answer: false,
             is_showing_linked_screen: false,
             attempts: BTreeMap::new(),
@@ -157,9 +163,10 @@ impl LessonScreen {
     pub fn text_panel(&self) -> TextPanel {
         let frame = self.current_frame();
         let (markdown, selected) = match &frame.kind {
-            FrameKind::Question(choices) => match self.selected_choice {
-                Some(index) if self.shows_feedback => (&choices[index].feedback, Some(index)),
-                selected => (&frame.text, selected),
+            FrameKind::Question(choices) => match self.choice {
+                Some(Choice::Picked(index)) => (&choices[index].feedback, Some(index)),
+                Some(Choice::Highlighted(index)) => (&frame.text, Some(index)),
+                None => (&frame.text, None),
             },
             FrameKind::Answer(choices) => {
                 let index = self.explained_choice(choices);
@@ -218,12 +225,12 @@ impl LessonScreen {
         let frame = self.current_frame();
         let step = |label: &str| KeyHint::labeled(Intent::Step, label);
         let mut hints = match &frame.kind {
-            FrameKind::Question(choices) => match self.selected_choice {
-                Some(_) if self.shows_feedback => vec![
+            FrameKind::Question(choices) => match self.choice {
+                Some(Choice::Picked(_)) => vec![
                     step("show the answer"),
                     KeyHint::digits(choices.len(), "try again"),
                 ],
-                Some(_) => vec![step("answer"), KeyHint::new(Intent::Up)],
+                Some(Choice::Highlighted(_)) => vec![step("answer"), KeyHint::new(Intent::Up)],
                 None => vec![
                     KeyHint::digits(choices.len(), "answer"),
                     KeyHint::labeled(Intent::Advance, "show the answer"),
@@ -277,12 +284,11 @@ impl LessonScreen {
         let kind = &self.current_frame().kind;
         let choice_count = self.text_panel().choices.len();
         match (intent, kind) {
-            (Intent::Step | Intent::Confirm, FrameKind::Question(_)) if !self.shows_feedback => {
-                match self.selected_choice {
-                    Some(choice) => self.pick_choice(choice),
-                    None => Err(InputError::NoAnswerSelected),
-                }
-            }
+            (Intent::Step | Intent::Confirm, FrameKind::Question(_)) => match self.choice {
+                None => Err(InputError::NoAnswerSelected),
+                Some(Choice::Highlighted(index)) => self.pick_choice(index),
+                Some(Choice::Picked(_)) => self.enter_frame(self.frame_index + 1),
+            },
             (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
                 self.enter_frame(self.page_frames(self.frame_index).end)
             }
@@ -296,13 +302,13 @@ impl LessonScreen {
             }
             (Intent::Up, _) if choice_count > 0 => self.select_choice(Direction::Previous),
             (Intent::Down, _) if choice_count > 0 => self.select_choice(Direction::Next),
-            (Intent::Reset, _) if self.bookmark.is_some() => {
-                self.enter_frame(self.bookmark.unwrap_or(0))
-            }
-            (Intent::Reset | Intent::First, _) => {
-                self.show_first_page();
-                Ok(None)
-            }
+            (Intent::Reset | Intent::First, _) => match self.bookmark {
+                Some(index) if intent == Intent::Reset => self.enter_frame(index),
+                _ => {
+                    self.show_first_page();
+                    Ok(None)
+                }
+            },
             (Intent::Last, _) => self.enter_frame(self.page_frames(self.frames.len() - 1).start),
             (Intent::Jump, _) => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
                 self.page_list(),
@@ -452,8 +458,7 @@ impl LessonScreen {
 
     fn set_frame(&mut self, index: usize) {
         self.frame_index = index;
-        self.selected_choice = None;
-        self.shows_feedback = false;
+        self.choice = None;
         if self.current_frame().page > 1 {
             self.bookmark = None;
         }
@@ -508,8 +513,11 @@ impl LessonScreen {
     }
 
     fn explained_choice(&self, choices: &[QuizChoice]) -> usize {
+        if let Some(Choice::Picked(index)) = self.choice {
+            return index;
+        }
         let correct = choices.iter().position(|choice| choice.is_correct);
-        self.selected_choice.or(correct).unwrap_or(0)
+        correct.unwrap_or(0)
     }
 
     fn select_choice(&mut self, direction: Direction) -> UpdateResult {
@@ -521,8 +529,7 @@ impl LessonScreen {
         if !self.is_awaiting_answer() {
             return self.pick_choice(index);
         }
-        self.selected_choice = Some(index);
-        self.shows_feedback = false;
+        self.choice = Some(Choice::Highlighted(index));
         Ok(None)
     }
 
@@ -548,8 +555,7 @@ impl LessonScreen {
             }
             _ => Ok(None),
         };
-        self.selected_choice = Some(index);
-        self.shows_feedback = true;
+        self.choice = Some(Choice::Picked(index));
         result
     }
 

@@ -30,9 +30,13 @@ const FILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 pub enum Effect {
     /// Merge this into the user's saved work.
     Save(Box<SaveData>),
-    /// Write the contents (second field) to a user-supplied path (first field), and report the
-    /// result in [`App::notice`].
-    WriteFile(String, String),
+    /// Write a file, and report the result in [`App::notice`].
+    WriteFile {
+        /// The path as the user typed it.
+        path: String,
+        /// The text to write.
+        contents: String,
+    },
     /// Retry failed saves, and pass the open lesson to [`App::reload_lesson`] if its file changed.
     PollFiles,
     /// The user wants to quit. Respond with [`Effect::Quit`], or warn about unsaved work.

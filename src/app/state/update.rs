@@ -122,8 +122,8 @@ impl App {
                 self.panel.open(PanelTab::State);
                 Ok(None)
             }
-            AppEvent::Search(text, goal) => Ok(self.view_model().map(|model| {
-                let search = Search::new(text, goal, model.run.clone(), model.view);
+            AppEvent::Search(goal) => Ok(self.view_model().map(|model| {
+                let search = Search::new(goal, model.run.clone(), model.view);
                 AppEvent::OpenOverlay(Overlay::Search(Box::new(search)))
             })),
             AppEvent::ApplyOptions(options) => self.apply_options(&options),
@@ -131,10 +131,10 @@ impl App {
                 self.screen_mut().rename_run(title);
                 Ok(None)
             }
-            AppEvent::SaveRunAs(file) => {
+            AppEvent::SaveRunAs(path) => {
                 if let Some(scenario) = self.screen().to_scenario() {
-                    self.effects
-                        .push(Effect::WriteFile(file, scenario.to_ron()));
+                    let contents = scenario.to_ron();
+                    self.effects.push(Effect::WriteFile { path, contents });
                 }
                 Ok(None)
             }
