@@ -186,7 +186,7 @@ pub const BINDINGS: &[KeyBinding] = {
         bind(Char('f'),     Intent::FaultMenu,                      General,  "faults",    "fault menu"),
         bind(Char('o'),     Intent::Options,                        General,  "options",   "options"),
         bind(Char(':'),     Intent::CommandLine,                    General,  "type",      "command line"),
-        bind(Char('/'),     Intent::Faq,                            General,  "ask",       "ask a question"),
+        bind(Char('/'),     Intent::Faq,                            General,  "FAQ",       "ask a question"),
         bind(Char('?'),     Intent::Help,                           General,  "help",      "this help"),
         bind(Key::Enter,    Intent::Confirm,                        General,  "confirm",   "confirm"),
         bind(Key::Esc,      Intent::Cancel,                         General,  "close",     "cancel, close"),

@@ -233,9 +233,14 @@ impl Screen {
     }
 
     /// Returns the rows of the key bar, each with its most important keys first.
-    pub(super) fn key_hints(&self, library: &Library) -> Vec<Vec<KeyHint>> {
+    pub(super) fn key_hints(&self, below: Option<&Self>, library: &Library) -> Vec<Vec<KeyHint>> {
+        let return_label = match below {
+            Some(Self::Lesson(_)) => "back to lesson",
+            Some(Self::Task(_)) => "back to task",
+            _ => "return",
+        };
         let (mut hints, quit) = match self {
-            Self::Run(run) => return run.key_hints(),
+            Self::Run(run) => return run.key_hints(return_label),
             Self::Home(home) => (home.key_hints(library), "quit"),
             Self::Lesson(lesson) => (lesson.key_hints(), lesson.quit_label()),
             Self::Task(task) => (task.key_hints(), "return"),

@@ -229,7 +229,10 @@ impl App {
     pub fn key_hints(&self) -> Vec<Vec<KeyHint>> {
         match &self.overlay {
             Some(overlay) => vec![overlay.key_hints()],
-            None => self.screen().key_hints(&self.library),
+            None => {
+                let below = self.screens.iter().nth_back(1);
+                self.screen().key_hints(below, &self.library)
+            }
         }
     }
 

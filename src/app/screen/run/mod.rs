@@ -136,7 +136,7 @@ impl RunScreen {
             run.world().cluster().leaders == 1 && view.framing != Framing::TicketOffices;
         let with_rival = needs_rival.then(|| with_second_leader(run)).flatten();
         let run = with_rival.unwrap_or_else(|| run.clone());
-        let run = InteractiveRun::new("Sandbox (lesson paused)", run, view);
+        let run = InteractiveRun::new(DEFAULT_RUN_TITLE, run, view);
         Self::new(run, Mode::Scratch)
     }
 
@@ -226,7 +226,7 @@ impl RunScreen {
     pub(super) fn heading(&self) -> Heading {
         let mut title = self.run.title.clone();
         if self.is_timed() {
-            title += ", timed";
+            title += " (timed mode)";
         }
         if self.is_playing() {
             title += &format!(" ▸ {}", self.playback.speed);
@@ -258,11 +258,12 @@ impl RunScreen {
         })
     }
 
-    pub(super) fn key_hints(&self) -> Vec<Vec<KeyHint>> {
+    /// Returns the rows of the key bar. `return_label` says where `q` leads from a scratch run.
+    pub(super) fn key_hints(&self, return_label: &str) -> Vec<Vec<KeyHint>> {
         let model = self.view_model();
         let quit = match self.mode {
             Mode::Sandbox(_) => KeyHint::new(Intent::Quit),
-            Mode::Scratch => KeyHint::labeled(Intent::Quit, "return"),
+            Mode::Scratch => KeyHint::labeled(Intent::Quit, return_label),
             Mode::Demo { .. } => return vec![key_hints::demo_row(&model, &self.playback)],
         };
         vec![
