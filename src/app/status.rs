@@ -43,7 +43,7 @@ impl StatusKind {
         match self {
             Self::Last | Self::Chosen(_) | Self::Violation => "Last:",
             Self::Next => "Next:",
-            Self::Note | Self::Reminder => "Note",
+            Self::Note | Self::Reminder => "Note:",
             Self::Explanation | Self::Notice => "",
         }
     }

@@ -158,7 +158,7 @@ fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
     for line in app.status_lines(model) {
         let text = match line.kind {
             StatusKind::Next | StatusKind::Note | StatusKind::Reminder => {
-                format!("{}: {}", line.kind.label(), line.text)
+                format!("{} {}", line.kind.label(), line.text)
             }
             _ => line.text,
         };

@@ -41,8 +41,8 @@ fn every_step_of_a_page_is_narrated() {
             "First",
             "Three",
             "L0 starts an election",
-            "A0 adopts 0.0",
-            "A1 adopts 0.0",
+            "A0 adopts ballot 0.0",
+            "A1 adopts ballot 0.0",
         ],
     );
 }
@@ -68,7 +68,7 @@ fn invariant_violation_is_reported() {
     let lines = "rule bugs +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\nrule bugs +amnesia\ncrash A0\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &["A0's ballot_num went from 0.1 to 0."],
+        &["The ballot_num of A0 has dropped from 0.1 to 0."],
     );
 }
 
