@@ -65,12 +65,7 @@ pub(in crate::app) fn check_available(
         Intent::OnNode(operation) if operation.targets(world).is_empty() => {
             Err(InputError::NoTarget(operation))
         }
-        Intent::OnMessage(_)
-            if !model
-                .messages()
-                .iter()
-                .any(|message| message.is_in_flight()) =>
-        {
+        Intent::OnMessage(_) if model.messages_in_flight().next().is_none() => {
             Err(InputError::NoMessageInFlight)
         }
         Intent::Heal if world.partition().is_none() => Err(InputError::NoLinkIsCut),

@@ -131,10 +131,10 @@ impl OptionsMenu {
             Some(Intent::Up) => self.selected = Direction::Previous.cycle(self.selected, len),
             Some(Intent::Down) => self.selected = Direction::Next.cycle(self.selected, len),
             Some(Intent::Forward | Intent::Step | Intent::Faster) => {
-                setting.adjust(&mut self.draft, Direction::Next)
+                setting.adjust(&mut self.draft, Direction::Next);
             }
             Some(Intent::Back | Intent::Slower) => {
-                setting.adjust(&mut self.draft, Direction::Previous)
+                setting.adjust(&mut self.draft, Direction::Previous);
             }
             Some(Intent::Confirm) => {
                 return Ok(Some(AppEvent::ApplyOptions(Box::new(self.draft.clone()))));

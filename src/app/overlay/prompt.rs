@@ -44,14 +44,12 @@ impl TargetPrompt {
         operation: MessageOperation,
         model: &RunViewModel<'_>,
     ) -> Self {
-        let in_flight = || {
-            model
-                .messages()
-                .iter()
-                .filter(|message| message.is_in_flight())
-        };
-        let targets = in_flight().map(|message| (message.envelope.clone(), message.digit));
-        let selected = in_flight().position(|message| model.is_selected(message));
+        let targets = model
+            .messages_in_flight()
+            .map(|message| (message.envelope.clone(), message.digit));
+        let selected = model
+            .messages_in_flight()
+            .position(|message| model.is_selected(message));
         Self {
             selected: selected.unwrap_or(0),
             ..Self::new(Request::Message(operation, targets.collect()), model)
@@ -98,7 +96,7 @@ impl TargetPrompt {
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         match key {
             Key::Up => {
-                self.selected = Direction::Previous.cycle(self.selected, self.target_count())
+                self.selected = Direction::Previous.cycle(self.selected, self.target_count());
             }
             Key::Down => self.selected = Direction::Next.cycle(self.selected, self.target_count()),
             Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.take_typed_node(),

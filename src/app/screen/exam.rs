@@ -145,42 +145,50 @@ impl ExamScreen {
     }
 
     pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
-        let choices = self.question.choices.len();
-        match (intent, self.is_answered) {
-            (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
-            (SHOW_PROGRESS, _) => Ok(Some(AppEvent::OpenOverlay(self.progress_report()))),
-            (Intent::Step | Intent::Confirm | Intent::Advance, true) => self.next_question(),
-            (Intent::Forward, true) => self.show_counterexample(),
-            (Intent::Back | Intent::Retreat, true) if self.run.step_number() > 0 => self.replay(),
-            (Intent::Step | Intent::Confirm, false) if self.selected_choice.is_none() => {
-                Err(InputError::NoAnswerSelected)
-            }
-            (Intent::Step | Intent::Confirm, false) => self.answer(self.selected_choice),
-            (Intent::Advance, false) => self.answer(None),
-            (Intent::Digit(digit), false) if usize::from(digit) <= choices => {
-                self.answer(Some(usize::from(digit) - 1))
-            }
-            (Intent::Up, false) => {
-                self.selected_choice = Direction::Previous.select(self.selected_choice, choices);
-                Ok(None)
-            }
-            (Intent::Down, false) => {
-                self.selected_choice = Direction::Next.select(self.selected_choice, choices);
-                Ok(None)
-            }
-            _ => Err(InputError::Unsupported(intent)),
+        match intent {
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            SHOW_PROGRESS => Ok(Some(AppEvent::OpenOverlay(self.progress_report()))),
+            _ if self.is_answered => self.handle_after_answer(intent),
+            _ => self.handle_before_answer(intent),
         }
     }
 
+    fn handle_before_answer(&mut self, intent: Intent) -> UpdateResult {
+        let (selected, len) = (self.selected_choice, self.question.choices.len());
+        match intent {
+            Intent::Step | Intent::Confirm if selected.is_none() => {
+                return Err(InputError::NoAnswerSelected);
+            }
+            Intent::Step | Intent::Confirm => self.answer(selected),
+            Intent::Advance => self.answer(None),
+            Intent::Digit(digit) if usize::from(digit) <= len => {
+                self.answer(Some(usize::from(digit) - 1));
+            }
+            Intent::Up => self.selected_choice = Direction::Previous.select(selected, len),
+            Intent::Down => self.selected_choice = Direction::Next.select(selected, len),
+            _ => return Err(InputError::Unsupported(intent)),
+        }
+        Ok(None)
+    }
+
+    fn handle_after_answer(&mut self, intent: Intent) -> UpdateResult {
+        let demo = match intent {
+            Intent::Step | Intent::Confirm | Intent::Advance => return Ok(self.next_question()),
+            Intent::Forward => self.counterexample().ok_or(InputError::NoCounterexample)?,
+            Intent::Back | Intent::Retreat if self.run.step_number() > 0 => self.replay(),
+            _ => return Err(InputError::Unsupported(intent)),
+        };
+        Ok(Some(AppEvent::OpenScreen(demo.into())))
+    }
+
     /// Records `choice` as the answer. `None` skips the question and reveals the correct answer.
-    fn answer(&mut self, choice: Option<usize>) -> UpdateResult {
+    fn answer(&mut self, choice: Option<usize>) {
         match choice {
             Some(index) => self.history.record_answer(&self.question, index),
             None => self.history.skip(&self.question),
         }
         self.selected_choice = choice;
         self.is_answered = true;
-        Ok(None)
     }
 
     fn feedback(&self) -> String {
@@ -219,15 +227,15 @@ impl ExamScreen {
         )
     }
 
-    fn next_question(&mut self) -> UpdateResult {
+    fn next_question(&mut self) -> Option<AppEvent> {
         let score = self.history.mock_exam_score();
         *self = Self::new(self.history.clone());
         match score {
-            Some(score) => Ok(Some(AppEvent::OpenOverlay(self.mock_exam_report(score)))),
-            None if self.mock_exam_number == Some(1) => Ok(Some(AppEvent::Notify(
+            Some(score) => Some(AppEvent::OpenOverlay(self.mock_exam_report(score))),
+            None if self.mock_exam_number == Some(1) => Some(AppEvent::Notify(
                 "You have mastered every rule. Now for a mock exam.".to_owned(),
-            ))),
-            None => Ok(None),
+            )),
+            None => None,
         }
     }
 
@@ -242,23 +250,18 @@ impl ExamScreen {
             .find_map(|choice| choice.misconceptions.first().copied())
     }
 
-    fn show_counterexample(&self) -> UpdateResult {
-        let Some(misconception) = self.misconception() else {
-            return Err(InputError::NoCounterexample);
-        };
-        let run = misconception.counterexample();
-        Ok(Some(AppEvent::OpenScreen(
-            RunScreen::demo(
-                "Counterexample",
-                run,
-                ViewOptions::default(),
-                misconception.consequence(),
-            )
-            .into(),
-        )))
+    fn counterexample(&self) -> Option<RunScreen> {
+        let misconception = self.misconception()?;
+        let (run, conclusion) = (misconception.counterexample(), misconception.consequence());
+        Some(RunScreen::demo(
+            "Counterexample",
+            run,
+            ViewOptions::default(),
+            conclusion,
+        ))
     }
 
-    fn replay(&self) -> UpdateResult {
+    fn replay(&self) -> RunScreen {
         let mut run = self.run.clone();
         run.clear_redo();
         run.jump_to_start();
@@ -268,9 +271,7 @@ impl ExamScreen {
             ..self.question.view.clone()
         };
         let conclusion = "This is the state shown in the question.".to_owned();
-        Ok(Some(AppEvent::OpenScreen(
-            RunScreen::demo("The run behind the question", run, view, conclusion).into(),
-        )))
+        RunScreen::demo("The run behind the question", run, view, conclusion)
     }
 
     fn mock_exam_report(&self, score: usize) -> Overlay {

@@ -1,5 +1,7 @@
 //! The home screen: the sandbox, the slides and the lessons, then everything else.
 
+use std::sync::Arc;
+
 use strum::VariantArray;
 
 use crate::app::catalog::{lesson_picker, saved_run_picker};
@@ -89,6 +91,10 @@ impl HomeItem {
             .unwrap_or(Self::Lessons)
     }
 
+    fn lesson(self, library: &Library) -> Option<&Arc<Lesson>> {
+        library.find_lesson(self.lesson_id()?)
+    }
+
     const fn lesson_id(self) -> Option<&'static str> {
         match self {
             Self::Slides => Some("slides"),
@@ -170,10 +176,7 @@ impl HomeScreen {
     }
 
     pub(super) fn key_hints(&self, library: &Library) -> Vec<KeyHint> {
-        let lesson = self
-            .selected
-            .lesson_id()
-            .and_then(|id| library.find_lesson(id));
+        let lesson = self.selected.lesson(library);
         let resume_page = lesson.and_then(|lesson| library.resume_page(lesson));
         let (open, reset) = match (self.selected, library.latest_run(), resume_page) {
             (HomeItem::Sandbox, Some(run), _) => {
@@ -191,10 +194,10 @@ impl HomeScreen {
     pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
         let items = HomeItem::VARIANTS;
         match intent {
-            Intent::Confirm | Intent::Step | Intent::Advance => self.open(library),
+            Intent::Confirm | Intent::Step | Intent::Advance => self.open(library).map(Some),
             Intent::Digit(digit) if usize::from(digit) <= items.len() => {
                 *self = Self::new(items[usize::from(digit) - 1]);
-                self.open(library)
+                self.open(library).map(Some)
             }
             Intent::Up | Intent::Back => {
                 *self = Self::new(
@@ -207,12 +210,8 @@ impl HomeScreen {
                     Self::new(items[Direction::Next.cycle(self.selected as usize, items.len())]);
                 Ok(None)
             }
-            Intent::Reset if self.selected == HomeItem::Sandbox => new_sandbox(),
-            Intent::Reset => match self
-                .selected
-                .lesson_id()
-                .and_then(|id| library.find_lesson(id))
-            {
+            Intent::Reset if self.selected == HomeItem::Sandbox => Ok(Some(new_sandbox())),
+            Intent::Reset => match self.selected.lesson(library) {
                 Some(lesson) => {
                     let mut screen =
                         LessonScreen::resume(lesson, library.progress_to_resume(lesson))?;
@@ -226,48 +225,40 @@ impl HomeScreen {
         }
     }
 
-    fn open(&self, library: &Library) -> UpdateResult {
-        match self.selected {
+    fn open(&self, library: &Library) -> Result<AppEvent, InputError> {
+        Ok(match self.selected {
             HomeItem::Sandbox => match library.latest_run() {
-                Some(run) => Ok(Some(AppEvent::OpenSavedRun(run.clone()))),
+                Some(run) => AppEvent::OpenSavedRun(run.clone()),
                 None => new_sandbox(),
             },
             HomeItem::Slides | HomeItem::Lecture => {
-                let lesson = self
-                    .selected
-                    .lesson_id()
-                    .and_then(|id| library.find_lesson(id));
-                Ok(Some(AppEvent::OpenLesson(
-                    lesson.expect("it is built in").clone(),
-                )))
+                let lesson = self.selected.lesson(library).expect("it is built in");
+                AppEvent::OpenLesson(Arc::clone(lesson))
             }
-            HomeItem::Lessons => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(lesson_picker(
-                library,
-            ))))),
-            HomeItem::BuildPaxos => Ok(Some(AppEvent::OpenScreen(Screen::BuildPaxos(
-                BuildPaxosScreen::default(),
-            )))),
-            HomeItem::Exam => Ok(Some(AppEvent::OpenExam)),
-            HomeItem::SavedRuns if library.saved_runs.is_empty() => Err(InputError::NoSavedRuns),
-            HomeItem::SavedRuns => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
-                saved_run_picker(library),
-            )))),
-            HomeItem::Tools => Ok(Some(AppEvent::OpenOverlay(Overlay::Text {
+            HomeItem::Lessons => AppEvent::OpenOverlay(Overlay::Picker(lesson_picker(library))),
+            HomeItem::BuildPaxos => {
+                AppEvent::OpenScreen(Screen::BuildPaxos(BuildPaxosScreen::default()))
+            }
+            HomeItem::Exam => AppEvent::OpenExam,
+            HomeItem::SavedRuns if library.saved_runs.is_empty() => {
+                return Err(InputError::NoSavedRuns);
+            }
+            HomeItem::SavedRuns => {
+                AppEvent::OpenOverlay(Overlay::Picker(saved_run_picker(library)))
+            }
+            HomeItem::Tools => AppEvent::OpenOverlay(Overlay::Text {
                 title: self.selected.to_string(),
                 markdown: COMMAND_LINE_TOOLS.to_owned(),
-            }))),
-        }
+            }),
+        })
     }
 }
 
-fn new_sandbox() -> UpdateResult {
+fn new_sandbox() -> AppEvent {
     let cluster = Cluster {
         clients: 2,
         ..Cluster::default()
     };
-    Ok(Some(AppEvent::OpenScreen(
-        RunScreen::sandbox(cluster)
-            .expect("the default cluster is valid")
-            .into(),
-    )))
+    let sandbox = RunScreen::sandbox(cluster).expect("the default cluster is valid");
+    AppEvent::OpenScreen(sandbox.into())
 }

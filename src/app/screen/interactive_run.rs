@@ -143,8 +143,7 @@ impl InteractiveRun {
     /// Makes the delivery of the previous or next message the next action.
     pub(super) fn select_message(&mut self, direction: Direction) -> UpdateResult {
         let model = self.view_model_with_digits();
-        let mut messages = Vec::from_iter(model.messages());
-        messages.retain(|message| message.is_in_flight());
+        let mut messages: Vec<_> = model.messages_in_flight().collect();
         messages.sort_by_key(|message| {
             let is_deliverable = message.state == MessageState::Deliverable;
             (!is_deliverable, message.digit.is_none(), message.digit)

@@ -273,11 +273,9 @@ impl TaskScreen {
             }
         }
         for operation in [MessageOperation::Drop, MessageOperation::Duplicate] {
-            let in_flight = model
-                .messages()
-                .iter()
-                .filter(|message| message.is_in_flight());
-            let mut targets = in_flight.map(|message| message.envelope.clone());
+            let mut targets = model
+                .messages_in_flight()
+                .map(|message| message.envelope.clone());
             if targets.any(|target| is_allowed(Injection::OnMessage(operation, target))) {
                 intents.push(Intent::OnMessage(operation));
             }

@@ -115,10 +115,10 @@ impl App {
         };
         match (self.overlay.take(), key) {
             (Some(Overlay::Prompt(_)), Key::Char(_)) => {
-                self.trailing_key = Some(TrailingKey::Enter)
+                self.trailing_key = Some(TrailingKey::Enter);
             }
             (Some(Overlay::CommandLine(line)), Key::Enter) => {
-                self.remember_command(line.input().text())
+                self.remember_command(line.input().text());
             }
             _ => {}
         }
@@ -174,7 +174,7 @@ impl App {
             // The remaining screens have neither a panel nor a run to change.
             _ if !self.screen().accepts_injections() => return self.forward_to_screen(intent),
             Intent::NextPanel | Intent::PreviousPanel if self.is_panel_hidden() => {
-                self.panel.open(self.panel.tab)
+                self.panel.open(self.panel.tab);
             }
             Intent::NextPanel => self.panel.cycle(Direction::Next),
             Intent::PreviousPanel => self.panel.cycle(Direction::Previous),

@@ -119,6 +119,13 @@ impl RunViewModel<'_> {
         &self.messages.oldest_first
     }
 
+    /// Returns those of [`Self::messages`] that are still in the network.
+    pub fn messages_in_flight(&self) -> impl Iterator<Item = &MessageView> {
+        self.messages()
+            .iter()
+            .filter(|message| message.is_in_flight())
+    }
+
     /// Returns the number of stale messages omitted from [`Self::messages`].
     pub const fn hidden_stale_count(&self) -> usize {
         self.messages.hidden_stale_count
