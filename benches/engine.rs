@@ -42,7 +42,11 @@ mod short_run {
             while let Some(action) = next {
                 world.apply(&action).unwrap();
                 schedule.push(action);
-                next = world.deliverable().next().cloned().map(Action::Deliver);
+                next = world
+                    .deliverable_messages()
+                    .next()
+                    .cloned()
+                    .map(Action::Deliver);
             }
         }
         schedule
@@ -91,7 +95,7 @@ fn model_checker(bencher: Bencher<'_, '_>) {
     start.apply(&put()).unwrap();
     let query = Query {
         goal: Goal::AgreementViolated,
-        budget: Budget::default().with(ActionKind::Elect, Some(2)),
+        budget: Budget::default().with_limit(ActionKind::Elect, Some(2)),
         limits: SearchLimits {
             max_depth: None,
             max_states: Some(STATES),
@@ -104,7 +108,7 @@ fn model_checker(bencher: Bencher<'_, '_>) {
 
 mod long_run {
     use paxoscope::narration::ViewOptions;
-    use paxoscope::sim::Workload;
+    use paxoscope::sim::WorkloadMode;
     use paxoscope::timeline::RunTree;
 
     use super::{Action, Bencher, ItemsCount, LeaderId, Setup, black_box};
@@ -127,7 +131,7 @@ mod long_run {
             .find(|(step, _)| *step == run.step_number());
         let action = match election {
             Some(&(_, leader)) => Action::StartElection(leader),
-            None => run.suggested_action(Workload::Continuous).unwrap(),
+            None => run.suggested_action(WorkloadMode::Continuous).unwrap(),
         };
         run.apply(action).unwrap();
     }
@@ -147,7 +151,7 @@ mod long_run {
         black_box(run.messages().take(20).collect::<Vec<_>>());
         black_box(run.nearby_steps().collect::<Vec<_>>());
         if let Some(slot) = run.history().last_slot() {
-            black_box(run.history().chosen(slot).collect::<Vec<_>>());
+            black_box(run.history().chosen_commands(slot).collect::<Vec<_>>());
             black_box(run.history().votes_in_slot(slot).collect::<Vec<_>>());
         }
     }

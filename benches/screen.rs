@@ -10,7 +10,7 @@ use divan::Bencher;
 use paxoscope::app::{App, Key, RunScreen};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
-use paxoscope::sim::Workload;
+use paxoscope::sim::WorkloadMode;
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -24,15 +24,15 @@ fn main() {
 
 /// Returns a sandbox after `steps` steps of the default run, and then `keys`.
 fn sandbox(steps: u32, keys: &str) -> App {
-    let screen = RunScreen::sandbox(Cluster::default()).expect("the cluster is valid");
-    let mut run = screen.run().clone();
+    let screen = RunScreen::new_sandbox(Cluster::default()).expect("the cluster is valid");
+    let mut run = screen.run_tree().clone();
     for _ in 0..steps {
-        let action = run.suggested_action(Workload::Continuous);
+        let action = run.suggested_action(WorkloadMode::Continuous);
         run.apply(action.expect("the run never ends"))
             .expect("the action is enabled");
     }
     let screen = RunScreen::sandbox_from_run("Sandbox", run, ViewOptions::default());
-    let mut app = App::showing(screen);
+    let mut app = App::with_screen(screen);
     for key in keys.split_whitespace() {
         app.handle_key(key.parse().expect("the key exists"));
     }

@@ -165,7 +165,7 @@ impl Model for Deliveries {
     }
 
     fn actions(&self, world: &World, actions: &mut Vec<Action>) {
-        actions.extend(world.deliverable().cloned().map(Action::Deliver));
+        actions.extend(world.deliverable_messages().cloned().map(Action::Deliver));
     }
 
     fn next_state(&self, world: &World, action: Action) -> Option<World> {

@@ -59,7 +59,7 @@ fn recorded(case: Case) -> RunTree {
     let mut run = RunTree::new(setup).expect("the setup is valid");
     run.set_timing(Some(settings))
         .expect("the settings are valid");
-    while run.next_timed().is_some_and(|(time, _)| time <= END) {
+    while run.next_timed_action().is_some_and(|(time, _)| time <= END) {
         run.step_timed().expect("the run is short");
     }
     run

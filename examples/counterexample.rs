@@ -24,7 +24,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     // Allow two elections and any order of delivery, but no faults.
     let query = Query {
         goal: Goal::AgreementViolated,
-        budget: Budget::default().with(ActionKind::Elect, Some(2)),
+        budget: Budget::default().with_limit(ActionKind::Elect, Some(2)),
         limits: SearchLimits::default(),
     };
     let mut search = BreadthFirstSearch::new(&state, query);

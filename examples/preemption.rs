@@ -4,7 +4,7 @@
 
 use std::error::Error;
 
-use paxoscope::narration::{ViewOptions, narrate};
+use paxoscope::narration::{ViewOptions, narrate_step};
 use paxoscope::protocol::Slot;
 use paxoscope::sim::{Setup, State};
 use paxoscope::syntax::{format_action, parse_actions};
@@ -33,13 +33,13 @@ fn main() -> Result<(), Box<dyn Error>> {
         for action in parse_actions(script, &state.world)? {
             println!("{}", format_action(&action, &state.world));
             let step = state.step(action)?;
-            println!("    {}", narrate(&view, &step));
+            println!("    {}", narrate_step(&view, &step));
             state = step.after;
         }
     }
 
     let leaders = state.world.leaders();
     assert!(!leaders[0].state.active && leaders[1].state.active);
-    assert_eq!(state.history().chosen(Slot(1)).count(), 1);
+    assert_eq!(state.history().chosen_commands(Slot(1)).count(), 1);
     Ok(())
 }

@@ -2,14 +2,14 @@
 
 /// The direction in which a selection or a value moves.
 #[derive(Clone, Copy)]
-pub(super) enum Direction {
+pub(super) enum CycleDirection {
     Previous,
     Next,
 }
 
-impl Direction {
+impl CycleDirection {
     /// Returns the neighbor of `index` in a list of `len` items, or 0 if the list is empty.
-    pub(super) const fn cycle(self, index: usize, len: usize) -> usize {
+    pub(super) const fn neighbor_index(self, index: usize, len: usize) -> usize {
         match self {
             Self::Previous if index == 0 => len.saturating_sub(1),
             Self::Previous => index - 1,
@@ -18,12 +18,12 @@ impl Direction {
         }
     }
 
-    /// Like [`Self::cycle`], but enters the list at one end if nothing is selected. Returns `None`
+    /// Like [`Self::neighbor_index`], but enters the list at one end if nothing is selected. Returns `None`
     /// if the list is empty.
-    pub(super) fn select(self, selected: Option<usize>, len: usize) -> Option<usize> {
+    pub(super) fn next_selection(self, selected: Option<usize>, len: usize) -> Option<usize> {
         let last = len.checked_sub(1)?;
         Some(match (selected, self) {
-            (Some(index), _) => self.cycle(index, len),
+            (Some(index), _) => self.neighbor_index(index, len),
             (None, Self::Previous) => last,
             (None, Self::Next) => 0,
         })

@@ -1,6 +1,6 @@
 //! The reasons why an input is rejected.
 
-use crate::lesson::NotAllowed;
+use crate::lesson::ActionNotAllowed;
 use crate::sim::{InvalidTiming, NotEnabled, SetupError};
 use crate::syntax::{ActionError, FileError};
 
@@ -26,7 +26,7 @@ pub(super) enum InputError {
     IncompleteNodeName,
     #[error("This cluster has no {0}.")]
     NoSuchNode(String),
-    #[error("{}", .0.why_no_target())]
+    #[error("{}", .0.no_target_message())]
     NoTarget(NodeOperation),
     #[error("No message has the digit {0}.")]
     NoSuchDigit(char),
@@ -64,13 +64,13 @@ pub(super) enum InputError {
     CannotReconfigure,
     #[error("{remark}")]
     AlreadyPreempted { remark: String },
-    #[error("{}", as_sentence(.0))]
+    #[error("{}", format_as_sentence(.0))]
     Injection(#[from] InjectionError),
-    #[error("{}", as_sentence(.0))]
+    #[error("{}", format_as_sentence(.0))]
     NotEnabled(#[from] NotEnabled),
-    #[error("{}", as_sentence(.0))]
+    #[error("{}", format_as_sentence(.0))]
     InvalidTiming(#[from] InvalidTiming),
-    #[error("{}", as_sentence(.0))]
+    #[error("{}", format_as_sentence(.0))]
     InvalidSetup(#[from] SetupError),
 
     // Lessons, tasks and exams.
@@ -88,8 +88,8 @@ pub(super) enum InputError {
     BugIsConcealed,
     #[error("This question has no counterexample.")]
     NoCounterexample,
-    #[error("{}", as_sentence(.0))]
-    NotAllowed(#[from] NotAllowed),
+    #[error("{}", format_as_sentence(.0))]
+    NotAllowed(#[from] ActionNotAllowed),
 
     // Files.
     #[error("There are no saved runs yet.")]
@@ -99,7 +99,7 @@ pub(super) enum InputError {
 }
 
 /// Capitalizes the message of `error`, and ends it with a period.
-fn as_sentence(error: &impl ToString) -> String {
+fn format_as_sentence(error: &impl ToString) -> String {
     let mut sentence = format!("{}.", error.to_string().trim_end_matches('.'));
     if let Some(first) = sentence.get_mut(..1) {
         first.make_ascii_uppercase();

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::narration::{Framing, SpoilerLevel, join_with_and};
+use crate::narration::{SpoilerLevel, StoryFraming, join_with_and};
 use crate::syntax::{Lesson, LessonText, PageKind};
 
 use super::AppEvent;
-use super::catalog::pseudocode_picker;
 use super::injection::{Injection, MessageOperation, NodeOperation};
-use super::library::Library;
+use super::library::ContentLibrary;
 use super::overlay::{Overlay, Picker, PickerEntry, suggested_goals};
+use super::pickers::pseudocode_picker;
 use super::view_model::RunViewModel;
 
 const CURRENT_RUN_GROUP: &str = "About this run";
@@ -22,35 +22,38 @@ const MAX_LISTED_SLOTS: usize = 5;
 /// Returns the FAQ picker. `model` is the view model of the current run, and `suggested` holds the
 /// titles of the entries to list first for the current lesson page.
 pub(super) fn faq_picker(
-    library: &Library,
+    library: &ContentLibrary,
     model: Option<&RunViewModel<'_>>,
     suggested: &[LessonText],
 ) -> Picker {
-    let answers: Vec<Answer<'_>> = library.all_lessons().flat_map(answers_in).collect();
+    let answers: Vec<FaqAnswer<'_>> = library
+        .all_lessons()
+        .flat_map(faq_answers_in_lesson)
+        .collect();
     let (related, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| {
         suggested
             .iter()
             .any(|title| title.as_str() == answer.entry.label)
     });
-    let model = model.filter(|model| model.view.framing != Framing::TicketOffices);
+    let model = model.filter(|model| model.view.framing != StoryFraming::TicketOffices);
 
     let related = related.into_iter();
     let mut entries: Vec<PickerEntry> = related
-        .map(|answer| answer.entry.group(CURRENT_PAGE_GROUP))
+        .map(|answer| answer.entry.with_group(CURRENT_PAGE_GROUP))
         .collect();
-    entries.extend(model.into_iter().flat_map(run_entries));
-    entries.extend(topic_folders(others));
-    entries.extend(model.into_iter().flat_map(search_entries));
+    entries.extend(model.into_iter().flat_map(current_run_questions));
+    entries.extend(group_into_topic_folders(others));
+    entries.extend(model.into_iter().flat_map(reachability_questions));
     Picker::new("Questions: type a keyword, or browse", entries).with_filter()
 }
 
 /// A lesson page that answers a question.
-struct Answer<'a> {
+struct FaqAnswer<'a> {
     topic: &'a str,
     entry: PickerEntry,
 }
 
-fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
+fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqAnswer<'_>> {
     lesson.pages.iter().zip(1..).filter_map(|(page, number)| {
         let faq = page.faq.as_ref()?;
         let mut detail = page.say.to_string();
@@ -63,9 +66,9 @@ fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
         let keywords: Vec<&str> = faq.keywords.iter().map(LessonText::as_str).collect();
         let event = AppEvent::OpenFaqAnswer(Arc::clone(lesson), number);
         let entry = PickerEntry::new(page.title.as_str(), event)
-            .detail(detail)
-            .keywords(keywords.join(" "));
-        Some(Answer {
+            .with_detail(detail)
+            .with_keywords(keywords.join(" "));
+        Some(FaqAnswer {
             topic: &faq.topic,
             entry,
         })
@@ -73,35 +76,38 @@ fn answers_in(lesson: &Arc<Lesson>) -> impl Iterator<Item = Answer<'_>> {
 }
 
 /// Returns a folder for each topic, in order of first appearance, each followed by its questions.
-fn topic_folders(mut answers: Vec<Answer<'_>>) -> Vec<PickerEntry> {
+fn group_into_topic_folders(mut answers: Vec<FaqAnswer<'_>>) -> Vec<PickerEntry> {
     let mut entries = Vec::new();
-    while let Some(&Answer { topic, .. }) = answers.first() {
+    while let Some(&FaqAnswer { topic, .. }) = answers.first() {
         let questions: Vec<PickerEntry> = answers
             .extract_if(.., |answer| answer.topic == topic)
-            .map(|answer| answer.entry.in_folder(topic).group(TOPICS_GROUP))
+            .map(|answer| answer.entry.in_folder(topic).with_group(TOPICS_GROUP))
             .collect();
         let preview: String = questions
             .iter()
             .flat_map(|question| ["- ", &question.label, "\n"])
             .collect();
         let folder = PickerEntry::new_folder(topic)
-            .group(TOPICS_GROUP)
-            .status(questions.len().to_string())
-            .detail(preview);
+            .with_group(TOPICS_GROUP)
+            .with_status(questions.len().to_string())
+            .with_detail(preview);
         entries.push(folder);
         entries.extend(questions);
     }
     entries
 }
 
-fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
+fn current_run_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let experiment = |question: &str, keywords: &str, injection| {
         PickerEntry::new(question, AppEvent::Inject(injection))
-            .detail("Enter tries it on this run. Space then shows what happens next.")
-            .keywords(keywords)
+            .with_detail("Enter tries it on this run. Space then shows what happens next.")
+            .with_keywords(keywords)
     };
     let mut entries = Vec::new();
-    if let Some(leader) = NodeOperation::Preempt.targets(model.world()).first() {
+    if let Some(leader) = NodeOperation::Preempt
+        .eligible_targets(model.world())
+        .first()
+    {
         let host = leader.processes().next().map_or(*leader, |process| {
             crate::sim::Machine::hosting(process, model.world().cluster())
         });
@@ -131,31 +137,31 @@ fn run_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
             on_message(MessageOperation::Duplicate),
         ));
     }
-    let answer = describe_chosen(model);
+    let answer = describe_chosen_commands(model);
     entries.push(
         PickerEntry::new("Is anything chosen yet?", AppEvent::Notify(answer.clone()))
-            .detail(answer)
-            .keywords("decided already"),
+            .with_detail(answer)
+            .with_keywords("decided already"),
     );
     entries.push(
         PickerEntry::new(
             "What is the pseudocode of each role?",
             AppEvent::OpenOverlay(Overlay::Picker(pseudocode_picker(model.run))),
         )
-        .detail("Enter lists it. Each line leads to a run that shows why it is needed.")
-        .keywords("code listing algorithm"),
+        .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
+        .with_keywords("code listing algorithm"),
     );
     entries
         .into_iter()
-        .map(|entry| entry.group(CURRENT_RUN_GROUP))
+        .map(|entry| entry.with_group(CURRENT_RUN_GROUP))
         .collect()
 }
 
-fn describe_chosen(model: &RunViewModel<'_>) -> String {
+fn describe_chosen_commands(model: &RunViewModel<'_>) -> String {
     if model.spoiler_level() == SpoilerLevel::Nothing && !model.is_interactive() {
         return "Answer the question on this page first.".to_owned();
     }
-    let votes = model.run.deciding_votes().take(MAX_LISTED_SLOTS);
+    let votes = model.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);
     let mut chosen: Vec<String> = votes
         .map(|vote| {
             format!(
@@ -174,7 +180,7 @@ fn describe_chosen(model: &RunViewModel<'_>) -> String {
 }
 
 /// Returns the reachability questions, unless a search would give away the answer to a task or quiz.
-fn search_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
+fn reachability_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     if model.spoiler_level() == SpoilerLevel::Nothing {
         return Vec::new();
     }
@@ -184,8 +190,8 @@ fn search_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
             format!("Can it happen that {}?", goal.text),
             AppEvent::Search(goal),
         )
-        .group(SEARCH_GROUP)
-        .detail("Enter searches for a run from here that gets there.")
+        .with_group(SEARCH_GROUP)
+        .with_detail("Enter searches for a run from here that gets there.")
     });
     entries.collect()
 }

@@ -71,7 +71,7 @@ pub(super) enum InjectionError {
 
 /// The actions that an injection expands to.
 #[derive(Default)]
-pub(super) struct Plan {
+pub(super) struct InjectionPlan {
     /// Applied immediately.
     pub(super) immediate: Vec<Action>,
     /// Applied afterward, one per step.
@@ -79,19 +79,21 @@ pub(super) struct Plan {
 }
 
 impl Injection {
-    pub(super) fn plan(&self, world: &World) -> Result<Plan, InjectionError> {
-        let mut plan = Plan::default();
+    pub(super) fn plan_actions(&self, world: &World) -> Result<InjectionPlan, InjectionError> {
+        let mut plan = InjectionPlan::default();
         plan.immediate = match self {
             Self::OnNode(NodeOperation::Preempt, machine) => {
-                plan.queued = plan_preemption(world, leader_on(*machine)?)?;
+                plan.queued = plan_preemption(world, leader_on_machine(*machine)?)?;
                 let first = plan.queued.len().min(1);
                 plan.queued.drain(..first).collect()
             }
-            Self::OnNode(operation, machine) => node_actions(*operation, *machine, world)?,
-            Self::OnMessage(operation, envelope) => {
-                vec![message_action(*operation, envelope, world)?]
+            Self::OnNode(operation, machine) => {
+                node_operation_actions(*operation, *machine, world)?
             }
-            Self::Isolate(side) => vec![isolation(side, world)?],
+            Self::OnMessage(operation, envelope) => {
+                vec![message_operation_action(*operation, envelope, world)?]
+            }
+            Self::Isolate(side) => vec![isolate_side_action(side, world)?],
             Self::Actions(actions) => actions.clone(),
         };
         Ok(plan)
@@ -100,7 +102,7 @@ impl Injection {
 
 impl NodeOperation {
     /// Returns the machines that the operation can target, most relevant first.
-    pub(super) fn targets(self, world: &World) -> Vec<Machine> {
+    pub(super) fn eligible_targets(self, world: &World) -> Vec<Machine> {
         let mut machines: Vec<Machine> = if self.affects_whole_machine() {
             Machine::all(world.cluster()).collect()
         } else {
@@ -108,7 +110,9 @@ impl NodeOperation {
         };
         machines.retain(|machine| self.applies_to(*machine, world));
         machines.sort_by_key(|machine| {
-            let leader = leader_on(*machine).ok().and_then(|id| world.leader(id));
+            let leader = leader_on_machine(*machine)
+                .ok()
+                .and_then(|id| world.leader(id));
             let rank = leader.map(|node| {
                 (
                     node.state.active,
@@ -135,7 +139,9 @@ impl NodeOperation {
 
     fn applies_to(self, machine: Machine, world: &World) -> bool {
         let is_up = world.is_machine_up(machine);
-        let leader = leader_on(machine).ok().and_then(|id| world.leader(id));
+        let leader = leader_on_machine(machine)
+            .ok()
+            .and_then(|id| world.leader(id));
         match self {
             Self::Crash => is_up && !is_client(machine),
             Self::Restart => !is_up,
@@ -144,7 +150,7 @@ impl NodeOperation {
                 is_up
                     && machine
                         .processes()
-                        .any(|process| is_waiting(process, world))
+                        .any(|process| is_awaiting_reply(process, world))
             }
             Self::Preempt => {
                 is_up && leader.is_some_and(|node| node.state.active || node.state.is_scouting())
@@ -154,8 +160,8 @@ impl NodeOperation {
         }
     }
 
-    /// Returns the message to show when [`Self::targets`] is empty.
-    pub(super) const fn why_no_target(self) -> &'static str {
+    /// Returns the message to show when [`Self::eligible_targets`] is empty.
+    pub(super) const fn no_target_message(self) -> &'static str {
         match self {
             Self::Crash => "Every node is already down.",
             Self::Restart => "No node is down.",
@@ -167,7 +173,7 @@ impl NodeOperation {
     }
 }
 
-fn node_actions(
+fn node_operation_actions(
     operation: NodeOperation,
     machine: Machine,
     world: &World,
@@ -179,17 +185,17 @@ fn node_actions(
         }
         NodeOperation::Restart => Action::Restart(machine),
         NodeOperation::WipeDisk => Action::Wipe(machine),
-        NodeOperation::Resend => resend(machine, world)?,
-        NodeOperation::Elect => Action::StartElection(leader_on(machine)?),
+        NodeOperation::Resend => resend_or_ping_action(machine, world)?,
+        NodeOperation::Elect => Action::StartElection(leader_on_machine(machine)?),
         NodeOperation::Preempt | NodeOperation::Inspect => return Ok(Vec::new()),
     };
     Ok(vec![action])
 }
 
-fn resend(machine: Machine, world: &World) -> Result<Action, InjectionError> {
+fn resend_or_ping_action(machine: Machine, world: &World) -> Result<Action, InjectionError> {
     let waiting = machine
         .processes()
-        .find(|process| is_waiting(*process, world));
+        .find(|process| is_awaiting_reply(*process, world));
     match waiting.ok_or(InjectionError::NothingToResend(machine))? {
         ProcessId::Leader(id)
             if world
@@ -203,7 +209,7 @@ fn resend(machine: Machine, world: &World) -> Result<Action, InjectionError> {
 }
 
 /// Returns `true` if `process` has sent a request that is still unanswered, or monitors a rival.
-fn is_waiting(process: ProcessId, world: &World) -> bool {
+fn is_awaiting_reply(process: ProcessId, world: &World) -> bool {
     match process {
         ProcessId::Client(id) => world
             .client(id)
@@ -223,7 +229,7 @@ fn is_waiting(process: ProcessId, world: &World) -> bool {
     }
 }
 
-fn message_action(
+fn message_operation_action(
     operation: MessageOperation,
     envelope: &Envelope,
     world: &World,
@@ -231,11 +237,11 @@ fn message_action(
     match operation {
         MessageOperation::Drop => Ok(Action::Drop(envelope.clone())),
         MessageOperation::Duplicate => Ok(Action::Duplicate(envelope.clone())),
-        MessageOperation::CutLink => link_toggle(envelope, world),
+        MessageOperation::CutLink => toggle_link_action(envelope, world),
     }
 }
 
-fn link_toggle(envelope: &Envelope, world: &World) -> Result<Action, InjectionError> {
+fn toggle_link_action(envelope: &Envelope, world: &World) -> Result<Action, InjectionError> {
     let ends = [envelope.from, envelope.to]
         .map(|end| BTreeSet::from([Machine::hosting(end, world.cluster())]));
     let link = Partition::new(ends).ok_or(InjectionError::NoLink)?;
@@ -243,27 +249,27 @@ fn link_toggle(envelope: &Envelope, world: &World) -> Result<Action, InjectionEr
         Some(cut) if cut.is_superset(&link) => cut
             .difference(&link)
             .map_or(Action::Heal, Action::Partition),
-        _ => cut_more(link, world),
+        _ => add_cut_links_action(link, world),
     })
 }
 
-fn isolation(side: &BTreeSet<Machine>, world: &World) -> Result<Action, InjectionError> {
+fn isolate_side_action(side: &BTreeSet<Machine>, world: &World) -> Result<Action, InjectionError> {
     let others = Machine::all(world.cluster())
         .filter(|machine| !side.contains(machine) && !is_client(*machine));
     let links =
         Partition::new([side.clone(), others.collect()]).ok_or(InjectionError::EmptySide)?;
-    Ok(cut_more(links, world))
+    Ok(add_cut_links_action(links, world))
 }
 
 /// Returns the action that cuts `links` in addition to those that are already cut.
-fn cut_more(links: Partition, world: &World) -> Action {
+fn add_cut_links_action(links: Partition, world: &World) -> Action {
     Action::Partition(match world.partition() {
         Some(cut) => links.union(cut),
         None => links,
     })
 }
 
-fn leader_on(machine: Machine) -> Result<LeaderId, InjectionError> {
+fn leader_on_machine(machine: Machine) -> Result<LeaderId, InjectionError> {
     let leader = machine.processes().find_map(|process| match process {
         ProcessId::Leader(leader) => Some(leader),
         _ => None,

@@ -43,7 +43,7 @@ pub enum Key {
 /// The error returned when parsing an unrecognized key name.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("unknown key `{0}`: expected a character or a name such as `space`, `left` or `ctrl-c`")]
-pub struct UnknownKey(String);
+pub struct ParseKeyError(String);
 
 /// Each named key with its spelled-out name and its label on screen.
 const NAMED_KEYS: [(Key, &str, &str); 15] = [
@@ -82,10 +82,10 @@ impl fmt::Display for Key {
 }
 
 impl FromStr for Key {
-    type Err = UnknownKey;
+    type Err = ParseKeyError;
 
     /// Parses a character, a key name or a key label. Names and labels are case-insensitive.
-    fn from_str(text: &str) -> Result<Self, UnknownKey> {
+    fn from_str(text: &str) -> Result<Self, ParseKeyError> {
         for (key, name, label) in NAMED_KEYS {
             if text.eq_ignore_ascii_case(name) || text.eq_ignore_ascii_case(label) {
                 return Ok(key);
@@ -95,6 +95,6 @@ impl FromStr for Key {
             Some(letter) => letter.parse().map(Self::Ctrl),
             None => text.parse().map(Self::Char),
         };
-        key.map_err(|_| UnknownKey(text.to_owned()))
+        key.map_err(|_| ParseKeyError(text.to_owned()))
     }
 }

@@ -196,7 +196,7 @@ pub const BINDINGS: &[KeyBinding] = {
 
 impl Intent {
     /// Returns the intent that `key` is bound to, or `None` if it is unbound.
-    pub fn of(key: Key) -> Option<Self> {
+    pub fn from_key(key: Key) -> Option<Self> {
         if let Key::Char(digit @ '1'..='9') = key {
             return Some(Self::Digit(digit as u8 - b'0'));
         }
@@ -240,12 +240,12 @@ pub struct KeyHint {
     /// The text next to the key.
     pub label: String,
     /// Whether the key is currently enabled.
-    pub availability: Availability,
+    pub availability: KeyAvailability,
 }
 
 /// The state of a key in the key bar.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Availability {
+pub enum KeyAvailability {
     /// The key is enabled.
     Available,
     /// The key is disabled and dimmed. Pressing it shows the reason.
@@ -266,12 +266,12 @@ impl KeyHint {
             intent,
             keys: intent.binding().key_text(),
             label: label.into(),
-            availability: Availability::Available,
+            availability: KeyAvailability::Available,
         }
     }
 
     /// Returns the hint for the digits 1 to `count`.
-    pub(super) fn digits(count: usize, label: &str) -> Self {
+    pub(super) fn for_digit_range(count: usize, label: &str) -> Self {
         Self {
             keys: format!("1-{count}"),
             ..Self::labeled(Intent::Digit(1), label)
@@ -279,14 +279,14 @@ impl KeyHint {
     }
 
     pub(super) fn available_if(self, condition: bool) -> Self {
-        self.unless(condition, Availability::Unavailable)
+        self.set_availability_unless(condition, KeyAvailability::Unavailable)
     }
 
     pub(super) fn relevant_if(self, condition: bool) -> Self {
-        self.unless(condition, Availability::Irrelevant)
+        self.set_availability_unless(condition, KeyAvailability::Irrelevant)
     }
 
-    fn unless(mut self, condition: bool, otherwise: Availability) -> Self {
+    fn set_availability_unless(mut self, condition: bool, otherwise: KeyAvailability) -> Self {
         if !condition {
             self.availability = otherwise;
         }
@@ -294,7 +294,7 @@ impl KeyHint {
     }
 
     /// Returns the key that a click on the hint sends, or `None` if the hint covers several keys.
-    pub fn key(&self) -> Option<Key> {
+    pub fn key_sent_on_click(&self) -> Option<Key> {
         match self.intent {
             Intent::Digit(_) | Intent::Up => None,
             intent => Some(intent.binding().key),

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::coursework::exam::PracticeHistory;
-use crate::lesson::{Progress, built_in_lessons};
-use crate::syntax::{Lesson, Scenario, Track};
+use crate::lesson::{LessonProgress, built_in_lessons};
+use crate::syntax::{Lesson, LessonTrack, Scenario};
 
 use super::save_data::{DEFAULT_RUN_TITLE, SaveData};
 
@@ -44,25 +44,25 @@ impl SavedRun {
 
 /// The lessons, the saved runs and the user's progress.
 #[derive(Clone, Debug, Default)]
-pub struct Library {
+pub struct ContentLibrary {
     /// The saved runs, newest first.
     pub saved_runs: Vec<SavedRun>,
     /// The answers to exam questions so far.
     pub exam_history: Option<PracticeHistory>,
     /// Lessons loaded from files, in addition to the built-in ones.
     custom_lessons: Vec<Arc<Lesson>>,
-    progress: BTreeMap<String, Progress>,
+    lesson_progress: BTreeMap<String, LessonProgress>,
     /// The id of the most recently read lesson.
     latest_lesson: Option<String>,
 }
 
-impl Library {
+impl ContentLibrary {
     /// Creates a library of the built-in lessons. Both arguments are ordered newest first.
-    pub fn new(saved_runs: Vec<SavedRun>, progress: Vec<Progress>) -> Self {
+    pub fn new(saved_runs: Vec<SavedRun>, progress: Vec<LessonProgress>) -> Self {
         Self {
             saved_runs,
             latest_lesson: progress.first().map(|progress| progress.lesson.clone()),
-            progress: progress
+            lesson_progress: progress
                 .into_iter()
                 .map(|progress| (progress.lesson.clone(), progress))
                 .collect(),
@@ -81,7 +81,7 @@ impl Library {
     }
 
     /// Returns the lessons that menus list, in course order.
-    pub fn listed_lessons(&self) -> impl Iterator<Item = &Arc<Lesson>> {
+    pub fn menu_lessons(&self) -> impl Iterator<Item = &Arc<Lesson>> {
         let mut built_in: Vec<_> = built_in_lessons()
             .iter()
             .filter(|lesson| lesson.track.is_some())
@@ -99,7 +99,7 @@ impl Library {
     ///
     /// If the id collides with a built-in lesson, the new lesson gets a different id, so that their
     /// progress is tracked separately.
-    pub fn add_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
+    pub fn add_custom_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
         if built_in_lessons()
             .iter()
             .any(|built_in| built_in.id == lesson.id)
@@ -113,8 +113,8 @@ impl Library {
     }
 
     /// Returns the user's progress in `lesson`, if it was ever opened.
-    pub fn progress(&self, lesson: &Lesson) -> Option<&Progress> {
-        self.progress.get(&lesson.id)
+    pub fn lesson_progress(&self, lesson: &Lesson) -> Option<&LessonProgress> {
+        self.lesson_progress.get(&lesson.id)
     }
 
     /// Returns the 1-based page at which `lesson` resumes.
@@ -122,43 +122,43 @@ impl Library {
     /// Returns `None` if the lesson starts over, because it was never opened or the user left off
     /// at its end. A lecture always resumes.
     pub fn resume_page(&self, lesson: &Lesson) -> Option<usize> {
-        let progress = self.progress(lesson)?;
+        let progress = self.lesson_progress(lesson)?;
         let index = lesson
             .pages
             .iter()
             .position(|page| page.title.as_str() == progress.position.page)?;
         let is_over = progress.is_finished && index + 1 == lesson.pages.len();
-        (lesson.track == Some(Track::Lecture) || !is_over).then_some(index + 1)
+        (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 
     /// Returns the progress from which `lesson` resumes, or `None` if it starts over.
-    pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<&Progress> {
-        self.resume_page(lesson).and(self.progress(lesson))
+    pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<&LessonProgress> {
+        self.resume_page(lesson).and(self.lesson_progress(lesson))
     }
 
     /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise
     /// the next unfinished one.
     pub fn suggested_lesson(&self) -> Option<&Arc<Lesson>> {
         let lessons = self
-            .listed_lessons()
-            .filter(|lesson| lesson.track != Some(Track::Lecture));
+            .menu_lessons()
+            .filter(|lesson| lesson.track != Some(LessonTrack::Lecture));
         let mut lessons: Vec<&Arc<Lesson>> = lessons.collect();
         let latest = lessons
             .iter()
             .position(|lesson| Some(&lesson.id) == self.latest_lesson.as_ref());
         lessons.rotate_left(latest.unwrap_or(0));
-        lessons
-            .into_iter()
-            .find(|lesson| self.progress(lesson).is_none() || self.resume_page(lesson).is_some())
+        lessons.into_iter().find(|lesson| {
+            self.lesson_progress(lesson).is_none() || self.resume_page(lesson).is_some()
+        })
     }
 
     /// Returns the newest saved run that has any steps to resume.
-    pub fn latest_run(&self) -> Option<&SavedRun> {
+    pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
         self.saved_runs.iter().find(|run| run.step > 0)
     }
 
     /// Merges the previously known progress into `data`, and records the result.
-    pub(super) fn record(&mut self, data: &mut SaveData) {
+    pub(super) fn record_save_data(&mut self, data: &mut SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
                 self.saved_runs.retain(|run| run.file_stem != *file_stem);
@@ -168,11 +168,11 @@ impl Library {
                 );
             }
             SaveData::LessonProgress(progress) => {
-                if let Some(known) = self.progress.remove(&progress.lesson) {
-                    progress.supersede(known);
+                if let Some(known) = self.lesson_progress.remove(&progress.lesson) {
+                    progress.carry_over_from(known);
                 }
                 self.latest_lesson = Some(progress.lesson.clone());
-                self.progress
+                self.lesson_progress
                     .insert(progress.lesson.clone(), progress.clone());
             }
             SaveData::ExamPractice(history) => self.exam_history = Some(history.clone()),

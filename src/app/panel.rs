@@ -4,7 +4,7 @@ use strum::VariantArray;
 
 use crate::protocol::ProcessId;
 
-use super::direction::Direction;
+use super::direction::CycleDirection;
 
 /// A tab of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, VariantArray)]
@@ -38,7 +38,7 @@ pub enum PanelSize {
 
 /// The tab, size and scroll position of the panel.
 #[derive(Clone, Debug, Default)]
-pub struct Panel {
+pub struct PanelState {
     /// The selected tab.
     pub tab: PanelTab,
     /// The requested size.
@@ -52,8 +52,8 @@ pub struct Panel {
     pub scroll: isize,
 }
 
-impl Panel {
-    pub(super) fn open(&mut self, tab: PanelTab) {
+impl PanelState {
+    pub(super) fn open_tab(&mut self, tab: PanelTab) {
         self.tab = tab;
         self.scroll = 0;
         if self.size == PanelSize::Automatic {
@@ -62,9 +62,9 @@ impl Panel {
     }
 
     /// Opens the neighboring tab, wrapping around.
-    pub(super) fn cycle(&mut self, direction: Direction) {
+    pub(super) fn cycle_tab(&mut self, direction: CycleDirection) {
         let tabs = PanelTab::VARIANTS;
-        self.open(tabs[direction.cycle(self.tab as usize, tabs.len())]);
+        self.open_tab(tabs[direction.neighbor_index(self.tab as usize, tabs.len())]);
     }
 
     pub(super) fn toggle_maximized(&mut self) {

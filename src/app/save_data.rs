@@ -4,7 +4,7 @@
 //! with the existing file instead of overwriting it.
 
 use crate::coursework::exam::PracticeHistory;
-use crate::lesson::Progress;
+use crate::lesson::LessonProgress;
 use crate::syntax::Scenario;
 
 /// The title of a run that the user has not named.
@@ -16,14 +16,14 @@ pub enum SaveData {
     /// A run, with its file stem.
     Run(String, Scenario),
     /// The progress in one lesson.
-    LessonProgress(Progress),
+    LessonProgress(LessonProgress),
     /// The answers to exam questions.
     ExamPractice(PracticeHistory),
 }
 
 /// Identifies a saved file.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum SaveKey {
+pub enum SaveFileKey {
     /// The run with this file stem.
     Run(String),
     /// The progress in the lesson with this id.
@@ -34,7 +34,7 @@ pub enum SaveKey {
 
 /// The file to which a sandbox run is saved.
 #[derive(Default)]
-pub(super) struct RunFile {
+pub(super) struct AutosaveFile {
     /// The name without directory or extension, or `None` until the run is first saved.
     pub(super) stem: Option<String>,
     /// Whether the run has changed since it was opened or last saved.
@@ -43,11 +43,11 @@ pub(super) struct RunFile {
 
 impl SaveData {
     /// Returns the key of the file that stores this data.
-    pub fn key(&self) -> SaveKey {
+    pub fn file_key(&self) -> SaveFileKey {
         match self {
-            Self::Run(file, _) => SaveKey::Run(file.clone()),
-            Self::LessonProgress(progress) => SaveKey::LessonProgress(progress.lesson.clone()),
-            Self::ExamPractice(_) => SaveKey::ExamPractice,
+            Self::Run(file, _) => SaveFileKey::Run(file.clone()),
+            Self::LessonProgress(progress) => SaveFileKey::LessonProgress(progress.lesson.clone()),
+            Self::ExamPractice(_) => SaveFileKey::ExamPractice,
         }
     }
 
@@ -63,7 +63,7 @@ impl SaveData {
     /// Merges this data with `saved`, the contents of the existing file, and serializes the result.
     ///
     /// Returns `None` if `saved` doesn't parse, or is a run of a different cluster.
-    pub fn merged_with(&self, saved: &str) -> Option<String> {
+    pub fn to_ron_merged_with(&self, saved: &str) -> Option<String> {
         match self {
             Self::Run(file, run) => {
                 let saved = Scenario::parse(file, saved)
@@ -77,7 +77,7 @@ impl SaveData {
             }
             Self::LessonProgress(progress) => {
                 let mut merged = progress.clone();
-                merged.merge(Progress::parse(&progress.lesson, saved).ok()?);
+                merged.merge(LessonProgress::parse(&progress.lesson, saved).ok()?);
                 Some(merged.to_ron())
             }
             Self::ExamPractice(history) => {

@@ -1,7 +1,8 @@
 //! The lines of narration below the cluster.
 
 use crate::narration::{
-    SpoilerLevel, describe_action, forecast_action, stale_leader_remark, stuck_hint,
+    SpoilerLevel, describe_action, preview_action_narration, stale_leader_remark,
+    stuck_cluster_hint,
 };
 use crate::protocol::CommandId;
 
@@ -60,31 +61,34 @@ impl StatusLine {
 
 /// Returns the Last line and, in an interactive run, the Next line and a note.
 pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> Vec<StatusLine> {
-    let mut lines = Vec::from_iter(last_line(model));
+    let mut lines = Vec::from_iter(last_step_line(model));
     if !model.is_interactive() {
         return lines;
     }
     let (view, world) = (&model.view, model.world());
     if let Some(action) = model.next_action() {
-        let text = match action.message().map(|envelope| world.can_deliver(envelope)) {
+        let text = match action
+            .envelope()
+            .map(|envelope| world.check_deliverable(envelope))
+        {
             Some(Err(obstacle)) if matches!(action, crate::sim::Action::Deliver(_)) => {
                 obstacle.to_string()
             }
             _ if shows_outcome && model.spoiler_level() == SpoilerLevel::All => {
-                forecast_action(view, model.state(), action)
+                preview_action_narration(view, model.state(), action)
             }
             _ => describe_action(view, world, action),
         };
         lines.push(StatusLine::new(StatusKind::Next, text));
     }
     if model.spoiler_level() == SpoilerLevel::All && view.shows_everything() {
-        lines.extend(note(model));
+        lines.extend(stuck_or_stale_leader_note(model));
     }
     lines
 }
 
-fn note(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    if let Some(hint) = stuck_hint(model.world()) {
+fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
+    if let Some(hint) = stuck_cluster_hint(model.world()) {
         return Some(StatusLine::new(StatusKind::Note, hint));
     }
     let remark = stale_leader_remark(&model.view, model.world())?;
@@ -96,7 +100,7 @@ fn note(model: &RunViewModel<'_>) -> Option<StatusLine> {
         || model
             .run
             .last_step()
-            .is_some_and(|step| step.sent().next().is_none());
+            .is_some_and(|step| step.sent_messages().next().is_none());
     Some(StatusLine::new(
         if is_news {
             StatusKind::Note
@@ -107,8 +111,8 @@ fn note(model: &RunViewModel<'_>) -> Option<StatusLine> {
     ))
 }
 
-fn last_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    if let Some(violation) = model.new_violation() {
+fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
+    if let Some(violation) = model.describe_new_violation() {
         return Some(StatusLine::new(StatusKind::Violation, violation));
     }
     if model.is_interactive() && model.run.step_number() == 0 && model.view.shows_everything() {
@@ -118,7 +122,7 @@ fn last_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
         ));
     }
     let kind = model
-        .newly_chosen()
+        .newly_chosen_command()
         .map_or(StatusKind::Last, StatusKind::Chosen);
-    Some(StatusLine::new(kind, model.narration()?))
+    Some(StatusLine::new(kind, model.last_step_narration()?))
 }

@@ -33,14 +33,14 @@ impl SearchNode {
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
         let events = next.state.apply(action).ok()?;
-        if !self.is_free_action(action) {
+        if !self.is_exempt_from_budget(action) {
             next.budget = next.budget.spend(action.kind());
         }
         Some((next, events))
     }
 
     /// Returns `true` for a delivery, and for the restart of a machine that is down.
-    fn is_free_action(&self, action: &Action) -> bool {
+    fn is_exempt_from_budget(&self, action: &Action) -> bool {
         match action {
             Action::Deliver(_) => true,
             Action::Restart(machine) => !self.state.world.is_machine_up(*machine),
@@ -79,12 +79,12 @@ impl BreadthFirstSearch {
     /// Creates a search from `start`. No work is done until it is advanced.
     pub fn new(start: &State, mut query: Query) -> Self {
         let requests = u8::try_from(query.max_requests(start)).ok();
-        query.budget = query.budget.with(ActionKind::Request, requests);
+        query.budget = query.budget.with_limit(ActionKind::Request, requests);
         let root = SearchNode {
             state: start.into(),
             budget: query.budget,
         };
-        let atoms = query.goal.atoms();
+        let atoms = query.goal.leaf_predicates();
         let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
         let goal_observes_network =
             goal_counts_messages || atoms.into_iter().any(is_in_flight_predicate);
@@ -103,7 +103,9 @@ impl BreadthFirstSearch {
                 actions: Vec::new(),
             }),
         };
-        search.visited.insert(search.fingerprint(search.current()));
+        search
+            .visited
+            .insert(search.fingerprint(search.current_node()));
         search
     }
 
@@ -160,11 +162,11 @@ impl BreadthFirstSearch {
         self.query.assumptions(&self.start)
     }
 
-    fn current_id(&self) -> NodeId {
+    fn current_node_id(&self) -> NodeId {
         self.path[self.path.len() - 1].0
     }
 
-    fn current(&self) -> &SearchNode {
+    fn current_node(&self) -> &SearchNode {
         &self.path[self.path.len() - 1].1
     }
 
@@ -173,12 +175,12 @@ impl BreadthFirstSearch {
         let Some(next) = self.tree.pop_unexpanded() else {
             return Some(SearchOutcome::Exhausted);
         };
-        self.move_to(next);
+        self.replay_to_node(next);
         if self.query.limits.max_depth == Some(self.completed_depth()) {
             return Some(SearchOutcome::LimitReached(LimitKind::Depth));
         }
-        let SearchNode { state, budget } = self.current();
-        let mut actions = state.world.enabled_where(|kind| {
+        let SearchNode { state, budget } = self.current_node();
+        let mut actions = state.world.enabled_actions_where(|kind| {
             matches!(kind, ActionKind::Deliver | ActionKind::Restart) || budget.allows(kind)
         });
         if budget.allows(ActionKind::Restart) {
@@ -195,11 +197,11 @@ impl BreadthFirstSearch {
 
     /// Makes `path` end at `target`, by backing up to a common ancestor and replaying from there.
     /// Consecutive nodes tend to be close relatives, so this takes only a few steps on average.
-    fn move_to(&mut self, mut target: NodeId) {
+    fn replay_to_node(&mut self, mut target: NodeId) {
         let mut to_replay = Vec::new();
-        while self.current_id() != target {
+        while self.current_node_id() != target {
             // The later of two nodes can't be an ancestor of the other.
-            if self.current_id() > target {
+            if self.current_node_id() > target {
                 self.path.pop();
             } else {
                 to_replay.push(target);
@@ -207,7 +209,7 @@ impl BreadthFirstSearch {
             }
         }
         for id in to_replay.into_iter().rev() {
-            let replayed = self.current().successor(self.tree.action(id));
+            let replayed = self.current_node().successor(self.tree.incoming_action(id));
             let (node, _) = replayed.expect("the action was enabled when it was first tried");
             self.path.push((id, node));
         }
@@ -215,11 +217,11 @@ impl BreadthFirstSearch {
 
     fn is_allowed(&self, action: &Action) -> bool {
         let initial = self.query.budget;
-        let remaining = self.current().budget;
+        let remaining = self.current_node().budget;
         match action {
             Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
             Action::Drop(_) => self.goal_observes_network && remaining.allows(ActionKind::Drop),
-            Action::Restart(_) if self.current().is_free_action(action) => {
+            Action::Restart(_) if self.current_node().is_exempt_from_budget(action) => {
                 initial.allows(ActionKind::Crash) || initial.allows(ActionKind::Restart)
             }
             _ => remaining.allows(action.kind()),
@@ -231,9 +233,12 @@ impl BreadthFirstSearch {
         if matches!(&action, Action::Deliver(envelope) if self.was_tried_in_other_order(envelope)) {
             return None;
         }
-        let (next, events) = self.current().successor(&action)?;
+        let (next, events) = self.current_node().successor(&action)?;
         let is_delivery = action.kind() == ActionKind::Deliver;
-        if is_delivery && !self.goal_observes_network && self.had_no_effect(&events, &next.state) {
+        if is_delivery
+            && !self.goal_observes_network
+            && self.step_had_no_effect(&events, &next.state)
+        {
             return None;
         }
         let fingerprint = self.fingerprint(&next);
@@ -250,7 +255,7 @@ impl BreadthFirstSearch {
             return Some(SearchOutcome::LimitReached(LimitKind::States));
         }
         self.visited.insert(fingerprint);
-        self.tree.add_child(self.current_id(), action);
+        self.tree.add_child(self.current_node_id(), action);
         None
     }
 
@@ -262,7 +267,7 @@ impl BreadthFirstSearch {
     /// tries deliveries in sorted order. This is the sleep set method of partial-order reduction.
     fn was_tried_in_other_order(&self, envelope: &Envelope) -> bool {
         for ((_, before), (id, _)) in self.path.iter().zip(&self.path[1..]).rev() {
-            let Action::Deliver(delivered) = self.tree.action(*id) else {
+            let Action::Deliver(delivered) = self.tree.incoming_action(*id) else {
                 return false;
             };
             if delivered.to == envelope.to || !before.state.world.network().contains(envelope) {
@@ -276,9 +281,9 @@ impl BreadthFirstSearch {
     }
 
     /// Returns `true` if a step from the current node sent nothing and changed no process.
-    fn had_no_effect(&self, events: &[Event], after: &SearchState) -> bool {
+    fn step_had_no_effect(&self, events: &[Event], after: &SearchState) -> bool {
         let has_sent = events.iter().any(|event| matches!(event, Event::Sent(_)));
-        let before = &self.current().state;
+        let before = &self.current_node().state;
         !has_sent && after.world.processes().eq(before.world.processes())
     }
 
@@ -297,13 +302,18 @@ impl BreadthFirstSearch {
             ..
         } = &node.state.world;
         let processes = (clients, replicas, leaders, acceptors);
-        let history = node.state.history.search_key(self.goal_counts_messages);
+        let history = node
+            .state
+            .history
+            .state_dedup_key(self.goal_counts_messages);
         FxBuildHasher.hash_one((processes, network, requests_issued, history, node.budget))
     }
 
     fn schedule_to_current(&self) -> Vec<Action> {
         let steps = self.path[1..].iter();
-        steps.map(|(id, _)| self.tree.action(*id).clone()).collect()
+        steps
+            .map(|(id, _)| self.tree.incoming_action(*id).clone())
+            .collect()
     }
 }
 

@@ -27,7 +27,7 @@ impl Budget {
 
     /// Sets the limit for `kind`. Both `None` and 255 mean unlimited.
     #[must_use]
-    pub fn with(mut self, kind: ActionKind, limit: Option<u8>) -> Self {
+    pub fn with_limit(mut self, kind: ActionKind, limit: Option<u8>) -> Self {
         self.0[kind as usize] = limit.unwrap_or(UNLIMITED);
         self
     }
@@ -46,7 +46,7 @@ impl Budget {
     #[must_use]
     pub(super) fn spend(self, kind: ActionKind) -> Self {
         let remaining = self.remaining(kind).map(|count| count.saturating_sub(1));
-        self.with(kind, remaining)
+        self.with_limit(kind, remaining)
     }
 }
 
@@ -57,8 +57,8 @@ mod tests {
     #[test]
     fn spending_uses_up_limited_kinds_only() {
         let budget = Budget::default()
-            .with(ActionKind::Drop, Some(1))
-            .with(ActionKind::Crash, None)
+            .with_limit(ActionKind::Drop, Some(1))
+            .with_limit(ActionKind::Crash, None)
             .spend(ActionKind::Drop)
             .spend(ActionKind::Crash)
             .spend(ActionKind::Elect);

@@ -29,9 +29,9 @@ impl Goal {
     }
 
     /// Returns the leaves of the goal's predicate, below any `Not`, `All` and `Any`.
-    pub(super) fn atoms(&self) -> Vec<&Predicate> {
+    pub(super) fn leaf_predicates(&self) -> Vec<&Predicate> {
         match self {
-            Self::Predicate(predicate) => atoms(predicate),
+            Self::Predicate(predicate) => leaf_predicates(predicate),
             Self::AgreementViolated => Vec::new(),
         }
     }
@@ -48,7 +48,7 @@ impl Goal {
             |atom: &&Predicate| matches!(atom, Predicate::Chosen(..) | Predicate::Decided(..));
         *self == Self::AgreementViolated
             || self
-                .atoms()
+                .leaf_predicates()
                 .into_iter()
                 .filter(is_chosen_or_decided)
                 .count()
@@ -57,7 +57,11 @@ impl Goal {
 
     /// Returns `true` if the goal mentions only ballots and the status of leaders.
     fn is_about_leadership(&self) -> bool {
-        *self != Self::AgreementViolated && self.atoms().into_iter().all(is_leadership_predicate)
+        *self != Self::AgreementViolated
+            && self
+                .leaf_predicates()
+                .into_iter()
+                .all(is_leadership_predicate)
     }
 
     /// Returns `true` if the goal may depend on retransmitting a message lost before `start`.
@@ -71,10 +75,12 @@ impl Goal {
     }
 }
 
-fn atoms(predicate: &Predicate) -> Vec<&Predicate> {
+fn leaf_predicates(predicate: &Predicate) -> Vec<&Predicate> {
     match predicate {
-        Predicate::Not(inner) => atoms(inner),
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().flat_map(atoms).collect(),
+        Predicate::Not(inner) => leaf_predicates(inner),
+        Predicate::All(parts) | Predicate::Any(parts) => {
+            parts.iter().flat_map(leaf_predicates).collect()
+        }
         _ => vec![predicate],
     }
 }
@@ -131,19 +137,19 @@ impl Query {
             2
         };
         let mut budget = Budget::default()
-            .with(ActionKind::Request, None)
-            .with(ActionKind::Elect, Some(elections));
+            .with_limit(ActionKind::Request, None)
+            .with_limit(ActionKind::Elect, Some(elections));
         if !StableField::ALL
             .iter()
-            .all(|&field| config.is_stable(field))
+            .all(|&field| config.survives_crash(field))
         {
-            budget = budget.with(ActionKind::Restart, Some(1));
+            budget = budget.with_limit(ActionKind::Restart, Some(1));
         }
         if config.has_bug(Bug::CountDuplicates) {
-            budget = budget.with(ActionKind::Duplicate, Some(1));
+            budget = budget.with_limit(ActionKind::Duplicate, Some(1));
         }
         if goal.needs_resend(start) {
-            budget = budget.with(ActionKind::Resend, Some(1));
+            budget = budget.with_limit(ActionKind::Resend, Some(1));
         }
         Self {
             goal,

@@ -39,7 +39,9 @@ pub(super) fn reorder_for_reading(start: &State, goal: &Goal, schedule: &[Action
         has_improved = false;
         for block_move in &moves {
             let candidate = apply_move(&best, block_move);
-            if replays == MAX_REPLAYS || reading_cost(&candidate) >= reading_cost(&best) {
+            if replays == MAX_REPLAYS
+                || readability_penalty(&candidate) >= readability_penalty(&best)
+            {
                 continue;
             }
             replays += 1;
@@ -80,20 +82,20 @@ fn crashes_and_restarts<'a>(schedule: &[&'a Action]) -> Vec<&'a Action> {
     faults
 }
 
-fn reading_cost(schedule: &[&Action]) -> usize {
+fn readability_penalty(schedule: &[&Action]) -> usize {
     schedule
         .windows(2)
-        .map(|pair| context_switch_cost(pair[0], pair[1]))
+        .map(|pair| context_switch_penalty(pair[0], pair[1]))
         .sum()
 }
 
-fn context_switch_cost(previous: &Action, next: &Action) -> usize {
+fn context_switch_penalty(previous: &Action, next: &Action) -> usize {
     let mut cost = match (ballot_owner(previous), ballot_owner(next)) {
         (Some(before), Some(after)) if before != after => OTHER_LEADER_COST,
         (Some(_), None) | (None, Some(_)) => TO_OR_FROM_LEADER_COST,
         _ => 0,
     };
-    if let (Some(before), Some(after)) = (command(previous), command(next))
+    if let (Some(before), Some(after)) = (command_of_action(previous), command_of_action(next))
         && before != after
     {
         cost += OTHER_COMMAND_COST;
@@ -112,23 +114,23 @@ fn ballot_owner(action: &Action) -> Option<LeaderId> {
         Action::StartElection(leader) | Action::Timeout(leader) | Action::Ping(leader) => {
             Some(*leader)
         }
-        _ => Some(action.message()?.message.request_ballot()?.leader),
+        _ => Some(action.envelope()?.message.request_ballot()?.leader),
     }
 }
 
-fn command(action: &Action) -> Option<CommandId> {
+fn command_of_action(action: &Action) -> Option<CommandId> {
     match action {
         Action::RetryRequest(_, command) => Some(*command),
-        _ => action.message()?.message.command(),
+        _ => action.envelope()?.message.command(),
     }
 }
 
 fn action_and_message_kind(action: &Action) -> (Discriminant<Action>, Option<MessageKind>) {
-    let message = action.message().map(|envelope| envelope.message.kind());
+    let message = action.envelope().map(|envelope| envelope.message.kind());
     (discriminant(action), message)
 }
 
 fn receiver_and_sender(action: &Action) -> Option<(ProcessId, ProcessId)> {
-    let envelope = action.message()?;
+    let envelope = action.envelope()?;
     Some((envelope.to, envelope.from))
 }

@@ -54,7 +54,7 @@ impl SearchTree {
     }
 
     /// Returns the action that leads to `node`, which must not be the root.
-    pub(super) fn action(&self, node: NodeId) -> &Action {
+    pub(super) fn incoming_action(&self, node: NodeId) -> &Action {
         &self.actions[self.edges[node.0 - 1].action_index]
     }
 }

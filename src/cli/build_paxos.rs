@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use crate::app::{BuildPaxosScreen, Screen};
 
-use super::options::Options;
+use super::options::DisplayFlags;
 use super::output::CliError;
 use super::{interactive, load};
 
@@ -15,7 +15,11 @@ pub(crate) struct Args {
     rules: BuildPaxosScreen,
 }
 
-pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     let screen = Screen::BuildPaxos(args.rules);
-    interactive::run_app(load::load_library(), |app| app.open(screen), options)
+    interactive::run_app(
+        load::load_library(),
+        |app| app.open_screen_with_effects(screen),
+        options,
+    )
 }

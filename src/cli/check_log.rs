@@ -15,7 +15,7 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let name = input::display_name(&args.file);
+    let name = input::display_path(&args.file);
     let log = input::open(&args.file).map_err(LogError::Io);
     match log.and_then(check_log) {
         Ok(summary) => {

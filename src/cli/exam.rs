@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::app::App;
 use crate::coursework::exam::{Difficulty, ExamSheet};
 
-use super::options::Options;
+use super::options::DisplayFlags;
 use super::output::{self, CliError};
 use super::{interactive, load};
 
@@ -27,7 +27,7 @@ pub(crate) struct Args {
     difficulty: Difficulty,
 }
 
-pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     let Some(seed) = &args.seed else {
         return interactive::run_app(load::load_library(), App::open_exam, options);
     };

@@ -12,10 +12,10 @@ const TEMPLATE: &str = include_str!("../../assets/file-formats.txt");
 const WIDTH: usize = 100;
 
 /// Returns the reference for scenario files, the action language, options and predicates.
-pub(super) fn format_reference() -> String {
+pub(super) fn file_formats_help() -> String {
     let messages = MessageKind::ALL
         .iter()
-        .map(|kind| (kind.name().to_owned(), kind.help()));
+        .map(|kind| (kind.name().to_owned(), kind.help_text()));
     let bugs = Bug::ALL
         .iter()
         .map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
@@ -29,24 +29,24 @@ pub(super) fn format_reference() -> String {
     });
     let stable_fields = StableField::ALL.map(|field| format!("    {}", field.name()));
     TEMPLATE
-        .replace("{messages}", &two_columns(messages))
+        .replace("{messages}", &format_two_columns(messages))
         .replace("{stable_fields}", &stable_fields.join("\n"))
-        .replace("{bugs}", &two_columns(bugs))
-        .replace("{predicates}", &two_columns(predicates))
-        .replace("{invariants}", &two_columns(invariants))
+        .replace("{bugs}", &format_two_columns(bugs))
+        .replace("{predicates}", &format_two_columns(predicates))
+        .replace("{invariants}", &format_two_columns(invariants))
 }
 
 fn describe_bug(bug: Bug) -> String {
     let invariants = bug.violated_invariants();
     if invariants.is_empty() {
-        return format!("{} This is safe, but can block progress.", bug.help());
+        return format!("{} This is safe, but can block progress.", bug.help_text());
     }
     let codes = join_with_and(invariants.iter().map(|invariant| invariant.code()));
-    format!("{} Violates {codes}.", bug.help())
+    format!("{} Violates {codes}.", bug.help_text())
 }
 
 /// Lays out terms on the left and their wrapped descriptions on the right.
-fn two_columns<D: AsRef<str>>(rows: impl Iterator<Item = (String, D)>) -> String {
+fn format_two_columns<D: AsRef<str>>(rows: impl Iterator<Item = (String, D)>) -> String {
     let rows: Vec<(String, D)> = rows.collect();
     let term_width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or(0) + 2;
     let indent = " ".repeat(term_width);

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::app::LessonScreen;
 use crate::lesson::split_page_suffix;
 
-use super::options::Options;
+use super::options::DisplayFlags;
 use super::output::{self, CliError};
 use super::{interactive, load, speaker_notes};
 
@@ -32,44 +32,51 @@ pub(crate) struct LectureArgs {
 
 pub(crate) fn run_lesson_command(
     args: &LessonArgs,
-    options: &Options,
+    options: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
     let Some(name) = &args.name else {
         return list_lessons();
     };
     let (id, page) = split_page_suffix(name);
-    open(id, page, options)
+    open_lesson(id, page, options)
 }
 
-pub(crate) fn open_slides(args: &SlidesArgs, options: &Options) -> Result<ExitCode, CliError> {
-    open("slides", Some(args.slide.into()), options)
+pub(crate) fn open_slides(args: &SlidesArgs, options: &DisplayFlags) -> Result<ExitCode, CliError> {
+    open_lesson("slides", Some(args.slide.into()), options)
 }
 
 /// Opens the lecture at its first page, from which one key returns to the saved position.
-pub(crate) fn open_lecture(args: &LectureArgs, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn open_lecture(
+    args: &LectureArgs,
+    options: &DisplayFlags,
+) -> Result<ExitCode, CliError> {
     if args.notes {
         return speaker_notes::run();
     }
     let mut library = load::load_library();
-    let lecture = load::find_lesson(&mut library, "lecture")?;
-    let mut screen = LessonScreen::resume(&lecture, library.progress(&lecture))?;
+    let lecture = load::find_or_load_lesson(&mut library, "lecture")?;
+    let mut screen = LessonScreen::resume(&lecture, library.lesson_progress(&lecture))?;
     screen.show_first_page();
-    interactive::run_app(library, |app| app.open(screen), options)
+    interactive::run_app(library, |app| app.open_screen_with_effects(screen), options)
 }
 
 /// Opens a lesson at `page`, or at its saved position if `page` is `None`.
-fn open(name: &str, page: Option<usize>, options: &Options) -> Result<ExitCode, CliError> {
+fn open_lesson(
+    name: &str,
+    page: Option<usize>,
+    options: &DisplayFlags,
+) -> Result<ExitCode, CliError> {
     let mut library = load::load_library();
-    let lesson = load::find_lesson(&mut library, name)?;
+    let lesson = load::find_or_load_lesson(&mut library, name)?;
     let screen = match page {
         Some(page) => load::open_at_page(&lesson, page)?,
-        None => LessonScreen::resume(&lesson, library.progress(&lesson))?,
+        None => LessonScreen::resume(&lesson, library.lesson_progress(&lesson))?,
     };
-    interactive::run_app(library, |app| app.open(screen), options)
+    interactive::run_app(library, |app| app.open_screen_with_effects(screen), options)
 }
 
 fn list_lessons() -> Result<ExitCode, CliError> {
-    for lesson in load::load_library().listed_lessons() {
+    for lesson in load::load_library().menu_lessons() {
         output::print(&format!("{:<18} {}\n", lesson.id, lesson.about))?;
     }
     Ok(ExitCode::SUCCESS)

@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::app::LessonScreen;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice, linked_pseudocode};
 use crate::sim::World;
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::syntax::{Emphasis, LinkedScreen, Paragraph, parse_markdown};
 use crate::ui::{self, DisplayOptions};
 
@@ -29,9 +29,9 @@ blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li { margin: .2em 0 }";
 
 /// Returns the whole lesson as an HTML document.
-pub(super) fn render(lesson: &LessonScreen, audience: Audience) -> String {
+pub(super) fn render_lesson_html(lesson: &LessonScreen, audience: Audience) -> String {
     let frames = lesson.frames();
-    let mut body = heading(lesson.current_frame());
+    let mut body = lesson_heading_html(lesson.current_frame());
     let mut start = 0;
     for page in frames.chunk_by(|frame, next| frame.page == next.page) {
         body += &page_heading_html(&page[0], &frames[..start], audience);
@@ -46,7 +46,7 @@ pub(super) fn render(lesson: &LessonScreen, audience: Audience) -> String {
 }
 
 /// Returns the number of key presses that lead from `frame` to the next frame.
-fn key_presses(frame: &LessonFrame) -> usize {
+fn presses_to_next_frame(frame: &LessonFrame) -> usize {
     match &frame.kind {
         FrameKind::Task(task) => task.solution.len(),
         _ => 1,
@@ -65,16 +65,19 @@ fn page_heading_html(first: &LessonFrame, earlier: &[LessonFrame], audience: Aud
         html += &format!("<h1>{}</h1>\n", escape_html(&faq.topic));
     }
     html += &format!("<h2>{}. {}", first.page, escape_html(&page.title));
-    let presses: usize = earlier.iter().map(key_presses).sum();
+    let presses: usize = earlier.iter().map(presses_to_next_frame).sum();
     if audience == Audience::Lecturer && !page.is_faq_entry() && presses > 0 {
-        let presses = pluralize(presses, "key press", "key presses");
+        let presses = format_count(presses, "key press", "key presses");
         html += &format!(" <small>· after {presses}</small>");
     }
     html += "</h2>\n";
     if audience == Audience::Lecturer
         && let Some(notes) = first.speaker_notes()
     {
-        html += &format!("<blockquote>{}</blockquote>\n", block_html(notes));
+        html += &format!(
+            "<blockquote>{}</blockquote>\n",
+            markdown_to_block_html(notes)
+        );
     }
     html
 }
@@ -86,7 +89,7 @@ fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audienc
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
     for (index, frame) in page.iter().enumerate() {
-        if audience == Audience::Student && !is_for_students(page, index) {
+        if audience == Audience::Student && !is_in_student_handout(page, index) {
             continue;
         }
         if frame.text != last_text {
@@ -108,11 +111,11 @@ fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audienc
 
 fn frame_text_html(frame: &LessonFrame) -> String {
     let FrameKind::Alternative(Some(index)) = frame.kind else {
-        return block_html(&frame.text);
+        return markdown_to_block_html(&frame.text);
     };
     // The frame's text would repeat the page's introduction.
     let alternative = &frame.page().alternatives()[index];
-    block_html(&format!("**{}:** {}", alternative.name, alternative.say))
+    markdown_to_block_html(&format!("**{}:** {}", alternative.name, alternative.say))
 }
 
 fn choice_list_html(frame: &LessonFrame) -> String {
@@ -135,7 +138,7 @@ fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
 ///
 /// Each page contributes its question, or else its first text, or else its final state. A page that
 /// consists only of alternatives contributes all of them.
-fn is_for_students(page: &[LessonFrame], index: usize) -> bool {
+fn is_in_student_handout(page: &[LessonFrame], index: usize) -> bool {
     let frame = &page[index];
     if matches!(frame.kind, FrameKind::Alternative(_)) && frame.page().say.is_empty() {
         return true;
@@ -187,31 +190,34 @@ fn pseudocode_listing(world: &World) -> String {
     text
 }
 
-fn heading(first: &LessonFrame) -> String {
+fn lesson_heading_html(first: &LessonFrame) -> String {
     let lesson = &first.lesson;
     let minutes = match lesson.minutes {
         0 => String::new(),
         minutes => format!(" ({minutes} minutes)"),
     };
     let title = escape_html(&lesson.title);
-    format!("<h1>{title}{minutes}</h1>\n{}\n", block_html(&lesson.about))
+    format!(
+        "<h1>{title}{minutes}</h1>\n{}\n",
+        markdown_to_block_html(&lesson.about)
+    )
 }
 
 fn choice_html(choice: &QuizChoice) -> String {
-    format!("<li>{}</li>\n", inline_html(&choice.text))
+    format!("<li>{}</li>\n", markdown_to_inline_html(&choice.text))
 }
 
 fn choice_with_feedback_html(choice: &QuizChoice) -> String {
     let feedback = choice.feedback.replacen("Correct.", "✓", 1);
     format!(
         "<li><b>{}</b> {}</li>\n",
-        inline_html(&choice.text),
-        inline_html(&feedback)
+        markdown_to_inline_html(&choice.text),
+        markdown_to_inline_html(&feedback)
     )
 }
 
 /// Converts Markdown to paragraphs and lists.
-fn block_html(text: &str) -> String {
+fn markdown_to_block_html(text: &str) -> String {
     let lines = parse_markdown(text);
     let mut html = String::new();
     for block in lines.chunk_by(|line, next| line.is_list_item && next.is_list_item) {
@@ -229,7 +235,7 @@ fn block_html(text: &str) -> String {
 }
 
 /// Converts Markdown to HTML without block elements.
-fn inline_html(text: &str) -> String {
+fn markdown_to_inline_html(text: &str) -> String {
     parse_markdown(text)
         .iter()
         .map(spans_html)
@@ -266,7 +272,7 @@ mod tests {
     fn printed(audience: Audience) -> String {
         let file =
             Lesson::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
-        render(&LessonScreen::new(&Arc::new(file)).unwrap(), audience)
+        render_lesson_html(&LessonScreen::new(&Arc::new(file)).unwrap(), audience)
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::app::{LessonScreen, Library, RunScreen, Screen};
+use crate::app::{ContentLibrary, LessonScreen, RunScreen, Screen};
 use crate::lesson::split_page_suffix;
 use crate::syntax::{FileError, Lesson, did_you_mean, is_lesson_source};
 
@@ -13,12 +13,12 @@ use super::{input, storage};
 /// Returns the library of the user's saved work and lessons.
 ///
 /// A lesson that doesn't parse is reported on standard error and left out.
-pub(crate) fn load_library() -> Library {
-    let mut library = Library::new(storage::load_saved_runs(), storage::load_progress());
+pub(crate) fn load_library() -> ContentLibrary {
+    let mut library = ContentLibrary::new(storage::load_saved_runs(), storage::load_progress());
     library.exam_history = storage::load_exam_history();
     for path in storage::user_lesson_files() {
         match read_lesson(&path) {
-            Ok(lesson) => _ = library.add_lesson(lesson),
+            Ok(lesson) => _ = library.add_custom_lesson(lesson),
             Err(error) => print_error(&error.to_string()),
         }
     }
@@ -27,18 +27,21 @@ pub(crate) fn load_library() -> Library {
 
 /// Reads and parses a lesson file.
 pub(crate) fn read_lesson(path: &Path) -> Result<Lesson, FileError> {
-    Lesson::parse(&input::display_name(path), &input::read_text(path)?)
+    Lesson::parse(&input::display_path(path), &input::read_text(path)?)
 }
 
 /// Returns the lesson with the id or file name `name`. A file is also added to `library`.
-pub(crate) fn find_lesson(library: &mut Library, name: &str) -> Result<Arc<Lesson>, CliError> {
+pub(crate) fn find_or_load_lesson(
+    library: &mut ContentLibrary,
+    name: &str,
+) -> Result<Arc<Lesson>, CliError> {
     if is_file_name(name) {
-        return Ok(library.add_lesson(read_lesson(Path::new(name))?));
+        return Ok(library.add_custom_lesson(read_lesson(Path::new(name))?));
     }
     if let Some(lesson) = library.find_lesson(name) {
         return Ok(Arc::clone(lesson));
     }
-    let ids = library.listed_lessons().map(|lesson| lesson.id.as_str());
+    let ids = library.menu_lessons().map(|lesson| lesson.id.as_str());
     let advice = match did_you_mean(name, ids) {
         Some(id) => format!("did you mean `{id}`?"),
         None => "run `paxoscope lesson` to list them".to_owned(),
@@ -59,25 +62,27 @@ pub(crate) fn open_at_page(lesson: &Arc<Lesson>, page: usize) -> Result<LessonSc
 }
 
 /// Loads a run file or a lesson. A lesson named with a page suffix begins at that page.
-pub(crate) fn load_screen(name: &str) -> Result<Screen, CliError> {
-    match load_screen_lenient(name)? {
+pub(crate) fn load_run_or_lesson(name: &str) -> Result<Screen, CliError> {
+    match load_run_or_lesson_lenient(name)? {
         (screen, None) => Ok(screen),
         (_, Some(error)) => Err(error.into()),
     }
 }
 
-/// Like [`load_screen`], but loads a run up to its first invalid action and also returns that error.
-pub(crate) fn load_screen_lenient(name: &str) -> Result<(Screen, Option<FileError>), CliError> {
+/// Like [`load_run_or_lesson`], but loads a run up to its first invalid action and also returns that error.
+pub(crate) fn load_run_or_lesson_lenient(
+    name: &str,
+) -> Result<(Screen, Option<FileError>), CliError> {
     if is_file_name(name) {
         let path = Path::new(name);
         let text = input::read_text(path)?;
         if !is_lesson_source(&text) {
-            let (screen, error) = RunScreen::load(&input::display_name(path), &text)?;
+            let (screen, error) = RunScreen::load_scenario(&input::display_path(path), &text)?;
             return Ok((screen.into(), error));
         }
     }
     let (id, page) = split_page_suffix(name);
-    let lesson = find_lesson(&mut load_library(), id)?;
+    let lesson = find_or_load_lesson(&mut load_library(), id)?;
     let screen = open_at_page(&lesson, page.unwrap_or(1))?;
     Ok((screen.into(), None))
 }

@@ -17,8 +17,8 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     write_new_file(&args.file, TEMPLATE)?;
     if !input::is_stdio(&args.file) {
-        let name = input::display_name(&args.file);
-        let argument = input::shell_argument(&args.file);
+        let name = input::display_path(&args.file);
+        let argument = input::quote_path_for_shell(&args.file);
         print_to_stderr(&format!(
             "Created {name}. Open it with `paxoscope lesson {argument}`."
         ));

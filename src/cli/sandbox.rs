@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use crate::app::RunScreen;
 
 use super::cluster_args::ClusterArgs;
-use super::options::Options;
+use super::options::DisplayFlags;
 use super::output::{CliError, print_error};
 use super::{input, interactive, load};
 
@@ -19,18 +19,22 @@ pub(crate) struct Args {
     cluster: ClusterArgs,
 }
 
-pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     let screen = match &args.file {
-        Some(path) => open_run(path)?,
-        None => RunScreen::sandbox(args.cluster.cluster())?,
+        Some(path) => load_run_file(path)?,
+        None => RunScreen::new_sandbox(args.cluster.cluster())?,
     };
-    interactive::run_app(load::load_library(), |app| app.open(screen), options)
+    interactive::run_app(
+        load::load_library(),
+        |app| app.open_screen_with_effects(screen),
+        options,
+    )
 }
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
-fn open_run(path: &Path) -> Result<RunScreen, CliError> {
+fn load_run_file(path: &Path) -> Result<RunScreen, CliError> {
     let text = input::read_text(path)?;
-    let (screen, error) = RunScreen::load(&input::display_name(path), &text)?;
+    let (screen, error) = RunScreen::load_scenario(&input::display_path(path), &text)?;
     if let Some(error) = error {
         print_error(&error.to_string());
     }

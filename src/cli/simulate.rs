@@ -132,7 +132,7 @@ impl Args {
         }
     }
 
-    fn check(&self, cluster: Cluster) -> Result<(), SimulateError> {
+    fn validate(&self, cluster: Cluster) -> Result<(), SimulateError> {
         if let Some(&node) = self.slow.iter().find(|node| !node.exists_in(cluster)) {
             return Err(SimulateError::NoSuchNode(node));
         }
@@ -145,7 +145,7 @@ impl Args {
 
 /// Runs the simulation and prints its metrics. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let mut runner = Runner::new(args)?;
+    let mut runner = SimulationRunner::new(args)?;
     if let Some(time) = args.crash_leader_at {
         runner.run_until(time)?;
         runner.crash_leader(time)?;
@@ -155,12 +155,12 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         let scenario = run.to_scenario("Simulation", &ViewOptions::default());
         output::write_new_file(path, &scenario.to_ron())?;
     }
-    let report = Report::new(&runner);
+    let report = MetricsReport::new(&runner);
     if args.json {
         let json = serde_json::to_string_pretty(&report).expect("a report has no maps");
         output::print(&format!("{json}\n"))?;
     } else {
-        output::print(&report.table())?;
+        output::print(&report.format_table())?;
     }
     if !report.invariants_hold {
         return Ok(ExitCode::FAILURE);
@@ -168,7 +168,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-struct Runner {
+struct SimulationRunner {
     simulation: Simulation,
     /// A copy of the run with all its steps, kept only if it is to be saved.
     recording: Option<RunTree>,
@@ -177,7 +177,7 @@ struct Runner {
     end: Duration,
 }
 
-impl Runner {
+impl SimulationRunner {
     fn new(args: &Args) -> Result<Self, CliError> {
         let mut setup = Setup {
             cluster: args.cluster.cluster(),
@@ -185,7 +185,7 @@ impl Runner {
         };
         // Otherwise a client whose responses are all lost never gets one.
         setup.config.duplicate_request = OnDuplicateRequest::Answer;
-        args.check(setup.cluster)?;
+        args.validate(setup.cluster)?;
         let simulation =
             Simulation::new(State::new(&setup)?, args.settings()).map_err(SimulateError::from)?;
         let mut recording = None;
@@ -204,7 +204,7 @@ impl Runner {
 
     fn run_until(&mut self, stop: Duration) -> Result<(), SimulateError> {
         let mut progress = ProgressLine::new();
-        while let Some((time, action)) = self.simulation.next_until(stop) {
+        while let Some((time, action)) = self.simulation.next_action_due_by(stop) {
             self.apply_at(time, action)?;
             let (done, total) = (time.as_secs_f64(), self.end.as_secs_f64());
             progress.update(format_args!("Simulated {done:.1} of {total} s"));
@@ -244,7 +244,7 @@ impl Runner {
 }
 
 #[derive(Serialize)]
-struct Report {
+struct MetricsReport {
     seconds: f64,
     steps: u64,
     commands: u32,
@@ -255,23 +255,28 @@ struct Report {
     invariants_hold: bool,
 }
 
-impl Report {
-    fn new(runner: &Runner) -> Self {
+impl MetricsReport {
+    fn new(runner: &SimulationRunner) -> Self {
         let metrics = runner.simulation.clock().metrics();
         let per_command = metrics.messages_per_command();
         Self {
             seconds: runner.end.as_secs_f64(),
             steps: runner.steps,
-            commands: metrics.command_count(),
+            commands: metrics.completed_command_count(),
             median_latency_ms: metrics.median_latency().map(|latency| latency.as_millis()),
             elections: metrics.election_count(),
-            longest_gap_ms: metrics.longest_gap(runner.end).as_millis(),
+            longest_gap_ms: metrics.longest_response_gap(runner.end).as_millis(),
             messages_per_command: per_command.map(|ratio| (ratio * 10.0).round() / 10.0),
-            invariants_hold: runner.simulation.state().monitor.ever_violated().is_empty(),
+            invariants_hold: runner
+                .simulation
+                .state()
+                .monitor
+                .ever_violated_invariants()
+                .is_empty(),
         }
     }
 
-    fn table(&self) -> String {
+    fn format_table(&self) -> String {
         let or_dash = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
         let latency = self.median_latency_ms.map(|millis| format!("{millis} ms"));
         let per_command = self.messages_per_command.map(|ratio| format!("{ratio:.1}"));

@@ -10,8 +10,8 @@ use ratatui::DefaultTerminal;
 use ratatui::widgets::{Paragraph, Wrap};
 
 use crate::app::Key;
-use crate::lesson::{Progress, built_in_lessons};
-use crate::syntax::{Track, strip_markdown};
+use crate::lesson::{LessonProgress, built_in_lessons};
+use crate::syntax::{LessonTrack, strip_markdown};
 use crate::terminal;
 
 use super::output::CliError;
@@ -31,7 +31,7 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
 
 fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
     loop {
-        let notes = storage::load_progress().iter().find_map(notes_for);
+        let notes = storage::load_progress().iter().find_map(current_page_notes);
         let text = notes.as_deref().unwrap_or(NO_LECTURE);
         let paragraph = Paragraph::new(text).wrap(Wrap::default());
         terminal.draw(|frame| frame.render_widget(paragraph, frame.area()))?;
@@ -45,11 +45,11 @@ fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
 
 /// Returns the current page's title, notes and correct answer, and the next page's title. Returns
 /// `None` unless `progress` belongs to a lecture.
-fn notes_for(progress: &Progress) -> Option<String> {
+fn current_page_notes(progress: &LessonProgress) -> Option<String> {
     let lesson = built_in_lessons()
         .iter()
         .find(|lesson| lesson.id == progress.lesson)?;
-    if lesson.track != Some(Track::Lecture) {
+    if lesson.track != Some(LessonTrack::Lecture) {
         return None;
     }
     let mut pages = lesson.pages.iter();
@@ -75,20 +75,21 @@ mod tests {
     use super::*;
     use crate::lesson::FramePosition;
 
-    fn progress(lesson: &str, page: &str) -> Progress {
-        Progress {
+    fn progress(lesson: &str, page: &str) -> LessonProgress {
+        LessonProgress {
             lesson: lesson.to_owned(),
             position: FramePosition {
                 page: page.to_owned(),
                 offset: 0,
             },
-            ..Progress::default()
+            ..LessonProgress::default()
         }
     }
 
     #[test]
     fn notes_include_the_answer_and_the_next_title() {
-        let shown = notes_for(&progress("lecture", "How many votes out of five?")).unwrap();
+        let shown =
+            current_page_notes(&progress("lecture", "How many votes out of five?")).unwrap();
         for part in [
             "hold up the number",
             "Answer: Three. A majority forms a quorum",
@@ -101,7 +102,7 @@ mod tests {
     #[test]
     fn self_study_lessons_have_no_notes() {
         assert_eq!(
-            notes_for(&progress("chosen-is-final", "Chosen before anyone knows")),
+            current_page_notes(&progress("chosen-is-final", "Chosen before anyone knows")),
             None
         );
     }

@@ -23,7 +23,7 @@ use crate::coursework::student_test::{
 use super::input;
 use super::interactive::run_app;
 use super::load::load_library;
-use super::options::Options;
+use super::options::DisplayFlags;
 use super::output::{self, CliError, write_new_file};
 use super::progress_line::ProgressLine;
 use driver::Driver;
@@ -65,13 +65,13 @@ pub(crate) struct Args {
 }
 
 /// Runs `paxoscope test`.
-pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     if args.once {
         return test_once(args);
     }
     let is_template = !args.file.exists();
     if is_template {
-        write_new_file(&args.file, template(args))?;
+        write_new_file(&args.file, starter_template(args))?;
     }
     let tested = args.clone();
     let (watcher, updates) = Watcher::start(args.file.clone(), move |canceled, on_progress| {
@@ -82,11 +82,15 @@ pub(crate) fn run(args: &Args, options: &Options) -> Result<ExitCode, CliError> 
         watcher.wait_for_first_verdict();
     }
     let name = args.file.file_name().map_or(args.file.as_path(), Path::new);
-    let screen = StudentTestScreen::new(input::display_name(name), is_template, updates);
-    run_app(load_library(), |app| app.open(screen), options)
+    let screen = StudentTestScreen::new(input::display_path(name), is_template, updates);
+    run_app(
+        load_library(),
+        |app| app.open_screen_with_effects(screen),
+        options,
+    )
 }
 
-fn template(args: &Args) -> &'static str {
+fn starter_template(args: &Args) -> &'static str {
     let name = args.file.file_stem().unwrap_or_default().to_string_lossy();
     match args.role {
         Some(StudentRole::Leader) => LEADER_TEMPLATE,
@@ -136,7 +140,7 @@ fn test_once(args: &Args) -> Result<ExitCode, CliError> {
         }
         Err(error @ ProgramError::NoPython) => Err(CliError::Usage(error.to_string())),
         Err(error) => {
-            let name = input::display_name(&args.file);
+            let name = input::display_path(&args.file);
             Err(CliError::Usage(format!("{name}: {error}")))
         }
     }

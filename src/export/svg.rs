@@ -6,7 +6,7 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr;
 
-use crate::ui::{CellSide, box_drawing_sides, rgb, same_style_runs};
+use crate::ui::{CellSide, box_drawing_sides, chunk_cells_by_style, color_to_rgb};
 
 /// Size of a terminal cell, in pixels.
 const CELL_WIDTH: u32 = 9;
@@ -55,7 +55,7 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
         theme.background
     );
     if screens.len() > 1 {
-        out.push_str(&animation_style(screens.len()));
+        out.push_str(&animation_css(screens.len()));
     }
     for (index, screen) in screens.iter().enumerate() {
         let is_last = index + 1 == screens.len();
@@ -73,7 +73,7 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
 
 /// Returns the CSS that shows `count` screens in turn, the last one for twice as long. A viewer
 /// that does not animate shows only the last one.
-fn animation_style(count: usize) -> String {
+fn animation_css(count: usize) -> String {
     const SECONDS_PER_SCREEN: usize = 2;
     let total_seconds = SECONDS_PER_SCREEN * (count + 1);
     let percent_per_screen = 100.0 / (count + 1) as f32;
@@ -100,7 +100,7 @@ fn animation_style(count: usize) -> String {
 fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
     let mut svg = String::new();
     // Borders of the same color and thickness share a path, so that joints aren't painted twice.
-    let mut borders = BTreeMap::<_, Vec<Segment>>::new();
+    let mut borders = BTreeMap::<_, Vec<BorderSegment>>::new();
     for (cells, area) in styled_spans(screen) {
         let (foreground, background) = cell_colors(&cells[0], theme);
         if background != theme.background {
@@ -109,7 +109,11 @@ fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
         if let Some((sides, is_thick)) = box_drawing_sides(cells[0].symbol()) {
             let thickness = if is_thick { 3 } else { 1 };
             let segments = borders.entry((foreground, thickness)).or_default();
-            segments.extend(sides.iter().map(|side| Segment::toward(*side, area)));
+            segments.extend(
+                sides
+                    .iter()
+                    .map(|side| BorderSegment::from_center_to_side(*side, area)),
+            );
         } else {
             svg += &text_element(cells, area, &foreground);
         }
@@ -131,7 +135,7 @@ fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], PixelSpan)> {
     for (y, row) in (0..).zip(rows) {
         let top = MARGIN + y * CELL_HEIGHT;
         let mut left = MARGIN;
-        for cells in same_style_runs(row) {
+        for cells in chunk_cells_by_style(row) {
             let width = cells.len() as u32 * CELL_WIDTH;
             spans.push((cells, PixelSpan { left, top, width }));
             left += width;
@@ -158,7 +162,7 @@ enum Axis {
 ///
 /// Borders are drawn as paths because fonts leave gaps between box-drawing characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Segment {
+struct BorderSegment {
     axis: Axis,
     /// The y coordinate of a horizontal segment, or the x coordinate of a vertical one.
     position: u32,
@@ -166,9 +170,9 @@ struct Segment {
     end: u32,
 }
 
-impl Segment {
+impl BorderSegment {
     /// Returns the segment from the center of `area` to one of its sides.
-    fn toward(side: CellSide, area: PixelSpan) -> Self {
+    fn from_center_to_side(side: CellSide, area: PixelSpan) -> Self {
         let x = area.left + area.width / 2;
         let y = area.top + CELL_HEIGHT / 2;
         let (axis, position, start, end) = match side {
@@ -187,10 +191,11 @@ impl Segment {
 }
 
 /// Returns SVG path data for `segments`, joining those that continue each other.
-fn path_data(mut segments: Vec<Segment>) -> String {
+fn path_data(mut segments: Vec<BorderSegment>) -> String {
     segments.sort_unstable();
-    let continues =
-        |a: &Segment, b: &Segment| (a.axis, a.position, a.end) == (b.axis, b.position, b.start);
+    let continues = |a: &BorderSegment, b: &BorderSegment| {
+        (a.axis, a.position, a.end) == (b.axis, b.position, b.start)
+    };
     let mut path = String::new();
     for line in segments.chunk_by(continues) {
         let (position, start, end) = (line[0].position, line[0].start, line[line.len() - 1].end);
@@ -243,7 +248,7 @@ fn text_element(cells: &[Cell], area: PixelSpan, color: &str) -> String {
 }
 
 fn css_color(color: Color) -> Option<String> {
-    rgb(color).map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"))
+    color_to_rgb(color).map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"))
 }
 
 /// Escapes markup, and replaces control characters and those that XML forbids with `?`.

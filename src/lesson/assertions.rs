@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use crate::protocol::{CommandId, ProcessId, Slot};
 use crate::sim::format::comma_separated;
 use crate::sim::{SetupError, World, process_fields};
-use crate::syntax::{ActionError, parse_action, suggestion};
+use crate::syntax::{ActionError, parse_action, suggestion_suffix};
 use crate::timeline::RunTree;
 
 /// The reason an assertion is malformed or false.
@@ -51,9 +51,9 @@ pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), Asse
     let actual = if let Some(slot) = subject.strip_prefix("slot ")
         && let Some(slot) = slot.strip_suffix(".chosen")
     {
-        chosen_in_slot(slot, run)?
+        format_chosen_in_slot(slot, run)?
     } else {
-        field_value(subject, run.world())?
+        process_field_value(subject, run.world())?
     };
     if normalize_notation(&actual) == normalize_notation(expected) {
         return Ok(());
@@ -77,11 +77,11 @@ fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
 }
 
 /// Returns the commands chosen for `slot`, or `nothing`.
-fn chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, AssertionError> {
+fn format_chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, AssertionError> {
     let Ok(number) = slot.trim().parse() else {
         return Err(AssertionError::InvalidSlot(slot.to_owned()));
     };
-    let chosen = run.history().chosen(Slot(number));
+    let chosen = run.history().chosen_commands(Slot(number));
     let commands: BTreeSet<CommandId> = chosen.map(|(command, _)| command).collect();
     if commands.is_empty() {
         return Ok("nothing".to_owned());
@@ -90,7 +90,7 @@ fn chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, AssertionError> {
 }
 
 /// Returns the value of a field such as `A0.ballot_num`.
-fn field_value(subject: &str, world: &World) -> Result<String, AssertionError> {
+fn process_field_value(subject: &str, world: &World) -> Result<String, AssertionError> {
     let Some((process, field)) = subject.split_once('.') else {
         return Err(AssertionError::InvalidField(subject.to_owned()));
     };
@@ -107,7 +107,7 @@ fn field_value(subject: &str, world: &World) -> Result<String, AssertionError> {
     Err(AssertionError::NoSuchField {
         process,
         field: field.to_owned(),
-        suggestion: suggestion(field, fields.iter().map(|(name, _)| *name)),
+        suggestion: suggestion_suffix(field, fields.iter().map(|(name, _)| *name)),
     })
 }
 

@@ -2,8 +2,8 @@
 
 use crate::sim::Setup;
 use crate::syntax::{
-    AfterTask, Alternative, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart,
-    Stage, parse_actions, suggestion,
+    ComparisonAlternative, DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind,
+    PageStart, StateAfterTask, parse_actions, suggestion_suffix,
 };
 use crate::timeline::{ApplyLineError, RunTree};
 
@@ -30,10 +30,10 @@ pub(super) struct CompiledPage {
 
 impl CompiledPage {
     /// Returns the run that the page after `page`, the source of this one, continues by default.
-    fn next_page_start(&self, page: &Page) -> &RunTree {
+    fn run_for_next_page(&self, page: &Page) -> &RunTree {
         match &page.kind {
             PageKind::Demo { .. } => self.parts.last().unwrap_or(&self.end),
-            PageKind::Task(task) if task.then == AfterTask::Start => &self.start,
+            PageKind::Task(task) if task.then == StateAfterTask::Start => &self.start,
             _ => &self.end,
         }
     }
@@ -41,15 +41,15 @@ impl CompiledPage {
 
 /// Compiles every page of `lesson`, stopping at the first error.
 pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FieldError> {
-    let mut previous = start_run(&FieldPath::ROOT, lesson.run_setup(), &lesson.setup)?;
+    let mut previous = start_run(&FieldPath::ROOT, lesson.initial_setup(), &lesson.setup)?;
     let mut total_steps = 0;
     let mut pages: Vec<CompiledPage> = Vec::new();
     for (index, page) in lesson.pages.iter().enumerate() {
-        let path = Lesson::page_path(index);
+        let path = Lesson::page_field_path(index);
         let inherited = match &page.start {
             PageStart::Previous => previous,
             PageStart::SameAs(_) => {
-                let Some(parent) = lesson.parent_page(index) else {
+                let Some(parent) = lesson.continued_page_index(index) else {
                     let message = "`SameAs` needs the title of an earlier page";
                     return Err(path.field("start").error(message));
                 };
@@ -62,9 +62,9 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, Field
             total_steps += run.step_number() as usize;
         }
         if total_steps > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps(&path));
+            return Err(too_many_steps_error(&path));
         }
-        previous = compiled.next_page_start(page).clone();
+        previous = compiled.run_for_next_page(page).clone();
         pages.push(compiled);
     }
     Ok(pages)
@@ -77,7 +77,7 @@ fn start_run(
     actions: &[LessonText],
 ) -> Result<RunTree, FieldError> {
     let run = RunTree::new(setup).map_err(|error| path.error(error))?;
-    apply_lines(&path.field("setup"), &run, actions)
+    apply_action_lines(&path.field("setup"), &run, actions)
 }
 
 fn compile_page(
@@ -85,9 +85,9 @@ fn compile_page(
     page: &Page,
     inherited: &RunTree,
 ) -> Result<CompiledPage, FieldError> {
-    let start = apply_lines(&path.field("setup"), inherited, &page.setup)?;
+    let start = apply_action_lines(&path.field("setup"), inherited, &page.setup)?;
     let path = path.field("kind");
-    let apply = |actions| apply_lines(&path.field("actions"), &start, actions);
+    let apply = |actions| apply_action_lines(&path.field("actions"), &start, actions);
     let (end, parts) = match &page.kind {
         PageKind::Text => (start.clone(), Vec::new()),
         PageKind::Walkthrough { actions, .. } => (apply(actions)?, Vec::new()),
@@ -119,13 +119,13 @@ fn compile_page(
 fn run_stages(
     path: &FieldPath,
     start: &RunTree,
-    stages: &[Stage],
+    stages: &[DemoStage],
 ) -> Result<Vec<RunTree>, FieldError> {
     let mut runs = Vec::new();
     for (index, stage) in stages.iter().enumerate() {
         let path = path.index(index).field("actions");
         let previous = runs.last().unwrap_or(start);
-        runs.push(apply_lines(&path, previous, &stage.actions)?);
+        runs.push(apply_action_lines(&path, previous, &stage.actions)?);
     }
     Ok(runs)
 }
@@ -134,7 +134,7 @@ fn run_stages(
 fn run_alternatives(
     path: &FieldPath,
     start: &RunTree,
-    alternatives: &[Alternative],
+    alternatives: &[ComparisonAlternative],
 ) -> Result<Vec<RunTree>, FieldError> {
     if alternatives.len() < 2 {
         return Err(path.error("a comparison needs at least two alternatives"));
@@ -142,7 +142,7 @@ fn run_alternatives(
     let mut runs = Vec::new();
     for (index, alternative) in alternatives.iter().enumerate() {
         let path = path.index(index).field("actions");
-        runs.push(apply_lines(&path, start, &alternative.actions)?);
+        runs.push(apply_action_lines(&path, start, &alternative.actions)?);
     }
     Ok(runs)
 }
@@ -150,18 +150,18 @@ fn run_alternatives(
 /// Returns the index of the alternative called `name`.
 fn find_alternative(
     path: &FieldPath,
-    alternatives: &[Alternative],
+    alternatives: &[ComparisonAlternative],
     name: &str,
 ) -> Result<usize, FieldError> {
     let names = || alternatives.iter().map(|other| other.name.as_str());
     names().position(|other| other == name).ok_or_else(|| {
-        let suggestion = suggestion(name, names());
+        let suggestion = suggestion_suffix(name, names());
         path.error(format!("there is no alternative \"{name}\"{suggestion}"))
     })
 }
 
 /// Returns a copy of `start` with the actions in `lines`, the list at `path`, applied.
-fn apply_lines(
+fn apply_action_lines(
     path: &FieldPath,
     start: &RunTree,
     lines: &[LessonText],
@@ -173,25 +173,25 @@ fn apply_lines(
     }
     let mut run = start.clone();
     for (index, line) in lines.iter().enumerate() {
-        if let Err(error) = apply_line(&mut run, line) {
+        if let Err(error) = apply_action_line(&mut run, line) {
             let message = format!("action {}, `{line}`: {error}", index + 1);
             return Err(path.index(index).error(message));
         }
         if run.step_number() as usize > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps(&path.index(index)));
+            return Err(too_many_steps_error(&path.index(index)));
         }
     }
     Ok(run)
 }
 
-fn apply_line(run: &mut RunTree, line: &str) -> Result<(), ApplyLineError> {
+fn apply_action_line(run: &mut RunTree, line: &str) -> Result<(), ApplyLineError> {
     for action in parse_actions(line, run.world())? {
         run.apply(action)?;
     }
     Ok(())
 }
 
-fn too_many_steps(path: &FieldPath) -> FieldError {
+fn too_many_steps_error(path: &FieldPath) -> FieldError {
     path.error(format!(
         "the runs of the pages so far exceed {MAX_STEPS_PER_LESSON} steps in total; \
          use shorter runs or split the lesson"

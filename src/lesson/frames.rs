@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::narration::{Concept, SpoilerLevel, ViewOptions};
+use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions};
 use crate::sim::Action;
 use crate::syntax::{
-    Alternative, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart, QuestionSpec, Stage,
-    TaskSpec,
+    ComparisonAlternative, DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart,
+    QuestionSpec, TaskSpec,
 };
-use crate::timeline::{FixedReplay, RunTree};
+use crate::timeline::{BugFreeReplay, RunTree};
 
 use super::compile::{CompiledPage, compile_lesson};
 use super::quiz::QuizChoice;
@@ -76,9 +76,9 @@ impl LessonFrame {
 
     /// Returns the step number at which this frame starts. A task's run may have advanced beyond
     /// it.
-    pub fn first_step(&self) -> u32 {
+    pub fn start_step_number(&self) -> u32 {
         match &self.kind {
-            FrameKind::Task(task) => task.first_step(&self.run),
+            FrameKind::Task(task) => task.start_step_number(&self.run),
             _ => self.run.step_number(),
         }
     }
@@ -117,37 +117,37 @@ impl LessonFrame {
 /// Returns the first problem that prevents the lesson from running, such as an action that is not
 /// enabled or a solution that misses its goal. Assertions are not checked.
 pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError> {
-    let pages = compile_lesson(lesson).map_err(|error| lesson.locate(error))?;
+    let pages = compile_lesson(lesson).map_err(|error| lesson.to_file_error(error))?;
     let mut frames = Vec::new();
     for (index, compiled) in pages.iter().enumerate() {
-        let page = PageFrames {
+        let page = PageFrameBuilder {
             lesson,
             index,
             compiled,
         };
-        frames.extend(page.frames());
+        frames.extend(page.build_all_frames());
     }
     Ok(frames)
 }
 
 /// Builds the frames of one page.
-struct PageFrames<'a> {
+struct PageFrameBuilder<'a> {
     lesson: &'a Arc<Lesson>,
     index: usize,
     compiled: &'a CompiledPage,
 }
 
-impl PageFrames<'_> {
+impl PageFrameBuilder<'_> {
     fn page(&self) -> &Page {
         &self.lesson.pages[self.index]
     }
 
-    fn frames(&self) -> Vec<LessonFrame> {
+    fn build_all_frames(&self) -> Vec<LessonFrame> {
         let page = self.page();
         let mut frames = Vec::new();
         if page.is_faq_entry() {
             // Show the title alone first, so that a class can guess.
-            let mut question = self.frame(FrameKind::Read, &self.compiled.start, "");
+            let mut question = self.build_frame(FrameKind::Read, &self.compiled.start, "");
             question.next_label = Some("the answer".to_owned());
             question.spoiler_level = SpoilerLevel::Page;
             frames.push(question);
@@ -165,10 +165,11 @@ impl PageFrames<'_> {
     }
 
     /// Returns the result of the page's actions, followed by a frame for each of `stages`.
-    fn demo_frames(&self, stages: &[Stage]) -> Vec<LessonFrame> {
-        let mut frames = vec![self.frame(FrameKind::Read, &self.compiled.end, &self.page().say)];
+    fn demo_frames(&self, stages: &[DemoStage]) -> Vec<LessonFrame> {
+        let mut frames =
+            vec![self.build_frame(FrameKind::Read, &self.compiled.end, &self.page().say)];
         for (stage, run) in stages.iter().zip(&self.compiled.parts) {
-            let mut frame = self.frame(FrameKind::Read, run, &stage.say);
+            let mut frame = self.build_frame(FrameKind::Read, run, &stage.say);
             frame.narrates_last_step &= !stage.actions.is_empty();
             frames.push(frame);
         }
@@ -180,41 +181,41 @@ impl PageFrames<'_> {
     fn walkthrough_frames(&self, label: &str, after: &str) -> Vec<LessonFrame> {
         let CompiledPage { start, end, .. } = self.compiled;
         let say = &self.page().say;
-        let mut first = self.frame(FrameKind::Read, start, say);
+        let mut first = self.build_frame(FrameKind::Read, start, say);
         first.next_label = Some(label.to_owned());
         let mut frames = vec![first];
         let mut run = start.clone();
         for step in start.step_number() + 1..end.step_number() {
             run.copy_steps_from(end, step);
-            frames.push(self.frame(FrameKind::Read, &run, say));
+            frames.push(self.build_frame(FrameKind::Read, &run, say));
         }
-        frames.push(self.frame(FrameKind::Read, end, after));
+        frames.push(self.build_frame(FrameKind::Read, end, after));
         frames
     }
 
     /// Returns a frame for each of `alternatives`. If the page has text of its own, the state where
     /// they diverge comes first, so that a class can predict them.
-    fn comparison_frames(&self, alternatives: &[Alternative]) -> Vec<LessonFrame> {
+    fn comparison_frames(&self, alternatives: &[ComparisonAlternative]) -> Vec<LessonFrame> {
         let CompiledPage { start, parts, .. } = self.compiled;
         let say = &self.page().say;
         let mut frames = Vec::new();
         if !say.is_empty() {
-            frames.push(self.frame(FrameKind::Alternative(None), start, say));
+            frames.push(self.build_frame(FrameKind::Alternative(None), start, say));
         }
         for (index, (alternative, run)) in alternatives.iter().zip(parts).enumerate() {
             let text = format!("{say}\n\n{}", alternative.say);
-            frames.push(self.frame(FrameKind::Alternative(Some(index)), run, text.trim()));
+            frames.push(self.build_frame(FrameKind::Alternative(Some(index)), run, text.trim()));
         }
         frames
     }
 
     fn question_frames(&self, question: &QuestionSpec) -> Vec<LessonFrame> {
         let CompiledPage { start, end, .. } = self.compiled;
-        let choices = QuizChoice::all_of(question);
+        let choices = QuizChoice::shuffled_choices(question);
         let text = format!("{} {}", self.page().say, question.ask);
         vec![
-            self.frame(FrameKind::Question(choices.clone()), start, text.trim()),
-            self.frame(FrameKind::Answer(choices), end, ""),
+            self.build_frame(FrameKind::Question(choices.clone()), start, text.trim()),
+            self.build_frame(FrameKind::Answer(choices), end, ""),
         ]
     }
 
@@ -224,11 +225,11 @@ impl PageFrames<'_> {
         let task = Task::new(spec, self.compiled, view.hidden_messages);
         let after = spec.after.as_deref().unwrap_or("Solved.");
         let mut frames = vec![
-            self.frame(FrameKind::Task(task), start, &self.page().say),
-            self.frame(FrameKind::TaskSolved, end, after),
+            self.build_frame(FrameKind::Task(task), start, &self.page().say),
+            self.build_frame(FrameKind::TaskSolved, end, after),
         ];
         if spec.replay_without_bug {
-            frames.extend(fixed_replay_frames(&frames[1]));
+            frames.extend(bug_free_replay_frames(&frames[1]));
         }
         frames
     }
@@ -239,19 +240,21 @@ impl PageFrames<'_> {
         if let PageKind::Demo { stages, .. } = &page.kind
             && let Some((stage, run)) = stages.last().zip(self.compiled.parts.last())
         {
-            return self.frame(kind, run, &stage.say);
+            return self.build_frame(kind, run, &stage.say);
         }
-        self.frame(kind, &self.compiled.end, &page.say)
+        self.build_frame(kind, &self.compiled.end, &page.say)
     }
 
-    fn frame(&self, kind: FrameKind, run: &RunTree, text: &str) -> LessonFrame {
+    fn build_frame(&self, kind: FrameKind, run: &RunTree, text: &str) -> LessonFrame {
         let view = self.view_options(&kind);
         let is_task = self.page().task().is_some();
         LessonFrame {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
-            shows_vote_table: view.framing.is_story() || view.shows(Concept::Chosen) || is_task,
+            shows_vote_table: view.framing.is_story()
+                || view.shows_concept(HideableConcept::Chosen)
+                || is_task,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),
             view,
@@ -271,7 +274,7 @@ impl PageFrames<'_> {
     fn view_options(&self, kind: &FrameKind) -> ViewOptions {
         let mut view = self.lesson.view_options_for_page(self.index);
         if matches!(kind, FrameKind::TaskSolved) {
-            view.reveal(Concept::Chosen);
+            view.reveal_concept(HideableConcept::Chosen);
         }
         let is_answer = matches!(kind, FrameKind::Answer(_));
         let hides_chosen = |page: &Page| {
@@ -281,7 +284,7 @@ impl PageFrames<'_> {
         let next = self.lesson.pages.get(self.index + 1);
         let next_in_run = next.filter(|next| !matches!(next.start, PageStart::NewRun(_)));
         if hides_chosen(self.page()) && !is_answer || next_in_run.is_some_and(hides_chosen) {
-            view.hide(Concept::Chosen);
+            view.hide_concept(HideableConcept::Chosen);
         }
         view
     }
@@ -299,7 +302,7 @@ impl PageFrames<'_> {
             Some(Action::Deliver(envelope)) => {
                 !is_from_setup || !view.hidden_messages.contains(&envelope.message.kind())
             }
-            Some(Action::SetOption(_)) => view.shows(Concept::Rules),
+            Some(Action::SetOption(_)) => view.shows_concept(HideableConcept::Rules),
             _ => !is_from_setup,
         }
     }
@@ -307,8 +310,8 @@ impl PageFrames<'_> {
 
 /// Returns two frames that replay the first faulty step of `faulty` without the injected bug:
 /// before the step and after it. Returns none if no step was faulty.
-pub fn fixed_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
-    let Some(replay) = FixedReplay::new(&faulty.run) else {
+pub fn bug_free_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
+    let Some(replay) = BugFreeReplay::new(&faulty.run) else {
         return Vec::new();
     };
     let rule = replay.restored_rule;

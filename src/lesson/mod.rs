@@ -19,10 +19,10 @@ mod task_rules;
 mod validate;
 
 pub use built_in::{BuiltInLesson, built_in_lessons, built_in_sources, split_page_suffix};
-pub use frames::{FrameKind, LessonFrame, fixed_replay_frames, lesson_frames};
-pub use progress::{FramePosition, Progress};
+pub use frames::{FrameKind, LessonFrame, bug_free_replay_frames, lesson_frames};
+pub use progress::{FramePosition, LessonProgress};
 pub use pseudocode_page::{LinkedCodeLine, linked_pseudocode};
 pub use quiz::QuizChoice;
 pub use task::Task;
-pub use task_rules::NotAllowed;
+pub use task_rules::ActionNotAllowed;
 pub use validate::{LessonSummary, parse_and_validate, validate_lesson};

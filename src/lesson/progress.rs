@@ -24,7 +24,7 @@ pub struct FramePosition {
 /// A learner's position in a lesson, and the actions they have taken in it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Progress {
+pub struct LessonProgress {
     /// The version of the file format.
     pub format: FormatVersion<1>,
     /// The lesson's id.
@@ -40,12 +40,12 @@ pub struct Progress {
     /// The learner's own actions, by the frame that they start from. An empty list means that the
     /// learner undid them all.
     pub attempts: BTreeMap<FramePosition, Vec<String>>,
-    /// The position that this window last loaded or saved; set by [`Self::supersede`].
+    /// The position that this window last loaded or saved; set by [`Self::carry_over_from`].
     #[serde(skip)]
     pub previous_position: Option<FramePosition>,
 }
 
-impl Progress {
+impl LessonProgress {
     /// Parses a progress file. `file` names it in errors.
     ///
     /// # Errors
@@ -71,9 +71,9 @@ impl Progress {
     /// Makes this the successor of `previous`, the progress that the same window had before.
     ///
     /// The position stays as it is. Solutions and attempts are carried over.
-    pub fn supersede(&mut self, previous: Self) {
+    pub fn carry_over_from(&mut self, previous: Self) {
         self.previous_position = Some(previous.position.clone());
-        self.add_work(previous);
+        self.merge_solutions_and_attempts(previous);
     }
 
     /// Combines this progress with `saved`, which another window may have written.
@@ -88,13 +88,13 @@ impl Progress {
             self.position.clone_from(&saved.position);
             self.page_number = saved.page_number;
         }
-        self.add_work(saved);
+        self.merge_solutions_and_attempts(saved);
     }
 
     /// Adds the solutions and attempts of `other`, except where `self` has its own.
     ///
     /// Attempts that are empty or belong to a solved task are dropped, except for the current one.
-    fn add_work(&mut self, other: Self) {
+    fn merge_solutions_and_attempts(&mut self, other: Self) {
         self.is_finished |= other.is_finished;
         for (page, actions) in other.solutions {
             self.solutions.entry(page).or_insert(actions);
@@ -114,20 +114,20 @@ impl Progress {
 mod tests {
     use super::*;
 
-    fn at_page(number: usize) -> Progress {
-        Progress {
+    fn at_page(number: usize) -> LessonProgress {
+        LessonProgress {
             position: FramePosition {
                 page: format!("Page {number}"),
                 offset: 0,
             },
             page_number: number,
-            ..Progress::default()
+            ..LessonProgress::default()
         }
     }
 
-    fn moved(from: usize, to: usize) -> Progress {
+    fn moved(from: usize, to: usize) -> LessonProgress {
         let mut progress = at_page(to);
-        progress.supersede(at_page(from));
+        progress.carry_over_from(at_page(from));
         progress
     }
 

@@ -56,14 +56,14 @@ pub fn linked_pseudocode(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::syntax::Track;
+    use crate::syntax::LessonTrack;
 
     #[test]
     fn every_line_links_to_a_page_of_a_course_or_implementation_lesson() {
         let is_heading = |text| LISTINGS.iter().any(|listing| listing.title == Some(text));
         let has_valid_link = |line: &LinkedCodeLine| {
             let track = line.linked_page().and_then(|(lesson, _)| lesson.track);
-            matches!(track, Some(Track::Course | Track::Implement))
+            matches!(track, Some(LessonTrack::Course | LessonTrack::Implement))
         };
         let mut broken = linked_pseudocode(&ProtocolConfig::default());
         broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));

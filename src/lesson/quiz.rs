@@ -17,7 +17,7 @@ impl QuizChoice {
     /// Returns the choices of `question` in display order.
     ///
     /// The order is shuffled deterministically, so the whole class sees the same one.
-    pub(super) fn all_of(question: &QuestionSpec) -> Vec<Self> {
+    pub(super) fn shuffled_choices(question: &QuestionSpec) -> Vec<Self> {
         let new = |choice: &ChoiceSpec, is_correct| Self {
             text: choice.text.to_string(),
             feedback: if is_correct && !question.poll {

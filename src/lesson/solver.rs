@@ -7,7 +7,7 @@ const MAX_SEARCH_STATES: usize = 200_000;
 
 /// The reason a goal could not be proved unreachable.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum ProofFailure {
+pub(super) enum UnreachabilityProofError {
     #[error("a run of length {steps} reaches it")]
     Reachable { steps: usize },
     #[error("the search was inconclusive after {MAX_SEARCH_STATES} states")]
@@ -15,7 +15,7 @@ pub(super) enum ProofFailure {
 }
 
 /// Returns a search for a path from `start` to `goal` of at most `max_depth` steps.
-pub(super) fn search_for_goal(
+pub(super) fn new_goal_search(
     start: &State,
     goal: &Predicate,
     budget: Budget,
@@ -58,15 +58,15 @@ pub(super) fn prove_unreachable(
     start: &State,
     goal: &Predicate,
     can_drop: bool,
-) -> Result<(), ProofFailure> {
+) -> Result<(), UnreachabilityProofError> {
     let max_drops = if can_drop { None } else { Some(0) };
-    let budget = Budget::default().with(ActionKind::Drop, max_drops);
+    let budget = Budget::default().with_limit(ActionKind::Drop, max_drops);
     let start = start.clone().with_workload(Vec::new());
-    match search_for_goal(&start, goal, budget, None).run_to_completion() {
+    match new_goal_search(&start, goal, budget, None).run_to_completion() {
         SearchOutcome::Exhausted => Ok(()),
-        SearchOutcome::Found { actions } => Err(ProofFailure::Reachable {
+        SearchOutcome::Found { actions } => Err(UnreachabilityProofError::Reachable {
             steps: actions.len(),
         }),
-        SearchOutcome::LimitReached(_) => Err(ProofFailure::Inconclusive),
+        SearchOutcome::LimitReached(_) => Err(UnreachabilityProofError::Inconclusive),
     }
 }

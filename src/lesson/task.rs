@@ -10,7 +10,7 @@ use crate::timeline::{NodeId, RunTree};
 
 use super::compile::CompiledPage;
 use super::solver;
-use super::task_rules::{NotAllowed, TaskRules, TaskStatus};
+use super::task_rules::{ActionNotAllowed, TaskRules, TaskStatus};
 
 /// Units of search work spent on a hint while the learner waits.
 const MAX_HINT_SEARCH_STEPS: usize = 180_000;
@@ -42,13 +42,13 @@ impl Task {
             rules: Box::new(TaskRules::new(spec)),
             solution: compiled.end.actions().split_off(first_step),
             hints: spec.hints.iter().map(LessonText::to_string).collect(),
-            start: compiled.start.current(),
+            start: compiled.start.current_node_id(),
             hidden_messages,
         }
     }
 
     /// Returns the step number at which the task starts.
-    pub fn first_step(&self, run: &RunTree) -> u32 {
+    pub fn start_step_number(&self, run: &RunTree) -> u32 {
         run.step_number_of(self.start)
     }
 
@@ -68,12 +68,12 @@ impl Task {
     /// # Errors
     ///
     /// Returns [`NotAllowed`] if this kind of action is forbidden or has been used up.
-    pub fn check_allowed(&self, run: &RunTree, action: &Action) -> Result<(), NotAllowed> {
+    pub fn check_allowed(&self, run: &RunTree, action: &Action) -> Result<(), ActionNotAllowed> {
         self.rules.check_allowed(action, &self.status(run))
     }
 
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
-    pub fn delivery_allowance(&self, run: &RunTree) -> Option<(usize, usize)> {
+    pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
         let left = self.rules.deliveries_left(&self.status(run))?;
         Some((left, self.rules.max_deliveries()?))
     }
@@ -81,13 +81,13 @@ impl Task {
     /// Returns a search for a path from the current state to the goal.
     ///
     /// Pass its outcome to [`Self::dead_end_reason`].
-    pub fn search_for_solution(&self, run: &RunTree) -> BreadthFirstSearch {
+    pub fn new_solution_search(&self, run: &RunTree) -> BreadthFirstSearch {
         let status = self.status(run);
         let blocked = match self.rules.deliveries_left(&status) {
             Some(0) => MessageKind::ALL.iter().copied().collect(),
             _ => self.hidden_messages.clone(),
         };
-        self.search(&status, run.state())
+        self.new_budgeted_search(&status, run.state())
             .with_blocked_kinds(blocked)
     }
 
@@ -98,7 +98,8 @@ impl Task {
         let deliveries_left = self.rules.deliveries_left(&self.status(run));
         // The search limits steps of any kind, so its path may still have too many deliveries.
         let is_within_limit = |path: &[Action]| {
-            deliveries_left.is_none_or(|left| count_of_kind(path, ActionKind::Deliver) <= left)
+            deliveries_left
+                .is_none_or(|left| count_actions_of_kind(path, ActionKind::Deliver) <= left)
         };
         let is_unreachable = match outcome {
             SearchOutcome::Found { actions } if is_within_limit(actions) => return None,
@@ -129,13 +130,13 @@ impl Task {
             return self.solution.get(steps.len()).cloned();
         }
         let mut status = self.status(run);
-        let mut search = self.search(&status, run.state());
+        let mut search = self.new_budgeted_search(&status, run.state());
         let Some(SearchOutcome::Found { actions }) = search.advance(MAX_HINT_SEARCH_STEPS) else {
             return None;
         };
         for action in actions {
             self.rules.check_allowed(action, &status).ok()?;
-            status.count(action);
+            status.count_action(action);
         }
         actions.first().cloned()
     }
@@ -148,17 +149,17 @@ impl Task {
         };
         let mut status = self.rules.initial_status(start);
         for step in steps {
-            self.rules.observe(&mut status, step);
+            self.rules.update_status(&mut status, step);
         }
         status
     }
 
-    fn search(&self, status: &TaskStatus, state: &State) -> BreadthFirstSearch {
+    fn new_budgeted_search(&self, status: &TaskStatus, state: &State) -> BreadthFirstSearch {
         let mut budget = Budget::default();
         let mut max_other_steps = 0;
         for kind in Budget::SEARCHED_KINDS {
-            if let Some(times) = self.search_allowance(kind, status) {
-                budget = budget.with(kind, u8::try_from(times).ok());
+            if let Some(times) = self.search_budget_for(kind, status) {
+                budget = budget.with_limit(kind, u8::try_from(times).ok());
                 // A fault may take a second step to undo, such as the restart after a crash.
                 max_other_steps += 2 * times;
             }
@@ -167,19 +168,19 @@ impl Task {
         let mut max_depth = deliveries_left.map(|left| left + max_other_steps);
         let has_unlimited_drops = self.rules.allowed.get(&ActionKind::Drop) == Some(&None);
         if has_unlimited_drops {
-            budget = budget.with(ActionKind::Drop, None);
+            budget = budget.with_limit(ActionKind::Drop, None);
             max_depth = None;
         }
         let start = solver::with_pending_requests(state, &self.solution);
-        solver::search_for_goal(&start, &self.rules.goal, budget, max_depth)
+        solver::new_goal_search(&start, &self.rules.goal, budget, max_depth)
     }
 
     /// Returns how many actions of `kind` a search may use, or `None` if the task forbids them.
     ///
     /// If the task sets no limit, this is one more than the solution uses, since the learner may
     /// have wasted one.
-    fn search_allowance(&self, kind: ActionKind, status: &TaskStatus) -> Option<usize> {
-        let in_solution = count_of_kind(&self.solution, kind);
+    fn search_budget_for(&self, kind: ActionKind, status: &TaskStatus) -> Option<usize> {
+        let in_solution = count_actions_of_kind(&self.solution, kind);
         Some(match self.rules.allowed.get(&kind)? {
             Some(limit) => limit.saturating_sub(status.times_used(kind)),
             None if in_solution == 0 || kind == ActionKind::Request => in_solution,
@@ -197,7 +198,7 @@ impl Task {
     }
 }
 
-fn count_of_kind(actions: &[Action], kind: ActionKind) -> usize {
+fn count_actions_of_kind(actions: &[Action], kind: ActionKind) -> usize {
     let of_kind = actions.iter().filter(|action| action.kind() == kind);
     of_kind.count()
 }

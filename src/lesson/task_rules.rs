@@ -10,7 +10,7 @@ const MAX_TASK_STEPS: usize = 1000;
 
 /// The reason a task forbids an action.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum NotAllowed {
+pub enum ActionNotAllowed {
     /// The attempt has reached the maximum length.
     #[error("a task can take at most {MAX_TASK_STEPS} steps")]
     TooManySteps,
@@ -21,10 +21,10 @@ pub enum NotAllowed {
     #[error("this task doesn't allow `{0}`")]
     Forbidden(ActionKind),
     /// The task permits only these few kinds of action.
-    #[error("this task allows only {}", format_kinds(.0))]
+    #[error("this task allows only {}", format_action_kinds(.0))]
     NotAmong(Vec<ActionKind>),
     /// This kind of action has been used as often as the task permits.
-    #[error("this task allows `{kind}` only {}", format_times(*.limit))]
+    #[error("this task allows `{kind}` only {}", format_repeat_count(*.limit))]
     LimitReached {
         /// The kind of action.
         kind: ActionKind,
@@ -33,12 +33,12 @@ pub enum NotAllowed {
     },
 }
 
-fn format_kinds(kinds: &[ActionKind]) -> String {
+fn format_action_kinds(kinds: &[ActionKind]) -> String {
     let quoted: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
     quoted.join(", ")
 }
 
-fn format_times(count: usize) -> String {
+fn format_repeat_count(count: usize) -> String {
     match count {
         1 => "once".to_owned(),
         _ => format!("{count} times"),
@@ -70,7 +70,7 @@ impl TaskStatus {
     }
 
     /// Counts `action` against the task's limits.
-    pub(super) fn count(&mut self, action: &Action) {
+    pub(super) fn count_action(&mut self, action: &Action) {
         *self.action_counts.entry(action.kind()).or_default() += 1;
     }
 }
@@ -103,8 +103,8 @@ impl TaskRules {
     }
 
     /// Updates `status` with the attempt's next step.
-    pub(super) fn observe(&self, status: &mut TaskStatus, step: &Step) {
-        status.count(&step.action);
+    pub(super) fn update_status(&self, status: &mut TaskStatus, step: &Step) {
+        status.count_action(&step.action);
         status.is_solved |= self.goal.holds(&step.after);
     }
 
@@ -113,21 +113,23 @@ impl TaskRules {
         &self,
         action: &Action,
         status: &TaskStatus,
-    ) -> Result<(), NotAllowed> {
+    ) -> Result<(), ActionNotAllowed> {
         if status.action_counts.values().sum::<usize>() >= MAX_TASK_STEPS {
-            return Err(NotAllowed::TooManySteps);
+            return Err(ActionNotAllowed::TooManySteps);
         }
         if matches!(action, Action::StartElectionWith(_)) {
-            return Err(NotAllowed::PickedBallot);
+            return Err(ActionNotAllowed::PickedBallot);
         }
         let kind = action.kind();
         match self.allowed.get(&kind) {
             None if self.allowed.len() > ActionKind::ALL.len() / 2 => {
-                Err(NotAllowed::Forbidden(kind))
+                Err(ActionNotAllowed::Forbidden(kind))
             }
-            None => Err(NotAllowed::NotAmong(self.allowed.keys().copied().collect())),
+            None => Err(ActionNotAllowed::NotAmong(
+                self.allowed.keys().copied().collect(),
+            )),
             Some(&Some(limit)) if status.times_used(kind) >= limit => {
-                Err(NotAllowed::LimitReached { kind, limit })
+                Err(ActionNotAllowed::LimitReached { kind, limit })
             }
             Some(_) => Ok(()),
         }
@@ -191,7 +193,7 @@ pub(super) fn replay_solution(
             allowed.map_err(|error| step_error(&error))?;
             run.apply(action).map_err(|error| step_error(&error))?;
             if let Some(step) = run.last_step() {
-                rules.observe(&mut status, step);
+                rules.update_status(&mut status, step);
             }
         }
     }

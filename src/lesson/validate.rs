@@ -56,17 +56,17 @@ pub fn parse_and_validate(
 /// assertions, unknown FAQ titles and similar mistakes, or, if there are none, the supposedly
 /// unreachable goals that could not be proved so.
 pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>> {
-    let compiled = compile_lesson(lesson).map_err(|error| vec![lesson.locate(error)])?;
+    let compiled = compile_lesson(lesson).map_err(|error| vec![lesson.to_file_error(error)])?;
     let pages = || lesson.pages.iter().zip(&compiled).enumerate();
-    let mut validator = Validator::default();
+    let mut validator = LessonValidator::default();
     for (index, (page, compiled)) in pages() {
-        validator.check_page(&Lesson::page_path(index), page, compiled);
+        validator.check_page(&Lesson::page_field_path(index), page, compiled);
     }
     // The proofs are slow, so they wait until everything else is valid.
     if validator.errors.is_empty() {
         for (index, (page, compiled)) in pages() {
             if let Some(task) = page.task().filter(|task| task.ends.is_some()) {
-                let path = Lesson::page_path(index).field("kind");
+                let path = Lesson::page_field_path(index).field("kind");
                 validator.check_goal_is_unreachable(&path, task, compiled.start.state());
             }
         }
@@ -75,37 +75,37 @@ pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>>
         return Ok(validator.summary);
     }
     let errors = validator.errors.into_iter().take(MAX_ERRORS);
-    Err(errors.map(|error| lesson.locate(error)).collect())
+    Err(errors.map(|error| lesson.to_file_error(error)).collect())
 }
 
 #[derive(Default)]
-struct Validator {
+struct LessonValidator {
     errors: Vec<FieldError>,
     summary: LessonSummary,
 }
 
-impl Validator {
-    fn report(&mut self, path: &FieldPath, message: impl Display) {
+impl LessonValidator {
+    fn report_error(&mut self, path: &FieldPath, message: impl Display) {
         self.errors.push(path.error(message));
     }
 
     fn check_page(&mut self, path: &FieldPath, page: &Page, compiled: &CompiledPage) {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
-        self.check_kind(&path.field("kind"), &page.kind, &compiled.parts);
+        self.check_page_kind(&path.field("kind"), &page.kind, &compiled.parts);
         if let Some(faq) = &page.faq {
-            self.check_keywords(&path.field("faq").field("keywords"), &faq.keywords);
+            self.check_faq_keywords(&path.field("faq").field("keywords"), &faq.keywords);
         }
         for (index, title) in page.related_questions.iter().enumerate() {
             if !is_faq_title(title) {
                 let message = "`related_questions`: expected the title of an FAQ entry";
-                self.report(&path.field("related_questions").index(index), message);
+                self.report_error(&path.field("related_questions").index(index), message);
             }
         }
     }
 
     /// `parts` holds the run after each stage or alternative.
-    fn check_kind(&mut self, path: &FieldPath, kind: &PageKind, parts: &[RunTree]) {
+    fn check_page_kind(&mut self, path: &FieldPath, kind: &PageKind, parts: &[RunTree]) {
         match kind {
             PageKind::Text | PageKind::Walkthrough { .. } => {}
             PageKind::Demo { stages, .. } => {
@@ -123,26 +123,26 @@ impl Validator {
             PageKind::Question(question) => {
                 self.summary.questions += 1;
                 if question.wrong.is_empty() {
-                    self.report(&path.field("wrong"), "a question needs a wrong answer");
+                    self.report_error(&path.field("wrong"), "a question needs a wrong answer");
                 }
             }
             PageKind::Task(task) => {
                 self.summary.tasks += 1;
                 if task.hints.is_empty() {
-                    self.report(&path.field("hints"), "a task needs at least one hint");
+                    self.report_error(&path.field("hints"), "a task needs at least one hint");
                 }
             }
         }
     }
 
-    fn check_keywords(&mut self, path: &FieldPath, keywords: &[LessonText]) {
+    fn check_faq_keywords(&mut self, path: &FieldPath, keywords: &[LessonText]) {
         let count = keywords.len();
         if count > MAX_KEYWORDS {
             let message = format!(
                 "there are {count} keywords: expected at most {MAX_KEYWORDS} \
                  (the words of the title need not be repeated)"
             );
-            self.report(&path.index(MAX_KEYWORDS), message);
+            self.report_error(&path.index(MAX_KEYWORDS), message);
         }
         for (index, keyword) in keywords.iter().enumerate() {
             let word_count = keyword.split_whitespace().count();
@@ -151,7 +151,7 @@ impl Validator {
                     "a keyword has {word_count} words: expected 1 to {MAX_WORDS_PER_KEYWORD}, \
                      as in `keywords: [\"lease\", \"stale read\"]`"
                 );
-                self.report(&path.index(index), message);
+                self.report_error(&path.index(index), message);
             }
         }
     }
@@ -161,7 +161,7 @@ impl Validator {
         self.summary.assertions += assertions.len();
         for (index, assertion) in assertions.iter().enumerate() {
             if let Err(error) = check_assertion(assertion, run) {
-                self.report(&owner.field("expect").index(index), error);
+                self.report_error(&owner.field("expect").index(index), error);
             }
         }
     }
@@ -174,13 +174,13 @@ impl Validator {
         if !allowed.keys().all(is_searched) {
             let message = "a task with `ends` may allow only `deliver` and `drop`, \
                            so that its goal can be proved unreachable";
-            return self.report(&path.field("allow"), message);
+            return self.report_error(&path.field("allow"), message);
         }
         let can_drop = allowed.contains_key(&ActionKind::Drop);
         if let Err(failure) = solver::prove_unreachable(start, &task.goal, can_drop) {
             let goal = format_predicate(&task.goal);
             let message = format!("the goal {goal} must be unreachable, but {failure}");
-            self.report(&path.field("goal"), message);
+            self.report_error(&path.field("goal"), message);
         }
     }
 }

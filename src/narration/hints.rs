@@ -5,20 +5,20 @@ use crate::sim::World;
 
 use super::phrases::quorum_noun;
 use super::view_options::ViewOptions;
-use super::visibility::Concept;
+use super::visibility::HideableConcept;
 
 /// Returns the reason why new commands cannot complete until a node restarts or the partition
 /// heals: `There is no majority: only 1 of 3 acceptors is up.`
 ///
 /// Messages that are already in flight may still be delivered. `None` does not promise progress.
-pub fn stuck_hint(world: &World) -> Option<String> {
-    if let Some(hint) = too_few_acceptors(world) {
+pub fn stuck_cluster_hint(world: &World) -> Option<String> {
+    if let Some(hint) = too_few_acceptors_hint(world) {
         return Some(hint);
     }
-    if is_all_down(world, world.cluster().leaders()) {
+    if are_all_down(world, world.cluster().leaders()) {
         return Some("No leader is up.".to_owned());
     }
-    if is_all_down(world, world.cluster().replicas()) {
+    if are_all_down(world, world.cluster().replicas()) {
         return Some("No replica is up.".to_owned());
     }
     let mut running = world.leaders().iter().filter(|leader| leader.up);
@@ -35,7 +35,7 @@ pub fn stuck_hint(world: &World) -> Option<String> {
 }
 
 /// Returns a hint if too few acceptors are up to choose any command.
-pub(super) fn too_few_acceptors(world: &World) -> Option<String> {
+pub(super) fn too_few_acceptors_hint(world: &World) -> Option<String> {
     let members = world.current_acceptors();
     let total = members.len();
     let up = members
@@ -54,7 +54,7 @@ pub(super) fn too_few_acceptors(world: &World) -> Option<String> {
 }
 
 /// Returns `true` if there are such processes and none of them is up.
-fn is_all_down<P: Into<ProcessId>>(world: &World, processes: impl Iterator<Item = P>) -> bool {
+fn are_all_down<P: Into<ProcessId>>(world: &World, processes: impl Iterator<Item = P>) -> bool {
     let mut processes = processes.map(Into::into).peekable();
     processes.peek().is_some() && processes.all(|process| !world.is_up(process))
 }
@@ -109,7 +109,9 @@ fn superseded_ballot_remark(view: &ViewOptions, world: &World, leader: &Leader) 
         ));
     }
     let news = match adopted {
-        Some(ballot) if view.shows(Concept::Ballots) => format!("ballot {ballot} has won"),
+        Some(ballot) if view.shows_concept(HideableConcept::Ballots) => {
+            format!("ballot {ballot} has won")
+        }
         _ => "a later election has begun".to_owned(),
     };
     Some(format!("{id} still thinks it is leading, but {news}."))

@@ -41,12 +41,15 @@ impl LogGrid {
     pub fn new(state: &State, first_slot: Slot, columns: usize) -> Self {
         let slots: Vec<Slot> = (first_slot.0..=u32::MAX).take(columns).map(Slot).collect();
         let chosen_in = |slot: &Slot| {
-            let chosen = state.history().chosen(*slot);
+            let chosen = state.history().chosen_commands(*slot);
             chosen.map(|(command, _)| command).collect()
         };
         let row_of = |replica: &Replica| LogRow {
             replica: replica.id,
-            cells: slots.iter().map(|slot| cell(replica, *slot)).collect(),
+            cells: slots
+                .iter()
+                .map(|slot| replica_log_cell(replica, *slot))
+                .collect(),
         };
         let replicas = state.world.replicas().iter();
         Self {
@@ -58,7 +61,7 @@ impl LogGrid {
 
     /// Returns a grid of `columns` slots that follows the end of the log, but never scrolls past
     /// the lowest slot that a running replica has yet to perform.
-    pub fn current(state: &State, columns: usize) -> Self {
+    pub fn following_log_end(state: &State, columns: usize) -> Self {
         let first_slot = state.world.context().config.first_slot;
         let replicas = state.world.replicas();
         let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
@@ -75,7 +78,7 @@ impl LogGrid {
     }
 }
 
-fn cell(replica: &Replica, slot: Slot) -> LogCell {
+fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
     match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
         (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),
         (Some(command), _) => LogCell::Decided(*command),

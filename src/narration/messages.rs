@@ -1,26 +1,26 @@
 //! Message labels in the view's wording.
 
 use crate::protocol::{CommandId, Message, PValue, ProcessId};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{Envelope, World};
 
 use super::notation::{LabelLength, message_label};
-use super::phrases::{Phrases, ReportedVotes};
+use super::phrases::{PhraseFormatter, ReportedVotes};
 use super::view_options::ViewOptions;
 
 /// Returns the label of a message in flight: `p2a(⟨0.0, 1, A⟩)` in notation, and `accept Ann?` or
 /// `refused, so L0 stops` in everyday words.
-pub fn message_text(
+pub fn message_label_in_view(
     view: &ViewOptions,
     world: &World,
     envelope: &Envelope,
     length: LabelLength,
 ) -> String {
-    let phrases = Phrases::new(view, world);
+    let phrases = PhraseFormatter::new(view, world);
     if !view.is_plain_english() {
         return message_label(view, &envelope.message, length);
     }
-    let label = plain_label(phrases, &envelope.message, length);
+    let label = plain_english_label(phrases, &envelope.message, length);
     if length == LabelLength::Full && preempts_active_leader(world, envelope) {
         return format!("{label}, so {} stops", envelope.to);
     }
@@ -28,19 +28,26 @@ pub fn message_text(
 }
 
 /// Returns `message` for use inside a sentence. Everyday words are set in quotes.
-pub(super) fn quoted_label(phrases: Phrases<'_>, message: &Message) -> String {
+pub(super) fn label_for_sentence(phrases: PhraseFormatter<'_>, message: &Message) -> String {
     if phrases.view.is_plain_english() {
-        format!("\"{}\"", plain_label(phrases, message, LabelLength::Full))
+        format!(
+            "\"{}\"",
+            plain_english_label(phrases, message, LabelLength::Full)
+        )
     } else {
-        phrases.message(message)
+        phrases.message_notation(message)
     }
 }
 
-fn plain_label(phrases: Phrases<'_>, message: &Message, length: LabelLength) -> String {
-    let name = |command: &CommandId| phrases.command(*command);
+fn plain_english_label(
+    phrases: PhraseFormatter<'_>,
+    message: &Message,
+    length: LabelLength,
+) -> String {
+    let name = |command: &CommandId| phrases.command_name(*command);
     let proposal = |pvalue: &PValue| match length {
         LabelLength::Minimal => name(&pvalue.command),
-        _ => phrases.proposal(pvalue.slot, pvalue.command),
+        _ => phrases.proposal_phrase(pvalue.slot, pvalue.command),
     };
     match message {
         Message::Request { command } => format!("add {}", name(command)),
@@ -53,7 +60,7 @@ fn plain_label(phrases: Phrases<'_>, message: &Message, length: LabelLength) -> 
         Message::P1a { ballot } if phrases.shows_ballots() => format!("promise {ballot}?"),
         Message::P1a { .. } => "promise?".to_owned(),
         Message::P1b { ballot_num, to, .. } if *ballot_num == Some(*to) => {
-            promise_label(phrases, &ReportedVotes::in_message(message), length)
+            promise_label(phrases, &ReportedVotes::from_p1b(message), length)
         }
         Message::P2a { pvalue } => {
             format!("accept {}?", proposal(pvalue))
@@ -75,30 +82,34 @@ fn plain_label(phrases: Phrases<'_>, message: &Message, length: LabelLength) -> 
     }
 }
 
-fn promise_label(phrases: Phrases<'_>, reported: &ReportedVotes, length: LabelLength) -> String {
-    let Some(votes) = reported.plain(phrases) else {
+fn promise_label(
+    phrases: PhraseFormatter<'_>,
+    reported: &ReportedVotes,
+    length: LabelLength,
+) -> String {
+    let Some(votes) = reported.format_plain_english(phrases) else {
         return "promised".to_owned();
     };
-    match (length, &reported.latest_per_slot()[..]) {
+    match (length, &reported.highest_ballot_per_slot()[..]) {
         (LabelLength::Full, [vote]) => {
-            let proposal = phrases.proposal(vote.slot, vote.command);
+            let proposal = phrases.proposal_phrase(vote.slot, vote.command);
             format!(
                 "promised, voted for {proposal}{}",
-                phrases.in_ballot(vote.ballot)
+                phrases.in_ballot_suffix(vote.ballot)
             )
         }
         (LabelLength::Compact, [vote]) if phrases.shows_ballots() => {
             format!(
                 "promised ({} in {})",
-                phrases.command(vote.command),
+                phrases.command_name(vote.command),
                 vote.ballot
             )
         }
-        (_, [vote]) => format!("promised ({})", phrases.command(vote.command)),
+        (_, [vote]) => format!("promised ({})", phrases.command_name(vote.command)),
         (LabelLength::Full, _) => format!("promised, reports {votes}"),
         _ => format!(
             "promised ({})",
-            pluralize(reported.count(), "vote", "votes")
+            format_count(reported.count(), "vote", "votes")
         ),
     }
 }

@@ -22,15 +22,17 @@ mod visible_fields;
 mod vote_table;
 
 pub use actions::describe_action;
-pub use hints::{stale_leader_remark, stuck_hint};
+pub use hints::{stale_leader_remark, stuck_cluster_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
-pub use messages::message_text;
+pub use messages::message_label_in_view;
 pub use notation::{LabelLength, message_label};
 pub use phrases::{NARRATION_WIDTH, join_with_and, join_with_or, quorum_noun};
-pub use status::process_status;
-pub use step::{SUMMARY_WIDTH, forecast_action, narrate, summarize};
-pub use view_options::{Framing, SpoilerLevel, ViewOptions, Wording};
+pub use status::process_status_lines;
+pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
+pub use view_options::{SpoilerLevel, StoryFraming, ViewOptions, Wording};
 pub use violation::{SafetyStatus, describe_violation};
-pub use visibility::{Concept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, Visibility};
+pub use visibility::{
+    HideableConcept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, VisibleItems,
+};
 pub use visible_fields::{VisibleField, visible_fields, with_command_names};
 pub use vote_table::{VoteRow, VoteTable};

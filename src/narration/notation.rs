@@ -1,7 +1,7 @@
 //! Messages and pvalues in the slides' notation.
 
 use crate::protocol::{Message, PValue};
-use crate::sim::format::{ballot_num, pluralize};
+use crate::sim::format::{format_ballot_num, format_count};
 
 use super::view_options::ViewOptions;
 
@@ -23,7 +23,7 @@ impl LabelLength {
     /// All lengths, longest first.
     pub const ALL: [Self; 3] = [Self::Full, Self::Compact, Self::Minimal];
 
-    const fn separator(self) -> &'static str {
+    const fn argument_separator(self) -> &'static str {
         match self {
             Self::Full => ", ",
             Self::Compact | Self::Minimal => ",",
@@ -35,10 +35,10 @@ impl LabelLength {
 pub fn message_label(view: &ViewOptions, message: &Message, length: LabelLength) -> String {
     let kind = message.kind();
     if length == LabelLength::Minimal {
-        return format!("{kind} {}", main_argument(view, message));
+        return format!("{kind} {}", format_main_argument(view, message));
     }
-    let arguments = arguments(view, message, length);
-    format!("{kind}({})", arguments.join(length.separator()))
+    let arguments = format_message_arguments(view, message, length);
+    format!("{kind}({})", arguments.join(length.argument_separator()))
 }
 
 /// Returns `⟨0.1, 1, A⟩`.
@@ -48,10 +48,14 @@ pub(super) fn pvalue_label(view: &ViewOptions, pvalue: PValue, length: LabelLeng
         pvalue.slot.to_string(),
         view.command_name(pvalue.command),
     ];
-    format!("⟨{}⟩", parts.join(length.separator()))
+    format!("⟨{}⟩", parts.join(length.argument_separator()))
 }
 
-fn arguments(view: &ViewOptions, message: &Message, length: LabelLength) -> Vec<String> {
+fn format_message_arguments(
+    view: &ViewOptions,
+    message: &Message,
+    length: LabelLength,
+) -> Vec<String> {
     match message {
         Message::Request { command } => vec![view.command_name(*command)],
         Message::Response { command, result } => {
@@ -64,31 +68,31 @@ fn arguments(view: &ViewOptions, message: &Message, length: LabelLength) -> Vec<
         Message::P1a { .. }
         | Message::Ping { .. }
         | Message::Pong { .. }
-        | Message::Preempted { .. } => vec![ballot_num(message.ballot())],
+        | Message::Preempted { .. } => vec![format_ballot_num(message.ballot())],
         Message::P1b {
             accepted: pvalues, ..
         }
         | Message::Adopted { pvalues, .. } => {
-            let pvalues = pvalue_list(view, pvalues.iter(), length);
-            vec![ballot_num(message.ballot()), pvalues]
+            let pvalues = format_pvalue_list(view, pvalues.iter(), length);
+            vec![format_ballot_num(message.ballot()), pvalues]
         }
         Message::P2a { pvalue } => vec![pvalue_label(view, *pvalue, length)],
-        Message::P2b { to, .. } => vec![ballot_num(message.ballot()), to.slot.to_string()],
+        Message::P2b { to, .. } => vec![format_ballot_num(message.ballot()), to.slot.to_string()],
     }
 }
 
-fn main_argument(view: &ViewOptions, message: &Message) -> String {
+fn format_main_argument(view: &ViewOptions, message: &Message) -> String {
     if let Message::Learn { slot } = message {
         return slot.to_string();
     }
     // A p2b does not carry its command: the ballot tells a vote from a rejection.
     match message.command() {
         Some(command) if !matches!(message, Message::P2b { .. }) => view.command_name(command),
-        _ => ballot_num(message.ballot()),
+        _ => format_ballot_num(message.ballot()),
     }
 }
 
-fn pvalue_list<'a>(
+fn format_pvalue_list<'a>(
     view: &ViewOptions,
     pvalues: impl ExactSizeIterator<Item = &'a PValue>,
     length: LabelLength,
@@ -98,10 +102,10 @@ fn pvalue_list<'a>(
         LabelLength::Compact | LabelLength::Minimal => 1,
     };
     if pvalues.len() > max_listed {
-        return pluralize(pvalues.len(), "pvalue", "pvalues");
+        return format_count(pvalues.len(), "pvalue", "pvalues");
     }
     let labels: Vec<_> = pvalues
         .map(|pvalue| pvalue_label(view, *pvalue, length))
         .collect();
-    format!("[{}]", labels.join(length.separator()))
+    format!("[{}]", labels.join(length.argument_separator()))
 }

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use unicode_width::UnicodeWidthStr;
 
 use crate::protocol::{
-    Ballot, CommandId, Context, LeaderId, Message, PValue, Phase, ProcessId, Slot,
+    Ballot, CommandId, LeaderId, Message, PValue, Phase, ProcessId, ProtocolContext, Slot,
 };
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{Machine, World};
 
 use super::notation::{LabelLength, message_label, pvalue_label};
 use super::view_options::{ViewOptions, Wording};
-use super::visibility::Concept;
+use super::visibility::HideableConcept;
 
 /// Width that the narration of a step aims to fit, in columns.
 pub const NARRATION_WIDTH: usize = 72;
@@ -22,15 +22,18 @@ pub(super) const MAX_LISTED: usize = 3;
 
 /// Joins `items` as in `A0, A1 and A2`. Returns an empty string if there are none.
 pub fn join_with_and<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    join_with("and", items)
+    join_with_conjunction("and", items)
 }
 
 /// Joins `items` as in `A, B or C`. Returns an empty string if there are none.
 pub fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    join_with("or", items)
+    join_with_conjunction("or", items)
 }
 
-fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>) -> String {
+fn join_with_conjunction<T: ToString>(
+    conjunction: &str,
+    items: impl IntoIterator<Item = T>,
+) -> String {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     match items.as_slice() {
         [] => String::new(),
@@ -40,7 +43,7 @@ fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>)
 }
 
 /// Returns the first of `candidates` that fits in `width` columns, or else the last.
-pub(super) fn fit<const N: usize>(width: usize, candidates: [String; N]) -> String {
+pub(super) fn first_that_fits<const N: usize>(width: usize, candidates: [String; N]) -> String {
     let mut text = String::new();
     for candidate in candidates {
         text = candidate;
@@ -52,7 +55,7 @@ pub(super) fn fit<const N: usize>(width: usize, candidates: [String; N]) -> Stri
 }
 
 /// Returns `majority`, or `quorum` if `phase` is configured to need another number of acceptors.
-pub fn quorum_noun(context: &Context, phase: Phase) -> &'static str {
+pub fn quorum_noun(context: &ProtocolContext, phase: Phase) -> &'static str {
     if context.quorum_size(phase) == usize::from(context.cluster.acceptors) / 2 + 1 {
         "majority"
     } else {
@@ -61,7 +64,7 @@ pub fn quorum_noun(context: &Context, phase: Phase) -> &'static str {
 }
 
 /// Returns `A0 is` or `L0 and A0 are`.
-pub(super) fn subject_and_verb(machines: &BTreeSet<Machine>) -> String {
+pub(super) fn machines_with_is_or_are(machines: &BTreeSet<Machine>) -> String {
     let verb = if machines.len() == 1 { "is" } else { "are" };
     format!("{} {verb}", join_with_and(machines))
 }
@@ -75,18 +78,18 @@ pub(super) fn spell_number(count: usize) -> String {
 }
 
 /// Returns `one promise` or `two promises`.
-pub(super) fn spell_count(count: usize, noun: &str) -> String {
+pub(super) fn spell_count_with_noun(count: usize, noun: &str) -> String {
     let plural = if count == 1 { "" } else { "s" };
     format!("{} {noun}{plural}", spell_number(count))
 }
 
 /// Returns `1 more vote` or `2 more votes`.
-pub(super) fn count_more(count: usize, noun: &str) -> String {
-    pluralize(count, &format!("more {noun}"), &format!("more {noun}s"))
+pub(super) fn format_n_more(count: usize, noun: &str) -> String {
+    format_count(count, &format!("more {noun}"), &format!("more {noun}s"))
 }
 
 /// Returns the leaders that `leader` pings and waits for: `L1`, `L1 and L2` or `the other leaders`.
-pub(super) fn monitored_leaders(world: &World, leader: LeaderId) -> String {
+pub(super) fn monitored_leader_names(world: &World, leader: LeaderId) -> String {
     let ballots = match world.leader(leader) {
         Some(process) => process.state.monitored_ballots(world.context()),
         None => Vec::new(),
@@ -99,19 +102,19 @@ pub(super) fn monitored_leaders(world: &World, leader: LeaderId) -> String {
 
 /// Formats commands, slots and ballots for a view.
 #[derive(Clone, Copy)]
-pub(super) struct Phrases<'a> {
+pub(super) struct PhraseFormatter<'a> {
     pub(super) view: &'a ViewOptions,
     pub(super) first_slot: Slot,
 }
 
-impl<'a> Phrases<'a> {
+impl<'a> PhraseFormatter<'a> {
     pub(super) fn new(view: &'a ViewOptions, world: &World) -> Self {
         let first_slot = world.context().config.first_slot;
         Self { view, first_slot }
     }
 
     /// Returns whichever of the two texts is in the view's wording.
-    pub(super) fn worded<T>(self, notation: T, words: T) -> T {
+    pub(super) fn notation_or_words<T>(self, notation: T, words: T) -> T {
         match self.view.wording() {
             Wording::Notation => notation,
             Wording::Words => words,
@@ -119,34 +122,34 @@ impl<'a> Phrases<'a> {
     }
 
     pub(super) fn shows_ballots(self) -> bool {
-        self.view.shows(Concept::Ballots)
+        self.view.shows_concept(HideableConcept::Ballots)
     }
 
-    pub(super) fn command(self, command: CommandId) -> String {
+    pub(super) fn command_name(self, command: CommandId) -> String {
         self.view.command_name(command)
     }
 
     /// Returns `true` if `command` is a character in the story.
-    pub(super) fn is_person(self, command: CommandId) -> bool {
+    pub(super) fn is_story_character(self, command: CommandId) -> bool {
         self.view.framing.is_story() && usize::from(command.0) < self.view.command_labels.len()
     }
 
-    pub(super) fn pvalue(self, pvalue: PValue) -> String {
+    pub(super) fn pvalue_notation(self, pvalue: PValue) -> String {
         pvalue_label(self.view, pvalue, LabelLength::Full)
     }
 
-    pub(super) fn message(self, message: &Message) -> String {
+    pub(super) fn message_notation(self, message: &Message) -> String {
         message_label(self.view, message, LabelLength::Full)
     }
 
     /// Returns `Bob for slot 2`. The story starts out with one slot, so it leaves that one unnamed.
-    pub(super) fn proposal(self, slot: Slot, command: CommandId) -> String {
-        let command = self.command(command);
-        format!("{command}{}", self.for_slot(slot))
+    pub(super) fn proposal_phrase(self, slot: Slot, command: CommandId) -> String {
+        let command = self.command_name(command);
+        format!("{command}{}", self.for_slot_suffix(slot))
     }
 
     /// Returns ` for slot 2`, or nothing for the story's first slot.
-    pub(super) fn for_slot(self, slot: Slot) -> String {
+    pub(super) fn for_slot_suffix(self, slot: Slot) -> String {
         let is_story = self.view.framing.is_story() && self.view.is_plain_english();
         if is_story && slot == self.first_slot {
             return String::new();
@@ -155,10 +158,10 @@ impl<'a> Phrases<'a> {
     }
 
     /// Returns `Bob for slot 2`, `Ann and Bob for slots 1 and 2` or `12 commands`.
-    pub(super) fn proposals(self, proposals: &[(Slot, CommandId)]) -> String {
-        let commands = self.commands(proposals.iter().map(|(_, command)| *command));
+    pub(super) fn proposal_list(self, proposals: &[(Slot, CommandId)]) -> String {
+        let commands = self.command_list(proposals.iter().map(|(_, command)| *command));
         match proposals {
-            [(slot, command)] => self.proposal(*slot, *command),
+            [(slot, command)] => self.proposal_phrase(*slot, *command),
             _ if proposals.len() > MAX_LISTED => commands,
             _ => {
                 let slots = join_with_and(proposals.iter().map(|(slot, _)| slot));
@@ -168,15 +171,15 @@ impl<'a> Phrases<'a> {
     }
 
     /// Returns `A`, `A, B and C` or `12 commands`.
-    pub(super) fn commands(self, commands: impl ExactSizeIterator<Item = CommandId>) -> String {
+    pub(super) fn command_list(self, commands: impl ExactSizeIterator<Item = CommandId>) -> String {
         if commands.len() > MAX_LISTED {
-            return pluralize(commands.len(), "command", "commands");
+            return format_count(commands.len(), "command", "commands");
         }
-        join_with_and(commands.map(|command| self.command(command)))
+        join_with_and(commands.map(|command| self.command_name(command)))
     }
 
     /// Returns ` in ballot 0.1`, or nothing if ballots are hidden.
-    pub(super) fn in_ballot(self, ballot: Ballot) -> String {
+    pub(super) fn in_ballot_suffix(self, ballot: Ballot) -> String {
         if !self.shows_ballots() {
             return String::new();
         }
@@ -184,7 +187,7 @@ impl<'a> Phrases<'a> {
     }
 
     /// Returns ` with ballot 0.1`, or nothing if ballots are hidden.
-    pub(super) fn with_ballot(self, ballot: Ballot) -> String {
+    pub(super) fn with_ballot_suffix(self, ballot: Ballot) -> String {
         if !self.shows_ballots() {
             return String::new();
         }
@@ -192,7 +195,7 @@ impl<'a> Phrases<'a> {
     }
 
     /// Returns the visible `processes` by name, or `group` if there are none or too many.
-    pub(super) fn processes<P: Into<ProcessId>>(
+    pub(super) fn process_list<P: Into<ProcessId>>(
         self,
         processes: impl IntoIterator<Item = P>,
         group: &str,
@@ -207,7 +210,7 @@ impl<'a> Phrases<'a> {
 
     /// Returns the promise that makes an acceptor reject `rejected`: `has promised ballot 0.1`, or
     /// `has promised to follow L1` if ballots are hidden.
-    pub(super) fn has_promised(self, promised: Ballot, rejected: Ballot) -> String {
+    pub(super) fn has_promised_clause(self, promised: Ballot, rejected: Ballot) -> String {
         if self.shows_ballots() {
             format!("has promised ballot {promised}")
         } else if promised.leader == rejected.leader {
@@ -236,7 +239,7 @@ impl ReportedVotes {
     }
 
     /// Returns the pvalues in `message`, which are none unless it is a `p1b`.
-    pub(super) fn in_message(message: &Message) -> Self {
+    pub(super) fn from_p1b(message: &Message) -> Self {
         match message {
             Message::P1b { accepted, .. } => Self::new(accepted.iter()),
             _ => Self::None,
@@ -252,32 +255,34 @@ impl ReportedVotes {
     }
 
     /// Returns `⟨0.0, 1, A⟩` or `12 pvalues`.
-    pub(super) fn notation(&self, phrases: Phrases<'_>) -> Option<String> {
+    pub(super) fn format_notation(&self, phrases: PhraseFormatter<'_>) -> Option<String> {
         match self {
             Self::None => None,
             Self::Few(pvalues) if pvalues.len() <= 2 => Some(join_with_and(
-                pvalues.iter().map(|pvalue| phrases.pvalue(*pvalue)),
+                pvalues
+                    .iter()
+                    .map(|pvalue| phrases.pvalue_notation(*pvalue)),
             )),
-            _ => Some(pluralize(self.count(), "pvalue", "pvalues")),
+            _ => Some(format_count(self.count(), "pvalue", "pvalues")),
         }
     }
 
     /// Returns `a vote for Ann`, `votes for Ann and Bob` or `12 votes`.
-    pub(super) fn plain(&self, phrases: Phrases<'_>) -> Option<String> {
+    pub(super) fn format_plain_english(&self, phrases: PhraseFormatter<'_>) -> Option<String> {
         match self {
             Self::None => None,
-            Self::Many(count) => Some(pluralize(count, "vote", "votes")),
+            Self::Many(count) => Some(format_count(count, "vote", "votes")),
             Self::Few(_) => {
-                let latest = self.latest_per_slot();
+                let latest = self.highest_ballot_per_slot();
                 let votes = if latest.len() == 1 { "a vote" } else { "votes" };
-                let commands = phrases.commands(latest.iter().map(|pvalue| pvalue.command));
+                let commands = phrases.command_list(latest.iter().map(|pvalue| pvalue.command));
                 Some(format!("{votes} for {commands}"))
             }
         }
     }
 
     /// Returns the listed pvalue with the highest ballot in each slot (the paper's `pmax`).
-    pub(super) fn latest_per_slot(&self) -> Vec<PValue> {
+    pub(super) fn highest_ballot_per_slot(&self) -> Vec<PValue> {
         let Self::Few(pvalues) = self else {
             return Vec::new();
         };

@@ -5,7 +5,7 @@ use crate::sim::Invariant;
 
 impl MessageKind {
     /// Returns a description of this kind of message, with an example.
-    pub const fn help(self) -> &'static str {
+    pub const fn help_text(self) -> &'static str {
         match self {
             Self::Request => "A client asks a replica to perform a command: `request(A)`.",
             Self::Response => "A replica returns the result to the client: `response(A, v1)`.",
@@ -48,7 +48,7 @@ impl MessageKind {
 
 impl Bug {
     /// Returns a sentence that describes the faulty behavior.
-    pub const fn help(self) -> &'static str {
+    pub const fn help_text(self) -> &'static str {
         match self {
             Self::Amnesia => "An acceptor loses all of its state in a crash.",
             Self::ForgetAccepted => "An acceptor loses its accepted pvalues in a crash.",
@@ -150,7 +150,7 @@ impl Bug {
 
 impl StableField {
     /// Returns the field with its owner: `an acceptor's ballot_num`.
-    pub(super) const fn noun_phrase(self) -> &'static str {
+    pub(super) const fn name_with_owner(self) -> &'static str {
         match self {
             Self::AcceptorBallotNum => "an acceptor's ballot_num",
             Self::AcceptorAccepted => "an acceptor's pvalues",

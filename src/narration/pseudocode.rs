@@ -9,4 +9,4 @@ mod trace;
 pub use executed_lines::{ExecutedLine, executed_lines};
 pub use listing::{CodeLine, Listing};
 pub use listings::LISTINGS;
-pub use trace::Annotation;
+pub use trace::ValueAnnotation;

@@ -1,12 +1,12 @@
 //! Status lines for a process's box: what it is counting or waiting for.
 
 use crate::protocol::{Leader, MessageKind, PValue, Phase, ProcessId, Replica, Scout};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{ProcessRef, World};
 
-use super::phrases::{count_more, fit};
+use super::phrases::{first_that_fits, format_n_more};
 use super::view_options::ViewOptions;
-use super::visibility::{Concept, ProcessField};
+use super::visibility::{HideableConcept, ProcessField};
 
 /// A leader's status lists at most this many commanders, and counts the rest.
 const MAX_COMMANDER_LINES: usize = 5;
@@ -14,7 +14,7 @@ const MAX_COMMANDER_LINES: usize = 5;
 /// Returns the status lines of `process`, most important first, or none if it is down.
 ///
 /// A line has a shorter wording if the full one is wider than `width` columns.
-pub fn process_status(
+pub fn process_status_lines(
     view: &ViewOptions,
     world: &World,
     process: ProcessId,
@@ -28,8 +28,8 @@ pub fn process_status(
             width,
         }
         .lines(),
-        _ if !view.shows(Concept::Status) => Vec::new(),
-        Some(ProcessRef::Replica(replica)) if is_waiting(&replica.state) => {
+        _ if !view.shows_concept(HideableConcept::Status) => Vec::new(),
+        Some(ProcessRef::Replica(replica)) if is_waiting_for_decision(&replica.state) => {
             vec![format!("waiting for slot {}", replica.state.slot_out)]
         }
         Some(ProcessRef::Client(client)) if !client.state.pending.is_empty() => {
@@ -40,7 +40,7 @@ pub fn process_status(
 }
 
 /// A replica waits for `slot_out` if it has an open proposal or knows a later decision.
-fn is_waiting(replica: &Replica) -> bool {
+fn is_waiting_for_decision(replica: &Replica) -> bool {
     let knows_later_slot = replica.decisions.range(replica.slot_out..).next().is_some();
     knows_later_slot || !replica.proposals.is_empty()
 }
@@ -56,27 +56,28 @@ struct LeaderStatus<'a> {
 impl LeaderStatus<'_> {
     fn lines(self) -> Vec<String> {
         let Self { view, leader, .. } = self;
-        let shows =
-            |field| view.shows(Concept::Status) || view.shows_field(leader.id.into(), field);
+        let shows = |field| {
+            view.shows_concept(HideableConcept::Status) || view.shows_field(leader.id.into(), field)
+        };
         // The scout of an older ballot can no longer make the leader active.
         let scout = leader.scouts.get(&leader.ballot_num);
         let mut lines = Vec::new();
         if let Some(scout) = scout
             && shows(ProcessField::Scouts)
         {
-            lines.push(self.scout(scout));
-            lines.extend(self.reported_vote(scout));
+            lines.push(self.scout_line(scout));
+            lines.extend(self.reported_vote_line(scout));
         }
         if shows(ProcessField::Commanders) && !view.hidden_messages.contains(&MessageKind::P2b) {
-            lines.extend(self.commanders());
+            lines.extend(self.commander_lines());
         }
         // A late rejection can name a rival while the leader's own election is still running.
         let is_idle = !leader.active && scout.is_none();
         if let Some(ballot) = leader.preempted_by
             && is_idle
-            && view.shows(Concept::Status)
+            && view.shows_concept(HideableConcept::Status)
         {
-            lines.push(if view.shows(Concept::Ballots) {
+            lines.push(if view.shows_concept(HideableConcept::Ballots) {
                 format!("preempted by {ballot}")
             } else {
                 format!("preempted by {}", ballot.leader)
@@ -85,17 +86,17 @@ impl LeaderStatus<'_> {
         lines
     }
 
-    fn scout(self, scout: &Scout) -> String {
-        let [tally, short_tally] = self.tally(Phase::One, scout.waitfor.len());
+    fn scout_line(self, scout: &Scout) -> String {
+        let [tally, short_tally] = self.quorum_progress_labels(Phase::One, scout.waitfor.len());
         if self.view.is_plain_english() {
-            return fit(self.width, [tally, short_tally]);
+            return first_that_fits(self.width, [tally, short_tally]);
         }
         let with_subject = format!("scout {} {tally}", self.leader.ballot_num);
-        fit(self.width, [with_subject, tally, short_tally])
+        first_that_fits(self.width, [with_subject, tally, short_tally])
     }
 
     /// The reported command is worth a line as long as there is only one slot.
-    fn reported_vote(self, scout: &Scout) -> Option<String> {
+    fn reported_vote_line(self, scout: &Scout) -> Option<String> {
         let (lowest, highest) = (
             scout.pvalues.iter().next()?,
             scout.pvalues.iter().next_back()?,
@@ -106,11 +107,11 @@ impl LeaderStatus<'_> {
 
     /// Lists commanders by slot, lowest first, because replicas are waiting for that one. Those of
     /// older ballots are included: they can still decide their slot.
-    fn commanders(self) -> Vec<String> {
+    fn commander_lines(self) -> Vec<String> {
         let commanders = &self.leader.commanders;
         let listed = commanders.iter().take(MAX_COMMANDER_LINES);
         let mut lines: Vec<String> = listed
-            .map(|(pvalue, commander)| self.commander(*pvalue, commander.waitfor.len()))
+            .map(|(pvalue, commander)| self.commander_line(*pvalue, commander.waitfor.len()))
             .collect();
         let omitted = commanders.len() - lines.len();
         if omitted > 0 {
@@ -119,11 +120,12 @@ impl LeaderStatus<'_> {
         lines
     }
 
-    fn commander(self, pvalue: PValue, waitfor_len: usize) -> String {
+    fn commander_line(self, pvalue: PValue, waitfor_len: usize) -> String {
         let Self { view, leader, .. } = self;
         let PValue { slot, ballot, .. } = pvalue;
-        let [tally, short_tally] = self.tally(Phase::Two, waitfor_len);
-        let in_full = if ballot != leader.ballot_num && view.shows(Concept::Ballots) {
+        let [tally, short_tally] = self.quorum_progress_labels(Phase::Two, waitfor_len);
+        let in_full = if ballot != leader.ballot_num && view.shows_concept(HideableConcept::Ballots)
+        {
             format!("slot {slot} {tally} in {ballot}")
         } else if !view.is_plain_english() {
             format!("commander for slot {slot} {tally}")
@@ -133,12 +135,12 @@ impl LeaderStatus<'_> {
             format!("slot {slot} {tally}")
         };
         let [long, short] = [&tally, &short_tally].map(|tally| format!("slot {slot} {tally}"));
-        fit(self.width, [in_full, long, short, tally, short_tally])
+        first_that_fits(self.width, [in_full, long, short, tally, short_tally])
     }
 
     /// Returns `needs 1 more vote` and its short form, `needs 1 more`. Only the replies that have
     /// reached the leader count.
-    fn tally(self, phase: Phase, waitfor_len: usize) -> [String; 2] {
+    fn quorum_progress_labels(self, phase: Phase, waitfor_len: usize) -> [String; 2] {
         let context = self.world.context();
         let received = usize::from(context.cluster.acceptors) - waitfor_len;
         let needed = context.effective_quorum_size(phase);
@@ -148,14 +150,14 @@ impl LeaderStatus<'_> {
         };
         // A wrong quorum size would give away the bug that the learner is looking for.
         if needed != context.quorum_size(phase) && self.view.conceals_bug(context) {
-            let has = format!("has {}", pluralize(received, noun, nouns));
+            let has = format!("has {}", format_count(received, noun, nouns));
             return [format!("{has} so far"), has];
         }
         // A quorum that has just been lowered is noticed only with the next reply.
         let missing = needed.saturating_sub(received).max(1);
         let replies = match received {
-            0 => pluralize(missing, noun, nouns),
-            _ => count_more(missing, noun),
+            0 => format_count(missing, noun, nouns),
+            _ => format_n_more(missing, noun),
         };
         [format!("needs {replies}"), format!("needs {missing} more")]
     }

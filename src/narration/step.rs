@@ -1,6 +1,6 @@
 //! Narration of steps, in the present tense.
 //!
-//! Each role's module turns a step into a [`Description`], which holds its narration and its event
+//! Each role's module turns a step into a [`StepDescription`], which holds its narration and its event
 //! summary. Node names, ballots and commands are always separate words, so that the
 //! screen can color them, and no sentence begins with the article "A".
 
@@ -16,9 +16,9 @@ use unicode_width::UnicodeWidthStr;
 use crate::protocol::ProcessId;
 use crate::sim::{Action, NotEnabled, State, Step};
 
-use super::phrases::{NARRATION_WIDTH, Phrases, fit};
+use super::phrases::{NARRATION_WIDTH, PhraseFormatter, first_that_fits};
 use super::view_options::ViewOptions;
-use super::visibility::Concept;
+use super::visibility::HideableConcept;
 
 /// Maximum width of an event summary, in columns.
 pub const SUMMARY_WIDTH: usize = 32;
@@ -27,16 +27,16 @@ pub const SUMMARY_WIDTH: usize = 32;
 ///
 /// The text is never empty and nearly always fits [`NARRATION_WIDTH`]. The exception is the first
 /// step that an injected bug changes: there it goes on to say what correct Paxos would have done,
-/// unless the view hides [`Concept::Rules`].
-pub fn narrate(view: &ViewOptions, step: &Step) -> String {
-    let actual = describe(view, step).text;
-    if !view.shows(Concept::Rules) || step.before.monitor.has_deviated() {
+/// unless the view hides [`HideableConcept::Rules`].
+pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
+    let actual = describe_step(view, step).text;
+    if !view.shows_concept(HideableConcept::Rules) || step.before.monitor.has_deviated() {
         return actual;
     }
     let Some(correct_step) = step.replay_without_bugs() else {
         return actual;
     };
-    let correct = describe(view, &correct_step).text;
+    let correct = describe_step(view, &correct_step).text;
     if correct == actual {
         return actual;
     }
@@ -56,8 +56,8 @@ fn without_common_sentences<'a>(text: &'a str, other: &str) -> &'a str {
 }
 
 /// Summarizes `step` in at most [`SUMMARY_WIDTH`] columns, such as `A2 adopts 0.0`.
-pub fn summarize(view: &ViewOptions, step: &Step) -> String {
-    let mut summary = describe(view, step).summary;
+pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
+    let mut summary = describe_step(view, step).summary;
     if summary.width() <= SUMMARY_WIDTH {
         return summary;
     }
@@ -70,7 +70,7 @@ pub fn summarize(view: &ViewOptions, step: &Step) -> String {
 /// Returns the narration that `action` would have in `state`, or why it is not enabled.
 ///
 /// This applies the action to a copy of the state, so it costs as much as a step.
-pub fn forecast_action(view: &ViewOptions, state: &State, action: &Action) -> String {
+pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Action) -> String {
     if let Action::StartElection(leader) = action
         && state.world.leader(*leader).is_none()
     {
@@ -78,7 +78,7 @@ pub fn forecast_action(view: &ViewOptions, state: &State, action: &Action) -> St
         return format!("{leader} joins and starts an election.");
     }
     match state.step(action.clone()) {
-        Ok(step) => narrate(view, &step),
+        Ok(step) => narrate_step(view, &step),
         Err(NotEnabled::ReceiverDown(process)) => {
             format!("The message can't be delivered while {process} is down.")
         }
@@ -89,51 +89,57 @@ pub fn forecast_action(view: &ViewOptions, state: &State, action: &Action) -> St
     }
 }
 
-fn describe(view: &ViewOptions, step: &Step) -> Description {
-    let phrases = Phrases::new(view, &step.after.world);
-    if let Some(description) = reconfiguration::describe(phrases, step) {
+fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
+    let phrases = PhraseFormatter::new(view, &step.after.world);
+    if let Some(description) = reconfiguration::describe_reconfiguration_step(phrases, step) {
         return description;
     }
     match &step.action {
         Action::Request(id, _) | Action::RetryRequest(id, _) => {
-            client::describe(phrases, step, *id)
+            client::describe_client_step(phrases, step, *id)
         }
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {
-            leader::describe(phrases, step, *id)
+            leader::describe_leader_step(phrases, step, *id)
         }
-        Action::StartElectionWith(ballot) => leader::describe(phrases, step, ballot.leader),
-        Action::Propose(proposal) => leader::describe(phrases, step, proposal.leader),
+        Action::StartElectionWith(ballot) => {
+            leader::describe_leader_step(phrases, step, ballot.leader)
+        }
+        Action::Propose(proposal) => leader::describe_leader_step(phrases, step, proposal.leader),
         Action::Deliver(envelope) => match envelope.to {
-            ProcessId::Client(id) => client::describe(phrases, step, id),
-            ProcessId::Replica(id) => replica::describe(phrases, step, id),
-            ProcessId::Leader(id) => leader::describe(phrases, step, id),
-            ProcessId::Acceptor(id) => acceptor::describe(phrases, step, id),
+            ProcessId::Client(id) => client::describe_client_step(phrases, step, id),
+            ProcessId::Replica(id) => replica::describe_replica_step(phrases, step, id),
+            ProcessId::Leader(id) => leader::describe_leader_step(phrases, step, id),
+            ProcessId::Acceptor(id) => acceptor::describe_acceptor_step(phrases, step, id),
         },
-        Action::Drop(envelope) => environment::message_fault(phrases, step, envelope, "dropped"),
-        Action::Duplicate(envelope) => {
-            environment::message_fault(phrases, step, envelope, "duplicated")
+        Action::Drop(envelope) => {
+            environment::describe_message_fault(phrases, step, envelope, "dropped")
         }
-        Action::Crash(machine) => environment::crash(phrases, step, *machine),
-        Action::Restart(machine) => environment::restart(phrases, step, *machine),
-        Action::Wipe(machine) => environment::wipe(phrases, step, *machine),
-        Action::Resend(process) => environment::resend(phrases, step, *process),
-        Action::Partition(partition) => environment::partition(phrases, step, partition),
-        Action::Heal => environment::labeled(phrases, step, "The partition heals".to_owned()),
-        Action::SetOption(change) => environment::option_change(phrases, step, *change),
+        Action::Duplicate(envelope) => {
+            environment::describe_message_fault(phrases, step, envelope, "duplicated")
+        }
+        Action::Crash(machine) => environment::describe_crash(phrases, step, *machine),
+        Action::Restart(machine) => environment::describe_restart(phrases, step, *machine),
+        Action::Wipe(machine) => environment::describe_disk_wipe(phrases, step, *machine),
+        Action::Resend(process) => environment::describe_resend(phrases, step, *process),
+        Action::Partition(partition) => environment::describe_partition(phrases, step, partition),
+        Action::Heal => {
+            environment::describe_with_action_label(phrases, step, "The partition heals".to_owned())
+        }
+        Action::SetOption(change) => environment::describe_option_change(phrases, step, *change),
     }
 }
 
 /// The texts for one step.
-struct Description {
+struct StepDescription {
     /// Full sentences, in the view's wording.
     text: String,
     /// A line for the event list, in notation and without a period.
     summary: String,
 }
 
-impl Description {
+impl StepDescription {
     /// Describes a step in which `process` runs no branch that has a sentence of its own.
-    fn ignored(process: impl Into<ProcessId>) -> Self {
+    fn for_ignored_message(process: impl Into<ProcessId>) -> Self {
         let process = process.into();
         Self {
             text: format!("{process} ignores the message."),
@@ -142,25 +148,25 @@ impl Description {
     }
 
     /// Appends `sentence` to the text.
-    fn and(mut self, sentence: &str) -> Self {
+    fn with_sentence(mut self, sentence: &str) -> Self {
         self.text = format!("{} {sentence}", self.text);
         self
     }
 }
 
 /// Returns the first of `candidates` that fits the narration line, or else the last.
-fn fit_line<const N: usize>(candidates: [String; N]) -> String {
-    fit(NARRATION_WIDTH, candidates)
+fn first_fitting_narration<const N: usize>(candidates: [String; N]) -> String {
+    first_that_fits(NARRATION_WIDTH, candidates)
 }
 
 /// Returns the first of `candidates` that fits the event list, or else the last.
-fn fit_summary<const N: usize>(candidates: [String; N]) -> String {
-    fit(SUMMARY_WIDTH, candidates)
+fn first_fitting_summary<const N: usize>(candidates: [String; N]) -> String {
+    first_that_fits(SUMMARY_WIDTH, candidates)
 }
 
 /// Joins two clauses into a sentence, with "because" if the line has room and a colon otherwise.
-fn because(effect: &str, cause: &str) -> String {
-    fit_line([
+fn join_effect_and_cause(effect: &str, cause: &str) -> String {
+    first_fitting_narration([
         format!("{effect} because {cause}."),
         format!("{effect}: {cause}."),
     ])

@@ -4,21 +4,21 @@ use std::collections::BTreeSet;
 
 use serde::Deserialize;
 
-use crate::protocol::{Bug, CommandId, Context, MessageKind, ProcessId, StableField};
+use crate::protocol::{Bug, CommandId, MessageKind, ProcessId, ProtocolContext, StableField};
 use crate::sim::{Envelope, Machine};
 
-use super::visibility::{Concept, ProcessField, ProcessGroup, ViewItem, Visibility};
+use super::visibility::{HideableConcept, ProcessField, ProcessGroup, ViewItem, VisibleItems};
 
 /// Display settings for a run. The default shows everything, in the slides' notation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ViewOptions {
     /// Whether the run is presented as the protocol or as the story.
-    pub framing: Framing,
+    pub framing: StoryFraming,
     /// Display names of the first commands, such as `Ann` and `Bob`, in order of first request.
     /// Later commands keep their letters.
     pub command_labels: Vec<String>,
     /// The concepts and fields that are displayed.
-    pub visible: Visibility,
+    pub visible: VisibleItems,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
     /// The wording to use instead of the default; see [`Self::wording`].
@@ -28,7 +28,7 @@ pub struct ViewOptions {
 /// The terms in which a run is presented.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Framing {
+pub enum StoryFraming {
     /// Commands and slots, as on the slides.
     #[default]
     Protocol,
@@ -38,7 +38,7 @@ pub enum Framing {
     TicketOffices,
 }
 
-impl Framing {
+impl StoryFraming {
     /// Returns `true` for every part of the story, including its opening.
     pub const fn is_story(self) -> bool {
         matches!(self, Self::Story | Self::TicketOffices)
@@ -79,11 +79,11 @@ pub enum SpoilerLevel {
 
 impl ViewOptions {
     /// Returns the default view for commands with these labels: the story, unless there are none.
-    pub fn with_labels(command_labels: Vec<String>) -> Self {
+    pub fn with_command_labels(command_labels: Vec<String>) -> Self {
         let framing = if command_labels.is_empty() {
-            Framing::Protocol
+            StoryFraming::Protocol
         } else {
-            Framing::Story
+            StoryFraming::Story
         };
         Self {
             framing,
@@ -116,29 +116,29 @@ impl ViewOptions {
 
     /// Returns `true` if no concept or field is hidden.
     pub fn shows_everything(&self) -> bool {
-        self.visible == Visibility::All
+        self.visible == VisibleItems::All
     }
 
     /// Returns `true` if `concept` may be displayed and mentioned.
-    pub fn shows(&self, concept: Concept) -> bool {
+    pub fn shows_concept(&self, concept: HideableConcept) -> bool {
         self.visible.contains(ViewItem::Concept(concept))
     }
 
     /// Returns `true` if `field` is displayed for `process`.
     pub fn shows_field(&self, process: ProcessId, field: ProcessField) -> bool {
         if field == ProcessField::Seat {
-            return self.framing == Framing::TicketOffices
+            return self.framing == StoryFraming::TicketOffices
                 && matches!(process, ProcessId::Replica(_));
         }
         let for_group = |group| self.visible.contains(ViewItem::GroupField(group, field));
         self.visible.contains(ViewItem::Field(process, field))
-            || ProcessGroup::of(process).is_some_and(for_group)
+            || ProcessGroup::of_process(process).is_some_and(for_group)
     }
 
     /// Returns `true` if `process` is displayed. In a restricted view, at least one of its fields
     /// must be visible.
     pub fn shows_process(&self, process: ProcessId) -> bool {
-        let Some(group) = ProcessGroup::of(process) else {
+        let Some(group) = ProcessGroup::of_process(process) else {
             return self.shows_everything();
         };
         let mut fields = group.fields().iter().chain([&ProcessField::Seat]);
@@ -160,36 +160,36 @@ impl ViewOptions {
 
     /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
     /// give it away, not even by leaving out a claim that it makes under other bugs.
-    pub fn conceals_bug(&self, context: &Context) -> bool {
-        !self.shows(Concept::Rules) && !context.is_correct_paxos()
+    pub fn conceals_bug(&self, context: &ProtocolContext) -> bool {
+        !self.shows_concept(HideableConcept::Rules) && !context.is_correct_paxos()
     }
 
     /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
-    pub(super) fn may_claim_promises_hold(&self, context: &Context) -> bool {
+    pub(super) fn may_claim_promises_hold(&self, context: &ProtocolContext) -> bool {
         if self.conceals_bug(context) {
             return false;
         }
         let config = &context.config;
         let mut acceptor_bugs = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
         let has_bug = acceptor_bugs.any(|bug| config.has_bug(*bug));
-        let has_disk = config.is_stable(StableField::AcceptorBallotNum)
-            && config.is_stable(StableField::AcceptorAccepted);
+        let has_disk = config.survives_crash(StableField::AcceptorBallotNum)
+            && config.survives_crash(StableField::AcceptorAccepted);
         has_disk && !has_bug
     }
 
     /// Hides `concept`.
-    pub fn hide(&mut self, concept: Concept) {
+    pub fn hide_concept(&mut self, concept: HideableConcept) {
         self.visible.remove(ViewItem::Concept(concept));
     }
 
     /// Makes `concept` visible.
-    pub fn reveal(&mut self, concept: Concept) {
+    pub fn reveal_concept(&mut self, concept: HideableConcept) {
         self.visible.insert(ViewItem::Concept(concept));
     }
 
     /// Makes all fields of `process` visible.
     pub fn reveal_process(&mut self, process: ProcessId) {
-        for item in ViewItem::fields_of(process) {
+        for item in ViewItem::fields_of_process(process) {
             self.visible.insert(item);
         }
     }
@@ -211,15 +211,15 @@ mod tests {
         assert!(!view.shows_field(AcceptorId(2).into(), ProcessField::BallotNum));
         assert!(view.shows_process(LeaderId(0).into()));
         assert!(!view.shows_process(LeaderId(1).into()));
-        assert!(!view.shows(Concept::Ballots));
+        assert!(!view.shows_concept(HideableConcept::Ballots));
     }
 
     #[test]
     fn hiding_a_concept_keeps_the_rest_of_the_default_view() {
         let mut view = ViewOptions::default();
-        view.hide(Concept::Chosen);
-        assert!(!view.shows(Concept::Chosen));
-        assert!(view.shows(Concept::Ballots));
+        view.hide_concept(HideableConcept::Chosen);
+        assert!(!view.shows_concept(HideableConcept::Chosen));
+        assert!(view.shows_concept(HideableConcept::Ballots));
         assert!(view.shows_process(LeaderId(4).into()));
         assert!(!view.shows_field(ReplicaId(0).into(), ProcessField::Seat));
     }

@@ -1,10 +1,10 @@
 //! Reports of invariant violations, for the header and for the narration.
 
 use crate::protocol::Phase;
-use crate::sim::format::{ballot_num, comma_separated};
-use crate::sim::{Conflict, ConflictKind, Invariant, State, Violation, World};
+use crate::sim::format::{comma_separated, format_ballot_num};
+use crate::sim::{CommandConflict, ConflictKind, Invariant, State, Violation, World};
 
-use super::phrases::{Phrases, join_with_and, quorum_noun};
+use super::phrases::{PhraseFormatter, join_with_and, quorum_noun};
 use super::view_options::ViewOptions;
 
 /// The verdict on a run's invariants.
@@ -13,7 +13,7 @@ pub enum SafetyStatus {
     /// No invariant has been violated so far.
     Holds,
     /// A slot has two commands.
-    AgreementViolated(Conflict),
+    AgreementViolated(CommandConflict),
     /// Another invariant is violated in this state or by the last step.
     InvariantViolated(Invariant),
     /// All invariants hold now, but this one did not at an earlier step.
@@ -22,21 +22,22 @@ pub enum SafetyStatus {
 
 impl SafetyStatus {
     /// Returns the most serious violation in the run up to `state`, or [`Self::Holds`].
-    pub fn of(state: &State) -> Self {
+    pub fn from_state(state: &State) -> Self {
         let violations = state.monitor.violations();
         let conflicts = violations.iter().filter_map(|violation| match violation {
             Violation::Conflict(conflict) => Some(*conflict),
             _ => None,
         });
         // Two chosen commands are the cause, and replicas that disagree are the effect.
-        let is_effect = |conflict: &Conflict| matches!(conflict.kind, ConflictKind::Learned(_));
+        let is_effect =
+            |conflict: &CommandConflict| matches!(conflict.kind, ConflictKind::Learned(_));
         if let Some(conflict) = conflicts.min_by_key(is_effect) {
             return Self::AgreementViolated(conflict);
         }
         if let Some(violation) = violations.first() {
             return Self::InvariantViolated(violation.invariant());
         }
-        let earlier = state.monitor.ever_violated().first();
+        let earlier = state.monitor.ever_violated_invariants().first();
         earlier.map_or(Self::Holds, |invariant| Self::ViolatedEarlier(*invariant))
     }
 
@@ -67,9 +68,9 @@ impl SafetyStatus {
 /// Returns a sentence about `violation`, which occurred in `world`.
 #[expect(clippy::too_many_lines, reason = "one exhaustive table")]
 pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
-    let phrases = Phrases::new(view, world);
-    let name = |command| phrases.command(command);
-    let triple = |pvalue| phrases.pvalue(pvalue);
+    let phrases = PhraseFormatter::new(view, world);
+    let name = |command| phrases.command_name(command);
+    let triple = |pvalue| phrases.pvalue_notation(pvalue);
     match *violation {
         Violation::Conflict(conflict) => describe_conflict(phrases, conflict),
         Violation::MissingDecision { replica, slot } => {
@@ -97,7 +98,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             )
         }
         Violation::PromiseDecreased { acceptor, from, to } => {
-            let [from, to] = [from, to].map(ballot_num);
+            let [from, to] = [from, to].map(format_ballot_num);
             format!("The ballot_num of {acceptor} has dropped from {from} to {to}.")
         }
         Violation::VoteInOtherBallot {
@@ -108,7 +109,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             format!(
                 "{acceptor} has accepted {} although its ballot_num is {}.",
                 triple(vote),
-                ballot_num(own)
+                format_ballot_num(own)
             )
         }
         Violation::LostVote { acceptor, vote } => {
@@ -167,7 +168,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             promised,
             ballot_num: own,
         } => {
-            let [promised, own] = [promised, own].map(ballot_num);
+            let [promised, own] = [promised, own].map(format_ballot_num);
             format!(
                 "{acceptor} has sent a p1b for ballot {promised}, but its ballot_num is now {own}."
             )
@@ -238,19 +239,21 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
 }
 
 /// In the story, a conflict between two people over the first slot is a seat that is sold twice.
-fn describe_conflict(phrases: Phrases<'_>, conflict: Conflict) -> String {
-    let Conflict {
+fn describe_conflict(phrases: PhraseFormatter<'_>, conflict: CommandConflict) -> String {
+    let CommandConflict {
         slot,
         commands,
         kind,
     } = conflict;
-    let are_people = commands.iter().all(|command| phrases.is_person(*command));
+    let are_people = commands
+        .iter()
+        .all(|command| phrases.is_story_character(*command));
     let headline = if are_people && slot == phrases.first_slot && phrases.view.is_plain_english() {
         format!("Seat {slot} is sold twice")
     } else {
         format!("Safety violation in slot {slot}")
     };
-    let [one, other] = commands.map(|command| phrases.command(command));
+    let [one, other] = commands.map(|command| phrases.command_name(command));
     match kind {
         ConflictKind::Chosen => format!("{headline}: both {one} and {other} are chosen."),
         ConflictKind::Decided => format!("{headline}: both {one} and {other} are decided."),

@@ -8,7 +8,7 @@ use crate::protocol::{Cluster, ProcessId};
 
 /// A concept that a lesson can hide until it has introduced it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Concept {
+pub enum HideableConcept {
     /// Ballot numbers.
     Ballots,
     /// The chosen commands.
@@ -19,7 +19,7 @@ pub enum Concept {
     Rules,
 }
 
-impl Concept {
+impl HideableConcept {
     /// All concepts.
     pub const ALL: [Self; 4] = [Self::Ballots, Self::Chosen, Self::Status, Self::Rules];
 
@@ -94,7 +94,7 @@ impl ProcessGroup {
     const ALL: [Self; 3] = [Self::Replicas, Self::Leaders, Self::Acceptors];
 
     /// Returns the group that `process` belongs to, or `None` for a client.
-    pub const fn of(process: ProcessId) -> Option<Self> {
+    pub const fn of_process(process: ProcessId) -> Option<Self> {
         match process {
             ProcessId::Client(_) => None,
             ProcessId::Replica(_) => Some(Self::Replicas),
@@ -125,7 +125,7 @@ impl ProcessGroup {
     }
 
     /// Returns one item for each field of this group.
-    pub fn items(self) -> impl Iterator<Item = ViewItem> {
+    pub fn view_items(self) -> impl Iterator<Item = ViewItem> {
         let fields = self.fields().iter();
         fields.map(move |field| ViewItem::GroupField(self, *field))
     }
@@ -135,7 +135,7 @@ impl ProcessGroup {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ViewItem {
     /// A concept, such as `ballots`.
-    Concept(Concept),
+    Concept(HideableConcept),
     /// A field of every process in a group, such as `replicas.decisions`.
     GroupField(ProcessGroup, ProcessField),
     /// A field of one process, such as `L0.proposals`.
@@ -144,21 +144,25 @@ pub enum ViewItem {
 
 impl ViewItem {
     /// Returns every item that exists in `cluster`.
-    pub fn all(cluster: Cluster) -> impl Iterator<Item = Self> {
-        let per_process = cluster.processes().flat_map(Self::fields_of);
-        Self::full_view().chain(per_process)
+    pub fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
+        let per_process = cluster.processes().flat_map(Self::fields_of_process);
+        Self::default_view_items().chain(per_process)
     }
 
     /// Returns one item for each field of `process`.
-    pub fn fields_of(process: ProcessId) -> impl Iterator<Item = Self> {
-        let fields = ProcessGroup::of(process).map_or(&[][..], ProcessGroup::fields);
+    pub fn fields_of_process(process: ProcessId) -> impl Iterator<Item = Self> {
+        let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
         fields.iter().map(move |field| Self::Field(process, *field))
     }
 
     /// Returns the items that make up the sandbox's view, in a cluster of any size.
-    fn full_view() -> impl Iterator<Item = Self> {
-        let concepts = Concept::ALL.into_iter().map(Self::Concept);
-        concepts.chain(ProcessGroup::ALL.into_iter().flat_map(ProcessGroup::items))
+    fn default_view_items() -> impl Iterator<Item = Self> {
+        let concepts = HideableConcept::ALL.into_iter().map(Self::Concept);
+        concepts.chain(
+            ProcessGroup::ALL
+                .into_iter()
+                .flat_map(ProcessGroup::view_items),
+        )
     }
 }
 
@@ -184,8 +188,8 @@ impl FromStr for ViewItem {
         let process = text
             .split_once('.')
             .and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
-        Self::full_view()
-            .chain(process.into_iter().flat_map(Self::fields_of))
+        Self::default_view_items()
+            .chain(process.into_iter().flat_map(Self::fields_of_process))
             .find(|item| item.to_string() == text)
             .ok_or_else(|| UnknownViewItem(text.to_owned()))
     }
@@ -193,7 +197,7 @@ impl FromStr for ViewItem {
 
 /// The set of items that are displayed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub enum Visibility {
+pub enum VisibleItems {
     /// Every concept and every protocol variable, as in the sandbox.
     #[default]
     All,
@@ -201,7 +205,7 @@ pub enum Visibility {
     Only(BTreeSet<ViewItem>),
 }
 
-impl Visibility {
+impl VisibleItems {
     /// Returns `true` if `item` is displayed.
     pub fn contains(&self, item: ViewItem) -> bool {
         match self {
@@ -220,13 +224,17 @@ impl Visibility {
     /// Removes `item`, which turns [`Self::All`] into an explicit list.
     pub fn remove(&mut self, item: ViewItem) {
         match self {
-            Self::All => *self = ViewItem::full_view().filter(|kept| *kept != item).collect(),
+            Self::All => {
+                *self = ViewItem::default_view_items()
+                    .filter(|kept| *kept != item)
+                    .collect()
+            }
             Self::Only(items) => items.retain(|kept| *kept != item),
         }
     }
 }
 
-impl FromIterator<ViewItem> for Visibility {
+impl FromIterator<ViewItem> for VisibleItems {
     fn from_iter<I: IntoIterator<Item = ViewItem>>(items: I) -> Self {
         Self::Only(items.into_iter().collect())
     }
@@ -238,7 +246,7 @@ mod tests {
 
     #[test]
     fn every_item_parses_from_its_name() {
-        for item in ViewItem::all(Cluster::default()) {
+        for item in ViewItem::all_in_cluster(Cluster::default()) {
             assert_eq!(item.to_string().parse(), Ok(item));
         }
     }

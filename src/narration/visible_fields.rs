@@ -1,11 +1,11 @@
 //! The state variables displayed in a process's box, formatted as on the slides.
 
 use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, SharedMap, Slot};
-use crate::sim::format::ballot_num;
-use crate::sim::{Field, FieldValue, ProcessRef, World};
+use crate::sim::format::format_ballot_num;
+use crate::sim::{FieldValue, NamedField, ProcessRef, World};
 
 use super::view_options::ViewOptions;
-use super::visibility::{Concept, ProcessField};
+use super::visibility::{HideableConcept, ProcessField};
 
 /// A formatted state variable.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,24 +35,24 @@ pub fn visible_fields(
     let mut fields = match (before.process(process), after.process(process)) {
         (Some(ProcessRef::Replica(old)), Some(ProcessRef::Replica(new))) => {
             let first_slot = after.context().config.first_slot;
-            formatter.replica(&old.state, &new.state, first_slot)
+            formatter.format_replica_fields(&old.state, &new.state, first_slot)
         }
         (Some(ProcessRef::Leader(old)), Some(ProcessRef::Leader(new))) => {
-            formatter.leader(&old.state, &new.state)
+            formatter.format_leader_fields(&old.state, &new.state)
         }
         (Some(ProcessRef::Acceptor(old)), Some(ProcessRef::Acceptor(new))) => {
-            formatter.acceptor(&old.state, &new.state)
+            formatter.format_acceptor_fields(&old.state, &new.state)
         }
         _ => Vec::new(),
     };
-    fields.retain(|shown| is_visible(view, process, shown.field));
+    fields.retain(|shown| is_field_visible(view, process, shown.field));
     fields
 }
 
 /// Returns `value` with each command in it replaced by its name in `view`.
 pub fn with_command_names(view: &ViewOptions, value: FieldValue) -> FieldValue {
     let in_value = |value| with_command_names(view, value);
-    let in_fields = |fields: Vec<Field>| {
+    let in_fields = |fields: Vec<NamedField>| {
         let fields = fields.into_iter();
         fields
             .map(|(name, value)| (name, in_value(value)))
@@ -60,7 +60,7 @@ pub fn with_command_names(view: &ViewOptions, value: FieldValue) -> FieldValue {
     };
     match value {
         FieldValue::Command(command) => FieldValue::Text(view.command_name(command)),
-        FieldValue::List(items) => FieldValue::list(items.into_iter().map(in_value)),
+        FieldValue::List(items) => FieldValue::from_items(items.into_iter().map(in_value)),
         FieldValue::Tuple(fields) => FieldValue::Tuple(in_fields(fields)),
         FieldValue::Thread { asked, waitfor } => FieldValue::Thread {
             asked: in_fields(asked),
@@ -70,10 +70,10 @@ pub fn with_command_names(view: &ViewOptions, value: FieldValue) -> FieldValue {
     }
 }
 
-fn is_visible(view: &ViewOptions, process: ProcessId, field: ProcessField) -> bool {
+fn is_field_visible(view: &ViewOptions, process: ProcessId, field: ProcessField) -> bool {
     // A leader's status and proposals make little sense without `active`, so they bring it along.
     // The story shows proposals before it has introduced elections.
-    let implies_active = view.shows(Concept::Status)
+    let implies_active = view.shows_concept(HideableConcept::Status)
         || (view.shows_field(process, ProcessField::Proposals) && !view.framing.is_story());
     view.shows_field(process, field) || (field == ProcessField::Active && implies_active)
 }
@@ -84,7 +84,12 @@ struct FieldFormatter<'a> {
 }
 
 impl FieldFormatter<'_> {
-    fn replica(&self, old: &Replica, new: &Replica, first_slot: Slot) -> Vec<VisibleField> {
+    fn format_replica_fields(
+        &self,
+        old: &Replica,
+        new: &Replica,
+        first_slot: Slot,
+    ) -> Vec<VisibleField> {
         let log = new.log.iter().enumerate().map(|(index, command)| {
             let is_new = old.log.get(index) != Some(command);
             (self.view.command_name(*command), is_new)
@@ -94,37 +99,37 @@ impl FieldFormatter<'_> {
             None => "free".to_owned(),
         };
         vec![
-            self.slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
-            self.slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
-            self.list(ProcessField::Log, log),
-            scalar(ProcessField::Seat, &buyer(old), &buyer(new)),
+            self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
+            self.format_slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
+            self.format_list_field(ProcessField::Log, log),
+            format_scalar_field(ProcessField::Seat, &buyer(old), &buyer(new)),
         ]
     }
 
-    fn leader(&self, old: &Leader, new: &Leader) -> Vec<VisibleField> {
+    fn format_leader_fields(&self, old: &Leader, new: &Leader) -> Vec<VisibleField> {
         vec![
-            scalar(ProcessField::Active, &old.active, &new.active),
-            scalar(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
-            self.slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
+            format_scalar_field(ProcessField::Active, &old.active, &new.active),
+            format_scalar_field(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
+            self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
         ]
     }
 
-    fn acceptor(&self, old: &Acceptor, new: &Acceptor) -> Vec<VisibleField> {
-        let [old_ballot, new_ballot] = [old.ballot_num, new.ballot_num].map(ballot_num);
+    fn format_acceptor_fields(&self, old: &Acceptor, new: &Acceptor) -> Vec<VisibleField> {
+        let [old_ballot, new_ballot] = [old.ballot_num, new.ballot_num].map(format_ballot_num);
         let accepted = new
             .accepted
             .iter()
-            .map(|pvalue| (self.pvalue(*pvalue), !old.accepted.contains(pvalue)));
+            .map(|pvalue| (self.format_pvalue(*pvalue), !old.accepted.contains(pvalue)));
         vec![
-            scalar(ProcessField::BallotNum, &old_ballot, &new_ballot),
-            self.list(ProcessField::Accepted, accepted),
+            format_scalar_field(ProcessField::BallotNum, &old_ballot, &new_ballot),
+            self.format_list_field(ProcessField::Accepted, accepted),
         ]
     }
 
-    fn pvalue(&self, pvalue: PValue) -> String {
+    fn format_pvalue(&self, pvalue: PValue) -> String {
         let PValue { ballot, slot, .. } = pvalue;
         let command = self.view.command_name(pvalue.command);
-        if self.view.shows(Concept::Ballots) {
+        if self.view.shows_concept(HideableConcept::Ballots) {
             format!("⟨{ballot}, {slot}, {command}⟩")
         } else {
             format!("⟨{slot}, {command}⟩")
@@ -132,7 +137,7 @@ impl FieldFormatter<'_> {
     }
 
     /// Formats entries as `⟨1, A⟩`, or as `⟨1, B → A⟩` if the last step replaced the command.
-    fn slot_map(
+    fn format_slot_map(
         &self,
         field: ProcessField,
         old: &SharedMap<Slot, CommandId>,
@@ -148,10 +153,10 @@ impl FieldFormatter<'_> {
                 previous => (format!("⟨{slot}, {name}⟩"), previous.is_none()),
             }
         });
-        self.list(field, entries)
+        self.format_list_field(field, entries)
     }
 
-    fn list(
+    fn format_list_field(
         &self,
         field: ProcessField,
         entries: impl DoubleEndedIterator<Item = (String, bool)> + ExactSizeIterator,
@@ -167,7 +172,11 @@ impl FieldFormatter<'_> {
     }
 }
 
-fn scalar<T: PartialEq + ToString>(field: ProcessField, old: &T, new: &T) -> VisibleField {
+fn format_scalar_field<T: PartialEq + ToString>(
+    field: ProcessField,
+    old: &T,
+    new: &T,
+) -> VisibleField {
     VisibleField {
         field,
         values: vec![(new.to_string(), old != new)],

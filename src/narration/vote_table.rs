@@ -49,7 +49,7 @@ impl VoteTable {
     ///
     /// This visits every slot, so don't call it for each frame of a long run.
     pub fn proposed_slots(history: &History) -> impl DoubleEndedIterator<Item = Slot> {
-        let slots = history.slots();
+        let slots = history.used_slots();
         slots.filter(|slot| history.commanders_in_slot(*slot).next().is_some())
     }
 }

@@ -4,7 +4,7 @@ use super::ballot::{Ballot, PValue};
 use super::bug::Bug;
 use super::collections::SharedSet;
 use super::config::P2aRule;
-use super::context::Context;
+use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
 use super::message::Message;
@@ -22,7 +22,13 @@ pub struct Acceptor {
 }
 
 impl Role for Acceptor {
-    fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
+    fn handle(
+        &mut self,
+        ctx: &ProtocolContext,
+        from: ProcessId,
+        message: &Message,
+        effects: &mut Effects,
+    ) {
         match *message {
             Message::P1a { ballot } => self.on_p1a(ctx, from, ballot, effects),
             Message::P2a { pvalue } if !self.ignores_p2a(ctx, pvalue) => {
@@ -32,11 +38,11 @@ impl Role for Acceptor {
         }
     }
 
-    fn lose_volatile_state(&mut self, ctx: &Context) {
-        if !ctx.config.is_stable(StableField::AcceptorBallotNum) {
+    fn lose_volatile_state(&mut self, ctx: &ProtocolContext) {
+        if !ctx.config.survives_crash(StableField::AcceptorBallotNum) {
             self.ballot_num = None;
         }
-        if !ctx.config.is_stable(StableField::AcceptorAccepted) {
+        if !ctx.config.survives_crash(StableField::AcceptorAccepted) {
             self.accepted = SharedSet::new();
         }
     }
@@ -45,7 +51,13 @@ impl Role for Acceptor {
 // The handlers of Figure 4.
 impl Acceptor {
     /// Adopts `ballot` if it is higher than `ballot_num`, and replies in either case.
-    fn on_p1a(&mut self, ctx: &Context, scout: ProcessId, ballot: Ballot, effects: &mut Effects) {
+    fn on_p1a(
+        &mut self,
+        ctx: &ProtocolContext,
+        scout: ProcessId,
+        ballot: Ballot,
+        effects: &mut Effects,
+    ) {
         let before = self.ballot_num;
         if self.may_adopt(ctx, ballot) {
             self.adopt(ctx, ballot);
@@ -56,7 +68,7 @@ impl Acceptor {
         }
         let p1b = Message::P1b {
             ballot_num: self.ballot_num,
-            accepted: self.reported_pvalues(ctx),
+            accepted: self.pvalues_for_p1b(ctx),
             to: ballot,
         };
         effects.send(scout, p1b);
@@ -66,7 +78,7 @@ impl Acceptor {
     /// reads a reply that carries its own ballot as a vote.
     fn on_p2a(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         commander: ProcessId,
         pvalue: PValue,
         effects: &mut Effects,
@@ -85,7 +97,7 @@ impl Acceptor {
             effects.record_branch(HandlerBranch::P2aReject { pvalue, ballot_num });
         }
         let p2b = Message::P2b {
-            ballot_num: self.reported_ballot(ctx, pvalue.ballot, is_accepted),
+            ballot_num: self.ballot_for_p2b(ctx, pvalue.ballot, is_accepted),
             to: pvalue,
         };
         effects.send(commander, p2b);
@@ -94,7 +106,10 @@ impl Acceptor {
     /// State reduction (section 4.1): keeps only `latest` in its slot. Leaders need nothing else,
     /// because `pmax` would ignore the pvalues of lower ballots anyway.
     fn discard_earlier_pvalues(&mut self, latest: PValue, effects: &mut Effects) {
-        let same_slot = self.accepted.range(PValue::range_of(latest.slot)).copied();
+        let same_slot = self
+            .accepted
+            .range(PValue::range_for_slot(latest.slot))
+            .copied();
         let earlier: Vec<PValue> = same_slot.filter(|&pvalue| pvalue != latest).collect();
         for pvalue in earlier {
             self.accepted.remove(&pvalue);
@@ -106,7 +121,7 @@ impl Acceptor {
 // The lines of Figure 4 that an option or a bug can change.
 impl Acceptor {
     /// `b > ballot_num`. Invariant A1: an acceptor adopts strictly increasing ballots.
-    fn may_adopt(&self, ctx: &Context, ballot: Ballot) -> bool {
+    fn may_adopt(&self, ctx: &ProtocolContext, ballot: Ballot) -> bool {
         if ctx.has_bug(Bug::AdoptLower) {
             return true;
         }
@@ -114,7 +129,7 @@ impl Acceptor {
     }
 
     /// `ballot_num := b`
-    fn adopt(&mut self, ctx: &Context, ballot: Ballot) {
+    fn adopt(&mut self, ctx: &ProtocolContext, ballot: Ballot) {
         if ctx.has_bug(Bug::PromiseForgets) {
             self.accepted = SharedSet::new();
         }
@@ -122,7 +137,7 @@ impl Acceptor {
     }
 
     /// The `accepted` in `⟨p1b, self(), ballot_num, accepted⟩`.
-    fn reported_pvalues(&self, ctx: &Context) -> SharedSet<PValue> {
+    fn pvalues_for_p1b(&self, ctx: &ProtocolContext) -> SharedSet<PValue> {
         if ctx.has_bug(Bug::HideAccepted) {
             return SharedSet::new();
         }
@@ -130,16 +145,16 @@ impl Acceptor {
     }
 
     /// A correct acceptor replies to every `p2a`.
-    fn ignores_p2a(&self, ctx: &Context, pvalue: PValue) -> bool {
+    fn ignores_p2a(&self, ctx: &ProtocolContext, pvalue: PValue) -> bool {
         if ctx.has_bug(Bug::KeepFirstAccepted) {
-            let mut same_slot = self.accepted.range(PValue::range_of(pvalue.slot));
+            let mut same_slot = self.accepted.range(PValue::range_for_slot(pvalue.slot));
             return same_slot.any(|old| old.command != pvalue.command);
         }
         false
     }
 
     /// `b = ballot_num`. Invariant A2: an acceptor accepts only in the ballot it has adopted.
-    fn may_accept(&self, ctx: &Context, ballot: Ballot) -> bool {
+    fn may_accept(&self, ctx: &ProtocolContext, ballot: Ballot) -> bool {
         if ctx.has_bug(Bug::AcceptLower) && Some(ballot) < self.ballot_num {
             return true;
         }
@@ -153,7 +168,7 @@ impl Acceptor {
     }
 
     /// Not in Figure 4: under [`P2aRule::AtLeast`], accepting in a higher ballot also adopts it.
-    fn raise_ballot_num(&mut self, ctx: &Context, ballot: Ballot) {
+    fn raise_ballot_num(&mut self, ctx: &ProtocolContext, ballot: Ballot) {
         if ctx.has_bug(Bug::AcceptNoRaise) {
             return;
         }
@@ -161,7 +176,12 @@ impl Acceptor {
     }
 
     /// The `ballot_num` in `⟨p2b, self(), ballot_num⟩`.
-    fn reported_ballot(&self, ctx: &Context, ballot: Ballot, is_accepted: bool) -> Option<Ballot> {
+    fn ballot_for_p2b(
+        &self,
+        ctx: &ProtocolContext,
+        ballot: Ballot,
+        is_accepted: bool,
+    ) -> Option<Ballot> {
         // These bugs accept in a ballot other than `ballot_num`. The commander would read a
         // truthful reply as a rejection.
         if is_accepted && (ctx.has_bug(Bug::AcceptLower) || ctx.has_bug(Bug::AcceptNoRaise)) {

@@ -64,7 +64,7 @@ pub struct PValue {
 
 impl PValue {
     /// Returns the range that contains exactly the pvalues of `slot`.
-    pub fn range_of(slot: Slot) -> RangeInclusive<Self> {
+    pub fn range_for_slot(slot: Slot) -> RangeInclusive<Self> {
         let bound = |seqnum, leader, command| Self {
             slot,
             ballot: Ballot {
@@ -81,15 +81,15 @@ impl PValue {
 ///
 /// The result is unique because a ballot has at most one command per slot (invariant A4).
 pub fn pmax(pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
-    last_per_slot(pvalues.iter())
+    last_pvalue_per_slot(pvalues.iter())
 }
 
 /// Returns the pvalue with the lowest ballot for each slot. Only bugs use this.
 pub(super) fn pmin(pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
-    last_per_slot(pvalues.iter().rev())
+    last_pvalue_per_slot(pvalues.iter().rev())
 }
 
-fn last_per_slot<'a>(pvalues: impl Iterator<Item = &'a PValue>) -> BTreeMap<Slot, PValue> {
+fn last_pvalue_per_slot<'a>(pvalues: impl Iterator<Item = &'a PValue>) -> BTreeMap<Slot, PValue> {
     pvalues.map(|pvalue| (pvalue.slot, *pvalue)).collect()
 }
 

@@ -2,7 +2,7 @@
 
 use super::collections::{SharedMap, SharedSet};
 use super::command::{CommandId, OpResult};
-use super::context::Context;
+use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
 use super::message::Message;
@@ -20,7 +20,7 @@ pub struct Client {
 
 impl Client {
     /// Sends a request for `command` to every replica. A command may be requested more than once.
-    pub fn request(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
+    pub fn request(&mut self, ctx: &ProtocolContext, command: CommandId, effects: &mut Effects) {
         if !self.responses.contains_key(&command) {
             self.pending.insert(command);
         }
@@ -29,7 +29,7 @@ impl Client {
     }
 
     /// Retransmits every pending request.
-    pub fn resend(&self, ctx: &Context, effects: &mut Effects) {
+    pub fn resend(&self, ctx: &ProtocolContext, effects: &mut Effects) {
         for &command in &self.pending {
             effects.broadcast(ctx.cluster.replicas(), &Message::Request { command });
         }
@@ -37,7 +37,13 @@ impl Client {
 }
 
 impl Role for Client {
-    fn handle(&mut self, _: &Context, _: ProcessId, message: &Message, effects: &mut Effects) {
+    fn handle(
+        &mut self,
+        _: &ProtocolContext,
+        _: ProcessId,
+        message: &Message,
+        effects: &mut Effects,
+    ) {
         let Message::Response { command, result } = message else {
             return;
         };
@@ -51,7 +57,7 @@ impl Role for Client {
     }
 
     /// A client has no stable storage.
-    fn lose_volatile_state(&mut self, _: &Context) {
+    fn lose_volatile_state(&mut self, _: &ProtocolContext) {
         *self = Self::default();
     }
 }

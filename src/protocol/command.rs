@@ -6,7 +6,7 @@ use std::fmt;
 use super::collections::SharedMap;
 use super::process::{AcceptorId, ClientId};
 
-/// The id of a command, unique in the whole run: an index into [`super::Context::commands`].
+/// The id of a command, unique in the whole run: an index into [`super::ProtocolContext::commands`].
 ///
 /// It stands for the paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -23,7 +23,7 @@ pub struct Command {
 }
 
 /// The state of the replicated key-value store.
-pub type AppState = SharedMap<String, String>;
+pub type KeyValueStore = SharedMap<String, String>;
 
 /// An operation on the replicated state machine.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -56,7 +56,7 @@ pub enum Op {
 
 impl Op {
     /// Applies the operation to `app` and returns its result: `⟨next, result⟩ := op(state)`.
-    pub fn perform(&self, app: &mut AppState) -> OpResult {
+    pub fn perform(&self, app: &mut KeyValueStore) -> OpResult {
         match self {
             Self::Put { key, value } => {
                 app.insert(key.clone(), value.clone());
@@ -118,7 +118,7 @@ mod tests {
 
     #[test]
     fn operations_return_the_value_of_their_key() {
-        let mut app = AppState::new();
+        let mut app = KeyValueStore::new();
         let get = Op::Get { key: "k".into() };
         let put = Op::Put {
             key: "k".into(),

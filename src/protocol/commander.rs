@@ -7,7 +7,7 @@ use super::ballot::{Ballot, PValue};
 use super::bug::Bug;
 use super::config::OnLowerP2b;
 use super::configuration::Configuration;
-use super::context::{Context, Phase};
+use super::context::{Phase, ProtocolContext};
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
 use super::message::Message;
@@ -25,7 +25,7 @@ impl Commander {
     /// Sends `p2a` to the acceptors of `configuration`, and returns the commander that awaits
     /// replies.
     pub(super) fn spawn(
-        ctx: &Context,
+        ctx: &ProtocolContext,
         pvalue: PValue,
         configuration: Configuration,
         effects: &mut Effects,
@@ -45,7 +45,7 @@ impl Commander {
     /// Handles `⟨p2b, from, ballot_num⟩` as the commander that `leader` spawned for `pvalue`.
     pub(super) fn on_p2b(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         (leader, pvalue): (LeaderId, PValue),
         from: AcceptorId,
         ballot_num: Option<Ballot>,
@@ -53,7 +53,7 @@ impl Commander {
     ) -> ThreadStatus {
         if is_vote(ctx, pvalue.ballot, ballot_num) {
             let is_new = self.count_vote(ctx, from);
-            let count = ctx.tally(Phase::Two, is_new, self.waitfor.len());
+            let count = ctx.quorum_progress(Phase::Two, is_new, self.waitfor.len());
             effects.record_branch(HandlerBranch::P2bCounted {
                 pvalue,
                 from,
@@ -94,7 +94,7 @@ impl Commander {
 // The lines of Figure 6a that a bug can change.
 
 /// `b' = b`
-fn is_vote(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
+fn is_vote(ctx: &ProtocolContext, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
     if ctx.has_bug(Bug::RejectionIsVote) {
         return true;
     }
@@ -103,7 +103,7 @@ fn is_vote(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
 
 impl Commander {
     /// `waitfor := waitfor − {α}`. Returns `false` for a duplicate, which changes nothing.
-    fn count_vote(&mut self, ctx: &Context, from: AcceptorId) -> bool {
+    fn count_vote(&mut self, ctx: &ProtocolContext, from: AcceptorId) -> bool {
         let waitfor = Arc::make_mut(&mut self.waitfor);
         if ctx.has_bug(Bug::CountDuplicates) && !waitfor.contains(&from) {
             // The duplicate stands in for an acceptor that has not voted.

@@ -72,7 +72,7 @@ impl ProtocolConfig {
     }
 
     /// Returns `true` if `field` survives a crash: it is in stable storage, and no bug loses it.
-    pub fn is_stable(&self, field: StableField) -> bool {
+    pub fn survives_crash(&self, field: StableField) -> bool {
         let loses_field = |bug: &Bug| bug.volatile_fields().contains(&field);
         self.stable.contains(&field) && !self.bugs.iter().any(loses_field)
     }

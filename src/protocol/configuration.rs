@@ -15,7 +15,7 @@ use super::command::CommandId;
 
 /// Identifies the set of acceptors that decides a range of slots. Later ones compare greater.
 ///
-/// [`super::Context::acceptors_of`] returns the members.
+/// [`super::ProtocolContext::acceptors_of`] returns the members.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Configuration {
     /// The acceptors that the cluster starts with.

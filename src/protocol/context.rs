@@ -7,7 +7,7 @@ use super::cluster::Cluster;
 use super::command::{Command, CommandId, Op};
 use super::config::ProtocolConfig;
 use super::configuration::Configuration;
-use super::handler_branch::Tally;
+use super::handler_branch::QuorumProgress;
 use super::process::AcceptorId;
 use super::stable_field::StableField;
 
@@ -22,7 +22,7 @@ pub enum Phase {
 
 /// The information that every process has besides its own state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Context {
+pub struct ProtocolContext {
     /// The processes that exist.
     pub cluster: Cluster,
     /// The protocol variant in use.
@@ -32,14 +32,14 @@ pub struct Context {
     pub commands: imbl::Vector<Command>,
 }
 
-impl Context {
+impl ProtocolContext {
     /// Returns the command that `id` stands for, or `None` if there is none.
     pub fn command(&self, id: CommandId) -> Option<&Command> {
         self.commands.get(usize::from(id.0))
     }
 
     /// Returns the acceptors that command `id` names, or `None` if it is not a reconfiguration.
-    pub fn acceptors_named_by(&self, id: CommandId) -> Option<&BTreeSet<AcceptorId>> {
+    pub fn reconfiguration_acceptors(&self, id: CommandId) -> Option<&BTreeSet<AcceptorId>> {
         match &self.command(id)?.op {
             Op::Reconfigure(acceptors) => Some(acceptors),
             _ => None,
@@ -51,7 +51,7 @@ impl Context {
         match configuration {
             Configuration::Initial => (0..self.cluster.acceptors).map(AcceptorId).collect(),
             Configuration::Installed { command, .. } => self
-                .acceptors_named_by(command)
+                .reconfiguration_acceptors(command)
                 .cloned()
                 .unwrap_or_default(),
         }
@@ -102,9 +102,14 @@ impl Context {
     }
 
     /// Returns the progress toward a quorum in `phase`, for the record of a handler branch.
-    pub(super) fn tally(&self, phase: Phase, is_new: bool, waitfor_len: usize) -> Tally {
+    pub(super) fn quorum_progress(
+        &self,
+        phase: Phase,
+        is_new: bool,
+        waitfor_len: usize,
+    ) -> QuorumProgress {
         let replies = usize::from(self.cluster.acceptors).saturating_sub(waitfor_len);
-        Tally {
+        QuorumProgress {
             is_new,
             waitfor_len: waitfor_len as u8,
             still_needed: self.effective_quorum_size(phase).saturating_sub(replies) as u8,

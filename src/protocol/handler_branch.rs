@@ -9,7 +9,7 @@ use super::process::AcceptorId;
 
 /// The progress of a scout or commander toward a quorum, after it has counted a reply.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Tally {
+pub struct QuorumProgress {
     /// Whether the reply shrank `waitfor`. A duplicate does not.
     pub is_new: bool,
     /// The paper's `|waitfor|`.
@@ -245,7 +245,7 @@ pub enum HandlerBranch {
         /// The ballot in the reply. It differs from `ballot` only under a bug.
         ballot_num: Option<Ballot>,
         /// The progress toward a quorum.
-        count: Tally,
+        count: QuorumProgress,
     },
     /// A scout has a quorum of promises, reports `adopted` and exits.
     #[strum(serialize = "scout.p1b.majority")]
@@ -281,7 +281,7 @@ pub enum HandlerBranch {
         /// The ballot in the reply. It differs from the pvalue's only under a bug.
         ballot_num: Option<Ballot>,
         /// The progress toward a quorum.
-        count: Tally,
+        count: QuorumProgress,
     },
     /// A commander has a quorum of votes, sends the decision and exits.
     #[strum(serialize = "commander.p2b.majority")]

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::ballot::Slot;
 use super::configuration::Configuration;
-use super::context::Context;
+use super::context::ProtocolContext;
 
 /// The configurations that a leader has learned from proposals, and those that have adopted its
 /// ballot.
@@ -29,29 +29,30 @@ impl KnownConfigurations {
     }
 
     /// Returns the latest known configuration that has not adopted the leader's ballot.
-    pub(super) fn latest_unadopted(&self, ctx: &Context) -> Option<Configuration> {
+    pub(super) fn latest_unadopted(&self, ctx: &ProtocolContext) -> Option<Configuration> {
         if !ctx.cluster.is_reconfigurable() {
             return None;
         }
-        self.latest_first()
+        self.iter_latest_first()
             .find(|known| !self.adopted.contains(known))
     }
 
     /// Returns the latest known configuration.
     pub fn latest(&self) -> Configuration {
-        self.latest_first().next().unwrap_or_default()
+        self.iter_latest_first().next().unwrap_or_default()
     }
 
     /// Returns the configuration in which an active leader may run phase 2 for `slot`, or `None`
     /// if that configuration is unknown or has not adopted the leader's ballot.
-    pub fn ready_for(&self, ctx: &Context, slot: Slot) -> Option<Configuration> {
+    pub fn adopted_for_slot(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
         if !ctx.cluster.is_reconfigurable() {
             return Some(Configuration::Initial);
         }
         let configuration = self
-            .latest_first()
+            .iter_latest_first()
             .find(|known| known.first_slot() <= slot)?;
-        let is_ready = slot < self.end(ctx, configuration) && self.adopted.contains(&configuration);
+        let is_ready =
+            slot < self.known_end_slot(ctx, configuration) && self.adopted.contains(&configuration);
         is_ready.then_some(configuration)
     }
 
@@ -63,19 +64,19 @@ impl KnownConfigurations {
 
     /// Records that `slot` belongs to `configuration`, and with it all earlier slots from the start
     /// of that configuration. Returns those of them that were not known before.
-    pub(super) fn learn(
+    pub(super) fn record_slot(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         configuration: Configuration,
         slot: Slot,
     ) -> Range<Slot> {
-        let old_end = self.end(ctx, configuration);
+        let old_end = self.known_end_slot(ctx, configuration);
         let new_end = old_end.max(slot.next());
         self.ends.insert(configuration, new_end);
         old_end..new_end
     }
 
-    pub(super) fn mark_adopted(&mut self, ctx: &Context, configuration: Configuration) {
+    pub(super) fn mark_adopted(&mut self, ctx: &ProtocolContext, configuration: Configuration) {
         if ctx.cluster.is_reconfigurable() {
             self.adopted.insert(configuration);
         }
@@ -85,13 +86,13 @@ impl KnownConfigurations {
         self.adopted.clear();
     }
 
-    fn latest_first(&self) -> impl Iterator<Item = Configuration> {
+    fn iter_latest_first(&self) -> impl Iterator<Item = Configuration> {
         let learned = self.ends.keys().rev().copied();
         learned.chain([Configuration::Initial])
     }
 
     /// Returns the slot after the last one that is known to belong to `configuration`.
-    fn end(&self, ctx: &Context, configuration: Configuration) -> Slot {
+    fn known_end_slot(&self, ctx: &ProtocolContext, configuration: Configuration) -> Slot {
         let certain = match configuration {
             // No reconfiguration can take effect within the first window.
             Configuration::Initial => ctx.config.first_slot.plus(ctx.config.window),

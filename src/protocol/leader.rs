@@ -13,7 +13,7 @@ use super::command::CommandId;
 use super::commander::Commander;
 use super::config::OnPreempted;
 use super::configuration::Configuration;
-use super::context::Context;
+use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
 use super::known_configurations::KnownConfigurations;
@@ -67,14 +67,14 @@ impl Leader {
     ///
     /// Figure 7 does this at startup and on every preemption. Here the caller decides when, unless
     /// the options say [`OnPreempted::Rescout`].
-    pub fn run_for_office(&mut self, ctx: &Context, effects: &mut Effects) {
+    pub fn run_for_office(&mut self, ctx: &ProtocolContext, effects: &mut Effects) {
         self.start_phase1(ctx, self.next_ballot(ctx), effects);
     }
 
     /// Becomes passive and spawns a scout for `ballot`.
     ///
     /// For safety, `ballot` must belong to this leader and be higher than any it has used.
-    pub fn start_phase1(&mut self, ctx: &Context, ballot: Ballot, effects: &mut Effects) {
+    pub fn start_phase1(&mut self, ctx: &ProtocolContext, ballot: Ballot, effects: &mut Effects) {
         self.active = false;
         self.ballot_num = ballot;
         self.has_scouted = true;
@@ -107,7 +107,7 @@ impl Leader {
     ///
     /// A preempted leader monitors its rival. An idle one monitors all its peers, of which it knows
     /// only the initial ballots.
-    pub fn monitored_ballots(&self, ctx: &Context) -> Vec<Ballot> {
+    pub fn monitored_ballots(&self, ctx: &ProtocolContext) -> Vec<Ballot> {
         if !self.is_idle() {
             return self.preempted_by.into_iter().collect();
         }
@@ -116,7 +116,7 @@ impl Leader {
     }
 
     /// Pings the leaders that this one monitors.
-    pub fn ping(&self, ctx: &Context, effects: &mut Effects) {
+    pub fn ping(&self, ctx: &ProtocolContext, effects: &mut Effects) {
         for rival in self.monitored_ballots(ctx) {
             effects.record_branch(HandlerBranch::PingSent { rival });
             effects.send(rival.leader, Message::Ping { ballot: rival });
@@ -136,7 +136,13 @@ impl Leader {
 }
 
 impl Role for Leader {
-    fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
+    fn handle(
+        &mut self,
+        ctx: &ProtocolContext,
+        from: ProcessId,
+        message: &Message,
+        effects: &mut Effects,
+    ) {
         match (message, from) {
             (
                 &Message::Propose {
@@ -188,9 +194,9 @@ impl Role for Leader {
         }
     }
 
-    fn lose_volatile_state(&mut self, ctx: &Context) {
+    fn lose_volatile_state(&mut self, ctx: &ProtocolContext) {
         let old = std::mem::replace(self, Self::new(self.id));
-        if ctx.config.is_stable(StableField::LeaderBallotNum) {
+        if ctx.config.survives_crash(StableField::LeaderBallotNum) {
             self.ballot_num = old.ballot_num;
             self.has_scouted = old.has_scouted;
         }
@@ -200,7 +206,13 @@ impl Role for Leader {
 // The handlers of Figure 7.
 impl Leader {
     /// Records the first proposal for `slot` and, if the leader is active, starts phase 2 for it.
-    fn on_propose(&mut self, ctx: &Context, slot: Slot, command: CommandId, effects: &mut Effects) {
+    fn on_propose(
+        &mut self,
+        ctx: &ProtocolContext,
+        slot: Slot,
+        command: CommandId,
+        effects: &mut Effects,
+    ) {
         if let Some(kept) = self.existing_proposal(ctx, slot) {
             effects.record_branch(HandlerBranch::ProposeSlotTaken {
                 slot,
@@ -218,7 +230,7 @@ impl Leader {
         if !self.active {
             return;
         }
-        match self.configurations.ready_for(ctx, slot) {
+        match self.configurations.adopted_for_slot(ctx, slot) {
             Some(configuration) => self.spawn_commander(ctx, slot, command, configuration, effects),
             None => effects.record_branch(HandlerBranch::ProposalDeferred { slot, command }),
         }
@@ -230,7 +242,7 @@ impl Leader {
     /// still activate it. That is safe: acceptors that have moved on reject its commanders.
     fn on_adopted(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         ballot: Ballot,
         pvalues: &SharedSet<PValue>,
         configuration: Configuration,
@@ -245,7 +257,7 @@ impl Leader {
         // Without reconfiguration, there is one configuration and `slots` is every slot.
         self.configurations.mark_adopted(ctx, configuration);
         let slots = self.configurations.possible_slots(configuration);
-        self.update_proposals(ctx, pvalues, slots.clone(), effects);
+        self.merge_pmax_into_proposals(ctx, pvalues, slots.clone(), effects);
         // ∀⟨s, c⟩ ∈ proposals : spawn(Commander(…, ⟨ballot_num, s, c⟩))
         self.spawn_commanders(ctx, slots, configuration, effects);
         self.active = true;
@@ -254,9 +266,9 @@ impl Leader {
 
     /// `proposals := proposals ◁ pmax(pvals)`, for `slots`. Invariant C2: a command that may have
     /// been chosen in a lower ballot replaces the leader's own proposal for that slot.
-    fn update_proposals(
+    fn merge_pmax_into_proposals(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         pvalues: &SharedSet<PValue>,
         slots: Range<Slot>,
         effects: &mut Effects,
@@ -270,7 +282,7 @@ impl Leader {
     }
 
     /// Becomes passive if `by` is higher than `ballot_num`.
-    fn on_preempted(&mut self, ctx: &Context, by: Option<Ballot>, effects: &mut Effects) {
+    fn on_preempted(&mut self, ctx: &ProtocolContext, by: Option<Ballot>, effects: &mut Effects) {
         let ballot_num = self.ballot_num;
         // (r', λ') > ballot_num
         if by > Some(ballot_num) {
@@ -290,13 +302,13 @@ impl Leader {
     /// Spawns a commander for each proposal in `slots` that `configuration` is ready to decide.
     fn spawn_commanders(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         slots: Range<Slot>,
         configuration: Configuration,
         effects: &mut Effects,
     ) {
         for (&slot, &command) in self.proposals.clone().range(slots) {
-            if self.configurations.ready_for(ctx, slot) == Some(configuration) {
+            if self.configurations.adopted_for_slot(ctx, slot) == Some(configuration) {
                 self.spawn_commander(ctx, slot, command, configuration, effects);
             }
         }
@@ -304,7 +316,7 @@ impl Leader {
 
     fn spawn_commander(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         slot: Slot,
         command: CommandId,
         configuration: Configuration,
@@ -327,7 +339,7 @@ impl Leader {
     /// Learns from a proposal that `slot` belongs to `configuration`.
     fn learn_configuration(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         configuration: Configuration,
         slot: Slot,
         effects: &mut Effects,
@@ -336,7 +348,7 @@ impl Leader {
             return;
         }
         let unadopted = self.configurations.latest_unadopted(ctx);
-        let newly_known = self.configurations.learn(ctx, configuration, slot);
+        let newly_known = self.configurations.record_slot(ctx, configuration, slot);
         if self.active {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
             self.spawn_commanders(ctx, newly_known, configuration, effects);
@@ -349,7 +361,7 @@ impl Leader {
     /// Runs phase 1 in the latest configuration that has yet to adopt `ballot_num`, replacing any
     /// scout for an earlier one. The latest goes first because the acceptors of an earlier one may
     /// have been shut down for good.
-    fn scout_next_configuration(&mut self, ctx: &Context, effects: &mut Effects) {
+    fn scout_next_configuration(&mut self, ctx: &ProtocolContext, effects: &mut Effects) {
         let Some(configuration) = self.configurations.latest_unadopted(ctx) else {
             return;
         };
@@ -378,16 +390,16 @@ impl Leader {
 impl Leader {
     fn route_p1b(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         to: Ballot,
         from: AcceptorId,
         ballot_num: Option<Ballot>,
         accepted: &SharedSet<PValue>,
         effects: &mut Effects,
     ) {
-        let ballot = self.addressed_scout(ctx, to, ballot_num);
+        let ballot = self.recipient_scout_ballot(ctx, to, ballot_num);
         let scout = self.scouts.get_mut(&ballot);
-        let Some(scout) = scout.filter(|scout| scout.has_asked(ctx, from)) else {
+        let Some(scout) = scout.filter(|scout| scout.has_sent_p1a_to(ctx, from)) else {
             effects.record_branch(HandlerBranch::P1bWithoutScout { ballot, from });
             return;
         };
@@ -399,13 +411,13 @@ impl Leader {
 
     fn route_p2b(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         to: PValue,
         from: AcceptorId,
         ballot_num: Option<Ballot>,
         effects: &mut Effects,
     ) {
-        let pvalue = self.addressed_commander(ctx, to, ballot_num);
+        let pvalue = self.recipient_commander_pvalue(ctx, to, ballot_num);
         let Some(commander) = self.commanders.get_mut(&pvalue) else {
             effects.record_branch(HandlerBranch::P2bWithoutCommander { pvalue, from });
             return;
@@ -421,7 +433,7 @@ impl Leader {
 impl Leader {
     /// `(r' + 1, self())`, or `(0, self())` for the first election. No ballot is ever used twice
     /// (invariant D7).
-    fn next_ballot(&self, ctx: &Context) -> Ballot {
+    fn next_ballot(&self, ctx: &ProtocolContext) -> Ballot {
         let highest = self.preempted_by.unwrap_or(self.ballot_num);
         let seqnum = if self.has_scouted {
             highest.seqnum.saturating_add(1)
@@ -437,7 +449,7 @@ impl Leader {
     }
 
     /// `∃c' : ⟨s, c'⟩ ∈ proposals`. Invariant C1: at most one commander per ballot and slot.
-    fn existing_proposal(&self, ctx: &Context, slot: Slot) -> Option<CommandId> {
+    fn existing_proposal(&self, ctx: &ProtocolContext, slot: Slot) -> Option<CommandId> {
         if ctx.has_bug(Bug::OverwriteProposal) {
             return None;
         }
@@ -445,7 +457,7 @@ impl Leader {
     }
 
     /// In `x ◁ y`, an entry of `y` always replaces that of `x`.
-    fn may_replace_proposal(&self, ctx: &Context, slot: Slot) -> bool {
+    fn may_replace_proposal(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
         if ctx.has_bug(Bug::PreferOwnProposal) {
             return !self.proposals.contains_key(&slot);
         }
@@ -453,7 +465,12 @@ impl Leader {
     }
 
     /// A `p1b` counts only for the scout whose `p1a` it answers.
-    fn addressed_scout(&self, ctx: &Context, to: Ballot, ballot_num: Option<Ballot>) -> Ballot {
+    fn recipient_scout_ballot(
+        &self,
+        ctx: &ProtocolContext,
+        to: Ballot,
+        ballot_num: Option<Ballot>,
+    ) -> Ballot {
         if ctx.has_bug(Bug::StaleP1b)
             && let Some((&newest, _)) = self.scouts.last_key_value()
             && ballot_num <= Some(newest)
@@ -464,7 +481,12 @@ impl Leader {
     }
 
     /// A `p2b` counts only for the commander whose `p2a` it answers.
-    fn addressed_commander(&self, ctx: &Context, to: PValue, ballot_num: Option<Ballot>) -> PValue {
+    fn recipient_commander_pvalue(
+        &self,
+        ctx: &ProtocolContext,
+        to: PValue,
+        ballot_num: Option<Ballot>,
+    ) -> PValue {
         if ctx.has_bug(Bug::StaleP2b) {
             let is_match =
                 |other: &PValue| other.slot == to.slot && Some(other.ballot) == ballot_num;
@@ -475,7 +497,10 @@ impl Leader {
 }
 
 /// `pmax(pvals)`
-fn pvalues_to_repropose(ctx: &Context, pvalues: &SharedSet<PValue>) -> BTreeMap<Slot, PValue> {
+fn pvalues_to_repropose(
+    ctx: &ProtocolContext,
+    pvalues: &SharedSet<PValue>,
+) -> BTreeMap<Slot, PValue> {
     if ctx.has_bug(Bug::IgnorePvalues) {
         return BTreeMap::new();
     }

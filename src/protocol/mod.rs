@@ -11,7 +11,7 @@
 //! | [`Leader`]    | Figure 7  |            |
 //!
 //! Each role is a plain struct with the paper's variables. Its handlers ([`Role::handle`]) take a
-//! read-only [`Context`] and one [`Message`], update the struct, and append to [`Effects`] the
+//! read-only [`ProtocolContext`] and one [`Message`], update the struct, and append to [`Effects`] the
 //! messages to send and the [`HandlerBranch`]es taken. There is no network, clock or randomness
 //! here; the caller decides which message is delivered next.
 //!
@@ -53,16 +53,16 @@ pub use bug::Bug;
 pub use client::Client;
 pub use cluster::Cluster;
 pub use collections::{SharedMap, SharedSet};
-pub use command::{AppState, Command, CommandId, Op, OpResult};
+pub use command::{Command, CommandId, KeyValueStore, Op, OpResult};
 pub use commander::Commander;
 pub use config::{
     LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, OptionChange, P2aRule,
     ProtocolConfig, SetChange,
 };
 pub use configuration::Configuration;
-pub use context::{Context, Phase};
+pub use context::{Phase, ProtocolContext};
 pub use effects::Effects;
-pub use handler_branch::{HandlerBranch, Tally};
+pub use handler_branch::{HandlerBranch, QuorumProgress};
 pub use known_configurations::KnownConfigurations;
 pub use leader::Leader;
 pub use message::{Message, MessageKind};

@@ -20,7 +20,7 @@ pub struct ParseNameError {
 }
 
 /// Parses a number that is written the way it would be displayed.
-fn parse_plain_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
+fn parse_canonical_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
     let number: N = digits.parse().ok()?;
     (number.to_string() == digits).then_some(number)
 }
@@ -31,7 +31,7 @@ macro_rules! parse_process_ids {
             type Err = ParseNameError;
 
             fn from_str(text: &str) -> Result<Self, Self::Err> {
-                let index = text.strip_prefix($letter).and_then(parse_plain_number);
+                let index = text.strip_prefix($letter).and_then(parse_canonical_number);
                 index.map(Self).ok_or(ParseNameError { example: concat!($letter, "0") })
             }
         })+
@@ -60,8 +60,8 @@ impl FromStr for Ballot {
         let error = ParseNameError { example: "0.1" };
         let (seqnum, leader) = text.split_once('.').ok_or(error)?;
         Ok(Self {
-            seqnum: parse_plain_number(seqnum).ok_or(error)?,
-            leader: LeaderId(parse_plain_number(leader).ok_or(error)?),
+            seqnum: parse_canonical_number(seqnum).ok_or(error)?,
+            leader: LeaderId(parse_canonical_number(leader).ok_or(error)?),
         })
     }
 }

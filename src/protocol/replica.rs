@@ -3,10 +3,10 @@
 use super::ballot::Slot;
 use super::bug::Bug;
 use super::collections::SharedMap;
-use super::command::{AppState, CommandId, OpResult};
+use super::command::{CommandId, KeyValueStore, OpResult};
 use super::config::OnDuplicateRequest;
 use super::configuration::Configuration;
-use super::context::Context;
+use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
 use super::message::Message;
@@ -32,14 +32,14 @@ pub struct Replica {
     /// The commands performed so far, in order. Not in the paper; used to check invariant R3.
     pub log: Vec<CommandId>,
     /// The application state: the paper's `state`.
-    pub app: AppState,
+    pub app: KeyValueStore,
     /// The result of each performed command, for [`OnDuplicateRequest::Answer`]. Not in the paper.
     pub results: SharedMap<CommandId, OpResult>,
 }
 
 impl Replica {
     /// Creates a replica in its initial state.
-    pub fn new(id: ReplicaId, ctx: &Context) -> Self {
+    pub fn new(id: ReplicaId, ctx: &ProtocolContext) -> Self {
         Self {
             id,
             slot_in: ctx.config.first_slot,
@@ -50,7 +50,13 @@ impl Replica {
 }
 
 impl Role for Replica {
-    fn handle(&mut self, ctx: &Context, from: ProcessId, message: &Message, effects: &mut Effects) {
+    fn handle(
+        &mut self,
+        ctx: &ProtocolContext,
+        from: ProcessId,
+        message: &Message,
+        effects: &mut Effects,
+    ) {
         match *message {
             Message::Request { command } => self.on_request(ctx, command, effects),
             Message::Decision { slot, command } => self.on_decision(ctx, slot, command, effects),
@@ -59,8 +65,8 @@ impl Role for Replica {
         }
     }
 
-    fn lose_volatile_state(&mut self, ctx: &Context) {
-        let is_stable = |field| ctx.config.is_stable(field);
+    fn lose_volatile_state(&mut self, ctx: &ProtocolContext) {
+        let is_stable = |field| ctx.config.survives_crash(field);
         let old = std::mem::replace(self, Self::new(self.id, ctx));
         if is_stable(StableField::ReplicaDecisions) {
             self.decisions = old.decisions;
@@ -87,7 +93,7 @@ impl Role for Replica {
 // The handlers and functions of Figure 1.
 impl Replica {
     /// Queues `command` and proposes it if the window allows.
-    fn on_request(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
+    fn on_request(&mut self, ctx: &ProtocolContext, command: CommandId, effects: &mut Effects) {
         if ctx.config.duplicate_request == OnDuplicateRequest::Answer
             && self.results.contains_key(&command)
         {
@@ -107,7 +113,7 @@ impl Replica {
     /// Records the decision and performs every command that is now ready.
     fn on_decision(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         slot: Slot,
         command: CommandId,
         effects: &mut Effects,
@@ -143,7 +149,7 @@ impl Replica {
     ///
     /// Figure 1 starts each iteration by testing whether slot `slot_in − WINDOW` holds a
     /// reconfiguration. Here `send_proposal` does that, with [`Self::configuration_of`].
-    fn propose(&mut self, ctx: &Context, effects: &mut Effects) {
+    fn propose(&mut self, ctx: &ProtocolContext, effects: &mut Effects) {
         while self.is_within_window(ctx, self.slot_in) && !self.requests.is_empty() {
             let slot = self.slot_in;
             if !self.decisions.contains_key(&slot) {
@@ -157,7 +163,13 @@ impl Replica {
     }
 
     /// `∀λ ∈ leaders : send(λ, ⟨propose, slot_in, c⟩)`
-    fn send_proposal(&self, ctx: &Context, slot: Slot, command: CommandId, effects: &mut Effects) {
+    fn send_proposal(
+        &self,
+        ctx: &ProtocolContext,
+        slot: Slot,
+        command: CommandId,
+        effects: &mut Effects,
+    ) {
         if let Some(configuration) = self.configuration_of(ctx, slot) {
             let propose = Message::Propose {
                 slot,
@@ -171,10 +183,10 @@ impl Replica {
     /// Applies `command`, the decision of `slot_out`, unless an earlier slot has already done so.
     ///
     /// Unlike Figure 1, this also responds to a reconfiguration, so that its client stops retrying.
-    fn perform(&mut self, ctx: &Context, command: CommandId, effects: &mut Effects) {
+    fn perform(&mut self, ctx: &ProtocolContext, command: CommandId, effects: &mut Effects) {
         let slot = self.slot_out;
         self.slot_out = slot.next();
-        if let Some(earlier) = self.earlier_slot_of(ctx, slot, command) {
+        if let Some(earlier) = self.earlier_slot_deciding(ctx, slot, command) {
             effects.record_branch(HandlerBranch::SkipDuplicate {
                 slot,
                 command,
@@ -189,13 +201,13 @@ impl Replica {
         self.log.push(command);
         self.results.insert(command, result);
         effects.record_branch(HandlerBranch::Perform { slot, command });
-        if let Some(configuration) = installed_by(ctx, slot, command) {
+        if let Some(configuration) = configuration_installed_by(ctx, slot, command) {
             effects.record_branch(HandlerBranch::Reconfigure { configuration });
         }
         self.respond(ctx, command, effects);
     }
 
-    fn respond(&self, ctx: &Context, command: CommandId, effects: &mut Effects) {
+    fn respond(&self, ctx: &ProtocolContext, command: CommandId, effects: &mut Effects) {
         let client = ctx.command(command).and_then(|known| known.client);
         if let (Some(client), Some(result)) = (client, self.results.get(&command)) {
             let result = result.clone();
@@ -204,7 +216,7 @@ impl Replica {
     }
 
     /// `slot < slot_out + WINDOW` (invariant R5)
-    fn is_within_window(&self, ctx: &Context, slot: Slot) -> bool {
+    fn is_within_window(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
         slot < self.slot_out.plus(ctx.config.window)
     }
 }
@@ -213,14 +225,14 @@ impl Replica {
 // derived from `decisions`, which also serves retransmissions for earlier slots.
 impl Replica {
     /// Returns the configurations that the performed commands have installed, in order.
-    pub fn installed_configurations(&self, ctx: &Context) -> Vec<Configuration> {
+    pub fn installed_configurations(&self, ctx: &ProtocolContext) -> Vec<Configuration> {
         if !ctx.cluster.is_reconfigurable() {
             return Vec::new();
         }
         let installed = |(&slot, &command): (&Slot, &CommandId)| {
-            let configuration = installed_by(ctx, slot, command)?;
+            let configuration = configuration_installed_by(ctx, slot, command)?;
             // A duplicate is skipped, like any other command, so it cannot undo a later one.
-            let is_duplicate = self.earlier_slot_of(ctx, slot, command).is_some();
+            let is_duplicate = self.earlier_slot_deciding(ctx, slot, command).is_some();
             (!is_duplicate).then_some(configuration)
         };
         let performed = self.decisions.range(..self.slot_out);
@@ -229,7 +241,7 @@ impl Replica {
 
     /// Returns the configuration that decides `slot`, or `None` if a command that the replica has
     /// yet to perform could change it.
-    pub fn configuration_of(&self, ctx: &Context, slot: Slot) -> Option<Configuration> {
+    pub fn configuration_of(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
         if ctx.cluster.is_reconfigurable() && !self.is_within_window(ctx, slot) {
             return None;
         }
@@ -243,8 +255,12 @@ impl Replica {
 
 /// `⟨slot_in − WINDOW, ⟨·, ·, op⟩⟩ ∈ decisions ∧ isreconfig(op)`: returns the configuration that
 /// `command` installs when it is decided in `slot`, if it is a reconfiguration.
-fn installed_by(ctx: &Context, slot: Slot, command: CommandId) -> Option<Configuration> {
-    ctx.acceptors_named_by(command)?;
+fn configuration_installed_by(
+    ctx: &ProtocolContext,
+    slot: Slot,
+    command: CommandId,
+) -> Option<Configuration> {
+    ctx.reconfiguration_acceptors(command)?;
     let first_slot = if ctx.has_bug(Bug::ReconfigureAtOnce) {
         slot.next()
     } else {
@@ -258,7 +274,12 @@ fn installed_by(ctx: &Context, slot: Slot, command: CommandId) -> Option<Configu
 
 impl Replica {
     /// `c'' ≠ c'`: a proposal that lost its slot needs another one, or it is never performed.
-    fn must_repropose(&self, ctx: &Context, proposed: CommandId, decided: CommandId) -> bool {
+    fn must_repropose(
+        &self,
+        ctx: &ProtocolContext,
+        proposed: CommandId,
+        decided: CommandId,
+    ) -> bool {
         if ctx.has_bug(Bug::NoRepropose) {
             return false;
         }
@@ -267,7 +288,12 @@ impl Replica {
 
     /// `∃s : s < slot_out ∧ ⟨s, c⟩ ∈ decisions`. Invariant R3: a command that is decided in several
     /// slots is applied once.
-    fn earlier_slot_of(&self, ctx: &Context, slot: Slot, command: CommandId) -> Option<Slot> {
+    fn earlier_slot_deciding(
+        &self,
+        ctx: &ProtocolContext,
+        slot: Slot,
+        command: CommandId,
+    ) -> Option<Slot> {
         if ctx.has_bug(Bug::NoDedup) {
             return None;
         }
@@ -279,7 +305,7 @@ impl Replica {
 // Recovery from lost messages. The paper assumes reliable channels instead.
 impl Replica {
     /// Retransmits every undecided proposal, and asks the other replicas for missing decisions.
-    pub fn resend(&self, ctx: &Context, effects: &mut Effects) {
+    pub fn resend(&self, ctx: &ProtocolContext, effects: &mut Effects) {
         for (&slot, &command) in &self.proposals {
             if !self.decisions.contains_key(&slot) {
                 self.send_proposal(ctx, slot, command, effects);
@@ -316,7 +342,7 @@ mod tests {
             window: 2,
             ..ProtocolConfig::default()
         };
-        let ctx = Context {
+        let ctx = ProtocolContext {
             cluster: Cluster::default(),
             config,
             commands: imbl::Vector::new(),

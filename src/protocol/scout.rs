@@ -8,7 +8,7 @@ use super::bug::Bug;
 use super::collections::SharedSet;
 use super::command::CommandId;
 use super::configuration::Configuration;
-use super::context::{Context, Phase};
+use super::context::{Phase, ProtocolContext};
 use super::effects::Effects;
 use super::handler_branch::HandlerBranch;
 use super::message::Message;
@@ -32,7 +32,7 @@ pub struct Scout {
 impl Scout {
     /// Sends `p1a` to the acceptors of `configuration`, and returns the scout that awaits replies.
     pub(super) fn spawn(
-        ctx: &Context,
+        ctx: &ProtocolContext,
         ballot: Ballot,
         configuration: Configuration,
         effects: &mut Effects,
@@ -53,14 +53,14 @@ impl Scout {
     }
 
     /// Returns `true` if the scout has sent its `p1a` to `acceptor`.
-    pub(super) fn has_asked(&self, ctx: &Context, acceptor: AcceptorId) -> bool {
+    pub(super) fn has_sent_p1a_to(&self, ctx: &ProtocolContext, acceptor: AcceptorId) -> bool {
         self.waitfor.contains(&acceptor) || ctx.acceptors_of(self.configuration).contains(&acceptor)
     }
 
     /// Handles `⟨p1b, from, ballot_num, accepted⟩` as the scout that `leader` spawned for `ballot`.
     pub(super) fn on_p1b(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         (leader, ballot): (LeaderId, Ballot),
         from: AcceptorId,
         ballot_num: Option<Ballot>,
@@ -70,7 +70,7 @@ impl Scout {
         if is_promise(ctx, ballot, ballot_num) {
             self.collect_pvalues(ctx, from, accepted);
             let is_new = Arc::make_mut(&mut self.waitfor).remove(&from);
-            let count = ctx.tally(Phase::One, is_new, self.waitfor.len());
+            let count = ctx.quorum_progress(Phase::One, is_new, self.waitfor.len());
             effects.record_branch(HandlerBranch::P1bCounted {
                 ballot,
                 from,
@@ -102,7 +102,7 @@ impl Scout {
 // The lines of Figure 6b that a bug can change.
 
 /// `b' = b`
-fn is_promise(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
+fn is_promise(ctx: &ProtocolContext, ballot: Ballot, ballot_num: Option<Ballot>) -> bool {
     if ctx.has_bug(Bug::StaleP1b) {
         return ballot_num <= Some(ballot);
     }
@@ -111,7 +111,12 @@ fn is_promise(ctx: &Context, ballot: Ballot, ballot_num: Option<Ballot>) -> bool
 
 impl Scout {
     /// `pvalues := pvalues ∪ r`
-    fn collect_pvalues(&mut self, ctx: &Context, from: AcceptorId, report: &SharedSet<PValue>) {
+    fn collect_pvalues(
+        &mut self,
+        ctx: &ProtocolContext,
+        from: AcceptorId,
+        report: &SharedSet<PValue>,
+    ) {
         if ctx.has_bug(Bug::PmaxMostReported) {
             return self.keep_most_reported(from, report);
         }
@@ -145,15 +150,15 @@ impl Scout {
         self.reports.insert(from, report.clone());
         let all = || self.reports.values().flat_map(|report| report.iter());
         let is_most_reported = |pvalue: &&PValue| {
-            let count = self.reporters(pvalue.slot, pvalue.command);
+            let count = self.count_acceptors_reporting(pvalue.slot, pvalue.command);
             let mut rivals = all().filter(|rival| rival.slot == pvalue.slot);
-            rivals.all(|rival| self.reporters(rival.slot, rival.command) <= count)
+            rivals.all(|rival| self.count_acceptors_reporting(rival.slot, rival.command) <= count)
         };
         self.pvalues = all().filter(is_most_reported).copied().collect();
     }
 
     /// Counts the acceptors that reported `command` for `slot`, in any ballot.
-    fn reporters(&self, slot: Slot, command: CommandId) -> usize {
+    fn count_acceptors_reporting(&self, slot: Slot, command: CommandId) -> usize {
         let is_match = |pvalue: &PValue| pvalue.slot == slot && pvalue.command == command;
         let reports = self.reports.values();
         reports.filter(|report| report.iter().any(is_match)).count()

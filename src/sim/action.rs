@@ -79,7 +79,7 @@ impl Action {
     }
 
     /// Returns the message that this action delivers, drops or duplicates.
-    pub fn message(&self) -> Option<&Envelope> {
+    pub fn envelope(&self) -> Option<&Envelope> {
         match self {
             Self::Deliver(envelope) | Self::Drop(envelope) | Self::Duplicate(envelope) => {
                 Some(envelope)

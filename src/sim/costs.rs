@@ -18,7 +18,7 @@ use super::step::Step;
 
 /// The cost of one command or election.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Cost {
+pub struct MessageCost {
     /// Number of messages sent for it, not counting those within a server.
     pub messages: u64,
     /// Message delays from the client's first request to the first response, or from the `p1a` to
@@ -27,13 +27,13 @@ pub struct Cost {
     started_at: Option<u32>,
 }
 
-impl Cost {
+impl MessageCost {
     /// A retry doesn't restart the clock: the client has been waiting since its first request.
-    fn start(&mut self, now: u32) {
+    fn record_start_time(&mut self, now: u32) {
         self.started_at.get_or_insert(now);
     }
 
-    fn finish(&mut self, now: u32) {
+    fn record_finish_time(&mut self, now: u32) {
         let elapsed = now.saturating_sub(self.started_at.unwrap_or(0));
         self.message_delays.get_or_insert(elapsed);
     }
@@ -41,18 +41,18 @@ impl Cost {
 
 /// The costs of a run so far. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Costs {
+pub struct RunCosts {
     /// The cost of each command.
-    pub commands: OrdMap<CommandId, Cost>,
+    pub commands: OrdMap<CommandId, MessageCost>,
     /// The cost of phase 1 for each ballot.
-    pub elections: OrdMap<Ballot, Cost>,
+    pub elections: OrdMap<Ballot, MessageCost>,
     process_clocks: OrdMap<ProcessId, u32>,
     /// The earliest time at which each message in flight can arrive.
     arrival_times: OrdMap<Arc<Envelope>, u32>,
     latest_time: u32,
 }
 
-impl Costs {
+impl RunCosts {
     /// Adds the costs of `step`, which must be the next step of the run.
     pub fn observe(&mut self, step: &Step) {
         let world = &step.after.world;
@@ -61,7 +61,7 @@ impl Costs {
         if let Action::Deliver(envelope) = &step.action {
             self.process_clocks.insert(envelope.to, now);
         }
-        if let Some(envelope) = step.action.message()
+        if let Some(envelope) = step.action.envelope()
             && !world.network().contains(envelope)
         {
             self.arrival_times.remove(envelope);
@@ -91,36 +91,44 @@ impl Costs {
         self.process_clocks.insert(envelope.from, now);
         self.arrival_times
             .insert(Arc::new(envelope.clone()), now + hops);
-        if let Some(cost) = self.cost_of(&envelope.message) {
+        if let Some(cost) = self.cost_for_message_mut(&envelope.message) {
             cost.messages += u64::from(hops);
         }
     }
 
     /// Returns the cost that `message` counts toward.
-    fn cost_of(&mut self, message: &Message) -> Option<&mut Cost> {
+    fn cost_for_message_mut(&mut self, message: &Message) -> Option<&mut MessageCost> {
         match message {
             Message::P1a { ballot } | Message::P1b { to: ballot, .. } => {
-                Some(self.election(*ballot))
+                Some(self.election_cost_mut(*ballot))
             }
-            _ => Some(self.command(message.command()?)),
+            _ => Some(self.command_cost_mut(message.command()?)),
         }
     }
 
     fn record_start_or_finish(&mut self, branch: &HandlerBranch, now: u32) {
         match *branch {
-            HandlerBranch::ClientRequest { command } => self.command(command).start(now),
-            HandlerBranch::ClientResponse { command, .. } => self.command(command).finish(now),
-            HandlerBranch::SpawnScout { ballot } => self.election(ballot).start(now),
-            HandlerBranch::Adopted { ballot, .. } => self.election(ballot).finish(now),
+            HandlerBranch::ClientRequest { command } => {
+                self.command_cost_mut(command).record_start_time(now)
+            }
+            HandlerBranch::ClientResponse { command, .. } => {
+                self.command_cost_mut(command).record_finish_time(now)
+            }
+            HandlerBranch::SpawnScout { ballot } => {
+                self.election_cost_mut(ballot).record_start_time(now)
+            }
+            HandlerBranch::Adopted { ballot, .. } => {
+                self.election_cost_mut(ballot).record_finish_time(now)
+            }
             _ => {}
         }
     }
 
-    fn command(&mut self, command: CommandId) -> &mut Cost {
+    fn command_cost_mut(&mut self, command: CommandId) -> &mut MessageCost {
         self.commands.entry(command).or_default()
     }
 
-    fn election(&mut self, ballot: Ballot) -> &mut Cost {
+    fn election_cost_mut(&mut self, ballot: Ballot) -> &mut MessageCost {
         self.elections.entry(ballot).or_default()
     }
 }

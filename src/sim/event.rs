@@ -59,7 +59,7 @@ impl EnvironmentEvent {
 
 impl Event {
     /// Returns the handler branch, if this event is one.
-    pub const fn branch(&self) -> Option<&HandlerBranch> {
+    pub const fn handler_branch(&self) -> Option<&HandlerBranch> {
         match self {
             Self::Executed { branch, .. } => Some(branch),
             _ => None,
@@ -67,7 +67,7 @@ impl Event {
     }
 
     /// Returns the message, if this event is the sending of one.
-    pub const fn sent(&self) -> Option<&Envelope> {
+    pub const fn sent_message(&self) -> Option<&Envelope> {
         match self {
             Self::Sent(envelope) => Some(envelope),
             _ => None,

@@ -5,7 +5,7 @@ use std::fmt;
 use crate::protocol::{Ballot, BallotNum};
 
 /// Formats a count with its noun and thousands separators: `1 step`, `12,345 steps`.
-pub fn pluralize(number: impl fmt::Display, singular: &str, plural: &str) -> String {
+pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> String {
     let digits = number.to_string();
     let unit = if digits == "1" { singular } else { plural };
     let mut text = String::new();
@@ -19,7 +19,7 @@ pub fn pluralize(number: impl fmt::Display, singular: &str, plural: &str) -> Str
 }
 
 /// Capitalizes `clause` and appends a period. A leading name such as `srv.3` keeps its case.
-pub fn sentence(clause: &str) -> String {
+pub fn format_sentence(clause: &str) -> String {
     let first_word = clause.split(' ').next().unwrap_or_default();
     let is_name = !first_word.chars().all(char::is_alphabetic);
     let mut letters = clause.chars();
@@ -36,7 +36,7 @@ pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> Strin
 }
 
 /// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
-pub fn ballot_num(ballot: Option<Ballot>) -> String {
+pub fn format_ballot_num(ballot: Option<Ballot>) -> String {
     BallotNum(ballot).to_string()
 }
 
@@ -47,7 +47,10 @@ mod tests {
     #[test]
     fn sentence_capitalizes_words_but_not_names() {
         assert_eq!(
-            [sentence("srv.3 knows it"), sentence("nobody knows it")],
+            [
+                format_sentence("srv.3 knows it"),
+                format_sentence("nobody knows it")
+            ],
             ["srv.3 knows it.", "Nobody knows it."]
         );
     }

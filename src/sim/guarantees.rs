@@ -8,11 +8,11 @@ impl State {
     /// Returns `true` if chosen commands are guaranteed to stay chosen.
     ///
     /// This needs correct Paxos throughout the run: turning a bug off does not undo its damage.
-    pub fn is_chosen_final(&self) -> bool {
+    pub fn are_chosen_commands_final(&self) -> bool {
         let monitor = &self.monitor;
         self.world.context().is_correct_paxos()
             && !monitor.has_deviated()
-            && monitor.ever_violated().is_empty()
+            && monitor.ever_violated_invariants().is_empty()
     }
 
     /// Returns `true` unless `command` can no longer be chosen for `slot` without a new request.
@@ -44,7 +44,7 @@ impl State {
                 return true;
             }
         }
-        let mut in_flight = world.network().distinct();
+        let mut in_flight = world.network().distinct_messages();
         in_flight.any(|(envelope, _)| match envelope.message {
             Message::Request { command: carried } => carried == command,
             Message::Propose {
@@ -58,7 +58,7 @@ impl State {
 
     /// Returns `true` if `command` is chosen for `slot`, so that no replica will move it elsewhere.
     fn is_chosen_for_slot(&self, slot: Slot, command: CommandId) -> bool {
-        let mut chosen = self.history().chosen(slot);
+        let mut chosen = self.history().chosen_commands(slot);
         chosen.any(|(chosen, _)| chosen == command)
     }
 
@@ -80,13 +80,15 @@ impl State {
         let Some(process) = self.world.leader(leader) else {
             return false;
         };
-        let promised = self.history().promises(process.state.ballot_num);
+        let promised = self
+            .history()
+            .acceptors_that_promised(process.state.ballot_num);
         self.may_reach_quorum(promised, leader, Phase::One)
     }
 
     /// Returns `true` if some command can still be chosen for `slot`, through a running leader or
     /// through p2a messages that were already sent.
-    pub fn may_choose_any(&self, slot: Slot) -> bool {
+    pub fn may_choose_any_command(&self, slot: Slot) -> bool {
         for leader in self.world.cluster().leaders() {
             let is_up = self.world.is_up(leader.into());
             if is_up && self.may_reach_quorum(AcceptorSet::default(), leader, Phase::Two) {

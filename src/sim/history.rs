@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, Configuration, Context, HandlerBranch, Message, MessageKind,
-    PValue, Phase, ProcessId, SharedMap, SharedSet, Slot,
+    AcceptorId, Ballot, CommandId, Configuration, HandlerBranch, Message, MessageKind, PValue,
+    Phase, ProcessId, ProtocolContext, SharedMap, SharedSet, Slot,
 };
 
 use super::{Event, World};
@@ -52,22 +52,22 @@ pub struct History {
     /// The number of commanders spawned for each pvalue.
     commanders: SharedMap<PValue, u32>,
     /// The number of scouts spawned for each ballot.
-    scouts: SharedMap<Ballot, u32>,
+    scout_count: SharedMap<Ballot, u32>,
     /// The contents of all `decision` messages sent.
-    decided: SharedSet<(Slot, CommandId)>,
+    decided_commands: SharedSet<(Slot, CommandId)>,
     /// The acceptors that have adopted each ballot in response to a `p1a`.
-    promises: SharedMap<Ballot, AcceptorSet>,
+    acceptors_that_promised: SharedMap<Ballot, AcceptorSet>,
     /// The highest slot ever proposed for each configuration.
     configurations: SharedMap<Configuration, Slot>,
     /// Whether state reduction has ever made an acceptor discard a pvalue.
     has_discarded_pvalues: bool,
     /// The number of messages sent, indexed by kind.
-    sent: [u64; MessageKind::ALL.len()],
+    sent_count: [u64; MessageKind::ALL.len()],
 }
 
 impl History {
     /// Creates an empty history for the cluster of `context`.
-    pub fn new(context: &Context) -> Self {
+    pub fn new(context: &ProtocolContext) -> Self {
         Self {
             quorum_size: context.quorum_size(Phase::Two),
             ..Self::default()
@@ -78,7 +78,7 @@ impl History {
     pub(super) fn record_initial_state(&mut self, world: &World) {
         for leader in world.leaders() {
             for ballot in leader.state.scouts.keys() {
-                *self.scouts.entry(*ballot).or_default() += 1;
+                *self.scout_count.entry(*ballot).or_default() += 1;
             }
         }
         for envelope in world.network().all_copies() {
@@ -98,7 +98,7 @@ impl History {
     }
 
     fn record_sent(&mut self, message: &Message) {
-        self.sent[message.kind() as usize] += 1;
+        self.sent_count[message.kind() as usize] += 1;
         if let Message::Propose {
             slot,
             configuration,
@@ -109,7 +109,7 @@ impl History {
             self.configurations.insert(configuration, slot);
         }
         if let Message::Decision { slot, command } = message {
-            self.decided.insert((*slot, *command));
+            self.decided_commands.insert((*slot, *command));
         }
     }
 
@@ -119,25 +119,28 @@ impl History {
                 self.votes.entry(pvalue).or_default().insert(acceptor);
             }
             (ProcessId::Acceptor(acceptor), HandlerBranch::P1aAdopt { ballot, .. }) => {
-                self.promises.entry(ballot).or_default().insert(acceptor);
+                self.acceptors_that_promised
+                    .entry(ballot)
+                    .or_default()
+                    .insert(acceptor);
             }
             (_, HandlerBranch::PValueDiscarded { .. }) => self.has_discarded_pvalues = true,
             (_, HandlerBranch::SpawnCommander { pvalue }) => {
                 *self.commanders.entry(pvalue).or_default() += 1;
             }
             (_, HandlerBranch::SpawnScout { ballot }) => {
-                *self.scouts.entry(ballot).or_default() += 1;
+                *self.scout_count.entry(ballot).or_default() += 1;
             }
             _ => {}
         }
     }
 
     /// Returns the part of the history that a search goal can depend on, for telling states apart.
-    pub(crate) fn search_key(&self, include_message_counts: bool) -> impl Hash {
+    pub(crate) fn state_dedup_key(&self, include_message_counts: bool) -> impl Hash {
         (
             &self.votes,
-            &self.decided,
-            include_message_counts.then_some(&self.sent),
+            &self.decided_commands,
+            include_message_counts.then_some(&self.sent_count),
         )
     }
 
@@ -154,7 +157,7 @@ impl History {
 
     /// Returns the accepted pvalues of `slot` in ballot order, each with its voters.
     pub fn votes_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, AcceptorSet)> {
-        let votes = self.votes.range(PValue::range_of(slot));
+        let votes = self.votes.range(PValue::range_for_slot(slot));
         votes.map(|(pvalue, voters)| (pvalue, *voters))
     }
 
@@ -162,7 +165,7 @@ impl History {
     ///
     /// A command is chosen once a quorum has accepted it in one ballot, even if no process knows
     /// that yet. There is more than one only if agreement is violated.
-    pub fn chosen(&self, slot: Slot) -> impl Iterator<Item = (CommandId, Ballot)> {
+    pub fn chosen_commands(&self, slot: Slot) -> impl Iterator<Item = (CommandId, Ballot)> {
         let mut lowest = BTreeMap::new();
         for (pvalue, voters) in self.votes_in_slot(slot) {
             if voters.count() >= self.quorum_size {
@@ -174,7 +177,7 @@ impl History {
 
     /// Returns `true` if the command of `vote` is chosen for its slot, in any ballot.
     pub(super) fn is_command_chosen(&self, vote: PValue) -> bool {
-        let mut chosen = self.chosen(vote.slot);
+        let mut chosen = self.chosen_commands(vote.slot);
         chosen.any(|(command, _)| command == vote.command)
     }
 
@@ -186,7 +189,7 @@ impl History {
     /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order, each with
     /// the number of commanders.
     pub fn commanders_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, u32)> {
-        let commanders = self.commanders.range(PValue::range_of(slot));
+        let commanders = self.commanders.range(PValue::range_for_slot(slot));
         commanders.map(|(pvalue, count)| (pvalue, *count))
     }
 
@@ -207,44 +210,49 @@ impl History {
     }
 
     /// Returns the number of scouts spawned for `ballot`.
-    pub fn scouts(&self, ballot: Ballot) -> u32 {
-        self.scouts.get(&ballot).copied().unwrap_or(0)
+    pub fn scout_count(&self, ballot: Ballot) -> u32 {
+        self.scout_count.get(&ballot).copied().unwrap_or(0)
     }
 
     /// Returns the commands that `decision` messages have announced for `slot`.
-    pub fn decided(&self, slot: Slot) -> impl Iterator<Item = CommandId> {
+    pub fn decided_commands(&self, slot: Slot) -> impl Iterator<Item = CommandId> {
         let commands = (slot, CommandId(0))..=(slot, CommandId(u16::MAX));
-        self.decided.range(commands).map(|(_, command)| *command)
+        self.decided_commands
+            .range(commands)
+            .map(|(_, command)| *command)
     }
 
     /// Returns the acceptors that have adopted `ballot` in response to a `p1a`.
-    pub fn promises(&self, ballot: Ballot) -> AcceptorSet {
-        self.promises.get(&ballot).copied().unwrap_or_default()
+    pub fn acceptors_that_promised(&self, ballot: Ballot) -> AcceptorSet {
+        self.acceptors_that_promised
+            .get(&ballot)
+            .copied()
+            .unwrap_or_default()
     }
 
     /// Returns the number of messages of `kind` sent so far.
-    pub fn sent(&self, kind: MessageKind) -> u64 {
-        self.sent[kind as usize]
+    pub fn sent_count(&self, kind: MessageKind) -> u64 {
+        self.sent_count[kind as usize]
     }
 
     /// Returns every slot that has had a commander, a vote or a decision, in order.
     ///
     /// This takes time proportional to the number of slots.
-    pub fn slots(&self) -> impl DoubleEndedIterator<Item = Slot> {
+    pub fn used_slots(&self) -> impl DoubleEndedIterator<Item = Slot> {
         let pvalues = self.commanders.keys().chain(self.votes.keys());
         let mut slots: BTreeSet<Slot> = pvalues.map(|pvalue| pvalue.slot).collect();
-        slots.extend(self.decided.iter().map(|(slot, _)| *slot));
+        slots.extend(self.decided_commands.iter().map(|(slot, _)| *slot));
         slots.into_iter()
     }
 
-    /// Returns the highest of [`Self::slots`], in logarithmic time.
+    /// Returns the highest of [`Self::used_slots`], in logarithmic time.
     pub fn last_slot(&self) -> Option<Slot> {
         let commanded = self
             .commanders
             .last_key_value()
             .map(|(pvalue, _)| pvalue.slot);
         let voted = self.votes.last_key_value().map(|(pvalue, _)| pvalue.slot);
-        let decided = self.decided.last().map(|(slot, _)| *slot);
+        let decided = self.decided_commands.last().map(|(slot, _)| *slot);
         commanded.max(voted).max(decided)
     }
 
@@ -256,8 +264,8 @@ impl History {
         let commanded = self.commanders.keys_changed_since(&earlier.commanders);
         let voted = self.votes.keys_changed_since(&earlier.votes);
         let decided = self
-            .decided
-            .difference(&earlier.decided)
+            .decided_commands
+            .difference(&earlier.decided_commands)
             .map(|(slot, _)| *slot);
         commanded
             .chain(voted)
@@ -265,8 +273,8 @@ impl History {
             .chain(decided)
     }
 
-    /// Returns those of [`Self::slots`] that have been assigned to a configuration since `earlier`.
-    pub(super) fn slots_assigned_since(&self, earlier: &Self) -> BTreeSet<Slot> {
+    /// Returns those of [`Self::used_slots`] that have been assigned to a configuration since `earlier`.
+    pub(super) fn slots_configured_since(&self, earlier: &Self) -> BTreeSet<Slot> {
         let mut slots = BTreeSet::new();
         for configuration in self
             .configurations
@@ -278,7 +286,8 @@ impl History {
             if first > last {
                 continue;
             }
-            let pvalues = *PValue::range_of(first).start()..=*PValue::range_of(last).end();
+            let pvalues =
+                *PValue::range_for_slot(first).start()..=*PValue::range_for_slot(last).end();
             slots.extend(
                 self.commanders
                     .range(pvalues.clone())
@@ -286,7 +295,11 @@ impl History {
             );
             slots.extend(self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot));
             let decisions = (first, CommandId(0))..=(last, CommandId(u16::MAX));
-            slots.extend(self.decided.range(decisions).map(|(slot, _)| *slot));
+            slots.extend(
+                self.decided_commands
+                    .range(decisions)
+                    .map(|(slot, _)| *slot),
+            );
         }
         slots
     }

@@ -2,7 +2,7 @@
 //!
 //! A [`World`] holds the state of every process and the messages in flight. A [`State`] adds a
 //! [`Monitor`], which remembers all votes and decisions and checks the invariants.
-//! [`World::enabled`] lists the possible [`Action`]s, and [`State::apply`] applies one.
+//! [`World::enabled_actions`] lists the possible [`Action`]s, and [`State::apply`] applies one.
 //! [`State::step`] does the same to a copy, and returns both states as a [`Step`].
 //!
 //! In timed mode a [`Clock`] picks the actions, in virtual time.
@@ -23,21 +23,21 @@ mod network;
 mod partition;
 mod predicate;
 mod process;
+mod process_override;
 pub mod rng;
 mod schedule;
 mod setup;
 mod step;
-mod substitution;
 mod timed;
 mod world;
 
 pub use action::{Action, ActionKind};
-pub use costs::{Cost, Costs};
+pub use costs::{MessageCost, RunCosts};
 pub use event::{EnvironmentEvent, Event};
-pub use fields::{Field, FieldChange, FieldValue, changed_fields, process_fields};
+pub use fields::{FieldChange, FieldValue, NamedField, changed_fields, process_fields};
 pub use history::{AcceptorSet, History};
 pub(crate) use invariants::violates_agreement;
-pub use invariants::{Conflict, ConflictKind, Invariant, Monitor, Violation};
+pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use network::{Envelope, Network};
 pub use partition::{Partition, PartitionGroups};
@@ -46,15 +46,16 @@ pub use predicate::{
     CountBound, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
 };
 pub use process::{Process, ProcessRef};
+pub use process_override::ProcessOverride;
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery::recovery_action;
-pub use schedule::workload::{Workload, next_request};
+pub use schedule::workload::{WorkloadMode, next_request};
 pub use setup::{
-    ClientRequest, InitialCommand, InitialProposal, InvalidReconfiguration, Setup, SetupError,
+    ClientRequest, InitialProposal, InvalidReconfiguration, ProposedCommand, Setup, SetupError,
 };
 pub use step::{State, Step};
-pub use substitution::Substitution;
 pub use timed::{
-    BackOff, Clock, FailureDetector, InvalidTiming, Metrics, Simulation, TimeMark, TimingSettings,
+    BackOff, Clock, FailureDetector, InvalidTiming, Metrics, Simulation, TimeAxisMark,
+    TimingSettings,
 };
-pub use world::{AcceptorStatus, NotEnabled, Relevance, World};
+pub use world::{AcceptorStatus, MessageRelevance, NotEnabled, World};

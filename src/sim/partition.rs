@@ -30,7 +30,11 @@ impl Partition {
                 return None;
             }
             for machine in &group {
-                links.extend(earlier.iter().map(|other| link(*machine, *other)));
+                links.extend(
+                    earlier
+                        .iter()
+                        .map(|other| normalized_link(*machine, *other)),
+                );
             }
             earlier.extend(group);
         }
@@ -80,14 +84,14 @@ impl Partition {
 
     fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
         let mut all = self.machines();
-        all.retain(|other| self.cut_links.contains(&link(machine, *other)));
+        all.retain(|other| self.cut_links.contains(&normalized_link(machine, *other)));
         all
     }
 
     /// Returns the groups, largest first, or no groups if one grouping can't describe the cut
     /// links.
     pub fn groups_by_size(&self) -> PartitionGroups {
-        let groupings = self.groupings();
+        let groupings = self.cut_links_as_groupings();
         let [groups] = &groupings[..] else {
             return Vec::new();
         };
@@ -99,11 +103,11 @@ impl Partition {
     /// Returns groupings that together cut exactly these links.
     ///
     /// Usually there is one. Links that were cut one at a time may need several, chosen greedily.
-    pub fn groupings(&self) -> Vec<PartitionGroups> {
+    pub fn cut_links_as_groupings(&self) -> Vec<PartitionGroups> {
         let mut groupings = Vec::new();
         let mut rest = Some(self.clone());
         while let Some(remaining) = rest {
-            let groups = remaining.best_fitting_groups();
+            let groups = remaining.groups_approximating_cut_links();
             rest = Self::new(groups.clone()).and_then(|cut| remaining.difference(&cut));
             groupings.push(groups);
         }
@@ -112,7 +116,7 @@ impl Partition {
 
     /// Returns the grouping that equals this partition, or else two groups that cover many of its
     /// links.
-    fn best_fitting_groups(&self) -> PartitionGroups {
+    fn groups_approximating_cut_links(&self) -> PartitionGroups {
         let machines = self.machines();
         // Machines that are cut off from the same machines form a group.
         let groups: BTreeSet<BTreeSet<Machine>> = machines
@@ -140,14 +144,18 @@ impl Partition {
     }
 }
 
-fn link(a: Machine, b: Machine) -> (Machine, Machine) {
+fn normalized_link(a: Machine, b: Machine) -> (Machine, Machine) {
     (a.min(b), a.max(b))
 }
 
 impl fmt::Display for Partition {
     /// Formats the groupings as in the action language, separated by commas: `A0 L0 | A1 A2`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let groupings: Vec<String> = self.groupings().iter().map(format_groups).collect();
+        let groupings: Vec<String> = self
+            .cut_links_as_groupings()
+            .iter()
+            .map(format_groups)
+            .collect();
         f.write_str(&groupings.join(", "))
     }
 }
@@ -178,7 +186,7 @@ mod tests {
     #[test]
     fn links_can_be_cut_and_restored_individually() {
         let both = cut("L0 | A0").union(&cut("L1 | A2"));
-        assert_eq!(both.groupings().len(), 2);
+        assert_eq!(both.cut_links_as_groupings().len(), 2);
         let other = both.difference(&cut("L0 | A0")).unwrap();
         assert_eq!(other, cut("L1 | A2"));
         assert_eq!(other.difference(&cut("A2 | L1")), None);
@@ -186,10 +194,16 @@ mod tests {
 
     #[test]
     fn cut_links_that_form_groups_are_shown_as_one_partition() {
-        assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).groupings().len(), 1);
+        assert_eq!(
+            cut("L0 | A0")
+                .union(&cut("L0 | A1"))
+                .cut_links_as_groupings()
+                .len(),
+            1
+        );
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
         let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));
-        assert_eq!(island.groupings().len(), 2);
+        assert_eq!(island.cut_links_as_groupings().len(), 2);
         assert!(!island.connects(process("A2"), process("L1")));
         assert!(island.connects(process("A1"), process("L1")));
     }

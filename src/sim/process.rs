@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, Ballot, Client, CommandId, Context, Effects, Leader, LeaderStart, LocalDelivery,
-    Message, ProcessId, Replica, Role,
+    Acceptor, Ballot, Client, CommandId, Effects, Leader, LeaderStart, LocalDelivery, Message,
+    ProcessId, ProtocolContext, Replica, Role,
 };
 
 use super::{Envelope, EnvironmentEvent, Event};
@@ -46,15 +46,21 @@ pub(super) enum ProcessInput<'a> {
 }
 
 /// Maps inputs to the methods that only some roles have. A role ignores inputs it has no use for.
-pub(super) trait Driven: Role {
+pub(super) trait HandleControlInput: Role {
     /// Handles an input other than a message or a crash. A restart arrives after recovery.
-    fn trigger(&mut self, _: &Context, _: &ProcessInput<'_>, _: &mut Effects) {}
+    fn handle_control_input(&mut self, _: &ProtocolContext, _: &ProcessInput<'_>, _: &mut Effects) {
+    }
 }
 
-impl Driven for Acceptor {}
+impl HandleControlInput for Acceptor {}
 
-impl Driven for Client {
-    fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
+impl HandleControlInput for Client {
+    fn handle_control_input(
+        &mut self,
+        ctx: &ProtocolContext,
+        input: &ProcessInput<'_>,
+        effects: &mut Effects,
+    ) {
         match *input {
             ProcessInput::Request(command) => self.request(ctx, command, effects),
             ProcessInput::Resend => self.resend(ctx, effects),
@@ -63,16 +69,26 @@ impl Driven for Client {
     }
 }
 
-impl Driven for Replica {
-    fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
+impl HandleControlInput for Replica {
+    fn handle_control_input(
+        &mut self,
+        ctx: &ProtocolContext,
+        input: &ProcessInput<'_>,
+        effects: &mut Effects,
+    ) {
         if *input == ProcessInput::Resend {
             self.resend(ctx, effects);
         }
     }
 }
 
-impl Driven for Leader {
-    fn trigger(&mut self, ctx: &Context, input: &ProcessInput<'_>, effects: &mut Effects) {
+impl HandleControlInput for Leader {
+    fn handle_control_input(
+        &mut self,
+        ctx: &ProtocolContext,
+        input: &ProcessInput<'_>,
+        effects: &mut Effects,
+    ) {
         match *input {
             ProcessInput::StartElection => self.run_for_office(ctx, effects),
             ProcessInput::StartElectionWith(ballot) => self.start_phase1(ctx, ballot, effects),
@@ -94,12 +110,12 @@ impl<R: Clone> Process<R> {
     /// Lets this process, whose id is `id`, handle one input. Returns the events in order.
     pub(super) fn handle(
         &mut self,
-        ctx: &Context,
+        ctx: &ProtocolContext,
         id: ProcessId,
         input: &ProcessInput<'_>,
     ) -> Vec<Event>
     where
-        R: Driven,
+        R: HandleControlInput,
     {
         let role = Arc::make_mut(&mut self.state);
         let mut effects = Effects::default();
@@ -119,17 +135,17 @@ impl<R: Clone> Process<R> {
                 // crashed.
                 role.lose_volatile_state(ctx);
                 self.up = true;
-                role.trigger(ctx, input, &mut effects);
+                role.handle_control_input(ctx, input, &mut effects);
             }
-            _ => role.trigger(ctx, input, &mut effects),
+            _ => role.handle_control_input(ctx, input, &mut effects),
         }
-        collect_events(id, input, effects)
+        effects_to_events(id, input, effects)
     }
 }
 
 /// Lets a leader handle the `adopted` and `preempted` messages of its own threads at once, in
 /// order.
-fn deliver_local_messages<R: Role>(role: &mut R, ctx: &Context, effects: &mut Effects) {
+fn deliver_local_messages<R: Role>(role: &mut R, ctx: &ProtocolContext, effects: &mut Effects) {
     while let Some(index) = effects
         .sent
         .iter()
@@ -142,7 +158,7 @@ fn deliver_local_messages<R: Role>(role: &mut R, ctx: &Context, effects: &mut Ef
 
 /// Returns the events of one input: the environment's event, the handler branches, then the sent
 /// messages.
-fn collect_events(process: ProcessId, input: &ProcessInput<'_>, effects: Effects) -> Vec<Event> {
+fn effects_to_events(process: ProcessId, input: &ProcessInput<'_>, effects: Effects) -> Vec<Event> {
     let environment = match input {
         ProcessInput::Crash => Some(EnvironmentEvent::Crash(process)),
         ProcessInput::Restart => Some(EnvironmentEvent::Restart),

@@ -31,14 +31,14 @@ impl Rng {
     }
 
     /// Returns a number in `0..bound`, or 0 if `bound` is 0.
-    pub fn below(&mut self, bound: usize) -> usize {
+    pub fn next_below(&mut self, bound: usize) -> usize {
         let bound = bound as u64;
         self.next_u64().checked_rem(bound).unwrap_or(0) as usize
     }
 
     /// Returns a random element of `items`, or `None` if it is empty.
     pub fn pick<'a, T>(&mut self, items: &'a [T]) -> Option<&'a T> {
-        items.get(self.below(items.len()))
+        items.get(self.next_below(items.len()))
     }
 }
 
@@ -59,6 +59,6 @@ mod tests {
                 9_817_491_932_198_370_423
             ]
         );
-        assert_eq!((rng.below(0), rng.pick::<u8>(&[])), (0, None));
+        assert_eq!((rng.next_below(0), rng.pick::<u8>(&[])), (0, None));
     }
 }

@@ -42,12 +42,12 @@ pub struct InitialProposal {
     /// The slot.
     pub slot: Slot,
     /// The proposed command.
-    pub command: InitialCommand,
+    pub command: ProposedCommand,
 }
 
 /// The command of an [`InitialProposal`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum InitialCommand {
+pub enum ProposedCommand {
     /// A new command with this operation.
     New(Op),
     /// A command that already exists.
@@ -75,7 +75,7 @@ pub enum SetupError {
     #[error(transparent)]
     Reconfiguration(#[from] InvalidReconfiguration),
     /// A process or server is not part of the cluster.
-    #[error("there is no {machine}: this cluster has {}", RoleMembers(*.machine, *.cluster))]
+    #[error("there is no {machine}: this cluster has {}", RoleMembersDisplay(*.machine, *.cluster))]
     NoSuchMachine {
         /// The unknown process or server.
         machine: Machine,
@@ -142,9 +142,9 @@ pub enum InvalidReconfiguration {
 }
 
 /// Displays the members of a cluster that are of the same kind as a machine: `A0 to A2`.
-struct RoleMembers(Machine, Cluster);
+struct RoleMembersDisplay(Machine, Cluster);
 
-impl fmt::Display for RoleMembers {
+impl fmt::Display for RoleMembersDisplay {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(example, cluster) = *self;
         let members: Vec<Machine> = match example {

@@ -62,7 +62,12 @@ impl State {
     pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
         let before = self.world.clone();
         let events = self.world.apply(action)?;
-        Arc::make_mut(&mut self.monitor).observe(&before, action, &events, &self.world);
+        Arc::make_mut(&mut self.monitor).record_and_check_step(
+            &before,
+            action,
+            &events,
+            &self.world,
+        );
         Ok(events)
     }
 
@@ -106,7 +111,7 @@ impl State {
 impl Step {
     /// If the action concerns a message to a leader, returns that leader before and after the step.
     pub fn leader_before_and_after(&self) -> Option<[&Leader; 2]> {
-        let ProcessId::Leader(id) = self.action.message()?.to else {
+        let ProcessId::Leader(id) = self.action.envelope()?.to else {
             return None;
         };
         Some([
@@ -130,20 +135,20 @@ impl Step {
     }
 
     /// Returns the handler branches that ran, in order.
-    pub fn branches(&self) -> impl Iterator<Item = &HandlerBranch> {
-        self.events.iter().filter_map(Event::branch)
+    pub fn handler_branches(&self) -> impl Iterator<Item = &HandlerBranch> {
+        self.events.iter().filter_map(Event::handler_branch)
     }
 
     /// Returns the messages that were sent, in order.
-    pub fn sent(&self) -> impl Iterator<Item = &Envelope> {
-        self.events.iter().filter_map(Event::sent)
+    pub fn sent_messages(&self) -> impl Iterator<Item = &Envelope> {
+        self.events.iter().filter_map(Event::sent_message)
     }
 
     /// Returns the ballot for which a leader started phase 1 in this step, if any.
     ///
     /// The ballot has not been adopted yet, and may never be.
-    pub(crate) fn started_election(&self) -> Option<Ballot> {
-        self.branches().find_map(|branch| match branch {
+    pub(crate) fn started_election_ballot(&self) -> Option<Ballot> {
+        self.handler_branches().find_map(|branch| match branch {
             HandlerBranch::SpawnScout { ballot } => Some(*ballot),
             _ => None,
         })

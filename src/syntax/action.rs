@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use crate::protocol::{AcceptorId, Ballot, ClientId, LeaderId, Op, ProcessId, Slot};
 use crate::sim::{
-    Action, ActionKind, ClientRequest, InitialCommand, InitialProposal, Machine, Partition, World,
+    Action, ActionKind, ClientRequest, InitialProposal, Machine, Partition, ProposedCommand, World,
 };
 
 use super::error::ActionError;
@@ -70,7 +70,7 @@ fn parse_verb(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
     ActionKind::from_name(&verb.text.to_ascii_lowercase()).ok_or_else(|| {
         let names = ActionKind::names().chain(MULTI_STEP_VERBS);
-        verb.unknown_name("action", names.chain(OPERATION_NAMES))
+        verb.unknown_name_error("action", names.chain(OPERATION_NAMES))
     })
 }
 
@@ -83,15 +83,15 @@ fn parse_arguments(
         ActionKind::Request => parse_request_arguments(lexer, world)?,
         ActionKind::Elect => parse_election(lexer)?,
         ActionKind::Propose => Action::Propose(parse_proposal_arguments(lexer)?),
-        ActionKind::Ping => Action::Ping(lexer.expect_node(EXPECTED_LEADER)?),
-        ActionKind::Timeout => Action::Timeout(lexer.expect_node(EXPECTED_LEADER)?),
+        ActionKind::Ping => Action::Ping(lexer.expect_id(EXPECTED_LEADER)?),
+        ActionKind::Timeout => Action::Timeout(lexer.expect_id(EXPECTED_LEADER)?),
         ActionKind::Deliver => Action::Deliver(parse_envelope(lexer, world)?),
         ActionKind::Drop => Action::Drop(parse_envelope(lexer, world)?),
         ActionKind::Duplicate => Action::Duplicate(parse_envelope(lexer, world)?),
-        ActionKind::Crash => Action::Crash(parse_machine(lexer.next_token(), world)?),
-        ActionKind::Restart => Action::Restart(parse_machine(lexer.next_token(), world)?),
-        ActionKind::Wipe => Action::Wipe(parse_machine(lexer.next_token(), world)?),
-        ActionKind::Resend => Action::Resend(lexer.expect_node("a process, such as `L0`")?),
+        ActionKind::Crash => Action::Crash(parse_server_or_process(lexer.next_token(), world)?),
+        ActionKind::Restart => Action::Restart(parse_server_or_process(lexer.next_token(), world)?),
+        ActionKind::Wipe => Action::Wipe(parse_server_or_process(lexer.next_token(), world)?),
+        ActionKind::Resend => Action::Resend(lexer.expect_id("a process, such as `L0`")?),
         ActionKind::Partition => Action::Partition(parse_partition(lexer, world)?),
         ActionKind::Heal => Action::Heal,
         ActionKind::Rule => Action::SetOption(parse_option_change(lexer)?),
@@ -100,14 +100,14 @@ fn parse_arguments(
 
 /// Parses `L1` or `L1 5.1`.
 fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
-    let leader: LeaderId = lexer.expect_node(EXPECTED_LEADER)?;
+    let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
     if lexer.is_at_end() {
         return Ok(Action::StartElection(leader));
     }
     let token = lexer.next_token();
     let Ok(ballot) = token.text.parse::<Ballot>() else {
         let example = Ballot { seqnum: 5, leader };
-        return Err(token.unexpected(&format!("a ballot, such as `{example}`")));
+        return Err(token.unexpected_error(&format!("a ballot, such as `{example}`")));
     };
     if ballot.leader != leader {
         let own = Ballot { leader, ..ballot };
@@ -119,13 +119,13 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
 
 /// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.
 fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Action, ActionError> {
-    let client = match lexer.peek().as_node::<ProcessId>() {
-        Some(_) => lexer.expect_node(EXPECTED_CLIENT)?,
+    let client = match lexer.peek().parse_id::<ProcessId>() {
+        Some(_) => lexer.expect_id(EXPECTED_CLIENT)?,
         None => default_client(world),
     };
     Ok(match parse_op_or_command_id(lexer)? {
-        InitialCommand::New(op) => Action::Request(client, op),
-        InitialCommand::Existing(command) => Action::RetryRequest(client, command),
+        ProposedCommand::New(op) => Action::Request(client, op),
+        ProposedCommand::Existing(command) => Action::RetryRequest(client, command),
     })
 }
 
@@ -139,7 +139,7 @@ fn default_client(world: &World) -> ClientId {
 /// Parses an entry of a scenario's `workload`, such as `C0 put k1 v1`.
 pub(super) fn parse_request(text: &str) -> Result<ClientRequest, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let client = lexer.expect_node(EXPECTED_CLIENT)?;
+    let client = lexer.expect_id(EXPECTED_CLIENT)?;
     let op = parse_op(&mut lexer)?;
     lexer.expect_end()?;
     Ok(ClientRequest { client, op })
@@ -154,10 +154,10 @@ pub(super) fn parse_proposal(text: &str) -> Result<InitialProposal, ActionError>
 }
 
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<InitialProposal, ActionError> {
-    let leader = lexer.expect_node(EXPECTED_LEADER)?;
+    let leader = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
     let Ok(slot) = token.text.parse::<Slot>() else {
-        return Err(token.unexpected("a slot number, such as `1`"));
+        return Err(token.unexpected_error("a slot number, such as `1`"));
     };
     let command = parse_op_or_command_id(lexer)?;
     Ok(InitialProposal {
@@ -171,21 +171,21 @@ fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<InitialProposal, Ac
 pub(super) fn format_proposal(proposal: &InitialProposal) -> String {
     let InitialProposal { leader, slot, .. } = proposal;
     match &proposal.command {
-        InitialCommand::New(op) => format!("{leader} {slot} {op}"),
-        InitialCommand::Existing(command) => format!("{leader} {slot} {command}"),
+        ProposedCommand::New(op) => format!("{leader} {slot} {op}"),
+        ProposedCommand::Existing(command) => format!("{leader} {slot} {command}"),
     }
 }
 
 /// Parses a new operation, or the uppercase letter of an existing command.
-fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<InitialCommand, ActionError> {
+fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<ProposedCommand, ActionError> {
     let token = lexer.peek();
     let is_letters = !token.text.is_empty() && token.text.chars().all(|c| c.is_ascii_uppercase());
     if !is_letters || is_operation_name(token) {
-        return parse_op(lexer).map(InitialCommand::New);
+        return parse_op(lexer).map(ProposedCommand::New);
     }
     lexer
-        .expect_node("the letter of an earlier command, such as `A`")
-        .map(InitialCommand::Existing)
+        .expect_id("the letter of an earlier command, such as `A`")
+        .map(ProposedCommand::Existing)
 }
 
 fn is_operation_name(token: Token<'_>) -> bool {
@@ -209,48 +209,50 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
         },
         "noop" => Op::Noop,
         "reconfigure" => Op::Reconfigure(parse_acceptors(lexer)?),
-        _ => return Err(name.unknown_name("operation", OPERATION_NAMES)),
+        _ => return Err(name.unknown_name_error("operation", OPERATION_NAMES)),
     })
 }
 
 /// Parses the rest of the line as one or more acceptors.
 fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, ActionError> {
     const EXPECTED: &str = "the acceptors of the new configuration, as in `reconfigure A0 A1 A3`";
-    let mut acceptors = BTreeSet::from([lexer.expect_node(EXPECTED)?]);
+    let mut acceptors = BTreeSet::from([lexer.expect_id(EXPECTED)?]);
     while !lexer.peek().text.is_empty() {
-        acceptors.insert(lexer.expect_node(EXPECTED)?);
+        acceptors.insert(lexer.expect_id(EXPECTED)?);
     }
     Ok(acceptors)
 }
 
 /// Parses the name of a server or a process. `world` only selects the example in the error.
-fn parse_machine(token: Token<'_>, world: &World) -> Result<Machine, ActionError> {
-    if let Some(server) = token.as_node() {
+fn parse_server_or_process(token: Token<'_>, world: &World) -> Result<Machine, ActionError> {
+    if let Some(server) = token.parse_id() {
         return Ok(Machine::Server(server));
     }
-    match token.as_node::<ProcessId>() {
+    match token.parse_id::<ProcessId>() {
         Some(process) => Ok(process.into()),
-        None if world.cluster().is_colocated => Err(token.unexpected("a server, such as `S0`")),
-        None => Err(token.unexpected("a process, such as `L0`")),
+        None if world.cluster().is_colocated => {
+            Err(token.unexpected_error("a server, such as `S0`"))
+        }
+        None => Err(token.unexpected_error("a process, such as `L0`")),
     }
 }
 
 /// Parses one or more comma-separated groupings, such as `L0 | A0, L1 | A2`.
 fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
-    let mut partition = parse_groups(lexer, world)?;
+    let mut partition = parse_partition_groups(lexer, world)?;
     while lexer.eat(",") {
-        partition = partition.union(&parse_groups(lexer, world)?);
+        partition = partition.union(&parse_partition_groups(lexer, world)?);
     }
     Ok(partition)
 }
 
 /// Parses groups separated by `|`. A single group is cut off from the rest of the cluster.
-fn parse_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
+fn parse_partition_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
     let column = lexer.peek().column;
     let mut seen = BTreeSet::new();
-    let mut groups = vec![parse_group(lexer, world, &mut seen)?];
+    let mut groups = vec![parse_partition_group(lexer, world, &mut seen)?];
     while lexer.eat("|") {
-        groups.push(parse_group(lexer, world, &mut seen)?);
+        groups.push(parse_partition_group(lexer, world, &mut seen)?);
     }
     if groups.len() == 1 {
         let others = Machine::all(world.cluster()).filter(|machine| !seen.contains(machine));
@@ -268,7 +270,7 @@ fn parse_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, Actio
 }
 
 /// Parses the members of one group and adds them to `seen`, the members of all groups so far.
-fn parse_group(
+fn parse_partition_group(
     lexer: &mut Lexer<'_>,
     world: &World,
     seen: &mut BTreeSet<Machine>,
@@ -279,7 +281,7 @@ fn parse_group(
         if token.text.is_empty() {
             return Ok(group);
         }
-        let machine = parse_machine(token, world)?;
+        let machine = parse_server_or_process(token, world)?;
         if !seen.insert(machine) {
             let message = format!("{machine} is listed twice; it can be in only one group");
             return Err(ActionError::new(token.column, message));

@@ -11,12 +11,12 @@ pub struct ConfigOption {
     pub name: &'static str,
     /// A one-sentence description.
     pub help: &'static str,
-    values: Values,
+    values: AllowedValues,
     is_fixed_at_start: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
-enum Values {
+enum AllowedValues {
     Listed(fn() -> Vec<OptionChange>),
     PositiveNumber(fn(u32) -> OptionChange),
 }
@@ -27,80 +27,82 @@ impl ConfigOption {
         Self::new(
             "on_preempted",
             "What a leader does when a higher ballot preempts it.",
-            Values::Listed(|| variants(OptionChange::OnPreempted)),
+            AllowedValues::Listed(|| changes_for_variants(OptionChange::OnPreempted)),
         ),
         Self::new(
             "p2a",
             "When an acceptor accepts a p2a.",
-            Values::Listed(|| variants(OptionChange::P2a)),
+            AllowedValues::Listed(|| changes_for_variants(OptionChange::P2a)),
         ),
         Self::new(
             "lower_p2b",
             "What a commander does with a p2b whose ballot is lower than its own.",
-            Values::Listed(|| variants(OptionChange::LowerP2b)),
+            AllowedValues::Listed(|| changes_for_variants(OptionChange::LowerP2b)),
         ),
         Self::new(
             "first_slot",
             "The number of the first slot.",
-            Values::PositiveNumber(|slot| OptionChange::FirstSlot(Slot(slot))),
+            AllowedValues::PositiveNumber(|slot| OptionChange::FirstSlot(Slot(slot))),
         )
-        .fixed_at_start(),
+        .mark_fixed_at_start(),
         Self::new(
             "window",
             "The paper's WINDOW: how many slots a replica may propose from slot_out on.",
-            Values::PositiveNumber(OptionChange::Window),
+            AllowedValues::PositiveNumber(OptionChange::Window),
         ),
         Self::new(
             "start",
             "Whether a leader starts an election on startup.",
-            Values::Listed(|| variants(OptionChange::Start)),
+            AllowedValues::Listed(|| changes_for_variants(OptionChange::Start)),
         )
-        .fixed_at_start(),
+        .mark_fixed_at_start(),
         Self::new(
             "local",
             "Whether delivering adopted and preempted to a leader takes a step of its own.",
-            Values::Listed(|| variants(OptionChange::Local)),
+            AllowedValues::Listed(|| changes_for_variants(OptionChange::Local)),
         ),
         Self::new(
             "duplicate_request",
             "What a replica does with a request that it has already performed.",
-            Values::Listed(|| variants(OptionChange::DuplicateRequest)),
+            AllowedValues::Listed(|| changes_for_variants(OptionChange::DuplicateRequest)),
         ),
         Self::new(
             "phase1_quorum",
             "How many promises a scout needs. The default is a majority.",
-            Values::PositiveNumber(OptionChange::Phase1Quorum),
+            AllowedValues::PositiveNumber(OptionChange::Phase1Quorum),
         )
-        .fixed_at_start(),
+        .mark_fixed_at_start(),
         Self::new(
             "phase2_quorum",
             "How many votes a commander needs. The default is a majority.",
-            Values::PositiveNumber(OptionChange::Phase2Quorum),
+            AllowedValues::PositiveNumber(OptionChange::Phase2Quorum),
         )
-        .fixed_at_start(),
+        .mark_fixed_at_start(),
         Self::new(
             "keeps_proposals",
             "Whether a replica's proposals survive a crash. Safety does not require it.",
-            Values::Listed(|| [true, false].map(OptionChange::KeepsProposals).into()),
+            AllowedValues::Listed(|| [true, false].map(OptionChange::KeepsProposals).into()),
         ),
         Self::new(
             "state_reduction",
             "Whether an acceptor keeps only its last accepted pvalue in each slot (section 4.1).",
-            Values::Listed(|| [true, false].map(OptionChange::StateReduction).into()),
+            AllowedValues::Listed(|| [true, false].map(OptionChange::StateReduction).into()),
         ),
         Self::new(
             "stable",
             "The fields in stable storage, which survive a crash.",
-            Values::Listed(|| set_changes(&StableField::ALL, OptionChange::Stable)),
+            AllowedValues::Listed(|| {
+                add_and_remove_changes(&StableField::ALL, OptionChange::Stable)
+            }),
         ),
         Self::new(
             "bugs",
             "Deliberate bugs, each of which removes one rule of Paxos.",
-            Values::Listed(|| set_changes(Bug::ALL, OptionChange::Bugs)),
+            AllowedValues::Listed(|| add_and_remove_changes(Bug::ALL, OptionChange::Bugs)),
         ),
     ];
 
-    const fn new(name: &'static str, help: &'static str, values: Values) -> Self {
+    const fn new(name: &'static str, help: &'static str, values: AllowedValues) -> Self {
         Self {
             name,
             help,
@@ -109,7 +111,7 @@ impl ConfigOption {
         }
     }
 
-    const fn fixed_at_start(mut self) -> Self {
+    const fn mark_fixed_at_start(mut self) -> Self {
         self.is_fixed_at_start = true;
         self
     }
@@ -122,30 +124,32 @@ impl ConfigOption {
     /// Returns every change that can be made to the option, or nothing if its value is a number.
     pub fn possible_changes(&self) -> Vec<OptionChange> {
         match self.values {
-            Values::Listed(changes) => changes(),
-            Values::PositiveNumber(_) => Vec::new(),
+            AllowedValues::Listed(changes) => changes(),
+            AllowedValues::PositiveNumber(_) => Vec::new(),
         }
     }
 
     /// Returns the change to the value written as `text`, or `None` if there is no such value.
     pub fn parse_value(&self, text: &str) -> Option<OptionChange> {
         match self.values {
-            Values::Listed(changes) => {
+            AllowedValues::Listed(changes) => {
                 let mut changes = changes().into_iter();
                 changes.find(|change| change.value_text() == text)
             }
-            Values::PositiveNumber(change) => {
+            AllowedValues::PositiveNumber(change) => {
                 text.parse().ok().filter(|&number| number > 0).map(change)
             }
         }
     }
 }
 
-fn variants<T: VariantArray + Copy>(change: fn(T) -> OptionChange) -> Vec<OptionChange> {
+fn changes_for_variants<T: VariantArray + Copy>(
+    change: fn(T) -> OptionChange,
+) -> Vec<OptionChange> {
     T::VARIANTS.iter().copied().map(change).collect()
 }
 
-fn set_changes<T: Copy>(
+fn add_and_remove_changes<T: Copy>(
     elements: &[T],
     change: fn(SetChange<T>) -> OptionChange,
 ) -> Vec<OptionChange> {

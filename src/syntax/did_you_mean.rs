@@ -11,12 +11,17 @@ const MIN_PREFIX_LEN: usize = 3;
 /// This is the closest name that differs in at most a third of the typed characters, or else the
 /// first name that starts with `typed`.
 pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
-    let typed = normalize(typed);
+    let typed = lowercase_and_truncate(typed);
     let names: Vec<&str> = names.into_iter().collect();
     let max_edits = (typed.chars().count() / 3).max(1);
     let closest = names
         .iter()
-        .map(|name| (strsim::osa_distance(&typed, &normalize(name)), *name))
+        .map(|name| {
+            (
+                strsim::osa_distance(&typed, &lowercase_and_truncate(name)),
+                *name,
+            )
+        })
         .filter(|(edits, _)| *edits <= max_edits)
         .min_by_key(|(edits, _)| *edits);
     if let Some((_, name)) = closest {
@@ -27,10 +32,10 @@ pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -
     }
     names
         .into_iter()
-        .find(|name| normalize(name).starts_with(&typed))
+        .find(|name| lowercase_and_truncate(name).starts_with(&typed))
 }
 
-fn normalize(text: &str) -> String {
+fn lowercase_and_truncate(text: &str) -> String {
     let lowercase = text.chars().flat_map(char::to_lowercase);
     lowercase.take(MAX_COMPARED_CHARS).collect()
 }

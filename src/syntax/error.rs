@@ -56,7 +56,7 @@ impl FileError {
     /// Formats the error, followed by the offending line of `source` with a caret under the column.
     ///
     /// `source` is the text of the file. The excerpt is omitted if the error has no position.
-    pub fn with_excerpt(&self, source: &str) -> String {
+    pub fn format_with_excerpt(&self, source: &str) -> String {
         let Some(Position { line, column }) = self.position else {
             return self.to_string();
         };
@@ -97,7 +97,7 @@ pub(super) fn truncate(text: &str, max_chars: usize) -> String {
 }
 
 /// Puts user input in backticks, truncated and safe to print to a terminal.
-pub(crate) fn quote(text: &str) -> String {
+pub(crate) fn quote_user_input(text: &str) -> String {
     format!("`{}`", escape_unprintable(&truncate(text, MAX_QUOTE_CHARS)))
 }
 
@@ -128,7 +128,7 @@ pub fn escape_unprintable(text: &str) -> String {
 }
 
 /// Formats `names` as `` `a`, `b` or `c` ``.
-pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+pub(super) fn format_or_list<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     let quoted: Vec<String> = names.into_iter().map(|name| format!("`{name}`")).collect();
     match quoted.as_slice() {
         [] => "nothing".to_owned(),
@@ -138,23 +138,23 @@ pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) 
 }
 
 /// Returns the end of an "unknown name" message: the closest of `names`, or else all of them.
-pub fn suggestion<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
+pub fn suggestion_suffix<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     let names: Vec<&str> = names.into_iter().collect();
     match did_you_mean(typed, names.iter().copied()) {
         Some(closest) => format!("; did you mean `{closest}`?"),
-        None => format!(": expected {}", format_alternatives(names)),
+        None => format!(": expected {}", format_or_list(names)),
     }
 }
 
 /// Returns a message saying that `typed` is not one of the valid `names` of its `kind`.
-pub(super) fn unknown_name<'a>(
+pub(super) fn unknown_name_message<'a>(
     kind: &str,
     typed: &str,
     names: impl IntoIterator<Item = &'a str>,
 ) -> String {
     format!(
         "unknown {kind} {}{}",
-        quote(typed),
-        suggestion(typed, names)
+        quote_user_input(typed),
+        suggestion_suffix(typed, names)
     )
 }

@@ -14,10 +14,10 @@ use super::ron_file::{ron_options, strip_bom};
 
 /// The path from the root of a RON document to one of its values, such as `pages[3].title`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FieldPath(pub(super) Vec<Segment>);
+pub struct FieldPath(pub(super) Vec<PathSegment>);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Segment {
+pub(super) enum PathSegment {
     Field(&'static str),
     Index(usize),
 }
@@ -29,16 +29,16 @@ impl FieldPath {
     /// Returns the path of the field `name` of the struct or enum variant at this path.
     #[must_use]
     pub fn field(&self, name: &'static str) -> Self {
-        self.join(Segment::Field(name))
+        self.join(PathSegment::Field(name))
     }
 
     /// Returns the path of the element at `index` of the list at this path.
     #[must_use]
     pub fn index(&self, index: usize) -> Self {
-        self.join(Segment::Index(index))
+        self.join(PathSegment::Index(index))
     }
 
-    fn join(&self, segment: Segment) -> Self {
+    fn join(&self, segment: PathSegment) -> Self {
         Self([&self.0[..], &[segment]].concat())
     }
 
@@ -55,7 +55,7 @@ impl FieldPath {
     /// For a field that was omitted, this is the position of the closest enclosing value.
     pub fn position_in(&self, text: &str) -> Option<Position> {
         (0..=self.0.len()).rev().find_map(|len| {
-            let seed = StopAt(&self.0[..len]);
+            let seed = StopAtPathVisitor(&self.0[..len]);
             let stop = ron_options().from_str_seed(strip_bom(text), seed).err()?;
             Some(stop.span.end.into())
         })
@@ -74,16 +74,16 @@ pub struct FieldError {
 
 impl FieldError {
     /// Adds the position of the value in `text`, the contents of `file`. This parses `text` again.
-    pub fn locate(&self, file: &str, text: &str) -> FileError {
+    pub fn to_file_error(&self, file: &str, text: &str) -> FileError {
         FileError::new(file, self.path.position_in(text), &self.message)
     }
 }
 
 /// Skips everything before the value at a path, and fails there so that `ron` reports a position.
 #[derive(Clone, Copy)]
-struct StopAt<'a>(&'a [Segment]);
+struct StopAtPathVisitor<'a>(&'a [PathSegment]);
 
-impl<'de> DeserializeSeed<'de> for StopAt<'_> {
+impl<'de> DeserializeSeed<'de> for StopAtPathVisitor<'_> {
     type Value = ();
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
@@ -94,7 +94,7 @@ impl<'de> DeserializeSeed<'de> for StopAt<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for StopAt<'_> {
+impl<'de> Visitor<'de> for StopAtPathVisitor<'_> {
     type Value = ();
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -108,8 +108,8 @@ impl<'de> Visitor<'de> for StopAt<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<(), A::Error> {
         while let Some(key) = fields.next_key::<String>()? {
             match self.0 {
-                [Segment::Field(name), rest @ ..] if *name == key => {
-                    fields.next_value_seed(StopAt(rest))?;
+                [PathSegment::Field(name), rest @ ..] if *name == key => {
+                    fields.next_value_seed(StopAtPathVisitor(rest))?;
                 }
                 _ => _ = fields.next_value::<IgnoredAny>()?,
             }
@@ -118,11 +118,11 @@ impl<'de> Visitor<'de> for StopAt<'_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut elements: A) -> Result<(), A::Error> {
-        if let [Segment::Index(index), rest @ ..] = self.0 {
+        if let [PathSegment::Index(index), rest @ ..] = self.0 {
             for _ in 0..*index {
                 elements.next_element::<IgnoredAny>()?;
             }
-            elements.next_element_seed(StopAt(rest))?;
+            elements.next_element_seed(StopAtPathVisitor(rest))?;
         }
         while elements.next_element::<IgnoredAny>()?.is_some() {}
         Ok(())

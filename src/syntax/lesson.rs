@@ -7,15 +7,15 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::narration::{Framing, ViewItem, ViewOptions, Visibility, Wording};
+use crate::narration::{StoryFraming, ViewItem, ViewOptions, VisibleItems, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::Setup;
 
 use super::did_you_mean::did_you_mean;
 use super::error::{FileError, truncate};
-use super::field_path::{FieldError, FieldPath, Segment};
+use super::field_path::{FieldError, FieldPath, PathSegment};
 use super::lesson_text::LessonText;
-use super::page::{NewRun, Page, PageStart};
+use super::page::{NewRunSpec, Page, PageStart};
 use super::ron_file::{FormatVersion, parse_ron, root_struct_name};
 use super::scenario::check_setup;
 
@@ -36,7 +36,7 @@ pub struct Lesson {
     /// The name of the file, for error messages.
     #[serde(skip)]
     pub file: String,
-    /// The contents of the file, for [locating](Self::locate) errors.
+    /// The contents of the file, for [locating](Self::to_file_error) errors.
     #[serde(skip)]
     source: Arc<str>,
     /// The name used on the command line, such as `log-gaps`.
@@ -46,7 +46,7 @@ pub struct Lesson {
     /// A one-sentence summary for the list of lessons.
     pub about: LessonText,
     /// The section of the home screen that lists the lesson.
-    pub track: Option<Track>,
+    pub track: Option<LessonTrack>,
     /// The estimated duration in minutes.
     #[serde(default)]
     pub minutes: u16,
@@ -57,7 +57,7 @@ pub struct Lesson {
     #[serde(default)]
     pub labels: Vec<LessonText>,
     /// How runs are presented: by default, as the story if they have labels.
-    pub framing: Option<Framing>,
+    pub framing: Option<StoryFraming>,
     /// Whether messages start out in plain English or in notation.
     pub messages: Option<Wording>,
     /// The processes, fields and concepts to display, or `None` for all of them.
@@ -87,7 +87,7 @@ pub fn is_valid_lesson_id(id: &str) -> bool {
 /// A group of lessons on the home screen.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Track {
+pub enum LessonTrack {
     /// Presentations for a class.
     Lecture,
     /// The main course, in the notation of the slides.
@@ -124,28 +124,30 @@ impl Lesson {
         let mut lesson: Self = parse_ron(file, text)?;
         file.clone_into(&mut lesson.file);
         lesson.source = text.into();
-        lesson.check().map_err(|error| lesson.locate(error))?;
+        lesson
+            .check_structure()
+            .map_err(|error| lesson.to_file_error(error))?;
         Ok(lesson)
     }
 
     /// Returns the path of the page at `index`, for reporting an error in it.
-    pub fn page_path(index: usize) -> FieldPath {
+    pub fn page_field_path(index: usize) -> FieldPath {
         FieldPath::ROOT.field("pages").index(index)
     }
 
     /// Adds the position in the lesson's file to `error`, and names the page that it is on.
-    pub fn locate(&self, mut error: FieldError) -> FileError {
-        if let [Segment::Field("pages"), Segment::Index(index), ..] = error.path.0[..]
+    pub fn to_file_error(&self, mut error: FieldError) -> FileError {
+        if let [PathSegment::Field("pages"), PathSegment::Index(index), ..] = error.path.0[..]
             && let Some(page) = self.pages.get(index)
         {
             let title = truncate(&page.title, MAX_QUOTED_TITLE_CHARS);
             error.message = format!("page {} ({title}): {error}", index + 1);
         }
-        error.locate(&self.file, &self.source)
+        error.to_file_error(&self.file, &self.source)
     }
 
-    fn check(&self) -> Result<(), FieldError> {
-        check_setup(&self.run_setup())?;
+    fn check_structure(&self) -> Result<(), FieldError> {
+        check_setup(&self.initial_setup())?;
         if !is_valid_lesson_id(&self.id) {
             return Err(FieldPath::ROOT.field("id").error(format!(
                 "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
@@ -162,12 +164,12 @@ impl Lesson {
 
     /// Checks that every entry of a `shows` list exists in one of the lesson's clusters.
     fn check_shown_items_exist(&self) -> Result<(), FieldError> {
-        let mut existing: BTreeSet<ViewItem> = ViewItem::all(self.cluster).collect();
+        let mut existing: BTreeSet<ViewItem> = ViewItem::all_in_cluster(self.cluster).collect();
         let mut lists = vec![(FieldPath::ROOT, &self.shows)];
         for (index, page) in self.pages.iter().enumerate() {
-            lists.push((Self::page_path(index), &page.shows));
+            lists.push((Self::page_field_path(index), &page.shows));
             if let PageStart::NewRun(run) = &page.start {
-                existing.extend(ViewItem::all(run.cluster));
+                existing.extend(ViewItem::all_in_cluster(run.cluster));
             }
         }
         for (owner, shows) in lists {
@@ -181,7 +183,7 @@ impl Lesson {
     }
 
     /// Returns the cluster and options from which the lesson's initial state is built.
-    pub fn run_setup(&self) -> Setup {
+    pub fn initial_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster,
             config: self.rules.clone(),
@@ -214,7 +216,7 @@ impl Lesson {
     /// Returns the index of the page that the page at `index` takes its starting state from.
     ///
     /// Returns `None` if the page starts a run, or names a page that does not precede it.
-    pub fn parent_page(&self, index: usize) -> Option<usize> {
+    pub fn continued_page_index(&self, index: usize) -> Option<usize> {
         match &self.pages.get(index)?.start {
             PageStart::Previous => index.checked_sub(1),
             PageStart::SameAs(title) => {
@@ -227,11 +229,11 @@ impl Lesson {
 
     /// Returns `index`, its parent page and so on, back to the page that starts their run.
     fn page_ancestry(&self, index: usize) -> impl Iterator<Item = usize> {
-        std::iter::successors(Some(index), |&index| self.parent_page(index))
+        std::iter::successors(Some(index), |&index| self.continued_page_index(index))
     }
 
     /// Returns the run that the page at `index` is part of, or `None` for the lesson's initial run.
-    fn new_run_of_page(&self, index: usize) -> Option<&NewRun> {
+    fn run_containing_page(&self, index: usize) -> Option<&NewRunSpec> {
         match &self.pages[self.page_ancestry(index).last()?].start {
             PageStart::NewRun(run) => Some(run),
             _ => None,
@@ -246,7 +248,7 @@ impl Lesson {
     pub fn view_options_for_page(&self, index: usize) -> ViewOptions {
         let page = &self.pages[index];
         let labels = self
-            .new_run_of_page(index)
+            .run_containing_page(index)
             .and_then(|run| run.labels.as_ref());
         let labels = labels.unwrap_or(&self.labels);
         let shows = page.shows.as_ref().or(self.shows.as_ref());
@@ -254,10 +256,11 @@ impl Lesson {
             .iter()
             .rev()
             .find_map(|page| page.messages);
-        let labeled = ViewOptions::with_labels(labels.iter().map(LessonText::to_string).collect());
+        let labeled =
+            ViewOptions::with_command_labels(labels.iter().map(LessonText::to_string).collect());
         ViewOptions {
             framing: page.framing.or(self.framing).unwrap_or(labeled.framing),
-            visible: shows.map_or(Visibility::All, |shows| shows.iter().copied().collect()),
+            visible: shows.map_or(VisibleItems::All, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
             wording_override: messages.or(self.messages),
             ..labeled

@@ -6,7 +6,7 @@ use std::ops::Deref;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-use super::error::{is_unprintable, quote};
+use super::error::{is_unprintable, quote_user_input};
 use super::markdown;
 
 /// A string from a lesson file: safe to print, and without unclosed Markdown delimiters.
@@ -38,13 +38,16 @@ impl fmt::Display for LessonText {
 
 impl<'de> Deserialize<'de> for LessonText {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = markdown::unwrap_lines(&String::deserialize(deserializer)?);
+        let text = markdown::join_wrapped_lines(&String::deserialize(deserializer)?);
         if text.contains(|char| is_unprintable(char) && char != '\n') {
-            let message = format!("{} contains a control character; remove it", quote(&text));
+            let message = format!(
+                "{} contains a control character; remove it",
+                quote_user_input(&text)
+            );
             return Err(D::Error::custom(message));
         }
-        if let Some(delimiter) = markdown::unclosed_delimiter(&text) {
-            let message = format!("{delimiter} is never closed in {}", quote(&text));
+        if let Some(delimiter) = markdown::find_unclosed_delimiter(&text) {
+            let message = format!("{delimiter} is never closed in {}", quote_user_input(&text));
             return Err(D::Error::custom(message));
         }
         Ok(Self(text))

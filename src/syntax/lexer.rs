@@ -5,7 +5,7 @@ use std::str::FromStr;
 use crate::protocol::ProcessId;
 use crate::sim::World;
 
-use super::error::{ActionError, quote, unknown_name};
+use super::error::{ActionError, quote_user_input, unknown_name_message};
 
 /// A piece of the input and its column, starting at 1. It is empty at the end of the input.
 #[derive(Clone, Copy)]
@@ -16,7 +16,7 @@ pub(super) struct Token<'a> {
 
 impl Token<'_> {
     /// Parses the name of a node, such as `L0` or `l0`.
-    pub(super) fn as_node<T: FromStr>(self) -> Option<T> {
+    pub(super) fn parse_id<T: FromStr>(self) -> Option<T> {
         self.text.to_ascii_uppercase().parse().ok()
     }
 
@@ -25,7 +25,9 @@ impl Token<'_> {
     where
         T: FromStr + Copy + Into<ProcessId>,
     {
-        let process: T = self.as_node().ok_or_else(|| self.unexpected(expected))?;
+        let process: T = self
+            .parse_id()
+            .ok_or_else(|| self.unexpected_error(expected))?;
         match world.check_exists(process.into()) {
             Ok(()) => Ok(process),
             Err(error) => Err(ActionError::new(self.column, error)),
@@ -33,11 +35,11 @@ impl Token<'_> {
     }
 
     /// Returns an error saying that `expected` should have come instead of this token.
-    pub(super) fn unexpected(self, expected: &str) -> ActionError {
+    pub(super) fn unexpected_error(self, expected: &str) -> ActionError {
         if self.text.is_empty() {
             return ActionError::new(self.column, format!("expected {expected}"));
         }
-        let found = quote(self.text);
+        let found = quote_user_input(self.text);
         ActionError::new(
             self.column,
             format!("expected {expected}, but found {found}"),
@@ -45,12 +47,12 @@ impl Token<'_> {
     }
 
     /// Returns an error saying that this token is not one of the valid `names` of its `kind`.
-    pub(super) fn unknown_name<'n>(
+    pub(super) fn unknown_name_error<'n>(
         self,
         kind: &str,
         names: impl IntoIterator<Item = &'n str>,
     ) -> ActionError {
-        ActionError::new(self.column, unknown_name(kind, self.text, names))
+        ActionError::new(self.column, unknown_name_message(kind, self.text, names))
     }
 }
 
@@ -112,15 +114,17 @@ impl<'a> Lexer<'a> {
     pub(super) fn require_next_token(&mut self, expected: &str) -> Result<Token<'a>, ActionError> {
         let token = self.next_token();
         if token.text.is_empty() {
-            return Err(token.unexpected(expected));
+            return Err(token.unexpected_error(expected));
         }
         Ok(token)
     }
 
     /// Consumes the name of a node. Does not check that the cluster has that node.
-    pub(super) fn expect_node<T: FromStr>(&mut self, expected: &str) -> Result<T, ActionError> {
+    pub(super) fn expect_id<T: FromStr>(&mut self, expected: &str) -> Result<T, ActionError> {
         let token = self.next_token();
-        token.as_node().ok_or_else(|| token.unexpected(expected))
+        token
+            .parse_id()
+            .ok_or_else(|| token.unexpected_error(expected))
     }
 
     /// Consumes `text` if it comes next, and returns whether it did.
@@ -150,7 +154,10 @@ impl<'a> Lexer<'a> {
             return Ok(());
         }
         let rest = self.take_rest();
-        let message = format!("unexpected {} after the action", quote(rest.text));
+        let message = format!(
+            "unexpected {} after the action",
+            quote_user_input(rest.text)
+        );
         Err(ActionError::new(rest.column, message))
     }
 }

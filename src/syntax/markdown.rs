@@ -58,7 +58,7 @@ pub fn strip_markdown(text: &str) -> String {
 }
 
 /// Joins wrapped lines and collapses whitespace, leaving one line per paragraph or list item.
-pub(super) fn unwrap_lines(text: &str) -> String {
+pub(super) fn join_wrapped_lines(text: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
     let mut follows_blank_line = false;
     for line in text.lines() {
@@ -80,7 +80,7 @@ pub(super) fn unwrap_lines(text: &str) -> String {
 }
 
 /// Describes the first delimiter that is still open at the end of its line, if there is one.
-pub(super) fn unclosed_delimiter(text: &str) -> Option<&'static str> {
+pub(super) fn find_unclosed_delimiter(text: &str) -> Option<&'static str> {
     text.lines().find_map(|line| match parse_spans(line).1 {
         Emphasis::Plain => None,
         Emphasis::Bold => Some("`**`"),
@@ -120,7 +120,7 @@ mod tests {
     #[test]
     fn wrapped_lines_are_joined_within_paragraphs_and_items() {
         let wrapped = "One **big** rule:\n  - `p1a` first\n    then p1b\n  - 2 * 3\n\n  The end";
-        assert_eq!(unwrap_lines(wrapped), UNWRAPPED);
+        assert_eq!(join_wrapped_lines(wrapped), UNWRAPPED);
     }
 
     #[test]
@@ -146,9 +146,9 @@ mod tests {
 
     #[test]
     fn unclosed_delimiters_are_detected_per_line() {
-        assert_eq!(unclosed_delimiter("a `b` **c**"), None);
-        assert_eq!(unclosed_delimiter("a `b** c` d"), None);
-        assert_eq!(unclosed_delimiter("a `b"), Some("a backtick"));
-        assert_eq!(unclosed_delimiter("**a\nb**"), Some("`**`"));
+        assert_eq!(find_unclosed_delimiter("a `b` **c**"), None);
+        assert_eq!(find_unclosed_delimiter("a `b** c` d"), None);
+        assert_eq!(find_unclosed_delimiter("a `b"), Some("a backtick"));
+        assert_eq!(find_unclosed_delimiter("**a\nb**"), Some("`**`"));
     }
 }

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::scenario::{Branch, RunStep, Scenario};
+use super::scenario::{Branch, RunPosition, Scenario};
 
 /// The edges of the merged tree: maps a step and the text of an action to the resulting step.
-type StepIndex<'a> = BTreeMap<(RunStep, &'a str), RunStep>;
+type MergedStepLookup<'a> = BTreeMap<(RunPosition, &'a str), RunPosition>;
 
 impl Scenario {
     /// Returns this scenario extended with the steps that only `other` has.
@@ -19,15 +19,16 @@ impl Scenario {
             branches: Vec::new(),
             ..self.clone()
         };
-        let mut index = StepIndex::new();
-        merged.add_runs(self, &mut index);
-        merged.add_runs(other, &mut index);
+        let mut index = MergedStepLookup::new();
+        merged.merge_runs_from(self, &mut index);
+        merged.merge_runs_from(other, &mut index);
         merged
     }
 
-    fn add_runs<'a>(&mut self, source: &'a Self, index: &mut StepIndex<'a>) {
+    fn merge_runs_from<'a>(&mut self, source: &'a Self, index: &mut MergedStepLookup<'a>) {
         // For each run of `source`, its steps from the root, numbered as in the merged tree.
-        let mut paths = vec![self.add_run(vec![RunStep::default()], &source.actions, index)];
+        let mut paths =
+            vec![self.merge_action_lines(vec![RunPosition::default()], &source.actions, index)];
         for branch in &source.branches {
             let fork = branch.after as usize;
             let Some(prefix) = paths.get(branch.run).and_then(|path| path.get(..=fork)) else {
@@ -35,7 +36,7 @@ impl Scenario {
                 paths.push(Vec::new());
                 continue;
             };
-            let path = self.add_run(prefix.to_vec(), &branch.actions, index);
+            let path = self.merge_action_lines(prefix.to_vec(), &branch.actions, index);
             if let Some(first_step) = path.get(fork + 1) {
                 self.name_branch(*first_step, &branch.title);
             }
@@ -44,12 +45,12 @@ impl Scenario {
     }
 
     /// Extends the non-empty `path` by `lines`, adding the steps that the tree lacks.
-    fn add_run<'a>(
+    fn merge_action_lines<'a>(
         &mut self,
-        mut path: Vec<RunStep>,
+        mut path: Vec<RunPosition>,
         lines: &'a [Arc<str>],
-        index: &mut StepIndex<'a>,
-    ) -> Vec<RunStep> {
+        index: &mut MergedStepLookup<'a>,
+    ) -> Vec<RunPosition> {
         for line in lines {
             let parent = path[path.len() - 1];
             let step = index
@@ -61,7 +62,7 @@ impl Scenario {
     }
 
     /// Appends a step to the run that ends at `parent`, or starts a new branch there.
-    fn add_step(&mut self, parent: RunStep, line: &Arc<str>) -> RunStep {
+    fn add_step(&mut self, parent: RunPosition, line: &Arc<str>) -> RunPosition {
         let (fork, actions) = match parent.run.checked_sub(1) {
             Some(branch) => {
                 let branch = &mut self.branches[branch];
@@ -72,7 +73,7 @@ impl Scenario {
         let step = parent.step + 1;
         if parent.step == fork + actions.len() as u32 {
             actions.push(Arc::clone(line));
-            return RunStep { step, ..parent };
+            return RunPosition { step, ..parent };
         }
         self.branches.push(Branch {
             run: parent.run,
@@ -80,14 +81,14 @@ impl Scenario {
             title: String::new(),
             actions: vec![Arc::clone(line)],
         });
-        RunStep {
+        RunPosition {
             run: self.branches.len(),
             step,
         }
     }
 
     /// Names the branch that starts with `first_step`, unless it already has a name.
-    fn name_branch(&mut self, first_step: RunStep, name: &str) {
+    fn name_branch(&mut self, first_step: RunPosition, name: &str) {
         let Some(branch) = first_step.run.checked_sub(1) else {
             return;
         };

@@ -3,7 +3,7 @@
 use crate::protocol::{Message, MessageKind, ProcessId, Slot};
 use crate::sim::{Envelope, World, message_tokens};
 
-use super::error::{ActionError, quote};
+use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, Token};
 
 /// Maximum number of candidate messages listed in an error.
@@ -20,13 +20,13 @@ pub fn format_message(envelope: &Envelope, world: &World) -> String {
             .filter(|other| other.message.slot() == envelope.message.slot())
             .any(|other| other != envelope && other.message.to_string() == text);
     if is_ambiguous {
-        return format_unambiguous(envelope);
+        return format_message_unambiguously(envelope);
     }
     text
 }
 
 /// Formats a message, always including the command of a `p2b`.
-fn format_unambiguous(envelope: &Envelope) -> String {
+fn format_message_unambiguously(envelope: &Envelope) -> String {
     let text = envelope.message.to_string();
     match (&envelope.message, text.strip_suffix(')')) {
         (Message::P2b { to, .. }, Some(fields)) => format!("{fields}, for {})", to.command),
@@ -48,7 +48,7 @@ pub(super) fn in_flight_on_link(
 ) -> impl Iterator<Item = &Envelope> {
     world
         .network()
-        .on_link(from, to)
+        .messages_on_link(from, to)
         .map(|(envelope, _)| envelope)
 }
 
@@ -57,22 +57,22 @@ pub(super) fn parse_envelope(
     lexer: &mut Lexer<'_>,
     world: &World,
 ) -> Result<Envelope, ActionError> {
-    let from = parse_endpoint(lexer, world, "a sender and a receiver, such as `L0>A1`")?;
+    let from = parse_sender_or_receiver(lexer, world, "a sender and a receiver, such as `L0>A1`")?;
     if !(lexer.eat("→") || lexer.eat("->") || lexer.eat(">")) {
         let expected = format!("`>` and a receiver, as in `{from}>A1`");
-        return Err(lexer.take_rest().unexpected(&expected));
+        return Err(lexer.take_rest().unexpected_error(&expected));
     }
-    let to = parse_endpoint(lexer, world, "a receiver after `>`")?;
+    let to = parse_sender_or_receiver(lexer, world, "a receiver after `>`")?;
     let description = lexer.take_rest();
 
     let candidates = matching_envelopes(in_flight_on_link(world, from, to), description)?;
     let Some(&first) = candidates.first() else {
         return Err(not_in_flight_error(world, from, to, description));
     };
-    let first_text = format_unambiguous(first);
+    let first_text = format_message_unambiguously(first);
     let is_unique = candidates
         .iter()
-        .all(|other| format_unambiguous(other) == first_text);
+        .all(|other| format_message_unambiguously(other) == first_text);
     if is_unique {
         return Ok(first.clone());
     }
@@ -85,14 +85,14 @@ pub(super) fn parse_envelope(
     Err(ActionError::new(description.column, message))
 }
 
-fn parse_endpoint(
+fn parse_sender_or_receiver(
     lexer: &mut Lexer<'_>,
     world: &World,
     expected: &str,
 ) -> Result<ProcessId, ActionError> {
     let token = lexer.take_while(char::is_alphanumeric);
     if token.text.is_empty() {
-        return Err(lexer.take_rest().unexpected(expected));
+        return Err(lexer.take_rest().unexpected_error(expected));
     }
     token.parse_process(world, expected)
 }
@@ -108,7 +108,7 @@ fn matching_envelopes<'a>(
     {
         let kinds = MessageKind::ALL.iter().map(|kind| kind.name());
         let column = description.column;
-        return Err(Token { text, column }.unknown_name("message", kinds));
+        return Err(Token { text, column }.unknown_name_error("message", kinds));
     }
     // Case carries no information here: kinds are lowercase and command letters are uppercase.
     let tokenize =
@@ -128,7 +128,7 @@ fn matching_envelopes<'a>(
         {
             continue;
         }
-        let long_form = tokenize(&format_unambiguous(envelope));
+        let long_form = tokenize(&format_message_unambiguously(envelope));
         if long_form == typed || tokenize(&envelope.message.to_string()) == typed {
             exact_matches.push(envelope);
         } else if long_form.starts_with(&typed) {
@@ -150,11 +150,11 @@ fn not_in_flight_error(
 ) -> ActionError {
     let wanted = match description.text {
         "" => "message".to_owned(),
-        text => quote(text),
+        text => quote_user_input(text),
     };
     let related: Vec<String> = world
         .network()
-        .distinct()
+        .distinct_messages()
         .filter(|(envelope, _)| envelope.from == from || envelope.to == to)
         .map(|(envelope, _)| format_envelope(envelope, world))
         .collect();
@@ -167,7 +167,10 @@ fn not_in_flight_error(
 
 fn format_quoted_list(texts: &[String]) -> String {
     let shown = texts.iter().take(MAX_LISTED_MESSAGES);
-    let list = shown.map(|text| quote(text)).collect::<Vec<_>>().join(", ");
+    let list = shown
+        .map(|text| quote_user_input(text))
+        .collect::<Vec<_>>()
+        .join(", ");
     match texts.len().saturating_sub(MAX_LISTED_MESSAGES) {
         0 => list,
         omitted => format!("{list} or {omitted} more"),

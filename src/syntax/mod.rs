@@ -32,21 +32,21 @@ mod timestamp;
 pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
 pub use did_you_mean::did_you_mean;
-pub(crate) use error::quote;
-pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion};
+pub(crate) use error::quote_user_input;
+pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion_suffix};
 pub use field_path::{FieldError, FieldPath};
-pub use lesson::{Lesson, Track, is_lesson_source, is_valid_lesson_id};
+pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use lesson_text::LessonText;
 pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
 pub use message::format_message;
 pub use page::{
-    AfterTask, Alternative, ChoiceSpec, DeadEnd, FaqListing, LinkedScreen, NewRun, Page, PageKind,
-    PageStart, QuestionSpec, Stage, TaskSpec,
+    ChoiceSpec, ComparisonAlternative, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec,
+    Page, PageKind, PageStart, QuestionSpec, StateAfterTask, TaskSpec,
 };
 pub use position::Position;
 pub use predicate::format_predicate;
 pub use ron_file::{FormatVersion, parse_ron};
-pub use scenario::{Branch, RunStep, Scenario};
+pub use scenario::{Branch, RunPosition, Scenario};
 pub use script::parse_actions;
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
 pub use timestamp::{Timestamp, TimestampError};

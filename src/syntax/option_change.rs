@@ -3,7 +3,7 @@
 use crate::protocol::OptionChange;
 
 use super::config_option::ConfigOption;
-use super::error::{ActionError, format_alternatives};
+use super::error::{ActionError, format_or_list};
 use super::lexer::Lexer;
 
 /// Parses the arguments of `rule`: the name of an option and its new value.
@@ -15,10 +15,10 @@ pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange,
     }
     let changes = option.possible_changes();
     if changes.is_empty() {
-        return Err(value.unexpected(&format!("a whole number from 1 to {}", u32::MAX)));
+        return Err(value.unexpected_error(&format!("a whole number from 1 to {}", u32::MAX)));
     }
     let values: Vec<String> = changes.iter().map(|change| change.value_text()).collect();
-    Err(value.unknown_name("value", values.iter().map(String::as_str)))
+    Err(value.unknown_name_error("value", values.iter().map(String::as_str)))
 }
 
 fn parse_option_name(lexer: &mut Lexer<'_>) -> Result<&'static ConfigOption, ActionError> {
@@ -26,12 +26,12 @@ fn parse_option_name(lexer: &mut Lexer<'_>) -> Result<&'static ConfigOption, Act
         .iter()
         .filter(|option| !option.is_fixed_at_start())
         .map(|option| option.name);
-    let expected = format!("an option: {}", format_alternatives(changeable.clone()));
+    let expected = format!("an option: {}", format_or_list(changeable.clone()));
     let name = lexer.require_next_token(&expected)?;
     let option = ConfigOption::ALL
         .iter()
         .find(|option| option.name == name.text)
-        .ok_or_else(|| name.unknown_name("option", changeable))?;
+        .ok_or_else(|| name.unknown_name_error("option", changeable))?;
     if option.is_fixed_at_start() {
         let message = format!(
             "`{}` cannot change during a run; set it in the scenario's `rules`",

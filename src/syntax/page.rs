@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-use crate::narration::{Framing, ViewItem, Wording};
+use crate::narration::{StoryFraming, ViewItem, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::{ActionKind, Predicate, Setup};
 
-use super::error::unknown_name;
+use super::error::unknown_name_message;
 use super::lesson_text::LessonText;
 
 /// One page of a lesson.
@@ -41,7 +41,7 @@ pub struct Page {
     pub opens: Option<LinkedScreen>,
 
     /// Overrides [`Lesson::framing`](super::Lesson::framing) for this page.
-    pub framing: Option<Framing>,
+    pub framing: Option<StoryFraming>,
     /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
     pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
@@ -79,7 +79,7 @@ impl Page {
     }
 
     /// Returns the alternatives that the page compares, if any.
-    pub fn alternatives(&self) -> &[Alternative] {
+    pub fn alternatives(&self) -> &[ComparisonAlternative] {
         match &self.kind {
             PageKind::Comparison { alternatives, .. } => alternatives,
             _ => &[],
@@ -101,7 +101,7 @@ pub enum PageKind {
         actions: Vec<LessonText>,
         /// Further text and actions under the same title, one key press each.
         #[serde(default)]
-        stages: Vec<Stage>,
+        stages: Vec<DemoStage>,
     },
     /// The text is shown first, and then each key press applies one action.
     Walkthrough {
@@ -115,7 +115,7 @@ pub enum PageKind {
     /// Several continuations of the same state are shown in turn.
     Comparison {
         /// Two or more ways in which the run can continue.
-        alternatives: Vec<Alternative>,
+        alternatives: Vec<ComparisonAlternative>,
         /// The name of the alternative that the next page continues from; by default, the first.
         then: Option<LessonText>,
     },
@@ -134,13 +134,13 @@ pub enum PageStart {
     /// The state after the `setup` of the earlier page with this title.
     SameAs(LessonText),
     /// The initial state of a new run.
-    NewRun(NewRun),
+    NewRun(NewRunSpec),
 }
 
 /// A run that starts in the middle of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct NewRun {
+pub struct NewRunSpec {
     /// The number of processes of each role.
     pub cluster: Cluster,
     /// The initial protocol options.
@@ -151,7 +151,7 @@ pub struct NewRun {
     pub labels: Option<Vec<LessonText>>,
 }
 
-impl NewRun {
+impl NewRunSpec {
     /// Returns the cluster and options from which the run's initial state is built.
     pub fn run_setup(&self) -> Setup {
         Setup {
@@ -190,7 +190,7 @@ pub struct FaqListing {
 /// A continuation of a demo, like the next build of a slide. It starts where the last one ended.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Stage {
+pub struct DemoStage {
     /// The text, which replaces the previous text.
     pub say: LessonText,
     /// The actions, all applied before the text is shown.
@@ -204,7 +204,7 @@ pub struct Stage {
 /// One of several ways in which a page's run can continue.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Alternative {
+pub struct ComparisonAlternative {
     /// A short label.
     pub name: LessonText,
     /// Text shown with this alternative.
@@ -280,13 +280,13 @@ pub struct TaskSpec {
     pub replay_without_bug: bool,
     /// The state that the next page continues from.
     #[serde(default)]
-    pub then: AfterTask,
+    pub then: StateAfterTask,
 }
 
 /// The state that the page after a task continues from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum AfterTask {
+pub enum StateAfterTask {
     /// The end of the author's solution.
     #[default]
     Solution,
@@ -309,10 +309,10 @@ impl<'de> Deserialize<'de> for ViewItem {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
         name.parse().map_err(|_| {
-            let items = Self::all(Cluster::default());
+            let items = Self::all_in_cluster(Cluster::default());
             let names: Vec<String> = items.map(|item| item.to_string()).collect();
             let names = names.iter().map(String::as_str);
-            D::Error::custom(unknown_name("item", &name, names))
+            D::Error::custom(unknown_name_message("item", &name, names))
         })
     }
 }

@@ -5,7 +5,7 @@ use ron::extensions::Extensions;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::error::{FileError, escape_unprintable, is_unprintable, unknown_name};
+use super::error::{FileError, escape_unprintable, is_unprintable, unknown_name_message};
 use super::position::Position;
 
 /// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
@@ -42,16 +42,16 @@ fn to_file_error(file: &str, error: SpannedError) -> FileError {
             found, expected, ..
         } => (
             start,
-            unknown_name("field", &found, expected.iter().copied()),
+            unknown_name_message("field", &found, expected.iter().copied()),
         ),
         Error::NoSuchEnumVariant {
             found, expected, ..
         } => (
             start,
-            unknown_name("name", &found, expected.iter().copied()),
+            unknown_name_message("name", &found, expected.iter().copied()),
         ),
         Error::ExpectedDifferentStructName { found, expected } => {
-            (start, unknown_name("name", &found, [expected]))
+            (start, unknown_name_message("name", &found, [expected]))
         }
         Error::MissingStructField { field, .. } => (end, format!("the field `{field}` is missing")),
         Error::Message(message) => (start, message),

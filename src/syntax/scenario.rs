@@ -10,7 +10,7 @@ use crate::protocol::{Cluster, ProtocolConfig};
 use crate::sim::{ClientRequest, Setup, World};
 
 use super::action::{format_proposal, parse_proposal, parse_request};
-use super::error::{ActionError, FileError, is_unprintable, quote};
+use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
 use super::field_path::{FieldError, FieldPath};
 use super::ron_file::{FormatVersion, parse_ron, ron_options};
 
@@ -31,7 +31,7 @@ pub struct Scenario {
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
     /// The step that was on screen when the run was saved.
-    pub at: Option<RunStep>,
+    pub at: Option<RunPosition>,
 }
 
 /// A run that forks from an earlier one.
@@ -52,7 +52,7 @@ pub struct Branch {
 /// A position in a tree of runs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct RunStep {
+pub struct RunPosition {
     /// The number of the run: 0 for the main run, and 1 for the first branch.
     pub run: usize,
     /// The step number, counted from the start of the main run. Step 0 is the initial state.
@@ -81,7 +81,7 @@ struct ScenarioFile {
     #[serde(default, skip_serializing_if = "is_default")]
     branches: Vec<Branch>,
     #[serde(default, skip_serializing_if = "is_default")]
-    at: Option<RunStep>,
+    at: Option<RunPosition>,
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -93,8 +93,8 @@ impl ScenarioFile {
         let setup = Setup {
             cluster: self.cluster,
             config: self.rules.clone(),
-            workload: parse_lines("workload", &self.workload, parse_request)?,
-            proposals: parse_lines("proposals", &self.proposals, parse_proposal)?,
+            workload: parse_list_field("workload", &self.workload, parse_request)?,
+            proposals: parse_list_field("proposals", &self.proposals, parse_proposal)?,
         };
         check_setup(&setup)?;
         Ok(setup)
@@ -109,7 +109,9 @@ impl Scenario {
     /// Returns a [`FileError`] if `text` is malformed or describes an invalid setup.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         let parsed: ScenarioFile = parse_ron(file, text)?;
-        let setup = parsed.setup().map_err(|error| error.locate(file, text))?;
+        let setup = parsed
+            .setup()
+            .map_err(|error| error.to_file_error(file, text))?;
         let mut scenario = Self {
             title: parsed.title,
             actions: parsed.actions,
@@ -124,12 +126,12 @@ impl Scenario {
 
     /// Removes unprintable characters, which [`parse_ron`] would reject, from titles and labels.
     fn sanitize_names(&mut self) {
-        sanitize(&mut self.title);
+        strip_unprintable(&mut self.title);
         for label in &mut self.labels {
-            sanitize(label);
+            strip_unprintable(label);
         }
         for branch in &mut self.branches {
-            sanitize(&mut branch.title);
+            strip_unprintable(&mut branch.title);
         }
     }
 
@@ -159,7 +161,7 @@ impl Scenario {
 
     /// Returns the display settings for this scenario.
     pub fn view_options(&self) -> ViewOptions {
-        ViewOptions::with_labels(self.labels.clone())
+        ViewOptions::with_command_labels(self.labels.clone())
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
@@ -196,21 +198,24 @@ impl Scenario {
     }
 }
 
-fn sanitize(name: &mut String) {
+fn strip_unprintable(name: &mut String) {
     *name = name
         .replace(char::is_whitespace, " ")
         .replace(is_unprintable, "");
 }
 
 /// Parses each of `lines`, the list in the file's field `field`.
-fn parse_lines<T>(
+fn parse_list_field<T>(
     field: &'static str,
     lines: &[String],
     parse: impl Fn(&str) -> Result<T, ActionError>,
 ) -> Result<Vec<T>, FieldError> {
     let path = FieldPath::ROOT.field(field);
     let parse_line = |(index, line): (usize, &String)| {
-        parse(line).map_err(|error| path.index(index).error(format!("{}: {error}", quote(line))))
+        parse(line).map_err(|error| {
+            path.index(index)
+                .error(format!("{}: {error}", quote_user_input(line)))
+        })
     };
     lines.iter().enumerate().map(parse_line).collect()
 }

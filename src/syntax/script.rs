@@ -8,7 +8,7 @@ use crate::protocol::{AcceptorId, LeaderId, Message, Slot};
 use crate::sim::{Action, Envelope, Event, World};
 
 use super::action::{EXPECTED_LEADER, parse_action};
-use super::error::{ActionError, quote};
+use super::error::{ActionError, quote_user_input};
 use super::lexer::Lexer;
 use super::message::in_flight_on_link;
 
@@ -40,7 +40,7 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
         dry_run.run_statement(statement).map_err(|mut error| {
             error.column += offset;
             if statements.len() > 1 {
-                error.message = format!("in {}: {error}", quote(statement.trim()));
+                error.message = format!("in {}: {error}", quote_user_input(statement.trim()));
             }
             error
         })?;
@@ -63,14 +63,14 @@ fn split_statements(text: &str) -> Vec<(usize, &str)> {
 
 /// The requests that a round trip delivers.
 #[derive(Clone, Copy)]
-enum RoundTrip {
+enum PhaseRoundTrip {
     Phase1,
     /// `None` stands for all slots.
     Phase2(Option<Slot>),
 }
 
-impl RoundTrip {
-    fn includes(self, message: &Message) -> bool {
+impl PhaseRoundTrip {
+    fn matches_request(self, message: &Message) -> bool {
         match (self, message) {
             (Self::Phase1, Message::P1a { .. }) => true,
             (Self::Phase2(slot), Message::P2a { pvalue }) => {
@@ -80,7 +80,7 @@ impl RoundTrip {
         }
     }
 
-    fn not_in_flight_message(self, leader: LeaderId, acceptor: AcceptorId) -> String {
+    fn describe_missing_request(self, leader: LeaderId, acceptor: AcceptorId) -> String {
         let link = format!("is in flight from {leader} to {acceptor}");
         match self {
             Self::Phase1 => format!("no p1a {link}; start phase 1 with `elect {leader}`"),
@@ -112,7 +112,7 @@ impl DryRun {
                 let leader = lexer
                     .next_token()
                     .parse_process(&self.world, EXPECTED_LEADER)?;
-                self.run_round_trip(RoundTrip::Phase1, leader, &mut lexer)
+                self.run_round_trip(PhaseRoundTrip::Phase1, leader, &mut lexer)
             }
             "phase2" => {
                 let leader = lexer
@@ -122,7 +122,7 @@ impl DryRun {
                 if slot.is_some() {
                     lexer.next_token();
                 }
-                self.run_round_trip(RoundTrip::Phase2(slot), leader, &mut lexer)
+                self.run_round_trip(PhaseRoundTrip::Phase2(slot), leader, &mut lexer)
             }
             _ => {
                 let action = parse_action(statement, &self.world)?;
@@ -143,12 +143,12 @@ impl DryRun {
 
     /// Delivers in rounds: first everything that is deliverable now, then the replies, and so on.
     fn deliver_all(&mut self, column: usize) -> Result<(), ActionError> {
-        if self.world.deliverable().next().is_none() {
+        if self.world.deliverable_messages().next().is_none() {
             return Err(ActionError::new(column, "no message can be delivered"));
         }
         let max_len = self.actions.len() + MAX_DELIVER_ALL_STEPS;
         while self.actions.len() <= max_len {
-            let round: Vec<Envelope> = self.world.deliverable().cloned().collect();
+            let round: Vec<Envelope> = self.world.deliverable_messages().cloned().collect();
             if round.is_empty() {
                 return Ok(());
             }
@@ -163,7 +163,7 @@ impl DryRun {
     /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
     fn run_round_trip(
         &mut self,
-        round_trip: RoundTrip,
+        round_trip: PhaseRoundTrip,
         leader: LeaderId,
         lexer: &mut Lexer<'_>,
     ) -> Result<(), ActionError> {
@@ -172,9 +172,9 @@ impl DryRun {
             let token = lexer.next_token();
             let column = token.column;
             let acceptor = token.parse_process(&self.world, "an acceptor, such as `A0`")?;
-            let requests = self.latest_requests(round_trip, leader, acceptor);
+            let requests = self.highest_ballot_requests(round_trip, leader, acceptor);
             if requests.is_empty() {
-                let message = round_trip.not_in_flight_message(leader, acceptor);
+                let message = round_trip.describe_missing_request(leader, acceptor);
                 return Err(ActionError::new(column, message));
             }
             for request in requests {
@@ -195,15 +195,15 @@ impl DryRun {
     }
 
     /// Returns the matching in-flight requests that carry the highest ballot.
-    fn latest_requests(
+    fn highest_ballot_requests(
         &self,
-        round_trip: RoundTrip,
+        round_trip: PhaseRoundTrip,
         leader: LeaderId,
         acceptor: AcceptorId,
     ) -> Vec<Envelope> {
         let mut requests: Vec<Envelope> =
             in_flight_on_link(&self.world, leader.into(), acceptor.into())
-                .filter(|envelope| round_trip.includes(&envelope.message))
+                .filter(|envelope| round_trip.matches_request(&envelope.message))
                 .cloned()
                 .collect();
         let ballot = |envelope: &Envelope| envelope.message.request_ballot();

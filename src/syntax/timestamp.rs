@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use crate::sim::TimingSettings;
 
-use super::error::quote;
+use super::error::quote_user_input;
 
 /// The time of a step, and the settings that take effect with it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -42,7 +42,7 @@ impl Timestamp {
     /// # Errors
     ///
     /// Returns a [`TimestampError`] if `line` begins with `at`, but not with a valid timestamp.
-    pub fn split_off(line: &str) -> Result<(Option<Self>, &str), TimestampError> {
+    pub fn split_from_line(line: &str) -> Result<(Option<Self>, &str), TimestampError> {
         let Some(rest) = line.strip_prefix("at ") else {
             return Ok((None, line));
         };
@@ -50,7 +50,7 @@ impl Timestamp {
         let mut words = prefix.split_whitespace();
         let time = words
             .next()
-            .and_then(|word| millis(word.strip_suffix("ms")?));
+            .and_then(|word| parse_millis(word.strip_suffix("ms")?));
         let time = time.ok_or(TimestampError::Malformed)?;
         let settings = match words.next() {
             None => None,
@@ -67,7 +67,7 @@ fn parse_settings<'a>(
     let mut settings = TimingSettings::default();
     for word in words {
         apply_setting(&mut settings, word)
-            .ok_or_else(|| TimestampError::InvalidSetting(quote(word)))?;
+            .ok_or_else(|| TimestampError::InvalidSetting(quote_user_input(word)))?;
     }
     Ok(settings)
 }
@@ -76,11 +76,11 @@ fn apply_setting(settings: &mut TimingSettings, word: &str) -> Option<()> {
     let (name, value) = word.split_once('=')?;
     match name {
         "seed" => settings.seed = value.parse().ok()?,
-        "delay" => settings.delay = millis(value)?,
-        "jitter" => settings.jitter = millis(value)?,
+        "delay" => settings.delay = parse_millis(value)?,
+        "jitter" => settings.jitter = parse_millis(value)?,
         "loss" => settings.loss_percent = value.parse().ok()?,
-        "ping" => settings.ping_interval = millis(value)?,
-        "timeout" => settings.timeout = millis(value)?,
+        "ping" => settings.ping_interval = parse_millis(value)?,
+        "timeout" => settings.timeout = parse_millis(value)?,
         "back-off" => settings.back_off = value.parse().ok()?,
         "slow" => _ = settings.slow.insert(value.parse().ok()?),
         _ => return None,
@@ -88,7 +88,7 @@ fn apply_setting(settings: &mut TimingSettings, word: &str) -> Option<()> {
     Some(())
 }
 
-fn millis(number: &str) -> Option<Duration> {
+fn parse_millis(number: &str) -> Option<Duration> {
     number.parse().ok().map(Duration::from_millis)
 }
 

@@ -10,7 +10,7 @@ use crate::ui::{self, ClickAreas, DisplayOptions};
 
 use super::input::{handle_event, next_event};
 use super::signals::{self, Signals};
-use super::{CrosstermTerminal, ExitReason, clear, init_terminal, restore_terminal};
+use super::{CrosstermTerminal, ExitReason, force_repaint, init_terminal, restore_terminal};
 
 /// Time between frames during an animation.
 const FRAME_INTERVAL: Duration = Duration::from_millis(16);
@@ -130,7 +130,7 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
                 Effect::Quit => return Ok(ControlFlow::Break(())),
                 Effect::RepaintAll => {
                     if let Some(terminal) = &mut self.terminal {
-                        clear(terminal)?;
+                        force_repaint(terminal)?;
                     }
                 }
                 Effect::Suspend => self.suspend()?,

@@ -120,13 +120,13 @@ fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
         execute!(io::stdout(), event::EnableMouseCapture)?;
     }
     let mut terminal = Terminal::new(CrosstermBackend::new(io::stdout()))?;
-    clear(&mut terminal)?;
+    force_repaint(&mut terminal)?;
     Ok(ManuallyDrop::new(terminal))
 }
 
 /// Forces a full repaint. Ratatui's `clear` is avoided because it queries the cursor position, and
 /// fails if the terminal doesn't reply.
-fn clear(terminal: &mut DefaultTerminal) -> io::Result<()> {
+fn force_repaint(terminal: &mut DefaultTerminal) -> io::Result<()> {
     let area = terminal.get_frame().area();
     terminal.resize(area)
 }

@@ -1,7 +1,7 @@
 //! The default schedule: the step that the sandbox takes when the user does not pick one.
 
 use crate::protocol::{LeaderId, Message};
-use crate::sim::{Action, Envelope, Workload, recovery_action};
+use crate::sim::{Action, Envelope, WorkloadMode, recovery_action};
 
 use super::RunTree;
 
@@ -15,7 +15,7 @@ impl RunTree {
     ///
     /// The schedule never restarts a node or heals the network, so it returns `None` while no
     /// leader can reach a quorum.
-    pub fn suggested_action(&self, workload: Workload) -> Option<Action> {
+    pub fn suggested_action(&self, workload: WorkloadMode) -> Option<Action> {
         match self.newest_live_message() {
             Some(envelope) => Some(Action::Deliver(envelope.clone())),
             None => recovery_action(self.world(), workload, self.sender_of_latest_ping()),
@@ -26,7 +26,7 @@ impl RunTree {
     fn sender_of_latest_ping(&self) -> Option<LeaderId> {
         let is_ping = |envelope: &Envelope| matches!(envelope.message, Message::Ping { .. });
         let mut actions = self.past_steps().map(|(_, step)| &step.action);
-        match actions.find(|action| !action.message().is_some_and(is_ping))? {
+        match actions.find(|action| !action.envelope().is_some_and(is_ping))? {
             Action::Ping(leader) => Some(*leader),
             _ => None,
         }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::sim::{Envelope, Relevance};
+use crate::sim::{Envelope, MessageRelevance};
 
 /// A message in flight, together with any identical copies of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,7 +14,7 @@ pub struct InFlightMessage {
     /// The step that sent the newest copy, or 0 if it was in flight in the initial state.
     pub sent_at_step: u32,
     /// Whether delivering it would have an effect.
-    pub relevance: Relevance,
+    pub relevance: MessageRelevance,
     /// Whether it can't be delivered now, because its receiver is down or its link is cut.
     pub is_held: bool,
     /// The key that selects it, from 1 to 9. See [`RunTree::messages`](super::RunTree::messages).
@@ -29,7 +29,7 @@ pub(super) fn sort_for_display<T>(messages: Vec<T>, envelope: impl Fn(&T) -> &En
     let mut link_lengths = BTreeMap::new();
     let mut keyed = Vec::new();
     for message in messages {
-        let link @ [column, receiver, sender] = envelope(&message).display_order();
+        let link @ [column, receiver, sender] = envelope(&message).display_sort_key();
         let position: &mut u32 = link_lengths.entry(link).or_default();
         keyed.push(((column, receiver, *position, sender), message));
         *position += 1;

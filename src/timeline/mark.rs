@@ -5,7 +5,7 @@ use crate::sim::{Action, Machine, Step};
 
 /// A notable event and the step in which it happened.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Mark {
+pub struct TimelineMark {
     /// The number of the step, from 1.
     pub step: u32,
     /// The event.
@@ -28,7 +28,7 @@ pub enum MarkKind {
 }
 
 /// Returns the marks of `step`, which is step `number` of its run.
-pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = Mark> {
+pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = TimelineMark> {
     let fault = match step.action {
         Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine)
             if step.before.world.is_machine_up(machine) =>
@@ -39,9 +39,9 @@ pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = Mark> {
         _ => None,
     };
     let monitor = &step.after.monitor;
-    let election = step.started_election().map(MarkKind::Election);
-    let chosen = monitor.newly_chosen().map(MarkKind::Chosen);
+    let election = step.started_election_ballot().map(MarkKind::Election);
+    let chosen = monitor.newly_chosen_pvalue().map(MarkKind::Chosen);
     let violation = (!monitor.new_violations().is_empty()).then_some(MarkKind::Violation);
     let kinds = [fault, election, chosen, violation].into_iter().flatten();
-    kinds.map(move |kind| Mark { step: number, kind })
+    kinds.map(move |kind| TimelineMark { step: number, kind })
 }

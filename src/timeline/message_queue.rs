@@ -10,7 +10,7 @@ use std::sync::Arc;
 use imbl::OrdMap;
 
 use crate::protocol::ProcessId;
-use crate::sim::{Action, Envelope, Relevance, Step, World};
+use crate::sim::{Action, Envelope, MessageRelevance, Step, World};
 
 use super::in_flight::{InFlightMessage, sort_for_display};
 
@@ -19,7 +19,7 @@ pub(super) const DIGIT_COUNT: usize = 9;
 
 /// A section of the queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Lane {
+enum DeliveryStatus {
     /// Deliverable, and live when it was last examined. It may have become stale since.
     Live,
     /// Deliverable, but its receiver is not ready for it.
@@ -30,32 +30,32 @@ enum Lane {
     Held,
 }
 
-impl Lane {
-    fn of(envelope: &Envelope, world: &World) -> Self {
-        if world.can_deliver(envelope).is_err() {
+impl DeliveryStatus {
+    fn classify(envelope: &Envelope, world: &World) -> Self {
+        if world.check_deliverable(envelope).is_err() {
             return Self::Held;
         }
         match world.relevance_of(envelope) {
-            Relevance::Live => Self::Live,
-            Relevance::Early => Self::Early,
-            Relevance::Stale => Self::Stale,
+            MessageRelevance::Live => Self::Live,
+            MessageRelevance::Early => Self::Early,
+            MessageRelevance::Stale => Self::Stale,
         }
     }
 }
 
 /// The sort key of a message: by lane, then oldest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-struct Position {
-    lane: Lane,
+struct QueuePosition {
+    status: DeliveryStatus,
     sent_at_step: u32,
     /// Orders the messages sent in one step.
     index: u32,
 }
 
-impl Position {
-    fn first(lane: Lane, sent_at_step: u32) -> Self {
+impl QueuePosition {
+    fn first_with_status(lane: DeliveryStatus, sent_at_step: u32) -> Self {
         Self {
-            lane,
+            status: lane,
             sent_at_step,
             index: 0,
         }
@@ -65,25 +65,28 @@ impl Position {
 /// The distinct messages in flight in one state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MessageQueue {
-    queue: OrdMap<Position, Arc<Envelope>>,
-    positions: OrdMap<Arc<Envelope>, Position>,
+    queue: OrdMap<QueuePosition, Arc<Envelope>>,
+    positions: OrdMap<Arc<Envelope>, QueuePosition>,
     /// The message assigned to each digit, starting with 1.
-    digits: [Option<Arc<Envelope>>; DIGIT_COUNT],
+    messages_by_digit_key: [Option<Arc<Envelope>>; DIGIT_COUNT],
 }
 
 impl MessageQueue {
     /// Queues the messages of `world` that pass `is_shown`, as if they had just been sent.
     pub(super) fn new(world: &World, is_shown: impl Fn(&Envelope) -> bool) -> Self {
-        let in_flight = world.network().distinct().map(|(envelope, _)| envelope);
+        let in_flight = world
+            .network()
+            .distinct_messages()
+            .map(|(envelope, _)| envelope);
         let shown = in_flight.filter(|envelope| is_shown(envelope)).collect();
         let mut queue = Self::default();
         queue.enqueue(sort_for_display(shown, |envelope| envelope), 0, world);
-        queue.assign_digits(world);
+        queue.assign_digit_keys(world);
         queue
     }
 
     /// Returns the queue after `step`, which is step `number` of its run.
-    pub(super) fn after(
+    pub(super) fn after_step(
         &self,
         number: u32,
         step: &Step,
@@ -91,24 +94,24 @@ impl MessageQueue {
     ) -> Self {
         let world = &step.after.world;
         let mut next = self.clone();
-        if let Some(envelope) = step.action.message() {
-            next.reexamine(envelope, world);
+        if let Some(envelope) = step.action.envelope() {
+            next.refresh_message_status(envelope, world);
         }
         if affects_all_messages(&step.action) {
             for envelope in self.queue.values() {
-                next.reexamine(envelope, world);
+                next.refresh_message_status(envelope, world);
             }
         }
-        if let Some(receiver) = receiver_that_may_be_ready(step) {
-            let early = self.messages_in_lane(Lane::Early);
+        if let Some(receiver) = early_message_receiver_to_recheck(step) {
+            let early = self.messages_with_status(DeliveryStatus::Early);
             for envelope in early.filter(|envelope| envelope.to == receiver) {
-                next.reexamine(envelope, world);
+                next.refresh_message_status(envelope, world);
             }
         }
-        let sent = step.sent().filter(|envelope| is_shown(envelope));
+        let sent = step.sent_messages().filter(|envelope| is_shown(envelope));
         next.enqueue(sent, number, world);
-        next.trim_live_lane(world);
-        next.assign_digits(world);
+        next.reclassify_newest_live(world);
+        next.assign_digit_keys(world);
         next
     }
 
@@ -122,8 +125,8 @@ impl MessageQueue {
     }
 
     /// Returns the message assigned to each digit, starting with 1.
-    pub(super) fn digits(&self) -> [Option<&Envelope>; DIGIT_COUNT] {
-        self.digits.each_ref().map(Option::as_deref)
+    pub(super) fn messages_by_digit_key(&self) -> [Option<&Envelope>; DIGIT_COUNT] {
+        self.messages_by_digit_key.each_ref().map(Option::as_deref)
     }
 
     /// Returns the oldest deliverable message that would have an effect now.
@@ -135,7 +138,9 @@ impl MessageQueue {
     /// are up.
     pub(super) fn newest_live(&self, world: &World) -> Option<&Envelope> {
         let newest_from = |is_up: bool| {
-            let mut live_lane = self.queue.range(..Position::first(Lane::Early, 0));
+            let mut live_lane = self
+                .queue
+                .range(..QueuePosition::first_with_status(DeliveryStatus::Early, 0));
             live_lane.rfind(|(_, envelope)| {
                 world.is_up(envelope.from) == is_up && is_live(envelope, world)
             })
@@ -145,7 +150,8 @@ impl MessageQueue {
     }
 
     fn oldest_live_since(&self, step: u32, world: &World) -> Option<&Envelope> {
-        let positions = Position::first(Lane::Live, step)..Position::first(Lane::Early, 0);
+        let positions = QueuePosition::first_with_status(DeliveryStatus::Live, step)
+            ..QueuePosition::first_with_status(DeliveryStatus::Early, 0);
         let mut live_lane = self
             .queue
             .range(positions)
@@ -158,30 +164,35 @@ impl MessageQueue {
         let position = self.positions[envelope];
         InFlightMessage {
             envelope: envelope.clone(),
-            copies: world.network().copies(envelope),
+            copies: world.network().copy_count(envelope),
             sent_at_step: position.sent_at_step,
             relevance: world.relevance_of(envelope),
-            is_held: position.lane == Lane::Held,
-            digit: self.digit_of(envelope),
+            is_held: position.status == DeliveryStatus::Held,
+            digit: self.digit_key_of(envelope),
         }
     }
 
-    fn digit_of(&self, envelope: &Envelope) -> Option<u8> {
-        let mut digits = (1..).zip(self.digits());
+    fn digit_key_of(&self, envelope: &Envelope) -> Option<u8> {
+        let mut digits = (1..).zip(self.messages_by_digit_key());
         digits.find_map(|(digit, holder)| (holder == Some(envelope)).then_some(digit))
     }
 
-    fn messages_in_lane(&self, lane: Lane) -> impl Iterator<Item = &Arc<Envelope>> {
-        let rest = self.queue.range(Position::first(lane, 0)..);
-        rest.map_while(move |(position, envelope)| (position.lane == lane).then_some(envelope))
+    fn messages_with_status(&self, lane: DeliveryStatus) -> impl Iterator<Item = &Arc<Envelope>> {
+        let rest = self
+            .queue
+            .range(QueuePosition::first_with_status(lane, 0)..);
+        rest.map_while(move |(position, envelope)| (position.status == lane).then_some(envelope))
     }
 
-    fn lane_of(&self, envelope: &Envelope) -> Option<Lane> {
-        self.positions.get(envelope).map(|position| position.lane)
+    fn status_of(&self, envelope: &Envelope) -> Option<DeliveryStatus> {
+        self.positions.get(envelope).map(|position| position.status)
     }
 
-    fn is_pending(&self, envelope: &Envelope) -> bool {
-        matches!(self.lane_of(envelope), Some(Lane::Live | Lane::Early))
+    fn is_live_or_early(&self, envelope: &Envelope) -> bool {
+        matches!(
+            self.status_of(envelope),
+            Some(DeliveryStatus::Live | DeliveryStatus::Early)
+        )
     }
 
     fn enqueue<'a>(
@@ -191,16 +202,16 @@ impl MessageQueue {
         world: &World,
     ) {
         for (index, envelope) in (0..).zip(sent) {
-            let position = Position {
-                lane: Lane::of(envelope, world),
+            let position = QueuePosition {
+                status: DeliveryStatus::classify(envelope, world),
                 sent_at_step,
                 index,
             };
-            self.move_to(position, Arc::new(envelope.clone()));
+            self.insert_or_move(position, Arc::new(envelope.clone()));
         }
     }
 
-    fn move_to(&mut self, position: Position, envelope: Arc<Envelope>) {
+    fn insert_or_move(&mut self, position: QueuePosition, envelope: Arc<Envelope>) {
         if let Some(old) = self.positions.insert(Arc::clone(&envelope), position) {
             self.queue.remove(&old);
         }
@@ -208,7 +219,7 @@ impl MessageQueue {
     }
 
     /// Moves `envelope` to the lane where it belongs now, or removes it if it has left the network.
-    fn reexamine(&mut self, envelope: &Envelope, world: &World) {
+    fn refresh_message_status(&mut self, envelope: &Envelope, world: &World) {
         let Some((queued, &position)) = self.positions.get_key_value(envelope) else {
             return;
         };
@@ -217,20 +228,26 @@ impl MessageQueue {
             self.queue.remove(&position);
             return;
         }
-        let lane = Lane::of(envelope, world);
-        if lane != position.lane {
-            self.move_to(Position { lane, ..position }, Arc::clone(queued));
+        let lane = DeliveryStatus::classify(envelope, world);
+        if lane != position.status {
+            self.insert_or_move(
+                QueuePosition {
+                    status: lane,
+                    ..position
+                },
+                Arc::clone(queued),
+            );
         }
     }
 
     /// Moves messages that are no longer live away from the two positions where
     /// [`Self::newest_live`] starts its search, so that it doesn't rescan them on every call.
-    fn trim_live_lane(&mut self, world: &World) {
-        let end = Position::first(Lane::Early, 0);
+    fn reclassify_newest_live(&mut self, world: &World) {
+        let end = QueuePosition::first_with_status(DeliveryStatus::Early, 0);
         let queue = self.queue.clone();
         let mut stays_live = |envelope: &Envelope| {
-            self.reexamine(envelope, world);
-            self.lane_of(envelope) == Some(Lane::Live)
+            self.refresh_message_status(envelope, world);
+            self.status_of(envelope) == Some(DeliveryStatus::Live)
         };
         let Some((newest, _)) = queue
             .range(..end)
@@ -238,63 +255,70 @@ impl MessageQueue {
         else {
             return;
         };
-        for (_, envelope) in queue.range(Position::first(Lane::Live, newest.sent_at_step)..*newest)
-        {
+        for (_, envelope) in queue.range(
+            QueuePosition::first_with_status(DeliveryStatus::Live, newest.sent_at_step)..*newest,
+        ) {
             if stays_live(envelope) {
                 break;
             }
         }
     }
 
-    fn assign_digits(&mut self, world: &World) {
-        self.release_undeliverable_digits(world);
-        let mut newcomers = self.oldest_pending_without_digit(world);
-        self.take_digits_from_stale_messages(newcomers.len());
-        let stale = self.messages_in_lane(Lane::Stale);
-        let stale = stale.filter(|envelope| self.digit_of(envelope).is_none());
+    fn assign_digit_keys(&mut self, world: &World) {
+        self.release_undeliverable_digit_keys(world);
+        let mut newcomers = self.oldest_needing_digit_keys(world);
+        self.reclaim_stale_digit_keys(newcomers.len());
+        let stale = self.messages_with_status(DeliveryStatus::Stale);
+        let stale = stale.filter(|envelope| self.digit_key_of(envelope).is_none());
         newcomers.extend(stale.take(DIGIT_COUNT).cloned());
-        newcomers.truncate(self.free_digits());
+        newcomers.truncate(self.count_free_digit_keys());
 
-        let free = self.digits.iter_mut().filter(|holder| holder.is_none());
+        let free = self
+            .messages_by_digit_key
+            .iter_mut()
+            .filter(|holder| holder.is_none());
         for (holder, envelope) in free.zip(sort_for_display(newcomers, Arc::as_ref)) {
             *holder = Some(envelope);
         }
     }
 
-    fn free_digits(&self) -> usize {
-        self.digits.iter().filter(|holder| holder.is_none()).count()
+    fn count_free_digit_keys(&self) -> usize {
+        self.messages_by_digit_key
+            .iter()
+            .filter(|holder| holder.is_none())
+            .count()
     }
 
-    fn release_undeliverable_digits(&mut self, world: &World) {
-        for (index, holder) in self.digits.clone().into_iter().enumerate() {
+    fn release_undeliverable_digit_keys(&mut self, world: &World) {
+        for (index, holder) in self.messages_by_digit_key.clone().into_iter().enumerate() {
             let Some(envelope) = holder else { continue };
-            self.reexamine(&envelope, world);
-            if matches!(self.lane_of(&envelope), None | Some(Lane::Held)) {
-                self.digits[index] = None;
+            self.refresh_message_status(&envelope, world);
+            if matches!(self.status_of(&envelope), None | Some(DeliveryStatus::Held)) {
+                self.messages_by_digit_key[index] = None;
             }
         }
     }
 
     /// Returns as many live or early messages as could get a digit, in queue order. Those that turn
     /// out to be stale change lanes, so that later steps don't examine them again.
-    fn oldest_pending_without_digit(&mut self, world: &World) -> Vec<Arc<Envelope>> {
-        let holders = self.digits.iter().flatten();
-        let kept = holders.filter(|holder| self.is_pending(holder));
+    fn oldest_needing_digit_keys(&mut self, world: &World) -> Vec<Arc<Envelope>> {
+        let holders = self.messages_by_digit_key.iter().flatten();
+        let kept = holders.filter(|holder| self.is_live_or_early(holder));
         let available = DIGIT_COUNT - kept.count();
         let mut oldest = Vec::new();
         let snapshot = self.clone();
         for envelope in snapshot
-            .messages_in_lane(Lane::Live)
-            .chain(snapshot.messages_in_lane(Lane::Early))
+            .messages_with_status(DeliveryStatus::Live)
+            .chain(snapshot.messages_with_status(DeliveryStatus::Early))
         {
             if oldest.len() == available {
                 break;
             }
-            if self.digit_of(envelope).is_some() {
+            if self.digit_key_of(envelope).is_some() {
                 continue;
             }
-            self.reexamine(envelope, world);
-            if self.is_pending(envelope) {
+            self.refresh_message_status(envelope, world);
+            if self.is_live_or_early(envelope) {
                 oldest.push(Arc::clone(envelope));
             }
         }
@@ -303,28 +327,28 @@ impl MessageQueue {
 
     /// Reclaims digits from stale messages until `needed` are free. Otherwise stale messages, which
     /// users rarely deliver, would end up holding every digit.
-    fn take_digits_from_stale_messages(&mut self, needed: usize) {
+    fn reclaim_stale_digit_keys(&mut self, needed: usize) {
         for index in 0..DIGIT_COUNT {
-            if self.free_digits() >= needed {
+            if self.count_free_digit_keys() >= needed {
                 return;
             }
-            let lane = self.digits[index]
+            let lane = self.messages_by_digit_key[index]
                 .as_ref()
-                .and_then(|holder| self.lane_of(holder));
-            if lane == Some(Lane::Stale) {
-                self.digits[index] = None;
+                .and_then(|holder| self.status_of(holder));
+            if lane == Some(DeliveryStatus::Stale) {
+                self.messages_by_digit_key[index] = None;
             }
         }
     }
 }
 
 fn is_live(envelope: &Envelope, world: &World) -> bool {
-    world.relevance_of(envelope) == Relevance::Live
+    world.relevance_of(envelope) == MessageRelevance::Live
 }
 
 /// Returns the process for which `step` may have turned early messages into live ones.
-fn receiver_that_may_be_ready(step: &Step) -> Option<ProcessId> {
-    let receiver = step.action.message()?.to;
+fn early_message_receiver_to_recheck(step: &Step) -> Option<ProcessId> {
+    let receiver = step.action.envelope()?.to;
     let ballot_num = |world: &World, id| world.acceptor(id).map(|found| found.state.ballot_num);
     let may_be_ready = match receiver {
         ProcessId::Acceptor(id) => {

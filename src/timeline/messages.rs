@@ -9,7 +9,7 @@ use super::node::{NodeId, ROOT};
 use super::tree::RunTree;
 
 /// The message that each digit selects, starting with 1.
-pub type MessageDigits<'a> = [Option<&'a Envelope>; DIGIT_COUNT];
+pub type MessagesByDigitKey<'a> = [Option<&'a Envelope>; DIGIT_COUNT];
 
 impl RunTree {
     /// Returns the messages in flight: live, early, stale and then held ones, each group oldest
@@ -21,38 +21,43 @@ impl RunTree {
     ///
     /// The iterator is lazy: the cost depends only on how many messages the caller takes.
     pub fn messages(&self) -> impl DoubleEndedIterator<Item = InFlightMessage> {
-        self.message_queue(self.current()).messages(self.world())
+        self.message_queue(self.current_node_id())
+            .messages(self.world())
     }
 
     /// Returns the messages that have a digit, in the order of their digits.
     pub fn numbered_messages(&self) -> impl Iterator<Item = InFlightMessage> {
-        let queue = self.message_queue(self.current());
-        let holders = queue.digits().into_iter().flatten();
+        let queue = self.message_queue(self.current_node_id());
+        let holders = queue.messages_by_digit_key().into_iter().flatten();
         holders.map(|envelope| queue.in_flight_message(envelope, self.world()))
     }
 
     /// Returns the message that has `digit`, from 1 to 9.
-    pub fn message_with_digit(&self, digit: u8) -> Option<&Envelope> {
-        let digits = self.message_queue(self.current()).digits();
+    pub fn message_for_digit_key(&self, digit: u8) -> Option<&Envelope> {
+        let digits = self
+            .message_queue(self.current_node_id())
+            .messages_by_digit_key();
         *digits.get(usize::from(digit.checked_sub(1)?))?
     }
 
     /// Returns the oldest deliverable message that would have an effect now.
-    pub fn next_message(&self) -> Option<&Envelope> {
-        self.message_queue(self.current()).oldest_live(self.world())
+    pub fn oldest_live_message(&self) -> Option<&Envelope> {
+        self.message_queue(self.current_node_id())
+            .oldest_live(self.world())
     }
 
     /// Returns the newest deliverable message that would have an effect now. Of the messages sent
     /// in one step, it is the first. Messages from crashed senders come last.
     pub fn newest_live_message(&self) -> Option<&Envelope> {
-        self.message_queue(self.current()).newest_live(self.world())
+        self.message_queue(self.current_node_id())
+            .newest_live(self.world())
     }
 
     /// Returns all messages in flight, sorted by column and receiver as in the cluster diagram.
     ///
     /// The first call in a state takes time proportional to their number. Use [`Self::messages`]
     /// where there may be thousands.
-    pub fn in_flight(&self) -> &[InFlightMessage] {
+    pub fn messages_in_display_order(&self) -> &[InFlightMessage] {
         self.in_flight_cache.get_or_init(|| {
             let mut messages: Vec<_> = self.messages().collect();
             messages
@@ -66,21 +71,29 @@ impl RunTree {
     ///
     /// If that differs from the numbering of [`Self::messages`], this takes time proportional to
     /// the number of steps since `first_step`.
-    pub fn digits(&self, view: &ViewOptions, first_step: u32) -> MessageDigits<'_> {
+    pub fn messages_by_digit_key(
+        &self,
+        view: &ViewOptions,
+        first_step: u32,
+    ) -> MessagesByDigitKey<'_> {
         let mut processes = self.world().cluster().processes();
         let shows_all =
             view.hidden_messages.is_empty() && processes.all(|id| view.shows_process(id));
         if first_step == 0 && shows_all {
-            return self.message_queue(self.current()).digits();
+            return self
+                .message_queue(self.current_node_id())
+                .messages_by_digit_key();
         }
         let is_shown = |envelope: &Envelope| view.shows_message(envelope);
-        let first = self.ancestor_at_step(self.current(), first_step);
+        let first = self.ancestor_at_step(self.current_node_id(), first_step);
         let mut queue = MessageQueue::new(&self.state_at(first).world, is_shown);
-        for (node, step) in self.steps_between(first, self.current()) {
-            queue = queue.after(self.step_number_of(node), step, is_shown);
+        for (node, step) in self.steps_between(first, self.current_node_id()) {
+            queue = queue.after_step(self.step_number_of(node), step, is_shown);
         }
         let network = self.world().network();
-        queue.digits().map(|holder| network.get(holder?))
+        queue
+            .messages_by_digit_key()
+            .map(|holder| network.get(holder?))
     }
 
     /// Returns the queue of `node`. Queues are computed on first use, since most runs (those of
@@ -95,7 +108,7 @@ impl RunTree {
         let mut queue = self.node(known).message_queue.get_or_init(initial);
         for (id, step) in self.steps_between(known, node) {
             let node = self.node(id);
-            let next = || queue.after(node.step_number, step, |_| true);
+            let next = || queue.after_step(node.step_number, step, |_| true);
             queue = node.message_queue.get_or_init(next);
         }
         queue

@@ -5,8 +5,8 @@
 //! so moving around in it never replays anything. Consecutive states share most of their memory.
 
 mod branches;
+mod bug_free_replay;
 mod default_schedule;
-mod fixed_replay;
 mod in_flight;
 mod mark;
 mod message_queue;
@@ -18,10 +18,10 @@ mod tree;
 mod undo_group;
 
 pub use branches::BranchInfo;
-pub use fixed_replay::FixedReplay;
+pub use bug_free_replay::BugFreeReplay;
 pub use in_flight::InFlightMessage;
-pub use mark::{Mark, MarkKind};
-pub use messages::MessageDigits;
+pub use mark::{MarkKind, TimelineMark};
+pub use messages::MessagesByDigitKey;
 pub use node::NodeId;
 pub use serialize::ApplyLineError;
 pub use tree::RunTree;

@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use crate::sim::{Action, Clock, Costs, Step};
+use crate::sim::{Action, Clock, RunCosts, Step};
 use crate::syntax::{Timestamp, format_action};
 
 use super::message_queue::MessageQueue;
@@ -42,7 +42,7 @@ pub(super) struct Node {
     /// Number of events since the root.
     pub(super) event_count: usize,
     /// The costs since the root. Only some nodes store them, to save memory.
-    pub(super) costs_checkpoint: Option<Arc<Costs>>,
+    pub(super) costs_checkpoint: Option<Arc<RunCosts>>,
     /// The clock after `step`, or `None` if the step is untimed.
     pub(super) clock: Option<Arc<Clock>>,
     /// The clock for new steps from this node. Equal to `clock` unless the timing was changed here.
@@ -69,7 +69,7 @@ impl Node {
     }
 
     /// Creates the child node that `step` leads to at `time`. `id` is this node's id.
-    pub(super) fn child(&self, id: NodeId, time: Duration, step: Arc<Step>) -> Self {
+    pub(super) fn new_child(&self, id: NodeId, time: Duration, step: Arc<Step>) -> Self {
         let mut line = format_action(&step.action, &step.before.world);
         let mut clock = self.next_clock.clone();
         if let Some(clock) = clock.as_mut().map(Arc::make_mut) {

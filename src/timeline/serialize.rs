@@ -5,8 +5,8 @@ use std::sync::Arc;
 use crate::narration::ViewOptions;
 use crate::sim::{Action, InvalidTiming, NotEnabled};
 use crate::syntax::{
-    ActionError, Branch, FieldError, FieldPath, RunStep, Scenario, Timestamp, TimestampError,
-    parse_action, parse_actions, quote,
+    ActionError, Branch, FieldError, FieldPath, RunPosition, Scenario, Timestamp, TimestampError,
+    parse_action, parse_actions, quote_user_input,
 };
 
 use super::branches::BranchInfo;
@@ -55,35 +55,35 @@ impl RunTree {
     ) -> Result<(Self, Option<FieldError>), FieldError> {
         let root = FieldPath::ROOT;
         let mut tree = Self::new(scenario.setup.clone()).map_err(|error| root.error(error))?;
-        tree.set_branch_name(tree.current(), &scenario.title);
-        match tree.apply_lines(&root, &scenario.actions) {
+        tree.set_branch_name(tree.current_node_id(), &scenario.title);
+        match tree.replay_saved_lines(&root, &scenario.actions) {
             Ok(()) => {}
             Err(error) if tree.step_number() == 0 => return Err(error),
             Err(error) => return Ok((tree, Some(error))),
         }
-        let mut ends = vec![tree.current()];
+        let mut ends = vec![tree.current_node_id()];
         for (index, branch) in scenario.branches.iter().enumerate() {
             let path = root.field("branches").index(index);
-            let fork = RunStep {
+            let fork = RunPosition {
                 run: branch.run,
                 step: branch.after,
             };
-            tree.jump(tree.find_branch_step(&path, &ends, fork)?);
-            let start = tree.next_id();
-            if let Err(error) = tree.apply_lines(&path, &branch.actions) {
+            tree.jump(tree.find_node_at_saved_position(&path, &ends, fork)?);
+            let start = tree.next_unused_node_id();
+            if let Err(error) = tree.replay_saved_lines(&path, &branch.actions) {
                 return Ok((tree, Some(error)));
             }
-            if tree.next_id() > start {
+            if tree.next_unused_node_id() > start {
                 tree.set_branch_name(start, &branch.title);
             }
-            ends.push(tree.current());
+            ends.push(tree.current_node_id());
         }
         let position = scenario.at.unwrap_or_default();
-        let current = tree.find_branch_step(&root.field("at"), &ends, position)?;
+        let current = tree.find_node_at_saved_position(&root.field("at"), &ends, position)?;
         tree.jump(ends[position.run]);
         tree.clear_redo();
         // Computed now, so that no later jump along the branch has to wait for it.
-        tree.message_queue(tree.current());
+        tree.message_queue(tree.current_node_id());
         tree.jump(current);
         Ok((tree, None))
     }
@@ -99,7 +99,7 @@ impl RunTree {
     /// tree is then unchanged.
     pub fn apply_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
-        let (timestamp, text) = Timestamp::split_off(continuation.unwrap_or(line))?;
+        let (timestamp, text) = Timestamp::split_from_line(continuation.unwrap_or(line))?;
         // A saved run has one action per line, which is faster to load without a dry run.
         match (timestamp, parse_action(text, self.world())) {
             (Some(timestamp), action) => self.apply_with_timestamp(timestamp, action?)?,
@@ -121,22 +121,22 @@ impl RunTree {
         timestamp: Timestamp,
         action: Action,
     ) -> Result<(), ApplyLineError> {
-        let node = self.node(self.current());
+        let node = self.node(self.current_node_id());
         let old_clock = node.next_clock.clone();
         let inherited = || Some(node.clock.as_ref()?.settings().clone());
         self.set_timing(Some(
             timestamp.settings.or_else(inherited).unwrap_or_default(),
         ))?;
         if let Err(error) = self.apply_at(timestamp.time, action) {
-            self.node_mut(self.current()).next_clock = old_clock;
+            self.node_mut(self.current_node_id()).next_clock = old_clock;
             return Err(error.into());
         }
         Ok(())
     }
 
     /// Applies a line of a file, in which a step is timed only if it has a timestamp.
-    fn replay_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
-        let parent = self.current();
+    fn replay_saved_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
+        let parent = self.current_node_id();
         let is_fork = self.children().next().is_some();
         let old_clock = self.node_mut(parent).next_clock.take();
         let result = self.apply_line(line);
@@ -166,7 +166,7 @@ impl RunTree {
             labels: view.command_labels.clone(),
             actions: self.action_lines(&branches[0]),
             branches: side_branches.collect(),
-            at: Some(RunStep {
+            at: Some(RunPosition {
                 run: 0,
                 step: self.step_number(),
             }),
@@ -174,13 +174,13 @@ impl RunTree {
     }
 
     /// Returns the node at `position`, given the last node of each branch loaded so far.
-    fn find_branch_step(
+    fn find_node_at_saved_position(
         &self,
         path: &FieldPath,
         ends: &[NodeId],
-        position: RunStep,
+        position: RunPosition,
     ) -> Result<NodeId, FieldError> {
-        let RunStep { run, step } = position;
+        let RunPosition { run, step } = position;
         match ends.get(run) {
             Some(&end) if step <= self.step_number_of(end) => Ok(self.ancestor_at_step(end, step)),
             _ => Err(path.error(format!("run {run} has no step {step}"))),
@@ -188,10 +188,14 @@ impl RunTree {
     }
 
     /// Applies `lines`, the `actions` list of the struct at `owner`.
-    fn apply_lines(&mut self, owner: &FieldPath, lines: &[Arc<str>]) -> Result<(), FieldError> {
+    fn replay_saved_lines(
+        &mut self,
+        owner: &FieldPath,
+        lines: &[Arc<str>],
+    ) -> Result<(), FieldError> {
         for (index, line) in lines.iter().enumerate() {
-            if let Err(error) = self.replay_line(line) {
-                let message = format!("action {}, {}: {error}", index + 1, quote(line));
+            if let Err(error) = self.replay_saved_line(line) {
+                let message = format!("action {}, {}: {error}", index + 1, quote_user_input(line));
                 return Err(owner.field("actions").index(index).error(message));
             }
         }
@@ -200,7 +204,7 @@ impl RunTree {
 
     fn action_lines(&self, branch: &BranchInfo) -> Vec<Arc<str>> {
         let fork = self.node(branch.start).parent;
-        let path = self.path(fork, branch.end).into_iter();
+        let path = self.path_between(fork, branch.end).into_iter();
         path.map(|node| Arc::clone(&self.node(node).line)).collect()
     }
 }

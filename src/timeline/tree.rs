@@ -7,10 +7,10 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use crate::protocol::PValue;
-use crate::sim::{Action, Costs, History, NotEnabled, Setup, SetupError, State, Step, World};
+use crate::sim::{Action, History, NotEnabled, RunCosts, Setup, SetupError, State, Step, World};
 
 use super::in_flight::InFlightMessage;
-use super::mark::{Mark, MarkKind, marks_of};
+use super::mark::{MarkKind, TimelineMark, marks_of};
 use super::node::{Node, NodeId, ROOT};
 
 /// Number of steps on either side of the current one in [`RunTree::nearby_steps`].
@@ -51,15 +51,15 @@ pub struct RunTree {
     setup: Setup,
     start: State,
     nodes: Vec<Node>,
-    current: NodeId,
+    current_node_id: NodeId,
     /// The nodes of the current branch, indexed by step number.
     current_branch: Vec<NodeId>,
     /// The marks of the current branch, in order.
-    marks: Vec<Mark>,
-    /// Caches [`Self::in_flight`] for the current state.
+    marks: Vec<TimelineMark>,
+    /// Caches [`Self::messages_in_display_order`] for the current state.
     pub(super) in_flight_cache: OnceLock<Vec<InFlightMessage>>,
     /// Caches [`Self::costs`] for the current state.
-    costs_cache: OnceLock<Costs>,
+    costs_cache: OnceLock<RunCosts>,
     /// The first node of the undo group that was undone last.
     pub(super) last_undone_group: Option<NodeId>,
     /// Keyed by the first node of the branch.
@@ -79,7 +79,7 @@ impl RunTree {
             setup,
             start,
             nodes: vec![Node::root()],
-            current: ROOT,
+            current_node_id: ROOT,
             current_branch: vec![ROOT],
             marks: Vec::new(),
             in_flight_cache: OnceLock::new(),
@@ -128,7 +128,9 @@ impl RunTree {
         if self.move_to_existing_child(time, &action) {
             return Ok(());
         }
-        if self.step_number() >= MAX_STEPS || self.node(self.current).event_count >= MAX_EVENTS {
+        if self.step_number() >= MAX_STEPS
+            || self.node(self.current_node_id).event_count >= MAX_EVENTS
+        {
             return Err(NotEnabled::RunIsFull(self.step_number()));
         }
         let step = self.state().step(action)?;
@@ -142,7 +144,7 @@ impl RunTree {
     ///
     /// Returns the error of the first action that can't be applied. Those before it stay queued.
     pub fn queue_actions(&mut self, actions: Vec<Action>) -> Result<(), NotEnabled> {
-        let start = self.current;
+        let start = self.current_node_id;
         let result = actions
             .into_iter()
             .try_for_each(|action| self.apply(action));
@@ -153,9 +155,9 @@ impl RunTree {
     /// Advances along the current run of `other` up to step `until`, sharing its steps instead of
     /// recomputing them. Both runs must be identical up to this tree's current step.
     pub fn copy_steps_from(&mut self, other: &Self, until: u32) {
-        let to = other.ancestor_at_step(other.current, until);
+        let to = other.ancestor_at_step(other.current_node_id, until);
         let from = other.ancestor_at_step(to, self.step_number());
-        for node in other.path(from, to) {
+        for node in other.path_between(from, to) {
             if let Some(step) = &other.node(node).step
                 && !self.move_to_existing_child(Duration::ZERO, &step.action)
             {
@@ -168,7 +170,7 @@ impl RunTree {
     fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
         let timing = self
             .clock()
-            .map(|clock| (clock.step_time(time), clock.settings()));
+            .map(|clock| (clock.effective_step_time(time), clock.settings()));
         let is_same = |child: &NodeId| {
             let child = self.node(*child);
             let clock = child.clock.as_deref();
@@ -183,10 +185,12 @@ impl RunTree {
     }
 
     fn push_step(&mut self, time: Duration, step: Arc<Step>) {
-        let id = self.next_id();
-        let node = self.node(self.current).child(self.current, time, step);
+        let id = self.next_unused_node_id();
+        let node = self
+            .node(self.current_node_id)
+            .new_child(self.current_node_id, time, step);
         self.nodes.push(node);
-        self.node_mut(self.current).children.push(id);
+        self.node_mut(self.current_node_id).children.push(id);
         if self
             .step_number_of(id)
             .is_multiple_of(COSTS_CHECKPOINT_INTERVAL)
@@ -205,13 +209,13 @@ impl RunTree {
     }
 
     /// Returns the id of the current state.
-    pub fn current(&self) -> NodeId {
-        self.current
+    pub fn current_node_id(&self) -> NodeId {
+        self.current_node_id
     }
 
     /// Returns the current state.
     pub fn state(&self) -> &State {
-        self.state_at(self.current)
+        self.state_at(self.current_node_id)
     }
 
     /// Returns the cluster in the current state.
@@ -225,15 +229,16 @@ impl RunTree {
     }
 
     /// Returns the messages and message delays spent up to the current state.
-    pub fn costs(&self) -> &Costs {
-        self.costs_cache.get_or_init(|| self.costs_at(self.current))
+    pub fn costs(&self) -> &RunCosts {
+        self.costs_cache
+            .get_or_init(|| self.costs_at(self.current_node_id))
     }
 
-    fn costs_at(&self, node: NodeId) -> Costs {
+    fn costs_at(&self, node: NodeId) -> RunCosts {
         let mut checkpoint = node;
         let mut costs = loop {
             match &self.node(checkpoint).costs_checkpoint {
-                Some(costs) => break Costs::clone(costs),
+                Some(costs) => break RunCosts::clone(costs),
                 None => checkpoint = self.node(checkpoint).parent,
             }
         };
@@ -245,7 +250,7 @@ impl RunTree {
 
     /// Returns the number of steps that led to the current state.
     pub fn step_number(&self) -> u32 {
-        self.step_number_of(self.current)
+        self.step_number_of(self.current_node_id)
     }
 
     /// Returns the number of steps that lead to `node`, which must be from this tree.
@@ -255,42 +260,43 @@ impl RunTree {
 
     /// Returns the step that led to the current state, or `None` in the initial state.
     pub fn last_step(&self) -> Option<&Step> {
-        self.node(self.current).step.as_deref()
+        self.node(self.current_node_id).step.as_deref()
     }
 
     /// Returns the action of [`Self::last_step`].
     pub fn last_action(&self) -> Option<&Action> {
-        self.node(self.current).action()
+        self.node(self.current_node_id).action()
     }
 
     /// Returns the actions that led to the current state, in order.
     pub fn actions(&self) -> Vec<Action> {
-        let steps = self.steps_between(ROOT, self.current);
+        let steps = self.steps_between(ROOT, self.current_node_id);
         steps.map(|(_, step)| step.action.clone()).collect()
     }
 
     /// Returns the steps that led to the current state, newest first, each with its resulting node.
     pub fn past_steps(&self) -> impl Iterator<Item = (NodeId, &Step)> {
-        let ancestors = iter::successors(Some(self.current), |id| Some(self.node(*id).parent));
+        let ancestors =
+            iter::successors(Some(self.current_node_id), |id| Some(self.node(*id).parent));
         ancestors.map_while(|id| Some((id, self.node(id).step.as_deref()?)))
     }
 
     /// Returns the steps from `from` to the current state, oldest first, each with its resulting
     /// node. Returns `None` if the current run doesn't pass through `from`.
     pub fn steps_since(&self, from: NodeId) -> Option<Vec<(NodeId, &Step)>> {
-        if !self.is_at_or_after(from) {
+        if !self.has_reached_node(from) {
             return None;
         }
-        Some(self.steps_between(from, self.current).collect())
+        Some(self.steps_between(from, self.current_node_id).collect())
     }
 
     /// Returns `true` if `node` is the current state or one of its ancestors.
-    pub fn is_at_or_after(&self, node: NodeId) -> bool {
+    pub fn has_reached_node(&self, node: NodeId) -> bool {
         self.is_on_current_branch(node) && self.step_number_of(node) <= self.step_number()
     }
 
     /// Returns the votes so far that completed a quorum for a new command, newest first.
-    pub fn deciding_votes(&self) -> impl Iterator<Item = PValue> {
+    pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
         let marks = self.marks_in(0..=self.step_number()).iter().rev();
         marks.filter_map(|mark| match mark.kind {
             MarkKind::Chosen(pvalue) => Some(pvalue),
@@ -339,7 +345,7 @@ impl RunTree {
 
     /// Returns the action that [`Self::forward`] would redo.
     pub fn next_action(&self) -> Option<&Action> {
-        self.node(self.next_node()?).action()
+        self.node(self.redo_node()?).action()
     }
 
     /// Returns up to 100 steps on either side of the current state, in order, with their numbers.
@@ -350,12 +356,12 @@ impl RunTree {
     }
 
     /// Returns the marks of the current branch, in order, including those ahead.
-    pub fn marks(&self) -> &[Mark] {
+    pub fn marks(&self) -> &[TimelineMark] {
         &self.marks
     }
 
     /// Returns the marks of the current branch whose step number is in `steps`.
-    pub fn marks_in(&self, steps: RangeInclusive<u32>) -> &[Mark] {
+    pub fn marks_in(&self, steps: RangeInclusive<u32>) -> &[TimelineMark] {
         let start = self
             .marks
             .partition_point(|mark| mark.step < *steps.start());
@@ -365,13 +371,13 @@ impl RunTree {
 
     /// Returns `true` if chosen commands can't change, even in the steps ahead, which may inject
     /// a bug.
-    pub fn is_chosen_final(&self) -> bool {
-        self.state_at(self.branch_end()).is_chosen_final()
+    pub fn are_chosen_commands_final(&self) -> bool {
+        self.state_at(self.branch_end()).are_chosen_commands_final()
     }
 
     /// Returns the children of the current node, in creation order.
     pub fn children(&self) -> impl Iterator<Item = NodeId> + '_ {
-        self.node(self.current).children.iter().copied()
+        self.node(self.current_node_id).children.iter().copied()
     }
 }
 
@@ -379,16 +385,16 @@ impl RunTree {
 impl RunTree {
     /// Moves one step back. Returns `false` in the initial state.
     pub fn back(&mut self) -> bool {
-        if self.current == ROOT {
+        if self.current_node_id == ROOT {
             return false;
         }
-        self.jump(self.node(self.current).parent);
+        self.jump(self.node(self.current_node_id).parent);
         true
     }
 
     /// Moves one step forward on the current branch. Returns `false` at its end.
     pub fn forward(&mut self) -> bool {
-        let Some(next) = self.next_node() else {
+        let Some(next) = self.redo_node() else {
             return false;
         };
         self.jump(next);
@@ -412,13 +418,13 @@ impl RunTree {
 
     /// Moves to `target`, switching the current branch if necessary. Ignores an unknown id.
     pub fn jump(&mut self, target: NodeId) {
-        if target == self.current || target >= self.next_id() {
+        if target == self.current_node_id || target >= self.next_unused_node_id() {
             return;
         }
         if !self.is_on_current_branch(target) {
             self.switch_branch(target);
         }
-        self.current = target;
+        self.current_node_id = target;
         self.in_flight_cache.take();
         self.costs_cache.take();
     }
@@ -426,8 +432,8 @@ impl RunTree {
     /// Ends the current branch at the current state, so that [`Self::forward`] does nothing. The
     /// steps that were ahead remain in the tree.
     pub fn clear_redo(&mut self) {
-        self.node_mut(self.current).redo_child = None;
-        self.rebuild_branch_after(self.current);
+        self.node_mut(self.current_node_id).redo_child = None;
+        self.rebuild_branch_after(self.current_node_id);
     }
 
     /// Makes the current branch pass through `target`.
@@ -474,12 +480,12 @@ impl RunTree {
     }
 
     /// Returns the node that [`Self::forward`] moves to.
-    pub(super) fn next_node(&self) -> Option<NodeId> {
-        self.node(self.current).redo_child
+    pub(super) fn redo_node(&self) -> Option<NodeId> {
+        self.node(self.current_node_id).redo_child
     }
 
     /// Returns the id that the next new node will get.
-    pub(super) fn next_id(&self) -> NodeId {
+    pub(super) fn next_unused_node_id(&self) -> NodeId {
         NodeId(self.nodes.len())
     }
 
@@ -499,7 +505,7 @@ impl RunTree {
     }
 
     /// Returns the nodes after `from` up to and including its descendant `to`.
-    pub(super) fn path(&self, from: NodeId, to: NodeId) -> Vec<NodeId> {
+    pub(super) fn path_between(&self, from: NodeId, to: NodeId) -> Vec<NodeId> {
         let mut path = Vec::new();
         let mut node = to;
         while self.step_number_of(node) > self.step_number_of(from) {
@@ -510,13 +516,13 @@ impl RunTree {
         path
     }
 
-    /// Returns the nodes of [`Self::path`], each with the step that led to it.
+    /// Returns the nodes of [`Self::path_between`], each with the step that led to it.
     pub(super) fn steps_between(
         &self,
         from: NodeId,
         to: NodeId,
     ) -> impl Iterator<Item = (NodeId, &Step)> {
-        let path = self.path(from, to).into_iter();
+        let path = self.path_between(from, to).into_iter();
         path.filter_map(|node| Some((node, self.node(node).step.as_deref()?)))
     }
 }

@@ -23,11 +23,11 @@ impl RunTree {
 
     /// Moves back over the last step or group. Returns `false` in the initial state.
     pub fn undo(&mut self) -> bool {
-        while self.is_continuation(self.current()) {
+        while self.continues_undo_group(self.current_node_id()) {
             self.back();
         }
-        if self.node(self.current()).undo_position == UndoGroupPosition::First {
-            self.last_undone_group = Some(self.current());
+        if self.node(self.current_node_id()).undo_position == UndoGroupPosition::First {
+            self.last_undone_group = Some(self.current_node_id());
         }
         self.back()
     }
@@ -36,8 +36,8 @@ impl RunTree {
     pub fn redo(&mut self) -> bool {
         let has_moved = self.forward();
         while self
-            .next_node()
-            .is_some_and(|next| self.is_continuation(next))
+            .redo_node()
+            .is_some_and(|next| self.continues_undo_group(next))
         {
             self.forward();
         }
@@ -47,7 +47,7 @@ impl RunTree {
     /// Like [`Self::next_action`], but ignores a group that the user has just undone, so that the
     /// run continues as it would have without it.
     pub fn next_action_skipping_undone(&self) -> Option<&Action> {
-        let next = self.next_node()?;
+        let next = self.redo_node()?;
         if Some(next) != self.last_undone_group {
             return self.node(next).action();
         }
@@ -57,7 +57,7 @@ impl RunTree {
     }
 
     /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].
-    pub fn lines_since(&self, step: u32) -> Vec<String> {
+    pub fn action_lines_since(&self, step: u32) -> Vec<String> {
         let path = self.path_since(step).into_iter();
         path.map(|node| self.node(node).line.to_string()).collect()
     }
@@ -67,7 +67,7 @@ impl RunTree {
         if self.step_number() < 2 {
             return;
         }
-        let last = self.current();
+        let last = self.current_node_id();
         let previous = self.node(last).parent;
         if self.node(previous).undo_position == UndoGroupPosition::Ungrouped {
             self.set_undo_position(previous, UndoGroupPosition::First);
@@ -75,12 +75,15 @@ impl RunTree {
         self.set_undo_position(last, UndoGroupPosition::Continuation);
     }
 
-    fn is_continuation(&self, node: NodeId) -> bool {
+    fn continues_undo_group(&self, node: NodeId) -> bool {
         self.node(node).undo_position == UndoGroupPosition::Continuation
     }
 
     fn path_since(&self, step: u32) -> Vec<NodeId> {
-        self.path(self.ancestor_at_step(self.current(), step), self.current())
+        self.path_between(
+            self.ancestor_at_step(self.current_node_id(), step),
+            self.current_node_id(),
+        )
     }
 
     fn set_undo_position(&mut self, node: NodeId, position: UndoGroupPosition) {

@@ -7,7 +7,7 @@ use ratatui::buffer::Cell;
 ///
 /// Each non-ASCII symbol is a run of its own, because it may come from a fallback font of another
 /// width.
-pub fn same_style_runs(row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
+pub fn chunk_cells_by_style(row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
     row.chunk_by(|left, right| {
         let has_same_style =
             (left.fg, left.bg, left.modifier) == (right.fg, right.bg, right.modifier);

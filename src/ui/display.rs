@@ -42,7 +42,7 @@ const ASCII_FALLBACKS: &[(&str, char)] = &[
 ];
 
 impl DisplayOptions {
-    pub(super) fn apply(self, buf: &mut Buffer) {
+    pub(super) fn apply_to_buffer(self, buf: &mut Buffer) {
         for cell in &mut buf.content {
             // File names and titles may contain bidirectional overrides.
             if cell.symbol().contains(is_unprintable) {

@@ -36,7 +36,7 @@ pub fn render_cluster(
 pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
     let table = model.vote_table()?;
     let size = grids::vote_grid_size(model, &table);
-    let lines = grids::vote_grid(model, &table, size);
+    let lines = grids::vote_grid_lines(model, &table, size);
     Some(render_cropped(
         display,
         (size.width, size.height),
@@ -51,7 +51,7 @@ pub fn render_sequence_diagram(
     width: u16,
 ) -> Buffer {
     let last = model.run.step_number();
-    let lines = sequence_diagram::panel_lines(
+    let lines = sequence_diagram::sequence_diagram_lines(
         model,
         last.saturating_sub(MAX_DIAGRAM_STEPS) + 1..=last,
         width,
@@ -69,7 +69,7 @@ fn render_cropped(
 ) -> Buffer {
     let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
     draw(buf.area, &mut buf);
-    display.apply(&mut buf);
+    display.apply_to_buffer(&mut buf);
     let drawn = buf
         .area
         .positions()

@@ -5,11 +5,11 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::{Concept, LogCell, LogGrid, VoteRow, VoteTable};
+use crate::narration::{HideableConcept, LogCell, LogGrid, VoteRow, VoteTable};
 use crate::protocol::CommandId;
 
-use super::highlight::highlight;
-use super::text::{columns, heading, pad_to, truncate};
+use super::highlight::highlight_notation;
+use super::text::{display_width, heading_line, pad_to_width, truncate};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LOG_LABEL_WIDTH: u16 = 7;
@@ -28,12 +28,12 @@ const RECONFIGURATION_MARK: char = '▸';
 const VOTE_HEADER_ROWS: u16 = 2;
 
 /// Returns the log grid, or as much of it as fits in `size`.
-pub(super) fn log_grid(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static>> {
+pub(super) fn log_grid_lines(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static>> {
     let cell_width = log_cell_width(model);
-    let grid = visible_log(model, size.width);
-    let cell = |text: String, style| centered(&text, cell_width, style);
+    let grid = log_grid_for_width(model, size.width);
+    let cell = |text: String, style| centered_cell(&text, cell_width, style);
 
-    let mut header = row_label("Log", BOLD);
+    let mut header = log_row_label("Log", BOLD);
     let reconfigurations = model.world().reconfiguration_slots();
     for slot in &grid.slots {
         header.extend(if reconfigurations.contains(slot) {
@@ -42,20 +42,25 @@ pub(super) fn log_grid(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static
             cell(slot.to_string(), PLAIN)
         });
     }
-    let mut chosen = row_label("chosen", DIM);
+    let mut chosen = log_row_label("chosen", DIM);
     for commands in &grid.chosen {
         chosen.extend(match commands.as_slice() {
             [] => cell("·".to_owned(), DIM),
-            [command] => cell(model.view.command_name(*command), theme::command(*command)),
+            [command] => cell(
+                model.view.command_name(*command),
+                theme::command_style(*command),
+            ),
             _ => cell("!!".to_owned(), VIOLATION),
         });
     }
     let mut lines = vec![header];
-    if usize::from(size.height) > grid.rows.len() + 1 && model.view.shows(Concept::Chosen) {
+    if usize::from(size.height) > grid.rows.len() + 1
+        && model.view.shows_concept(HideableConcept::Chosen)
+    {
         lines.push(chosen);
     }
     for row in &grid.rows {
-        let mut line = row_label(&row.replica.to_string(), BOLD);
+        let mut line = log_row_label(&row.replica.to_string(), BOLD);
         for log_cell in &row.cells {
             let (text, style) = log_cell_text(model, *log_cell);
             line.extend(cell(text, style));
@@ -78,7 +83,7 @@ fn log_cell_width(model: &RunViewModel<'_>) -> u16 {
         .view
         .command_name(CommandId(commands.saturating_sub(1) as u16));
     let labels = model.view.command_labels.iter().chain([&newest]);
-    let widest = labels.map(|label| columns(label)).max().unwrap_or(0);
+    let widest = labels.map(|label| display_width(label)).max().unwrap_or(0);
     (widest + 3).clamp(MIN_LOG_CELL_WIDTH, MAX_LOG_CELL_WIDTH)
 }
 
@@ -88,18 +93,18 @@ fn log_cell_text(model: &RunViewModel<'_>, cell: LogCell) -> (String, Style) {
         LogCell::Empty => ("·".to_owned(), DIM),
         LogCell::Proposed(command) => (format!("{}?", name(command)), PLAIN),
         LogCell::Decided(command) => (format!("({})", name(command)), BOLD),
-        LogCell::Performed(command) => (name(command), theme::command(command)),
+        LogCell::Performed(command) => (name(command), theme::command_style(command)),
     }
 }
 
-fn visible_log(model: &RunViewModel<'_>, width: u16) -> LogGrid {
+fn log_grid_for_width(model: &RunViewModel<'_>, width: u16) -> LogGrid {
     let slots = width.saturating_sub(LOG_LABEL_WIDTH) / log_cell_width(model);
-    LogGrid::current(model.state(), slots.max(1).into())
+    LogGrid::following_log_end(model.state(), slots.max(1).into())
 }
 
 /// Returns a legend for the first non-obvious cell in a log grid of `width` columns.
 pub(super) fn log_legend(model: &RunViewModel<'_>, width: u16) -> Option<Line<'static>> {
-    let grid = visible_log(model, width);
+    let grid = log_grid_for_width(model, width);
     if let Some(legend) = reconfiguration_legend(model, &grid) {
         return Some(legend);
     }
@@ -132,14 +137,14 @@ fn reconfiguration_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Li
     Some(Line::styled(legend, BOLD))
 }
 
-fn row_label(text: &str, style: Style) -> Line<'static> {
+fn log_row_label(text: &str, style: Style) -> Line<'static> {
     let mut line = Line::from(Span::styled(text.to_owned(), style));
-    pad_to(&mut line, LOG_LABEL_WIDTH);
+    pad_to_width(&mut line, LOG_LABEL_WIDTH);
     line
 }
 
 /// Returns a grid cell of `width` columns, the last of which is a gap.
-fn centered(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
+fn centered_cell(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
     let text = truncate(text, width - 1);
     let text = format!("{text:^0$}", usize::from(width - 1));
     [Span::styled(text, style), Span::raw(" ")]
@@ -149,13 +154,13 @@ fn centered(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
 pub(super) fn vote_grid_size(model: &RunViewModel<'_>, table: &VoteTable) -> Size {
     let acceptors = model.world().cluster().acceptors().count() as u16;
     let width = vote_label_width(model, table) + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
-    let has_footer = unchosen_footer(model, table).is_some();
+    let has_footer = not_chosen_footer(model, table).is_some();
     let height = VOTE_HEADER_ROWS + table.rows.len() as u16 + u16::from(has_footer);
     Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
 }
 
 /// Returns the vote grid: the highest ballots that fit in `size`, and always the chosen one.
-pub(super) fn vote_grid(
+pub(super) fn vote_grid_lines(
     model: &RunViewModel<'_>,
     table: &VoteTable,
     size: Size,
@@ -167,20 +172,20 @@ pub(super) fn vote_grid(
         (room / cluster.acceptors().count() as u16).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
 
     let mut names = Line::default();
-    pad_to(&mut names, label_width);
+    pad_to_width(&mut names, label_width);
     names.extend(
         cluster
             .acceptors()
-            .flat_map(|id| centered(&id.to_string(), cell_width, PLAIN)),
+            .flat_map(|id| centered_cell(&id.to_string(), cell_width, PLAIN)),
     );
     let mut lines = vec![
-        heading(&format!("Slot {}: accepted by", table.slot), size.width),
+        heading_line(&format!("Slot {}: accepted by", table.slot), size.width),
         names,
     ];
 
     let mut rows: Vec<&VoteRow> = table.rows.iter().collect();
     let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
-    let mut footer = unchosen_footer(model, table);
+    let mut footer = not_chosen_footer(model, table);
     if rows.len() > capacity {
         let kept = capacity.saturating_sub(1).max(1);
         if let Some(chosen) = rows
@@ -195,22 +200,23 @@ pub(super) fn vote_grid(
     }
     lines.extend(
         rows.into_iter()
-            .map(|row| vote_line(model, row, label_width, cell_width)),
+            .map(|row| vote_row_line(model, row, label_width, cell_width)),
     );
     lines.extend(footer.map(|text| Line::styled(text, DIM)));
     lines.truncate(size.height.into());
     lines
 }
 
-fn unchosen_footer(model: &RunViewModel<'_>, table: &VoteTable) -> Option<String> {
+fn not_chosen_footer(model: &RunViewModel<'_>, table: &VoteTable) -> Option<String> {
     let has_votes = table.rows.iter().any(|row| row.accepted_by.contains(&true));
     let is_chosen = table.rows.iter().any(|row| row.is_chosen);
-    (has_votes && !is_chosen && model.view.shows(Concept::Chosen)).then(|| "not chosen".to_owned())
+    (has_votes && !is_chosen && model.view.shows_concept(HideableConcept::Chosen))
+        .then(|| "not chosen".to_owned())
 }
 
-fn vote_label(model: &RunViewModel<'_>, row: &VoteRow) -> String {
+fn vote_row_label(model: &RunViewModel<'_>, row: &VoteRow) -> String {
     let command = model.view.command_name(row.pvalue.command);
-    if model.view.shows(Concept::Ballots) {
+    if model.view.shows_concept(HideableConcept::Ballots) {
         format!("{} {command}", row.pvalue.ballot)
     } else {
         command
@@ -221,30 +227,30 @@ fn vote_label_width(model: &RunViewModel<'_>, table: &VoteTable) -> u16 {
     let widths = table
         .rows
         .iter()
-        .map(|row| columns(&vote_label(model, row)));
+        .map(|row| display_width(&vote_row_label(model, row)));
     (widths.max().unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
 }
 
-fn vote_line(
+fn vote_row_line(
     model: &RunViewModel<'_>,
     row: &VoteRow,
     label_width: u16,
     cell_width: u16,
 ) -> Line<'static> {
-    let mut line = highlight(
+    let mut line = highlight_notation(
         model,
-        &truncate(&vote_label(model, row), label_width - 1),
+        &truncate(&vote_row_label(model, row), label_width - 1),
         PLAIN,
     );
-    pad_to(&mut line, label_width);
+    pad_to_width(&mut line, label_width);
     for has_accepted in &row.accepted_by {
         line.extend(if *has_accepted {
-            centered("✓", cell_width, theme::command(row.pvalue.command))
+            centered_cell("✓", cell_width, theme::command_style(row.pvalue.command))
         } else {
-            centered("·", cell_width, DIM)
+            centered_cell("·", cell_width, DIM)
         });
     }
-    if row.is_chosen && model.view.shows(Concept::Chosen) {
+    if row.is_chosen && model.view.shows_concept(HideableConcept::Chosen) {
         line.push_span(Span::styled("chosen", BOLD));
     }
     line

@@ -6,10 +6,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::{App, RunViewModel};
-use crate::narration::{Framing, SafetyStatus};
+use crate::narration::{SafetyStatus, StoryFraming};
 
-use super::highlight::{highlight, highlight_prose};
-use super::text::{columns, truncate};
+use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
+use super::text::{display_width, truncate};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
 use super::timeline_bar::TimelineBar;
 
@@ -25,23 +25,30 @@ pub(super) struct Header<'a> {
 impl Widget for Header<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
         let Self { app, model } = self;
-        if app.screen().text_panel().is_some() {
+        if app.top_screen().text_panel().is_some() {
             draw_lesson_header(app, model, area.inner(Margin::new(1, 0)), buf);
             return;
         }
-        match SafetyStatus::of(model.state()) {
-            status @ SafetyStatus::AgreementViolated(_) => draw_alarm(model, status, area, buf),
+        match SafetyStatus::from_state(model.state()) {
+            status @ SafetyStatus::AgreementViolated(_) => {
+                draw_violation_header(model, status, area, buf)
+            }
             status => draw_run_header(app, model, status, area, buf),
         }
     }
 }
 
-fn draw_alarm(model: &RunViewModel<'_>, status: SafetyStatus, area: Rect, buf: &mut Buffer) {
+fn draw_violation_header(
+    model: &RunViewModel<'_>,
+    status: SafetyStatus,
+    area: Rect,
+    buf: &mut Buffer,
+) {
     let inner = area.inner(Margin::new(1, 0));
-    let position = position(model);
+    let position = format_step_position(model);
     let text = truncate(
         &status.label(&model.view),
-        inner.width - columns(&position) - 1,
+        inner.width - display_width(&position) - 1,
     );
     buf.set_style(area, VIOLATION);
     Line::from(text).render(inner, buf);
@@ -57,18 +64,18 @@ fn draw_run_header(
 ) {
     let inner = area.inner(Margin::new(1, 0));
     let title = Span::styled(
-        truncate(&app.screen().heading().title, area.width / 3),
+        truncate(&app.top_screen().heading().title, area.width / 3),
         BOLD,
     );
-    let mut right = Line::from(Span::styled(position(model), BOLD));
+    let mut right = Line::from(Span::styled(format_step_position(model), BOLD));
     if let Some(headline) = model
         .chosen_headline()
         .filter(|_| area.width >= MIN_WIDTH_FOR_HEADLINE)
     {
         right.push_span("   ");
-        right.extend(highlight(model, &headline, PLAIN));
+        right.extend(highlight_notation(model, &headline, PLAIN));
     }
-    right.extend(warnings(app, model));
+    right.extend(warning_spans(app, model));
     right.push_span("   ");
     right.push_span(match status {
         SafetyStatus::Holds => Span::styled("✓ invariants hold", HEALTHY),
@@ -90,8 +97,8 @@ fn draw_run_header(
 
 /// Draws the title and, right-aligned, as much of the status and position as fits.
 fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let heading = app.screen().heading();
-    let title = highlight_prose(&truncate(&heading.title, area.width), BOLD);
+    let heading = app.top_screen().heading();
+    let title = highlight_ballots_and_leaders(&truncate(&heading.title, area.width), BOLD);
     let mut room = usize::from(area.width).saturating_sub(title.width());
     title.render(area, buf);
 
@@ -101,14 +108,14 @@ fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut
     };
     let headline = model
         .chosen_headline()
-        .map(|text| highlight(model, &format!("  {text} "), PLAIN));
+        .map(|text| highlight_notation(model, &format!("  {text} "), PLAIN));
     let mut if_room = |part: Line<'static>| {
         room = room.checked_sub(part.width())?;
         Some(part)
     };
     // The most important part claims its room first.
     let position = if_room(Line::from(spaced(&heading.position)));
-    let warnings = if_room(Line::from(warnings(app, model)));
+    let warnings = if_room(Line::from(warning_spans(app, model)));
     let headline = headline.and_then(&mut if_room);
     let lesson = if_room(Line::from(Span::styled(spaced(&heading.lesson), DIM)));
     let parts = [warnings, headline, lesson, position];
@@ -116,10 +123,10 @@ fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut
     right.right_aligned().render(area, buf);
 }
 
-fn position(model: &RunViewModel<'_>) -> String {
+fn format_step_position(model: &RunViewModel<'_>) -> String {
     let (step, last) = (model.run.step_number(), model.run.branch_length());
     let time = model
-        .now()
+        .virtual_time()
         .map(|now| format!("{:.2} s  ", now.as_secs_f64()))
         .unwrap_or_default();
     if step == last {
@@ -130,11 +137,11 @@ fn position(model: &RunViewModel<'_>) -> String {
 }
 
 /// Returns the warning labels for enabled bugs and save errors.
-fn warnings(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
+fn warning_spans(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     let mut spans = Vec::new();
     let context = model.world().context();
     // In the story of seats, the protocol is not claimed to be Paxos.
-    if !context.is_correct_paxos() && model.view.framing != Framing::TicketOffices {
+    if !context.is_correct_paxos() && model.view.framing != StoryFraming::TicketOffices {
         let text = match context.config.bugs.len() {
             1 if !model.view.is_plain_english() => "bug enabled".to_owned(),
             count @ 2.. if !model.view.is_plain_english() => format!("{count} bugs enabled"),

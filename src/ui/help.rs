@@ -7,8 +7,8 @@ use ratatui::widgets::Widget;
 
 use crate::app::{BINDINGS, HelpPage, KeyGroup};
 
-use super::highlight::highlight_prose;
-use super::text::{columns, draw_lines, heading, tabs};
+use super::highlight::highlight_ballots_and_leaders;
+use super::text::{display_width, draw_lines, heading_line, tab_bar_widget};
 use super::theme::{BOLD, PLAIN};
 
 const TITLE: &str = "Help";
@@ -183,18 +183,20 @@ const ACTIONS_FOOTER: &str =
 
 pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
     let [header, body] = Layout::vertical([Constraint::Length(2), Constraint::Fill(1)]).areas(area);
-    let [title, tab_bar] =
-        Layout::horizontal([Constraint::Length(columns(TITLE)), Constraint::Fill(1)])
-            .spacing(3)
-            .areas(header);
+    let [title, tab_bar] = Layout::horizontal([
+        Constraint::Length(display_width(TITLE)),
+        Constraint::Fill(1),
+    ])
+    .spacing(3)
+    .areas(header);
     Span::styled(TITLE, BOLD).render(title, buf);
-    tabs(&page, 2).render(tab_bar, buf);
+    tab_bar_widget(&page, 2).render(tab_bar, buf);
     match page {
         HelpPage::Keys => draw_keys(body, buf),
-        HelpPage::Legend => draw_lines(definitions(LEGEND), body, buf),
-        HelpPage::Glossary => draw_lines(definitions(GLOSSARY), body, buf),
+        HelpPage::Legend => draw_lines(definition_lines(LEGEND), body, buf),
+        HelpPage::Glossary => draw_lines(definition_lines(GLOSSARY), body, buf),
         HelpPage::Actions => draw_lines(
-            definitions(ACTIONS).chain([Line::default(), ACTIONS_FOOTER.into()]),
+            definition_lines(ACTIONS).chain([Line::default(), ACTIONS_FOOTER.into()]),
             body,
             buf,
         ),
@@ -203,7 +205,7 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
 
 fn draw_keys(area: Rect, buf: &mut Buffer) {
     if area.width < MIN_WIDTH_FOR_COLUMNS {
-        let lines = key_lines(&KEY_COLUMNS.concat(), area.width).into_iter();
+        let lines = key_binding_lines(&KEY_COLUMNS.concat(), area.width).into_iter();
         draw_lines(lines.chain([Line::from(KEYS_FOOTER)]), area, buf);
         return;
     }
@@ -212,12 +214,12 @@ fn draw_keys(area: Rect, buf: &mut Buffer) {
         .spacing(1)
         .areas(keys);
     for (groups, column) in KEY_COLUMNS.into_iter().zip(columns) {
-        draw_lines(key_lines(groups, column.width), column, buf);
+        draw_lines(key_binding_lines(groups, column.width), column, buf);
     }
     draw_lines([Line::from(KEYS_FOOTER)], footer, buf);
 }
 
-fn key_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
+fn key_binding_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
     let listed = || {
         BINDINGS
             .iter()
@@ -230,7 +232,7 @@ fn key_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
         + 1;
     let mut lines = Vec::new();
     for group in groups {
-        lines.push(heading(&group.to_string(), width));
+        lines.push(heading_line(&group.to_string(), width));
         lines.extend(
             listed()
                 .filter(|binding| binding.group == *group)
@@ -245,7 +247,7 @@ fn key_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
     lines
 }
 
-fn definitions(entries: &'static [(&str, &str)]) -> impl Iterator<Item = Line<'static>> {
+fn definition_lines(entries: &'static [(&str, &str)]) -> impl Iterator<Item = Line<'static>> {
     let width = entries
         .iter()
         .map(|(term, _)| term.chars().count())
@@ -253,8 +255,8 @@ fn definitions(entries: &'static [(&str, &str)]) -> impl Iterator<Item = Line<'s
         .unwrap_or(0)
         + 1;
     entries.iter().map(move |(term, meaning)| {
-        let mut line = highlight_prose(&format!("{term:<width$}"), BOLD);
-        line.extend(highlight_prose(meaning, PLAIN));
+        let mut line = highlight_ballots_and_leaders(&format!("{term:<width$}"), BOLD);
+        line.extend(highlight_ballots_and_leaders(meaning, PLAIN));
         line
     })
 }

@@ -13,33 +13,39 @@ use crate::protocol::{Ballot, CommandId, LeaderId};
 use super::theme;
 
 /// Colors the commands, ballots and leaders that `text` mentions. The rest gets `style`.
-pub(super) fn highlight(model: &RunViewModel<'_>, text: &str, style: Style) -> Line<'static> {
-    let spans = tokens(text).map(|token| match find_command(model, token) {
-        Some(command) => Span::styled(token.to_owned(), theme::command(command)),
-        None => prose_span(token, style),
+pub(super) fn highlight_notation(
+    model: &RunViewModel<'_>,
+    text: &str,
+    style: Style,
+) -> Line<'static> {
+    let spans = split_words_and_gaps(text).map(|token| match command_for_word(model, token) {
+        Some(command) => Span::styled(token.to_owned(), theme::command_style(command)),
+        None => leader_colored_span(token, style),
     });
     spans.collect()
 }
 
 /// Colors only ballots and leaders. In an author's prose, "A" may be an article.
-pub(super) fn highlight_prose(text: &str, style: Style) -> Line<'static> {
-    tokens(text).map(|token| prose_span(token, style)).collect()
+pub(super) fn highlight_ballots_and_leaders(text: &str, style: Style) -> Line<'static> {
+    split_words_and_gaps(text)
+        .map(|token| leader_colored_span(token, style))
+        .collect()
 }
 
-fn prose_span(token: &str, style: Style) -> Span<'static> {
+fn leader_colored_span(token: &str, style: Style) -> Span<'static> {
     // Reversed, a color would turn into a background. Dimmed, it would be unreadable.
     let allows_color = !style
         .add_modifier
         .intersects(Modifier::REVERSED | Modifier::DIM);
-    let style = match find_leader(token) {
-        Some(leader) if allows_color => style.patch(theme::leader(leader)),
+    let style = match leader_for_word(token) {
+        Some(leader) if allows_color => style.patch(theme::leader_style(leader)),
         _ => style,
     };
     Span::styled(token.to_owned(), style)
 }
 
 /// Splits `text` into its words and the gaps between them.
-fn tokens(mut text: &str) -> impl Iterator<Item = &str> {
+fn split_words_and_gaps(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let is_word = starts_with_word_char(text);
         let mut boundaries = text.char_indices().map(|(index, _)| index);
@@ -60,14 +66,14 @@ fn starts_with_word_char(text: &str) -> bool {
 }
 
 /// Returns the leader that `word` names, or whose ballot it is.
-fn find_leader(word: &str) -> Option<LeaderId> {
+fn leader_for_word(word: &str) -> Option<LeaderId> {
     if let Ok(ballot) = word.parse::<Ballot>() {
         return Some(ballot.leader);
     }
     word.strip_prefix('L')?.parse().ok().map(LeaderId)
 }
 
-fn find_command(model: &RunViewModel<'_>, word: &str) -> Option<CommandId> {
+fn command_for_word(model: &RunViewModel<'_>, word: &str) -> Option<CommandId> {
     let labels = &model.view.command_labels;
     if let Some(index) = labels.iter().position(|label| label == word) {
         return Some(CommandId(index as u16));
@@ -82,7 +88,7 @@ mod tests {
     use super::*;
 
     fn colored_words(text: &str) -> Vec<String> {
-        let spans = highlight_prose(text, theme::PLAIN).into_iter();
+        let spans = highlight_ballots_and_leaders(text, theme::PLAIN).into_iter();
         let colored = spans.filter(|span| span.style != theme::PLAIN);
         colored.map(|span| span.content.into_owned()).collect()
     }

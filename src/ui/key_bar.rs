@@ -5,10 +5,10 @@ use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
 
-use crate::app::{App, Availability, ClickTarget, Intent, KeyHint, Overlay, TextInput};
+use crate::app::{App, ClickTarget, Intent, KeyAvailability, KeyHint, Overlay, TextInput};
 
 use super::ClickAreas;
-use super::text::{columns, nth_row, side_by_side};
+use super::text::{display_width, nth_row, side_by_side_areas};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 
 /// The usual number of columns between two hints.
@@ -26,11 +26,12 @@ impl StatefulWidget for KeyBar<'_> {
         let area = area.inner(Margin::new(1, 0));
         let rows = self.0.key_hints();
         if let Some(overlay) = self.0.overlay()
-            && let Some(input) = overlay.input()
+            && let Some(input) = overlay.text_input()
         {
             let mut hints = rows.concat();
             hints.retain(|hint| matches!(hint.intent, Intent::Confirm | Intent::Cancel));
-            let [input_area, hints_area] = split_off_hints(nth_row(area, area.height - 1), &hints);
+            let [input_area, hints_area] =
+                split_off_hint_area(nth_row(area, area.height - 1), &hints);
             draw_input(overlay, input, input_area, buf);
             HintRow(hints).render(hints_area, buf, clicks);
             return;
@@ -62,30 +63,30 @@ impl StatefulWidget for HintRow {
         let is_way_out =
             |hint: &KeyHint| matches!(hint.intent, Intent::Help | Intent::Quit | Intent::Cancel);
         let (right, mut left): (Vec<_>, Vec<_>) = self.0.into_iter().partition(is_way_out);
-        let [left_area, right_area] = split_off_hints(area, &right);
+        let [left_area, right_area] = split_off_hint_area(area, &right);
         let min_gap = if area.width < MIN_WIDTH_FOR_USUAL_GAP {
             1
         } else {
             GAP
         };
-        while left.len() > 1 && total_width(&left, min_gap) > left_area.width {
+        while left.len() > 1 && total_hints_width(&left, min_gap) > left_area.width {
             let irrelevant = left
                 .iter()
-                .rposition(|hint| hint.availability == Availability::Irrelevant);
+                .rposition(|hint| hint.availability == KeyAvailability::Irrelevant);
             left.remove(irrelevant.unwrap_or(left.len() - 1));
         }
-        let gap =
-            (min_gap..=MAX_GAP).rfind(|gap| total_width(&left, *gap) + gap - 1 <= left_area.width);
+        let gap = (min_gap..=MAX_GAP)
+            .rfind(|gap| total_hints_width(&left, *gap) + gap - 1 <= left_area.width);
         draw_hints(&left, gap.unwrap_or(min_gap), left_area, buf, clicks);
         draw_hints(&right, GAP, right_area, buf, clicks);
     }
 }
 
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
-fn split_off_hints(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
+fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
     Layout::horizontal([
         Constraint::Fill(1),
-        Constraint::Length(total_width(hints, GAP)),
+        Constraint::Length(total_hints_width(hints, GAP)),
     ])
     .spacing(u16::from(!hints.is_empty()))
     .areas(row)
@@ -93,7 +94,7 @@ fn split_off_hints(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
 
 /// Returns `[key] label`.
 pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
-    let is_available = hint.availability == Availability::Available;
+    let is_available = hint.availability == KeyAvailability::Available;
     let (key_style, label_style) = if is_available {
         (BOLD, PLAIN)
     } else {
@@ -108,10 +109,13 @@ pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
 }
 
 fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let areas = side_by_side(hints.iter().map(hint_width), gap, area);
+    let areas = side_by_side_areas(hints.iter().map(hint_width), gap, area);
     for (hint, area) in hints.iter().zip(areas) {
         hint_line(hint).render(area, buf);
-        clicks.extend(hint.key().map(|key| (area, ClickTarget::Key(key))));
+        clicks.extend(
+            hint.key_sent_on_click()
+                .map(|key| (area, ClickTarget::Key(key))),
+        );
     }
 }
 
@@ -119,20 +123,23 @@ fn hint_width(hint: &KeyHint) -> u16 {
     hint_line(hint).width() as u16
 }
 
-fn total_width(hints: &[KeyHint], gap: u16) -> u16 {
+fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {
     let widths = hints.iter().map(|hint| hint_width(hint) + gap);
     widths.sum::<u16>().saturating_sub(gap)
 }
 
 fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {
     let (prompt, placeholder) = match overlay {
-        Overlay::CommandLine(line) => (": ", line.suggestion().unwrap_or_default()),
+        Overlay::CommandLine(line) => (": ", line.suggested_input().unwrap_or_default()),
         _ => ("/ ", "type to filter, ↑↓ to select"),
     };
-    let [prompt_area, field] =
-        Layout::horizontal([Constraint::Length(columns(prompt)), Constraint::Fill(1)]).areas(area);
+    let [prompt_area, field] = Layout::horizontal([
+        Constraint::Length(display_width(prompt)),
+        Constraint::Fill(1),
+    ])
+    .areas(area);
     Span::styled(prompt, BOLD).render(prompt_area, buf);
-    let cursor = u16::try_from(input.cursor()).unwrap_or(u16::MAX);
+    let cursor = u16::try_from(input.cursor_column()).unwrap_or(u16::MAX);
     let scroll = cursor.saturating_sub(field.width - 1);
     let text = match input.text() {
         "" => Span::styled(placeholder, DIM),

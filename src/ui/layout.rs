@@ -20,7 +20,7 @@ const PREFERRED_PANEL_ROWS: u16 = 10;
 
 /// The space requested by the panel, or by a menu that replaces it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Dock {
+pub(super) enum PanelSpaceRequest {
     Hidden,
     /// Only space that the cluster doesn't need.
     IfRoom,
@@ -31,7 +31,7 @@ pub(super) enum Dock {
 }
 
 /// The heights required by the areas below the cluster.
-pub(super) struct Rows {
+pub(super) struct FooterHeights {
     pub(super) status: u16,
     pub(super) text: u16,
     pub(super) keys: u16,
@@ -42,7 +42,7 @@ pub(super) struct ScreenLayout {
     pub(super) header: Rect,
     pub(super) cluster: Rect,
     /// Whether the cluster must be drawn as tables.
-    pub(super) is_folded: bool,
+    pub(super) uses_tables: bool,
     pub(super) side_column: Option<Rect>,
     pub(super) bottom_panel: Option<Rect>,
     pub(super) status: Rect,
@@ -51,7 +51,12 @@ pub(super) struct ScreenLayout {
 }
 
 impl ScreenLayout {
-    pub(super) fn new(model: &RunViewModel<'_>, area: Rect, rows: &Rows, dock: Dock) -> Self {
+    pub(super) fn new(
+        model: &RunViewModel<'_>,
+        area: Rect,
+        rows: &FooterHeights,
+        dock: PanelSpaceRequest,
+    ) -> Self {
         let margin = u16::from(area.height >= MIN_HEIGHT_FOR_MARGINS);
         let heights = [
             Constraint::Length(1),
@@ -66,8 +71,12 @@ impl ScreenLayout {
             ..Self::default()
         };
 
-        let side_width = side_column_width(model, area.width)
-            .filter(|_| matches!(dock, Dock::IfRoom | Dock::Required));
+        let side_width = side_column_width(model, area.width).filter(|_| {
+            matches!(
+                dock,
+                PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required
+            )
+        });
         if let Some(width) = side_width {
             let [left, right] =
                 Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)]).areas(main);
@@ -76,9 +85,9 @@ impl ScreenLayout {
         }
         let has_bottom_panel = side_width.is_none()
             && match dock {
-                Dock::Hidden => false,
-                Dock::IfRoom => area.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL,
-                Dock::Required | Dock::Maximized => true,
+                PanelSpaceRequest::Hidden => false,
+                PanelSpaceRequest::IfRoom => area.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL,
+                PanelSpaceRequest::Required | PanelSpaceRequest::Maximized => true,
             };
         // A panel below the cluster takes the place of a lesson's text.
         let text_rows = if has_bottom_panel { 0 } else { rows.text };
@@ -89,20 +98,21 @@ impl ScreenLayout {
         ];
         [layout.cluster, layout.status, layout.text] = Layout::vertical(heights).areas(main);
         if has_bottom_panel {
-            layout.split_off_panel(model, dock);
+            layout.place_bottom_panel(model, dock);
         }
         layout
     }
 
-    fn split_off_panel(&mut self, model: &RunViewModel<'_>, dock: Dock) {
+    fn place_bottom_panel(&mut self, model: &RunViewModel<'_>, dock: PanelSpaceRequest) {
         let area = self.cluster;
         let above_panel = Rect {
             height: area.height.saturating_sub(PREFERRED_PANEL_ROWS),
             ..area
         };
-        self.is_folded = dock == Dock::Maximized || !cluster::fits_as_boxes(model, above_panel);
+        self.uses_tables =
+            dock == PanelSpaceRequest::Maximized || !cluster::fits_as_boxes(model, above_panel);
         let with_borders = cluster::tables_height(model, TableBorder::Rounded);
-        let cluster_rows = if !self.is_folded && model.has_cluster() {
+        let cluster_rows = if !self.uses_tables && model.has_visible_processes() {
             above_panel.height
         } else if with_borders + PREFERRED_PANEL_ROWS <= area.height {
             with_borders

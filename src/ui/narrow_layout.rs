@@ -9,11 +9,11 @@ use ratatui::text::Line;
 use ratatui::widgets::StatefulWidget;
 
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusKind};
-use crate::narration::{LabelLength, message_text};
+use crate::narration::{LabelLength, message_label_in_view};
 
 use super::cluster::{ClusterDiagram, TableBorder};
 use super::display::DisplayOptions;
-use super::highlight::highlight;
+use super::highlight::highlight_notation;
 use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
@@ -41,20 +41,25 @@ pub struct NarrowSection {
 }
 
 /// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
-pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickAreas)> {
+pub fn render_cluster_diagram(
+    app: &App,
+    (columns, rows): (u16, u16),
+) -> Option<(Buffer, ClickAreas)> {
     // A phone's keyboard leaves no room for both the cluster and a list.
     let has_menu = matches!(
         app.overlay(),
         Some(Overlay::Help(_) | Overlay::Picker(_) | Overlay::Text { .. })
     );
-    let model = app.view_model().filter(|_| !app.is_blank() && !has_menu)?;
+    let model = app
+        .view_model()
+        .filter(|_| !app.is_screen_blanked() && !has_menu)?;
     let mut size = Size::new(columns, rows);
     if !cluster::fits_as_boxes(&model, Rect::new(0, 0, columns, rows)) {
         size.height = rows.max(cluster::tables_height(&model, TableBorder::Rounded));
     }
     let NarrowSection {
         mut rows, targets, ..
-    } = NarrowSection::aligned(size, |area, buf, clicks| {
+    } = NarrowSection::render_fixed_width(size, |area, buf, clicks| {
         ClusterDiagram::new(&model).render(area, buf, clicks);
     });
     let height = buffer_to_string(&rows).lines().count() as u16;
@@ -63,27 +68,27 @@ pub fn picture(app: &App, (columns, rows): (u16, u16)) -> Option<(Buffer, ClickA
 }
 
 /// Returns everything but the cluster and the keys. Aligned sections are `width` columns wide.
-pub fn text(app: &App, width: u16) -> Vec<NarrowSection> {
-    if app.is_blank() {
+pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
+    if app.is_screen_blanked() {
         return Vec::new();
     }
     let model = app.view_model();
-    let mut sections = vec![heading(app, model.as_ref())];
-    sections.extend(body(app, model.as_ref(), width));
+    let mut sections = vec![heading_section(app, model.as_ref())];
+    sections.extend(body_sections(app, model.as_ref(), width));
     if let Some(model) = model.filter(|_| app.overlay().is_none())
         && let Some(table) = model.vote_table()
     {
         let size = grids::vote_grid_size(&model, &table);
-        sections.push(NarrowSection::aligned(size, |area, buf, _| {
-            draw_lines(grids::vote_grid(&model, &table, size), area, buf);
+        sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
+            draw_lines(grids::vote_grid_lines(&model, &table, size), area, buf);
         }));
     }
     sections
 }
 
 /// Returns the open menu, panel or lesson text as plain lines, for line mode.
-pub fn body_text(app: &App) -> String {
-    let sections = body(app, app.view_model().as_ref(), STANDARD_SCREEN_SIZE.0);
+pub fn body_as_plain_text(app: &App) -> String {
+    let sections = body_sections(app, app.view_model().as_ref(), STANDARD_SCREEN_SIZE.0);
     let texts: Vec<String> = sections
         .iter()
         .map(|section| buffer_to_string(&section.rows))
@@ -99,14 +104,14 @@ pub fn body_text(app: &App) -> String {
 
 /// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
 /// tap doesn't hit another one.
-pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
+pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
     let last_digit = model
         .messages()
         .iter()
         .filter_map(|message| message.digit)
         .max()
         .unwrap_or(0);
-    NarrowSection::flowing(
+    NarrowSection::render_wrappable(
         Size::new(UNWRAPPED_WIDTH, last_digit.into()),
         |area, buf, clicks| {
             for (digit, row) in (1..).zip(area.rows()) {
@@ -123,14 +128,14 @@ pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
                     "{digit} {} → {}: {}",
                     envelope.from,
                     envelope.to,
-                    message_text(&model.view, model.world(), envelope, LabelLength::Full)
+                    message_label_in_view(&model.view, model.world(), envelope, LabelLength::Full)
                 );
                 let style = if model.is_selected(message) {
                     SELECTED
                 } else {
                     PLAIN
                 };
-                draw_lines([highlight(model, &text, style)], row, buf);
+                draw_lines([highlight_notation(model, &text, style)], row, buf);
                 clicks.push((row, ClickTarget::Message(envelope.clone())));
             }
         },
@@ -138,8 +143,8 @@ pub fn messages(model: &RunViewModel<'_>) -> NarrowSection {
 }
 
 /// Returns the title, the position and the narration.
-fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
-    let heading = app.screen().heading();
+fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
+    let heading = app.top_screen().heading();
     let mut lines = vec![
         Line::styled(heading.title, BOLD),
         Line::from(
@@ -152,7 +157,7 @@ fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
         lines.extend(
             model
                 .chosen_headline()
-                .map(|text| highlight(model, &text, PLAIN)),
+                .map(|text| highlight_notation(model, &text, PLAIN)),
         );
     }
     for line in app.status_lines(model) {
@@ -163,62 +168,77 @@ fn heading(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
             _ => line.text,
         };
         lines.push(match model {
-            Some(model) => status::styled_text(model, line.kind, &text),
+            Some(model) => status::style_status_text(model, line.kind, &text),
             None => Line::styled(text, BOLD),
         });
     }
     lines.retain(|line| line.width() > 0);
-    NarrowSection::flowing(
+    NarrowSection::render_wrappable(
         Size::new(UNWRAPPED_WIDTH, lines.len() as u16),
         |area, buf, _| draw_lines(lines, area, buf),
     )
 }
 
-fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSection> {
+fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSection> {
     let (aligned, unwrapped) = (
         Size::new(width, MAX_ROWS),
         Size::new(UNWRAPPED_WIDTH, MAX_ROWS),
     );
     let mut sections = Vec::new();
-    match (app.overlay(), app.screen(), model) {
+    match (app.overlay(), app.top_screen(), model) {
         (Some(overlay @ (Overlay::Help(_) | Overlay::Text { .. })), ..) => {
             let size = Size::new(help::MIN_WIDTH_FOR_COLUMNS - 1, MAX_ROWS);
-            sections.push(NarrowSection::flowing(size, |area, buf, clicks| {
-                menu::draw(overlay, area, buf, clicks);
-            }));
+            sections.push(NarrowSection::render_wrappable(
+                size,
+                |area, buf, clicks| {
+                    menu::draw_overlay(overlay, area, buf, clicks);
+                },
+            ));
         }
         (Some(overlay), ..) => {
             let size = Size::new(width.max(STANDARD_SCREEN_SIZE.0), MAX_ROWS);
-            sections.push(NarrowSection::flowing(size, |area, buf, clicks| {
-                menu::draw_without_details(overlay, area, buf, clicks);
-            }));
+            sections.push(NarrowSection::render_wrappable(
+                size,
+                |area, buf, clicks| {
+                    menu::draw_without_details(overlay, area, buf, clicks);
+                },
+            ));
         }
         (None, Screen::Home(home), _) => {
-            sections.push(NarrowSection::flowing(unwrapped, |area, buf, clicks| {
-                home::draw_list(home, area, buf, clicks);
-            }));
+            sections.push(NarrowSection::render_wrappable(
+                unwrapped,
+                |area, buf, clicks| {
+                    home::draw_menu_as_list(home, area, buf, clicks);
+                },
+            ));
         }
         (None, Screen::BuildPaxos(exercise), _) => {
-            sections.push(NarrowSection::aligned(aligned, |area, buf, clicks| {
-                build_paxos::draw_narrow(exercise, area, buf, clicks);
-            }));
+            sections.push(NarrowSection::render_fixed_width(
+                aligned,
+                |area, buf, clicks| {
+                    build_paxos::draw_narrow(exercise, area, buf, clicks);
+                },
+            ));
         }
-        (None, _, Some(model)) if app.panel_request().1 != PanelSize::Automatic => {
+        (None, _, Some(model)) if app.effective_panel_tab_and_size().1 != PanelSize::Automatic => {
             sections.push(panel_section(app, model, width));
         }
         (None, screen, _) => {
             if let Screen::Exam(exam) = screen {
-                sections.push(NarrowSection::flowing(unwrapped, |area, buf, _| {
-                    draw_lines(text_panel::exam_state_lines(exam), area, buf);
-                }));
+                sections.push(NarrowSection::render_wrappable(
+                    unwrapped,
+                    |area, buf, _| {
+                        draw_lines(text_panel::exam_state_lines(exam), area, buf);
+                    },
+                ));
             }
             sections.extend(screen.text_panel().map(|text| {
                 let size = Size::new(
                     UNWRAPPED_WIDTH,
-                    text_panel::body_height(&text, UNWRAPPED_WIDTH),
+                    text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH),
                 );
-                NarrowSection::flowing(size, |area, buf, clicks| {
-                    text_panel::draw_body(&text, area, buf, clicks);
+                NarrowSection::render_wrappable(size, |area, buf, clicks| {
+                    text_panel::draw_text_and_choices(&text, area, buf, clicks);
                 })
             }));
         }
@@ -228,9 +248,10 @@ fn body(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSe
 
 fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSection {
     let mut state = RenderState::new(app);
-    let section = NarrowSection::aligned(Size::new(width, PANEL_ROWS), |area, buf, _| {
-        TabbedPanel::new(app, model).render(area, buf, &mut state);
-    });
+    let section =
+        NarrowSection::render_fixed_width(Size::new(width, PANEL_ROWS), |area, buf, _| {
+            TabbedPanel::new(app, model).render(area, buf, &mut state);
+        });
     NarrowSection {
         targets: state.clicks,
         panel_scroll: Some(state.panel_scroll),
@@ -240,11 +261,11 @@ fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSecti
 
 impl NarrowSection {
     /// Draws a section whose rows the host may wrap.
-    fn flowing(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
+    fn render_wrappable(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
         let mut rows = Buffer::empty(Rect::new(0, 0, size.width, size.height));
         let mut targets = Vec::new();
         draw(rows.area, &mut rows, &mut targets);
-        DisplayOptions::default().apply(&mut rows);
+        DisplayOptions::default().apply_to_buffer(&mut rows);
         Self {
             rows,
             targets,
@@ -254,10 +275,13 @@ impl NarrowSection {
     }
 
     /// Draws a section whose columns must stay aligned.
-    fn aligned(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
+    fn render_fixed_width(
+        size: Size,
+        draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas),
+    ) -> Self {
         Self {
             has_columns: true,
-            ..Self::flowing(size, draw)
+            ..Self::render_wrappable(size, draw)
         }
     }
 }

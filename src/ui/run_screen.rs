@@ -6,12 +6,12 @@ use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
 
 use crate::app::{App, Overlay, PanelSize, RunViewModel, Screen, TextPanel};
 
-use super::cluster::{ClusterDiagram, ClusterForm};
+use super::cluster::{ClusterDiagram, ClusterDisplayMode};
 use super::header::{self, Header};
 use super::key_bar::{HintRow, KeyBar};
-use super::layout::{Dock, Rows, ScreenLayout, side_column_width};
+use super::layout::{FooterHeights, PanelSpaceRequest, ScreenLayout, side_column_width};
 use super::panel::{self, TabbedPanel};
-use super::text::{columns, draw_lines};
+use super::text::{display_width, draw_lines};
 use super::text_panel::{self, TextPanelLayout};
 use super::theme::DIM;
 use super::{ClickAreas, RenderState, menu, status};
@@ -47,22 +47,23 @@ impl StatefulWidget for RunWidget<'_> {
 
 impl<'a> RunWidget<'a> {
     pub(super) fn new(app: &'a App, model: &'a RunViewModel<'a>) -> Self {
-        let text = app.screen().text_panel();
+        let text = app.top_screen().text_panel();
         Self { app, model, text }
     }
 
     fn layout(&self, area: Rect) -> ScreenLayout {
         let model = self.model;
-        let dock = self.dock(area.width);
-        let side_width = side_column_width(model, area.width).filter(|_| dock == Dock::Required);
+        let dock = self.panel_space_request(area.width);
+        let side_width =
+            side_column_width(model, area.width).filter(|_| dock == PanelSpaceRequest::Required);
         let text_size = Size::new(area.width - side_width.unwrap_or(0), area.height);
         let rows = match &self.text {
-            Some(text) => Rows {
+            Some(text) => FooterHeights {
                 status: 1 + u16::from(model.is_interactive()),
                 text: TextPanelLayout::new(model, text, text_size).height,
                 keys: 1,
             },
-            None => Rows {
+            None => FooterHeights {
                 status: 2 + u16::from(area.height >= MIN_HEIGHT_FOR_NOTE),
                 text: 0,
                 keys: 2,
@@ -71,19 +72,24 @@ impl<'a> RunWidget<'a> {
         ScreenLayout::new(model, area, &rows, dock)
     }
 
-    fn dock(&self, screen_width: u16) -> Dock {
+    fn panel_space_request(&self, screen_width: u16) -> PanelSpaceRequest {
         let has_side_column = side_column_width(self.model, screen_width).is_some();
         // A projector needs calm.
         let is_lesson = self.text.is_some() || !self.model.view.shows_everything();
-        match (self.app.overlay(), self.app.panel_request().1) {
-            (Some(Overlay::Picker(picker)), _) if menu::needs_full_width(picker) => Dock::Maximized,
-            (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => Dock::Required,
-            (Some(Overlay::FaultMenu(_)), _) if has_side_column => Dock::Required,
-            _ if !self.app.screen().accepts_injections() => Dock::Hidden,
-            (_, PanelSize::Maximized) => Dock::Maximized,
-            (_, PanelSize::Open) => Dock::Required,
-            (_, PanelSize::Automatic) if is_lesson => Dock::Hidden,
-            (_, PanelSize::Automatic) => Dock::IfRoom,
+        match (
+            self.app.overlay(),
+            self.app.effective_panel_tab_and_size().1,
+        ) {
+            (Some(Overlay::Picker(picker)), _) if menu::picker_needs_full_width(picker) => {
+                PanelSpaceRequest::Maximized
+            }
+            (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => PanelSpaceRequest::Required,
+            (Some(Overlay::FaultMenu(_)), _) if has_side_column => PanelSpaceRequest::Required,
+            _ if !self.app.top_screen().accepts_injections() => PanelSpaceRequest::Hidden,
+            (_, PanelSize::Maximized) => PanelSpaceRequest::Maximized,
+            (_, PanelSize::Open) => PanelSpaceRequest::Required,
+            (_, PanelSize::Automatic) if is_lesson => PanelSpaceRequest::Hidden,
+            (_, PanelSize::Automatic) => PanelSpaceRequest::IfRoom,
         }
     }
 
@@ -94,9 +100,15 @@ impl<'a> RunWidget<'a> {
         clicks: &mut ClickAreas,
     ) {
         match &self.text {
-            Some(text) if !self.model.has_cluster() && layout.bottom_panel.is_none() => {
-                let title = self.app.screen().heading().title;
-                text_panel::draw_page(&title, text, layout.cluster.union(layout.text), buf, clicks);
+            Some(text) if !self.model.has_visible_processes() && layout.bottom_panel.is_none() => {
+                let title = self.app.top_screen().heading().title;
+                text_panel::draw_text_only_page(
+                    &title,
+                    text,
+                    layout.cluster.union(layout.text),
+                    buf,
+                    clicks,
+                );
             }
             Some(text) => {
                 self.draw_cluster(layout, buf, clicks);
@@ -107,22 +119,22 @@ impl<'a> RunWidget<'a> {
     }
 
     fn draw_cluster(&self, layout: &ScreenLayout, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        if let Screen::Exam(exam) = self.app.screen()
-            && !exam.is_fully_drawable()
+        if let Screen::Exam(exam) = self.app.top_screen()
+            && !exam.diagram_shows_whole_question()
         {
             let area = layout.cluster.inner(Margin::new(1, 1));
             draw_lines(text_panel::exam_state_lines(exam), area, buf);
             return;
         }
-        let form = if layout.is_folded {
-            ClusterForm::Tables
+        let form = if layout.uses_tables {
+            ClusterDisplayMode::Tables
         } else if self.text.is_none() && layout.side_column.is_none() {
-            ClusterForm::BoxesWithGrids
+            ClusterDisplayMode::BoxesWithGrids
         } else {
-            ClusterForm::Boxes
+            ClusterDisplayMode::Boxes
         };
         ClusterDiagram::new(self.model)
-            .form(form)
+            .with_display_mode(form)
             .render(layout.cluster, buf, clicks);
     }
 
@@ -137,7 +149,7 @@ impl<'a> RunWidget<'a> {
         if let Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_) | Overlay::FaultMenu(_))) =
             self.app.overlay()
         {
-            menu::draw(overlay, area, buf, &mut state.clicks);
+            menu::draw_overlay(overlay, area, buf, &mut state.clicks);
             return;
         }
         let [grids, tabs, keys] = Layout::vertical([
@@ -146,7 +158,7 @@ impl<'a> RunWidget<'a> {
             Constraint::Length(1),
         ])
         .areas(area);
-        panel::draw_grids(self.model, grids, buf);
+        panel::draw_log_and_vote_grids(self.model, grids, buf);
         TabbedPanel::new(self.app, self.model).render(tabs, buf, state);
         HintRow::for_panel().render(keys, buf, &mut state.clicks);
     }
@@ -156,7 +168,7 @@ impl<'a> RunWidget<'a> {
         let area = area.inner(Margin::new(1, 0));
         match self.app.overlay() {
             Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
-                menu::draw(overlay, area, buf, &mut state.clicks);
+                menu::draw_overlay(overlay, area, buf, &mut state.clicks);
             }
             _ => TabbedPanel::new(self.app, self.model).render(area, buf, state),
         }
@@ -179,15 +191,15 @@ impl<'a> RunWidget<'a> {
 }
 
 /// Returns `true` if a screen of `size` shows the whole title and text of the open lesson frame.
-pub fn fits(app: &App, (width, height): (u16, u16)) -> bool {
-    let (Some(model), Some(text)) = (app.view_model(), app.screen().text_panel()) else {
+pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
+    let (Some(model), Some(text)) = (app.view_model(), app.top_screen().text_panel()) else {
         return true;
     };
-    let text_fits = if model.has_cluster() {
+    let text_fits = if model.has_visible_processes() {
         TextPanelLayout::new(&model, &text, Size::new(width, height)).is_complete
     } else {
-        text_panel::page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
+        text_panel::text_only_page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
     };
     let title_room = width.saturating_sub(header::MIN_POSITION_WIDTH);
-    text_fits && columns(&app.screen().heading().title) <= title_room
+    text_fits && display_width(&app.top_screen().heading().title) <= title_room
 }

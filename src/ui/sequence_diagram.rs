@@ -6,13 +6,13 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::{Concept, LabelLength, message_text, summarize};
+use crate::narration::{HideableConcept, LabelLength, message_label_in_view, summarize_step};
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Step, World};
 use crate::timeline::RunTree;
 
-use super::highlight::highlight;
-use super::text::{columns, first_fitting, truncate};
+use super::highlight::highlight_notation;
+use super::text::{display_width, first_fitting_text, truncate};
 use super::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 const MIN_PITCH: usize = 3;
@@ -22,7 +22,7 @@ const PREFERRED_CAPTION_WIDTH: usize = 24;
 const MIN_CAPTION_WIDTH: usize = 9;
 
 /// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
-pub(super) fn panel_lines(
+pub(super) fn sequence_diagram_lines(
     model: &RunViewModel<'_>,
     numbers: RangeInclusive<u32>,
     width: u16,
@@ -34,17 +34,17 @@ pub(super) fn panel_lines(
         PREFERRED_CAPTION_WIDTH,
     );
     let mut lines = vec![Line::styled(
-        format!("{:number_width$}{}", "", diagram.names()),
+        format!("{:number_width$}{}", "", diagram.lifeline_header()),
         BOLD,
     )];
     for number in numbers {
         let Some(step) = model.run.step_at(number) else {
             break;
         };
-        let is_chosen =
-            step.after.monitor.newly_chosen().is_some() && model.view.shows(Concept::Chosen);
+        let is_chosen = step.after.monitor.newly_chosen_pvalue().is_some()
+            && model.view.shows_concept(HideableConcept::Chosen);
         let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
-        line.extend(diagram.row(&[step], if is_chosen { " chosen" } else { "" }));
+        line.extend(diagram.render_steps_row(&[step], if is_chosen { " chosen" } else { "" }));
         if number > model.run.step_number() {
             // Dimmed colors would be unreadable.
             line = Line::styled(line.to_string(), DIM);
@@ -73,7 +73,7 @@ pub(super) struct SequenceDiagram<'a> {
     caption_width: u16,
 }
 
-type Cells = Vec<(&'static str, Style)>;
+type StyledSymbolRow = Vec<(&'static str, Style)>;
 
 impl<'a> SequenceDiagram<'a> {
     /// Fits the diagram into `width` columns, omitting clients and then replicas if necessary.
@@ -101,13 +101,13 @@ impl<'a> SequenceDiagram<'a> {
     }
 
     /// Returns the column of the lifeline of `process`.
-    pub(super) fn column(&self, process: ProcessId) -> Option<usize> {
+    pub(super) fn lifeline_column(&self, process: ProcessId) -> Option<usize> {
         let lifeline = self.lifelines.iter().find(|(other, _)| *other == process);
         lifeline.map(|(_, column)| *column)
     }
 
     /// Returns the names of the processes, each above its lifeline.
-    pub(super) fn names(&self) -> String {
+    pub(super) fn lifeline_header(&self) -> String {
         let mut names = String::new();
         for (process, column) in &self.lifelines {
             names = format!("{names:<column$}{process}");
@@ -116,7 +116,10 @@ impl<'a> SequenceDiagram<'a> {
     }
 
     /// Groups consecutive `steps` that can share a row: a broadcast, or matching replies to one.
-    pub(super) fn group<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<Vec<&'s Step>> {
+    pub(super) fn group_steps_into_rows<'s>(
+        &self,
+        steps: impl Iterator<Item = &'s Step>,
+    ) -> Vec<Vec<&'s Step>> {
         let mut groups: Vec<Vec<&Step>> = Vec::new();
         for step in steps {
             match groups.last_mut() {
@@ -134,22 +137,22 @@ impl<'a> SequenceDiagram<'a> {
     }
 
     fn can_share_row(&self, earlier: &Step, step: &Step) -> bool {
-        let Some(envelope) = step.action.message() else {
+        let Some(envelope) = step.action.envelope() else {
             return false;
         };
         if matches!(earlier.action, Action::StartElection(_)) {
-            return earlier.sent().any(|sent| sent == envelope);
+            return earlier.sent_messages().any(|sent| sent == envelope);
         }
-        earlier.action.message().is_some_and(|other| {
+        earlier.action.envelope().is_some_and(|other| {
             let shares_one_end = (other.from == envelope.from) != (other.to == envelope.to);
             shares_one_end
                 && other.message.request_ballot() == envelope.message.request_ballot()
-                && self.caption(earlier, u16::MAX) == self.caption(step, u16::MAX)
+                && self.step_caption(earlier, u16::MAX) == self.step_caption(step, u16::MAX)
         })
     }
 
     /// Returns the arrows of `steps`, the caption of the last one, and `remark` if it fits.
-    pub(super) fn row(&self, steps: &[&Step], remark: &'static str) -> Line<'static> {
+    pub(super) fn render_steps_row(&self, steps: &[&Step], remark: &'static str) -> Line<'static> {
         let (Some(first), Some(last)) = (steps.first(), steps.last()) else {
             return Line::default();
         };
@@ -157,32 +160,32 @@ impl<'a> SequenceDiagram<'a> {
         for step in steps {
             self.draw_step(step, &mut cells);
         }
-        let mut line = to_line(cells);
+        let mut line = cells_to_line(cells);
         line.push_span(" ");
-        let caption = self.caption(last, self.caption_width);
-        line.extend(highlight(self.model, &caption, PLAIN));
-        if columns(&caption) + columns(remark) <= self.caption_width {
+        let caption = self.step_caption(last, self.caption_width);
+        line.extend(highlight_notation(self.model, &caption, PLAIN));
+        if display_width(&caption) + display_width(remark) <= self.caption_width {
             line.push_span(Span::styled(remark, BOLD));
         }
         line
     }
 
     /// Returns a row with nothing but the lifelines of the processes that are up in `world`.
-    pub(super) fn spacer(&self, world: &World) -> Line<'static> {
-        to_line(self.lifeline_cells(world))
+    pub(super) fn spacer_row(&self, world: &World) -> Line<'static> {
+        cells_to_line(self.lifeline_cells(world))
     }
 
     /// Returns a dashed line across the diagram, followed by `text`.
-    pub(super) fn divider(&self, text: &str) -> Line<'static> {
+    pub(super) fn divider_row(&self, text: &str) -> Line<'static> {
         let width = self.width as u16 + 1 + self.caption_width;
         let dashes = "╌".repeat(
             self.width
-                .min(width.saturating_sub(columns(text) + 1).into()),
+                .min(width.saturating_sub(display_width(text) + 1).into()),
         );
         Line::from(truncate(&format!("{dashes} {text}"), width))
     }
 
-    fn lifeline_cells(&self, world: &World) -> Cells {
+    fn lifeline_cells(&self, world: &World) -> StyledSymbolRow {
         let mut cells = vec![(" ", PLAIN); self.width];
         for (_, column) in self
             .lifelines
@@ -194,10 +197,10 @@ impl<'a> SequenceDiagram<'a> {
         cells
     }
 
-    fn draw_step(&self, step: &Step, cells: &mut Cells) {
+    fn draw_step(&self, step: &Step, cells: &mut StyledSymbolRow) {
         let mark = match &step.action {
             Action::Deliver(envelope) => {
-                return self.draw_arrow(envelope, is_rejected(step).then_some("!"), cells);
+                return self.draw_arrow(envelope, step_sends_rejection(step).then_some("!"), cells);
             }
             Action::Drop(envelope) => return self.draw_arrow(envelope, Some("⊘"), cells),
             Action::Crash(_) | Action::Wipe(_) => ("✗", FAULT),
@@ -206,21 +209,29 @@ impl<'a> SequenceDiagram<'a> {
         for column in step
             .action
             .involved_processes()
-            .filter_map(|process| self.column(process))
+            .filter_map(|process| self.lifeline_column(process))
         {
             cells[column] = mark;
         }
     }
 
     /// Draws an arrow from the sender to the receiver. `failure` replaces its head.
-    fn draw_arrow(&self, envelope: &Envelope, failure: Option<&'static str>, cells: &mut Cells) {
+    fn draw_arrow(
+        &self,
+        envelope: &Envelope,
+        failure: Option<&'static str>,
+        cells: &mut StyledSymbolRow,
+    ) {
         let style = match (envelope.from, envelope.to) {
             (ProcessId::Leader(leader), _) | (_, ProcessId::Leader(leader)) => {
-                theme::leader(leader)
+                theme::leader_style(leader)
             }
             _ => PLAIN,
         };
-        let (from, to) = match (self.column(envelope.from), self.column(envelope.to)) {
+        let (from, to) = match (
+            self.lifeline_column(envelope.from),
+            self.lifeline_column(envelope.to),
+        ) {
             (Some(from), Some(to)) if from != to => (from, to),
             (from, to) => {
                 if let Some(column) = to.or(from) {
@@ -245,17 +256,17 @@ impl<'a> SequenceDiagram<'a> {
         cells[column] = failure.map_or((head, style), |symbol| (symbol, FAULT.patch(BOLD)));
     }
 
-    fn caption(&self, step: &Step, width: u16) -> String {
+    fn step_caption(&self, step: &Step, width: u16) -> String {
         let view = &self.model.view;
         let (Action::Deliver(envelope) | Action::Drop(envelope)) = &step.action else {
-            return truncate(&summarize(view, step), width);
+            return truncate(&summarize_step(view, step), width);
         };
-        let label = |length| message_text(view, &step.before.world, envelope, length);
-        first_fitting(LabelLength::ALL.map(label), width)
+        let label = |length| message_label_in_view(view, &step.before.world, envelope, length);
+        first_fitting_text(LabelLength::ALL.map(label), width)
     }
 }
 
-fn to_line(cells: Cells) -> Line<'static> {
+fn cells_to_line(cells: StyledSymbolRow) -> Line<'static> {
     cells
         .into_iter()
         .map(|(symbol, style)| Span::styled(symbol, style))
@@ -263,7 +274,7 @@ fn to_line(cells: Cells) -> Line<'static> {
 }
 
 /// Returns `true` if the receiver answered with a ballot higher than that of the request.
-fn is_rejected(step: &Step) -> bool {
-    step.sent()
+fn step_sends_rejection(step: &Step) -> bool {
+    step.sent_messages()
         .any(|reply| reply.message.ballot() > reply.message.request_ballot())
 }

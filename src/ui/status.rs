@@ -7,10 +7,10 @@ use ratatui::widgets::{Clear, Widget};
 
 use crate::app::{App, Intent, KeyHint, RunViewModel, StatusKind, StatusLine};
 
-use super::highlight::{highlight, highlight_prose};
+use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
 use super::key_bar::hint_line;
 use super::layout::ScreenLayout;
-use super::text::{columns, draw_lines, nth_row, truncate, wrap_with_indent};
+use super::text::{display_width, draw_lines, nth_row, truncate, wrap_with_indent};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
@@ -18,7 +18,7 @@ const LABEL_WIDTH: u16 = "Last: ".len() as u16;
 const MAX_ROWS_FROM_TEXT: u16 = 3;
 
 /// A status line, broken into rows.
-struct WrappedLine {
+struct WrappedStatusLine {
     kind: StatusKind,
     /// The label of the first row, or an empty string.
     label: &'static str,
@@ -32,10 +32,10 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, b
     let lines = app.status_lines(Some(model));
     let lines: Vec<_> = lines
         .iter()
-        .map(|line| WrappedLine::new(model, line, area.width))
+        .map(|line| WrappedStatusLine::new(model, line, area.width))
         .collect();
-    let below = borrowable_area(layout);
-    let heights = allot_rows(&lines, area.height, below.height);
+    let below = status_overflow_area(layout);
+    let heights = allocate_status_rows(&lines, area.height, below.height);
     let lines = lines.into_iter().zip(heights);
     let rows: Vec<_> = lines
         .flat_map(|(line, height)| line.into_rows(model, height))
@@ -57,8 +57,8 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, b
     draw_lines(rows, area, buf);
 
     if app.overlay().is_none() && layout.text.is_empty() {
-        let fits = |hint: &String| columns(hint) + 2 <= free_width;
-        if let Some(hint) = corner_hints(model, layout).into_iter().find(fits) {
+        let fits = |hint: &String| display_width(hint) + 2 <= free_width;
+        if let Some(hint) = corner_hint_candidates(model, layout).into_iter().find(fits) {
             Line::from(Span::styled(hint, DIM))
                 .right_aligned()
                 .render(nth_row(area, area.height - 1), buf);
@@ -68,7 +68,7 @@ pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, b
 
 /// Returns the rows below the narration that an urgent line may cover: the top of the text panel,
 /// or else everything above the last row of the key bar.
-fn borrowable_area(layout: &ScreenLayout) -> Rect {
+fn status_overflow_area(layout: &ScreenLayout) -> Rect {
     let y = layout.status.bottom();
     if layout.text.is_empty() {
         let height = layout.keys.bottom() - 1 - y;
@@ -97,7 +97,7 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
 
 /// Returns the number of hidden stale messages, and the keys of a panel that has no side column,
 /// in each wording from the longest to the shortest.
-fn corner_hints(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> {
+fn corner_hint_candidates(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> {
     let key = |hint: KeyHint| hint_line(&hint).to_string();
     if layout.bottom_panel.is_some() {
         let next = key(KeyHint::labeled(Intent::NextPanel, "next"));
@@ -123,9 +123,9 @@ fn corner_hints(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> 
 ///
 /// Urgent lines have priority and may use `borrowable` rows beyond the `reserved` ones. Every other
 /// line then gets one row, in order of importance, and long lines share the rest.
-fn allot_rows(lines: &[WrappedLine], reserved: u16, borrowable: u16) -> Vec<u16> {
+fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, borrowable: u16) -> Vec<u16> {
     let mut order: Vec<usize> = (0..lines.len()).collect();
-    order.sort_by_key(|index| importance(lines[*index].kind));
+    order.sort_by_key(|index| priority_rank(lines[*index].kind));
     let mut heights = vec![0; lines.len()];
     for max_ordinary_height in [1, u16::MAX] {
         for index in order.iter().copied() {
@@ -149,7 +149,7 @@ const fn is_urgent(kind: StatusKind) -> bool {
     )
 }
 
-const fn importance(kind: StatusKind) -> u8 {
+const fn priority_rank(kind: StatusKind) -> u8 {
     match kind {
         StatusKind::Notice => 0,
         StatusKind::Explanation | StatusKind::Violation => 1,
@@ -160,7 +160,7 @@ const fn importance(kind: StatusKind) -> u8 {
     }
 }
 
-impl WrappedLine {
+impl WrappedStatusLine {
     fn new(model: &RunViewModel<'_>, line: &StatusLine, width: u16) -> Self {
         let label = if model.is_interactive() {
             line.kind.label()
@@ -184,13 +184,14 @@ impl WrappedLine {
         };
         if self.rows.len() > height.into() {
             let rest = self.rows.split_off(last).join(" ");
-            self.rows.push(whole_sentences(&rest, self.text_width));
+            self.rows
+                .push(truncate_at_sentence_end(&rest, self.text_width));
         }
         let labels = [self.label].into_iter().chain(std::iter::repeat(""));
         let width = usize::from(label_width(self.label));
         let rows = self.rows.iter().zip(labels).map(|(text, label)| {
             let mut row = Line::from(Span::styled(format!("{label:<width$}"), DIM));
-            row.extend(styled_text(model, self.kind, text));
+            row.extend(style_status_text(model, self.kind, text));
             row
         });
         rows.collect()
@@ -201,24 +202,30 @@ const fn label_width(label: &str) -> u16 {
     if label.is_empty() { 0 } else { LABEL_WIDTH }
 }
 
-pub(super) fn styled_text(model: &RunViewModel<'_>, kind: StatusKind, text: &str) -> Line<'static> {
+pub(super) fn style_status_text(
+    model: &RunViewModel<'_>,
+    kind: StatusKind,
+    text: &str,
+) -> Line<'static> {
     match kind {
         StatusKind::Violation => Span::styled(text.to_owned(), VIOLATION).into(),
         StatusKind::Chosen(command) => {
-            Span::styled(text.to_owned(), theme::command(command)).into()
+            Span::styled(text.to_owned(), theme::command_style(command)).into()
         }
-        StatusKind::Last => highlight(model, text, BOLD),
-        StatusKind::Next | StatusKind::Note | StatusKind::Reminder => highlight(model, text, PLAIN),
-        StatusKind::Notice => highlight_prose(text, BOLD),
-        StatusKind::Explanation => highlight_prose(text, PLAIN),
+        StatusKind::Last => highlight_notation(model, text, BOLD),
+        StatusKind::Next | StatusKind::Note | StatusKind::Reminder => {
+            highlight_notation(model, text, PLAIN)
+        }
+        StatusKind::Notice => highlight_ballots_and_leaders(text, BOLD),
+        StatusKind::Explanation => highlight_ballots_and_leaders(text, PLAIN),
     }
 }
 
 /// Returns as many whole sentences of `text` as fit in `width`, truncating the first if none fits.
-fn whole_sentences(text: &str, width: u16) -> String {
+fn truncate_at_sentence_end(text: &str, width: u16) -> String {
     let prefixes = text.match_indices(". ").map(|(end, _)| &text[..=end]);
     let longest = prefixes
-        .take_while(|prefix| columns(prefix) <= width)
+        .take_while(|prefix| display_width(prefix) <= width)
         .last();
     longest.map_or_else(|| truncate(text, width), str::to_owned)
 }

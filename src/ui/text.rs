@@ -12,7 +12,7 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::syntax::{Emphasis, parse_markdown};
 
-use super::highlight::highlight_prose;
+use super::highlight::highlight_ballots_and_leaders;
 use super::theme::{BOLD, DIM, PLAIN};
 
 /// Formats a duration as `0.7 s`, with a no-break space so that it is not highlighted as a ballot.
@@ -21,13 +21,13 @@ pub(super) fn format_seconds(duration: Duration) -> String {
 }
 
 /// Returns the width of `text` in terminal columns.
-pub(super) fn columns(text: &str) -> u16 {
+pub(super) fn display_width(text: &str) -> u16 {
     u16::try_from(text.width()).unwrap_or(u16::MAX)
 }
 
 /// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out.
 pub(super) fn truncate(text: &str, width: u16) -> String {
-    if columns(text) <= width {
+    if display_width(text) <= width {
         return text.to_owned();
     }
     let mut room = usize::from(width.saturating_sub(1));
@@ -43,10 +43,13 @@ pub(super) fn truncate(text: &str, width: u16) -> String {
 }
 
 /// Returns the first of `candidates` that fits in `width` columns, or else the last, truncated.
-pub(super) fn first_fitting(candidates: impl IntoIterator<Item = String>, width: u16) -> String {
+pub(super) fn first_fitting_text(
+    candidates: impl IntoIterator<Item = String>,
+    width: u16,
+) -> String {
     let mut last = String::new();
     for candidate in candidates {
-        if columns(&candidate) <= width {
+        if display_width(&candidate) <= width {
             return candidate;
         }
         last = candidate;
@@ -55,18 +58,18 @@ pub(super) fn first_fitting(candidates: impl IntoIterator<Item = String>, width:
 }
 
 /// Appends spaces to `line` until it is `width` columns wide.
-pub(super) fn pad_to(line: &mut Line<'_>, width: u16) {
+pub(super) fn pad_to_width(line: &mut Line<'_>, width: u16) {
     let missing = usize::from(width).saturating_sub(line.width());
     line.push_span(" ".repeat(missing));
 }
 
 /// Returns a section heading: a title followed by a horizontal rule, `width` columns in total.
-pub(super) fn heading(title: &str, width: u16) -> Line<'static> {
+pub(super) fn heading_line(title: &str, width: u16) -> Line<'static> {
     if title.is_empty() {
         return Line::styled("─".repeat(width.into()), DIM);
     }
     let title = truncate(title, width);
-    let rule = "─".repeat(width.saturating_sub(columns(&title) + 1).into());
+    let rule = "─".repeat(width.saturating_sub(display_width(&title) + 1).into());
     Line::from_iter([
         Span::styled(title, BOLD),
         Span::styled(format!(" {rule}"), DIM),
@@ -74,7 +77,10 @@ pub(super) fn heading(title: &str, width: u16) -> Line<'static> {
 }
 
 /// Returns a tab for each variant of `T`, `gap` columns apart.
-pub(super) fn tabs<T: VariantArray + PartialEq + Display>(selected: &T, gap: u16) -> Tabs<'static> {
+pub(super) fn tab_bar_widget<T: VariantArray + PartialEq + Display>(
+    selected: &T,
+    gap: u16,
+) -> Tabs<'static> {
     Tabs::new(
         T::VARIANTS
             .iter()
@@ -96,14 +102,14 @@ pub(super) fn markdown_lines(markdown: &str) -> Vec<Line<'static>> {
                 Emphasis::Plain => PLAIN,
                 _ => BOLD,
             };
-            line.extend(highlight_prose(&span.text, style));
+            line.extend(highlight_ballots_and_leaders(&span.text, style));
         }
         lines.push(line);
     }
     lines
 }
 
-pub(super) fn wrapped<'a>(text: impl Into<Text<'a>>) -> Paragraph<'a> {
+pub(super) fn wrapped_paragraph<'a>(text: impl Into<Text<'a>>) -> Paragraph<'a> {
     Paragraph::new(text).wrap(Wrap { trim: false })
 }
 
@@ -138,7 +144,7 @@ pub(super) fn nth_row(area: Rect, index: u16) -> Rect {
 
 /// Returns areas of the given `widths` from the left of `row`, `gap` columns apart. Unlike a
 /// `Layout`, it clips the areas that don't fit instead of shrinking all of them.
-pub(super) fn side_by_side(
+pub(super) fn side_by_side_areas(
     widths: impl Iterator<Item = u16>,
     gap: u16,
     row: Rect,

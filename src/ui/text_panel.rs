@@ -8,8 +8,8 @@ use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 use crate::app::{ChoiceRow, ClickTarget, ExamScreen, Key, RunViewModel, TextPanel};
 use crate::syntax::strip_markdown;
 
-use super::highlight::highlight_prose;
-use super::text::{columns, draw_lines, markdown_lines, wrapped, wrapped_height};
+use super::highlight::highlight_ballots_and_leaders;
+use super::text::{display_width, draw_lines, markdown_lines, wrapped_height, wrapped_paragraph};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, grids};
 
@@ -41,11 +41,11 @@ impl TextPanelLayout {
             .vote_table()
             .map(|table| grids::vote_grid_size(model, &table));
         let with_grid = grid.map(|grid| {
-            needed_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
+            required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
         let needed = with_grid
             .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + extra_rows)
-            .unwrap_or_else(|| needed_height(text, size.width));
+            .unwrap_or_else(|| required_panel_height(text, size.width));
         let height = needed.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + extra_rows);
         Self {
             height,
@@ -69,9 +69,9 @@ pub(super) fn draw(
         let size = grids::vote_grid_size(model, &table);
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
-        if needed_height(text, text_area.width).max(size.height) <= area.height {
+        if required_panel_height(text, text_area.width).max(size.height) <= area.height {
             draw_lines(
-                grids::vote_grid(model, &table, grid_area.as_size()),
+                grids::vote_grid_lines(model, &table, grid_area.as_size()),
                 grid_area,
                 buf,
             );
@@ -87,11 +87,11 @@ pub(super) fn draw(
         ..block.inner(area)
     };
     block.render(area, buf);
-    draw_body(text, body, buf, clicks);
+    draw_text_and_choices(text, body, buf, clicks);
 }
 
 /// Draws a page that has no cluster, as either a centered question or a title page.
-pub(super) fn draw_page(
+pub(super) fn draw_text_only_page(
     title: &str,
     text: &TextPanel,
     area: Rect,
@@ -100,16 +100,16 @@ pub(super) fn draw_page(
 ) {
     let width = area.width.min(MAX_PAGE_WIDTH);
     let centered = |extra_rows| {
-        let height = body_height(text, width) + extra_rows;
+        let height = text_and_choices_height(text, width) + extra_rows;
         area.centered(Constraint::Length(width), Constraint::Length(height))
     };
     if !text.choices.is_empty() {
         // The extra row separates the question from its choices.
-        draw_body(text, centered(1), buf, clicks);
+        draw_text_and_choices(text, centered(1), buf, clicks);
         return;
     }
     let area = centered(TITLE_ROWS);
-    let rule = Line::from("━".repeat(columns(title).into()));
+    let rule = Line::from("━".repeat(display_width(title).into()));
     let title_lines = [Line::styled(title.to_owned(), BOLD), Line::default(), rule];
     draw_lines(title_lines.map(Line::centered), area, buf);
     let [_, body] =
@@ -117,19 +117,24 @@ pub(super) fn draw_page(
     // A list is centered as a block, so that its items stay aligned.
     let lines = markdown_lines(&text.markdown);
     let widest = lines.iter().map(Line::width).max().unwrap_or(0) as u16;
-    wrapped(lines).render(body.centered_horizontally(Constraint::Length(widest)), buf);
+    wrapped_paragraph(lines).render(body.centered_horizontally(Constraint::Length(widest)), buf);
 }
 
-pub(super) fn page_fits(text: &TextPanel, size: Size) -> bool {
-    body_height(text, size.width.min(MAX_PAGE_WIDTH)) + TITLE_ROWS <= size.height
+pub(super) fn text_only_page_fits(text: &TextPanel, size: Size) -> bool {
+    text_and_choices_height(text, size.width.min(MAX_PAGE_WIDTH)) + TITLE_ROWS <= size.height
 }
 
 /// Draws the text, and the choices at the bottom of `area`.
-pub(super) fn draw_body(text: &TextPanel, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+pub(super) fn draw_text_and_choices(
+    text: &TextPanel,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
     let choices = text.choices.iter();
     let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
-    draw_prose(&text.markdown, areas[0], buf);
+    draw_markdown(&text.markdown, areas[0], buf);
     for ((choice, area), digit) in text.choices.iter().zip(&areas[1..]).zip('1'..='9') {
         let [digit_area, text_area] =
             Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
@@ -141,8 +146,8 @@ pub(super) fn draw_body(text: &TextPanel, area: Rect, buf: &mut Buffer, clicks: 
 }
 
 /// Draws `markdown`, ending with `…` if it doesn't fit.
-fn draw_prose(markdown: &str, area: Rect, buf: &mut Buffer) {
-    let prose = wrapped(markdown_lines(markdown));
+fn draw_markdown(markdown: &str, area: Rect, buf: &mut Buffer) {
+    let prose = wrapped_paragraph(markdown_lines(markdown));
     let is_cut_off = wrapped_height(&prose, area.width) > area.height;
     prose.render(area, buf);
     if is_cut_off && let Some(last_row) = area.rows().next_back() {
@@ -153,7 +158,7 @@ fn draw_prose(markdown: &str, area: Rect, buf: &mut Buffer) {
 fn choice_paragraph(choice: &ChoiceRow) -> Paragraph<'static> {
     let check = if choice.is_checked { "\u{a0}✓" } else { "" };
     let style = if choice.is_selected { SELECTED } else { PLAIN };
-    wrapped(Span::styled(strip_markdown(&choice.text) + check, style))
+    wrapped_paragraph(Span::styled(strip_markdown(&choice.text) + check, style))
 }
 
 fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
@@ -166,7 +171,7 @@ fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
 /// Returns an exam question's own description of its state.
 pub(super) fn exam_state_lines(exam: &ExamScreen) -> impl Iterator<Item = Line<'static>> {
     let lines = exam.question().lines.iter();
-    lines.map(|line| highlight_prose(line, PLAIN))
+    lines.map(|line| highlight_ballots_and_leaders(line, PLAIN))
 }
 
 fn body_width(panel_width: u16) -> u16 {
@@ -174,12 +179,12 @@ fn body_width(panel_width: u16) -> u16 {
 }
 
 /// Returns the height of a panel of `width` columns, including its separator.
-fn needed_height(text: &TextPanel, width: u16) -> u16 {
-    body_height(text, body_width(width)).saturating_add(1)
+fn required_panel_height(text: &TextPanel, width: u16) -> u16 {
+    text_and_choices_height(text, body_width(width)).saturating_add(1)
 }
 
-pub(super) fn body_height(text: &TextPanel, width: u16) -> u16 {
-    let prose_height = wrapped_height(&wrapped(markdown_lines(&text.markdown)), width);
+pub(super) fn text_and_choices_height(text: &TextPanel, width: u16) -> u16 {
+    let prose_height = wrapped_height(&wrapped_paragraph(markdown_lines(&text.markdown)), width);
     let choice_heights = text
         .choices
         .iter()
@@ -202,8 +207,8 @@ mod tests {
             markdown: "Which?".to_owned(),
             choices: vec![choice],
         };
-        let mut buf = Buffer::empty(Rect::new(0, 0, 20, body_height(&text, 20)));
-        draw_body(&text, buf.area, &mut buf, &mut Vec::new());
+        let mut buf = Buffer::empty(Rect::new(0, 0, 20, text_and_choices_height(&text, 20)));
+        draw_text_and_choices(&text, buf.area, &mut buf, &mut Vec::new());
         assert_eq!(
             crate::ui::buffer_to_string(&buf),
             "Which?\n[1] Only the highest\n    ballot"

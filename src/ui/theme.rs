@@ -24,14 +24,14 @@ pub(super) const ALARM: Color = Color::Indexed(160);
 
 pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
-pub(super) const VIOLATION: Style = filled(WHITE, ALARM);
-pub(super) const SUCCESS: Style = filled(WHITE, GREEN);
+pub(super) const VIOLATION: Style = bold_on_background(WHITE, ALARM);
+pub(super) const SUCCESS: Style = bold_on_background(WHITE, GREEN);
 
 const LEADER_COLORS: [u8; 5] = [33, 170, 166, 30, 99];
 const COMMAND_COLORS: [u8; 4] = [221, 116, 150, 250];
 
 /// Returns a style that sets both colors, so that it looks the same on any background.
-const fn filled(foreground: Color, background: Color) -> Style {
+const fn bold_on_background(foreground: Color, background: Color) -> Style {
     BOLD.remove_modifier(Modifier::DIM.union(Modifier::REVERSED))
         .fg(foreground)
         .bg(background)
@@ -45,21 +45,21 @@ pub(super) fn rounded_block() -> Block<'static> {
 }
 
 /// Returns the style of a leader's name and of its ballots.
-pub(super) fn leader(leader: LeaderId) -> Style {
+pub(super) fn leader_style(leader: LeaderId) -> Style {
     let index = usize::from(leader.0) % LEADER_COLORS.len();
     Style::new().fg(Color::Indexed(LEADER_COLORS[index]))
 }
 
 /// Returns the style of a command's name. Commands are filled, so that agreement shows as stripes.
-pub(super) fn command(command: CommandId) -> Style {
+pub(super) fn command_style(command: CommandId) -> Style {
     let index = usize::from(command.0) % COMMAND_COLORS.len();
-    filled(BLACK, Color::Indexed(COMMAND_COLORS[index]))
+    bold_on_background(BLACK, Color::Indexed(COMMAND_COLORS[index]))
 }
 
 /// Returns the red, green and blue components of a color that the screen uses.
 ///
 /// Returns `None` for the terminal's default color and its 16 themeable ones.
-pub fn rgb(color: Color) -> Option<[u8; 3]> {
+pub fn color_to_rgb(color: Color) -> Option<[u8; 3]> {
     const CUBE_LEVELS: [u8; 6] = [0, 95, 135, 175, 215, 255];
     match color {
         Color::Indexed(index @ 16..=231) => {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use paxoscope::app::{App, Key, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
-use paxoscope::narration::Framing;
+use paxoscope::narration::StoryFraming;
 use paxoscope::sim::{Action, plan_preemption};
 use paxoscope::syntax::{Lesson, format_action};
 
@@ -32,13 +32,13 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
         let screen = LessonScreen::new(lesson).unwrap();
         let count = screen.frames().len();
         let mut session = Session::home(Vec::new());
-        session.app = App::showing(screen);
+        session.app = App::with_screen(screen);
         for index in (0..count).step_by(stride.div_ceil(rounds(1) as usize)) {
-            if let Screen::Lesson(screen) = session.app.screen_mut() {
+            if let Screen::Lesson(screen) = session.app.top_screen_mut() {
                 screen.seek_to_frame(index);
             }
             let model = session.app.view_model().unwrap();
-            if model.has_cluster() && model.view.framing != Framing::TicketOffices {
+            if model.has_visible_processes() && model.view.framing != StoryFraming::TicketOffices {
                 check(&mut session);
             }
         }
@@ -59,10 +59,11 @@ fn every_question_and_task_can_be_solved() {
     for lesson in course() {
         let mut session = Session::lesson(lesson);
         for _ in 0..2_000 {
-            let Screen::Lesson(screen) = &session.app.screens()[1] else {
+            let Screen::Lesson(screen) = &session.app.screen_stack()[1] else {
                 panic!("{} was left", lesson.id)
             };
-            let is_covered = session.app.screens().len() > 2 || session.app.overlay().is_some();
+            let is_covered =
+                session.app.screen_stack().len() > 2 || session.app.overlay().is_some();
             match screen.current_frame().kind.clone() {
                 FrameKind::Task(task) => solve(&mut session, &task.solution),
                 _ if is_covered => _ = session.press("page-down"),
@@ -100,7 +101,7 @@ fn answer(session: &mut Session) {
 fn solve(session: &mut Session, solution: &[Action]) {
     for action in solution {
         assert!(
-            matches!(session.app.screen(), Screen::Task(_)),
+            matches!(session.app.top_screen(), Screen::Task(_)),
             "{}",
             session.text()
         );
@@ -160,7 +161,7 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
             if plan_preemption(&world, leader).is_ok_and(|plan| !plan.is_empty()) {
                 session.press(&format!("p {}", leader.0));
                 assert!(
-                    matches!(session.app.screen(), Screen::Run(_)),
+                    matches!(session.app.top_screen(), Screen::Run(_)),
                     "{}",
                     session.text()
                 );

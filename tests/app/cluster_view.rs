@@ -8,7 +8,7 @@ use paxoscope::protocol::{
     AcceptorId, Bug, Cluster, Message, OptionChange, PValue, ProcessId, SetChange,
 };
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Envelope, Relevance, Setup, Step, World};
+use paxoscope::sim::{Action, Envelope, MessageRelevance, Setup, Step, World};
 use paxoscope::timeline::RunTree;
 use paxoscope::ui;
 use ratatui::layout::{Margin, Rect};
@@ -200,7 +200,7 @@ fn rejection_is_labeled() {
         .run_tree()
         .last_step()
         .unwrap()
-        .sent()
+        .sent_messages()
         .next()
         .unwrap();
     let label = frame.message_label(rejection).unwrap();
@@ -216,7 +216,7 @@ struct Votes(BTreeMap<PValue, BTreeSet<AcceptorId>>);
 
 impl Votes {
     fn record(&mut self, step: &Step) {
-        for Envelope { from, message, .. } in step.sent() {
+        for Envelope { from, message, .. } in step.sent_messages() {
             if let ProcessId::Acceptor(id) = from
                 && let Message::P2b { ballot_num, to } = message
                 && *ballot_num == Some(to.ballot)
@@ -288,7 +288,8 @@ fn assert_labels_correct(frame: &Frame, world: &World, digits: &mut BTreeMap<Env
         );
 
         let label = frame.text_in(area);
-        let is_held = world.network().contains(envelope) && world.can_deliver(envelope).is_err();
+        let is_held =
+            world.network().contains(envelope) && world.check_deliverable(envelope).is_err();
         let looks_held = label.contains(['▿', '▵', '◃', '▹']);
         assert!(
             label.contains('⊘') || is_held == looks_held,
@@ -302,7 +303,7 @@ fn assert_labels_correct(frame: &Frame, world: &World, digits: &mut BTreeMap<Env
             digits.values().all(|other| *other != digit),
             "{digit} is used twice:\n{frame}"
         );
-        let may_change = world.relevance_of(envelope) == Relevance::Stale;
+        let may_change = world.relevance_of(envelope) == MessageRelevance::Stale;
         let is_stable = previous.get(envelope).is_none_or(|before| *before == digit);
         assert!(
             is_stable || may_change,
@@ -314,13 +315,17 @@ fn assert_labels_correct(frame: &Frame, world: &World, digits: &mut BTreeMap<Env
 
 fn assert_header_correct(frame: &Frame, run: &RunTree) {
     let header = frame.text_in(frame.buf.area.rows().next().unwrap());
-    let has_violation = !run.state().monitor.ever_violated().is_empty();
+    let has_violation = !run.state().monitor.ever_violated_invariants().is_empty();
     assert_eq!(
         header.contains("invariants hold"),
         !has_violation,
         "{frame}"
     );
-    let Some(vote) = run.deciding_votes().next().filter(|_| !has_violation) else {
+    let Some(vote) = run
+        .quorum_completing_votes()
+        .next()
+        .filter(|_| !has_violation)
+    else {
         return;
     };
     let name = ViewOptions::default().command_name(vote.command);

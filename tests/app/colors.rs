@@ -54,7 +54,7 @@ fn luminance(color: Rgb) -> f64 {
 fn contrast(cell: &Cell, (default_foreground, default_background): (Rgb, Rgb)) -> f64 {
     let resolve = |color, default| match color {
         Color::Reset => default,
-        color => ui::rgb(color).expect("no color depends on the terminal's theme"),
+        color => ui::color_to_rgb(color).expect("no color depends on the terminal's theme"),
     };
     let background = resolve(cell.bg, default_background);
     let mut foreground = resolve(cell.fg, default_foreground);

@@ -62,7 +62,10 @@ fn query_without_matches_shows_all_topics() {
 #[test]
 fn two_word_query_without_matches_falls_back_to_the_rarer_word() {
     let mut session = search("leader byzantine");
-    assert_eq!(picker(&session).outcome(), FilterOutcome::PartialMatches);
+    assert_eq!(
+        picker(&session).filter_outcome(),
+        FilterOutcome::PartialMatches
+    );
     assert_eq!(listed(&session), ["What if a node lies?"]);
     session.shows("Only one of the two words matches");
 }
@@ -105,7 +108,7 @@ fn leaving_an_answer_returns_to_the_run() {
         .press("space space")
         .enter("/", "livelock")
         .press("q");
-    assert_eq!(session.run_screen().run().step_number(), 2);
+    assert_eq!(session.run_screen().run_tree().step_number(), 2);
 }
 
 #[test]
@@ -151,5 +154,5 @@ fn leader_can_be_crashed_from_the_faq() {
         .enter(":", "elect L0; deliver all")
         .enter("/", "leader crashes");
     let leader = "L0".parse().unwrap();
-    assert!(!session.run_screen().run().world().is_up(leader));
+    assert!(!session.run_screen().run_tree().world().is_up(leader));
 }

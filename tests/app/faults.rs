@@ -175,7 +175,14 @@ fn bug_violates_agreement_and_its_replay_does_not() {
     session.enter("!", "ignore_pvals").shows("bug enabled");
     session.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
     session.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
-    assert_eq!(session.run_tree().history().chosen(Slot(1)).count(), 2);
+    assert_eq!(
+        session
+            .run_tree()
+            .history()
+            .chosen_commands(Slot(1))
+            .count(),
+        2
+    );
     session.does_not_show("invariants hold");
 
     session.press("F").shows("Replay without the bug");
@@ -187,7 +194,7 @@ fn bug_violates_agreement_and_its_replay_does_not() {
             .run_tree()
             .state()
             .monitor
-            .ever_violated()
+            .ever_violated_invariants()
             .is_empty()
     );
     assert_eq!(
@@ -195,7 +202,7 @@ fn bug_violates_agreement_and_its_replay_does_not() {
             .press("q")
             .run_tree()
             .history()
-            .chosen(Slot(1))
+            .chosen_commands(Slot(1))
             .count(),
         2
     );

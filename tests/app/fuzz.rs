@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use paxoscope::app::{Availability, BINDINGS, Key};
+use paxoscope::app::{BINDINGS, Key, KeyAvailability};
 use paxoscope::ui::narrow_layout;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -96,7 +96,7 @@ fn send(session: &mut Session, input: &Input) {
 
 fn press_offered_key(session: &mut Session, index: Index) {
     let mut hints = session.app.key_hints().concat();
-    hints.retain(|hint| hint.availability == Availability::Available);
+    hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
     session.app.notice = None;
     session.app.handle_key(key_of(hint));
@@ -122,7 +122,7 @@ proptest! {
             send(&mut session, input);
             session.draw();
         }
-        narrow_layout::picture(&session.app, PHONE_SIZE);
-        narrow_layout::text(&session.app, PHONE_SIZE.0);
+        narrow_layout::render_cluster_diagram(&session.app, PHONE_SIZE);
+        narrow_layout::render_text_sections(&session.app, PHONE_SIZE.0);
     }
 }

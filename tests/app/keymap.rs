@@ -1,6 +1,6 @@
 //! The binding table, and the key bar and help that are generated from it.
 
-use paxoscope::app::{Availability, BINDINGS, Effect, Intent, Key, KeyHint};
+use paxoscope::app::{BINDINGS, Effect, Intent, Key, KeyAvailability, KeyHint};
 
 use crate::common::screen::Session;
 
@@ -24,7 +24,7 @@ fn no_key_is_bound_twice() {
     for binding in BINDINGS {
         let rows = BINDINGS.iter().filter(|other| other.key == binding.key);
         assert_eq!(rows.count(), 1, "{} is bound twice", binding.key);
-        assert_eq!(Intent::of(binding.key), Some(binding.intent));
+        assert_eq!(Intent::from_key(binding.key), Some(binding.intent));
     }
 }
 
@@ -65,7 +65,7 @@ fn every_key_in_the_key_bar_has_an_effect() {
             session.press(&key_of(&hint).to_string());
             let has_effect =
                 session.draw().0 != before || session.effects.contains(&Effect::RequestQuit);
-            let is_available = hint.availability == Availability::Available;
+            let is_available = hint.availability == KeyAvailability::Available;
             if !has_effect || (is_available && was_key_rejected(&session)) {
                 failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
             }
@@ -78,9 +78,13 @@ fn every_key_in_the_key_bar_has_an_effect() {
 fn escape_closes_overlays_and_never_leaves_a_screen() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
-        let depth = session.app.screens().len();
+        let depth = session.app.screen_stack().len();
         assert!(session.press("esc").app.overlay().is_none(), "{name}");
-        assert_eq!(session.press("esc").app.screens().len(), depth, "{name}");
+        assert_eq!(
+            session.press("esc").app.screen_stack().len(),
+            depth,
+            "{name}"
+        );
         assert!(!session.effects.contains(&Effect::RequestQuit), "{name}");
     }
 }
@@ -89,9 +93,12 @@ fn escape_closes_overlays_and_never_leaves_a_screen() {
 fn q_leaves_screens_and_never_closes_an_overlay() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
-        let (depth, has_overlay) = (session.app.screens().len(), session.app.overlay().is_some());
+        let (depth, has_overlay) = (
+            session.app.screen_stack().len(),
+            session.app.overlay().is_some(),
+        );
         session.press("q");
-        let has_left = session.app.screens().len() + 1 == depth
+        let has_left = session.app.screen_stack().len() + 1 == depth
             || session.effects.contains(&Effect::RequestQuit);
         assert_eq!(has_left, !has_overlay, "{name}");
         assert_eq!(session.app.overlay().is_some(), has_overlay, "{name}");

@@ -276,7 +276,7 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
     let mut session = sandbox();
     let before = session.repeat("space", 5).text();
     session.press("q").shows("resume at step 5");
-    assert!(matches!(session.app.screen(), Screen::Home(_)));
+    assert!(matches!(session.app.top_screen(), Screen::Home(_)));
     assert_eq!(session.press("space").text(), before);
     assert_eq!(session.press("q z").step_number(), 0);
 }

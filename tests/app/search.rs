@@ -30,7 +30,7 @@ fn ask(session: &mut Session, goal: &str) -> String {
         .pick(&format!("Can it happen that {goal}"));
     match session.app.overlay() {
         Some(Overlay::Search(_)) => session.app.status_lines(None).swap_remove(0).text,
-        _ => session.app.screen().heading().title,
+        _ => session.app.top_screen().heading().title,
     }
 }
 
@@ -41,7 +41,7 @@ fn assert_answer(run: &RunTree, goal: &str, expected: &str) {
 }
 
 fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
-    let chosen = run.history().chosen(slot);
+    let chosen = run.history().chosen_commands(slot);
     chosen.map(|(command, _)| command).collect()
 }
 
@@ -134,10 +134,10 @@ fn escape_cancels_a_running_search() {
     session.app.handle_key(Key::Enter);
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());
-    assert!(matches!(session.app.screens(), [_, Screen::Run(_)]));
+    assert!(matches!(session.app.screen_stack(), [_, Screen::Run(_)]));
 }
 
-/// The search says "that is final" if `is_chosen_final` holds. Only a new bug may overturn that.
+/// The search says "that is final" if `are_chosen_commands_final` holds. Only a new bug may overturn that.
 #[test]
 fn command_reported_as_final_never_changes_in_random_runs() {
     const STEPS: usize = 100;
@@ -148,8 +148,8 @@ fn command_reported_as_final_never_changes_in_random_runs() {
         let mut rng = Rng::new(seed);
         let bug = *rng.pick(Bug::ALL).unwrap();
         // In half of the runs, the bug is never turned on.
-        let on = rng.below(2 * STEPS);
-        let off = on + 1 + rng.below(STEPS / 4);
+        let on = rng.next_below(2 * STEPS);
+        let off = on + 1 + rng.next_below(STEPS / 4);
         let mut final_choices = Vec::new();
         for step in 0..STEPS {
             if step == on || step == off {
@@ -166,8 +166,8 @@ fn command_reported_as_final_never_changes_in_random_runs() {
                 break;
             };
             run.apply(action).unwrap();
-            if run.is_chosen_final() {
-                final_choices.extend(run.deciding_votes());
+            if run.are_chosen_commands_final() {
+                final_choices.extend(run.quorum_completing_votes());
             }
             for vote in &final_choices {
                 assert_eq!(chosen(&run, vote.slot), [vote.command], "seed {seed}");

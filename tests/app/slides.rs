@@ -1,7 +1,7 @@
 //! The slides. Their page numbers and values are those of the original deck.
 
 use paxoscope::app::{Effect, Screen};
-use paxoscope::lesson::Progress;
+use paxoscope::lesson::LessonProgress;
 
 use crate::common::screen::{Session, lesson};
 
@@ -89,7 +89,7 @@ fn typed_number_jumps_to_that_slide() {
     let mut session = slides();
     for slide in 1..=lesson("slides").pages.len() {
         session.enter("j", &slide.to_string());
-        let Screen::Lesson(screen) = &session.app.screens()[1] else {
+        let Screen::Lesson(screen) = &session.app.screen_stack()[1] else {
             unreachable!()
         };
         assert_eq!(screen.current_frame().page, slide);
@@ -107,7 +107,9 @@ fn space_reopens_the_slide_after_an_accidental_quit() {
 fn slides_resume_after_a_restart_even_if_they_were_finished_before() {
     let restart = |session: &Session| {
         assert!(matches!(session.effects.last(), Some(Effect::Save(_))));
-        Session::home(vec![Progress::parse("saved", &session.saved()).unwrap()])
+        Session::home(vec![
+            LessonProgress::parse("saved", &session.saved()).unwrap(),
+        ])
     };
     let mut lecture = restart(slides().press("end"));
     let page = lecture

@@ -29,7 +29,7 @@ fn clock(session: &Session) -> &Clock {
 }
 
 fn displayed_time(session: &Session) -> Duration {
-    session.app.view_model().unwrap().now().unwrap()
+    session.app.view_model().unwrap().virtual_time().unwrap()
 }
 
 fn is_stalled(session: &Session) -> bool {
@@ -41,7 +41,7 @@ fn timed_mode_starts_playing_and_plots_throughput() {
     let mut session = steady_state();
     session.shows("3.00 s").shows("Commands per second");
     assert_eq!(session.app.panel().tab, PanelTab::Costs);
-    assert!(clock(&session).metrics().command_count() > 0);
+    assert!(clock(&session).metrics().completed_command_count() > 0);
 }
 
 #[test]

@@ -43,12 +43,12 @@ fn pick<T: Copy>(rng: &mut Rng, items: &[T]) -> T {
 fn random_scenario(rng: &mut Rng) -> Scenario {
     let (acceptors, leaders) = (pick(rng, &[1, 2, 2, 3]), pick(rng, &[1, 2, 2]));
     let (replicas, clients) = (pick(rng, &[1, 1, 2]), pick(rng, &[0, 1]));
-    let proposals = match (rng.below(4), leaders) {
+    let proposals = match (rng.next_below(4), leaders) {
         (0, _) => "",
         (1, _) | (_, 1) => "\"L0 1 put k A\"",
         _ => "\"L0 1 put k A\", \"L1 1 put k B\"",
     };
-    let workload = match (clients, rng.below(3)) {
+    let workload = match (clients, rng.next_below(3)) {
         (0, _) => "",
         (_, 0) => "\"C0 put k A\", \"C0 put k B\"",
         (_, 1) => "\"C0 put k A\", \"C0 get k\"",
@@ -72,13 +72,13 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
     config.local = pick(rng, LocalDelivery::VARIANTS);
     config.duplicate_request = pick(rng, OnDuplicateRequest::VARIANTS);
     config.window = pick(rng, &[1, 5]);
-    if rng.below(3) == 0 {
+    if rng.next_below(3) == 0 {
         config.stable = StableField::ALL
             .into_iter()
-            .filter(|_| rng.below(2) == 0)
+            .filter(|_| rng.next_below(2) == 0)
             .collect();
     }
-    for _ in 0..rng.below(3) {
+    for _ in 0..rng.next_below(3) {
         let without_bug = scenario.setup.clone();
         scenario.setup.config.bugs.insert(pick(rng, Bug::ALL));
         if World::new(&scenario.setup).is_err() {
@@ -92,20 +92,20 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
 fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
     let mut world = World::new(&scenario.setup).unwrap();
     let max_steps = pick(rng, &[0, 0, 2, 5, 10, 20]);
-    for _ in 0..rng.below(max_steps + 1) {
-        let enabled = world.enabled();
+    for _ in 0..rng.next_below(max_steps + 1) {
+        let enabled = world.enabled_actions();
         let fault_free: Vec<&Action> = enabled
             .iter()
             .filter(|action| matches!(action, Action::Deliver(_) | Action::Request(..)))
             .collect();
-        let action = if rng.below(3) > 0 {
+        let action = if rng.next_below(3) > 0 {
             rng.pick(&fault_free).copied()
         } else {
             rng.pick(&enabled)
         };
-        let text = match (action, rng.below(12)) {
+        let text = match (action, rng.next_below(12)) {
             (_, 0) => random_option_change(rng),
-            (_, 1) if rng.below(3) == 0 => "partition A0 | L0".to_owned(),
+            (_, 1) if rng.next_below(3) == 0 => "partition A0 | L0".to_owned(),
             (Some(action), _) => format_action(action, &world),
             (None, _) => continue,
         };
@@ -122,11 +122,11 @@ fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
 
 fn random_option_change(rng: &mut Rng) -> String {
     let sign = pick(rng, &["+", "-"]);
-    match rng.below(7) {
+    match rng.next_below(7) {
         0 => format!("rule on_preempted {}", pick(rng, OnPreempted::VARIANTS)),
         1 => format!("rule p2a {}", pick(rng, P2aRule::VARIANTS)),
         2 => format!("rule local {}", pick(rng, LocalDelivery::VARIANTS)),
-        3 => format!("rule window {}", 1 + rng.below(5)),
+        3 => format!("rule window {}", 1 + rng.next_below(5)),
         4 => format!("rule stable {sign}{}", pick(rng, &StableField::ALL).name()),
         5 => format!("rule bugs -{}", pick(rng, Bug::ALL).name()),
         _ => format!("rule bugs +{}", pick(rng, Bug::ALL).name()),
@@ -148,8 +148,8 @@ fn random_budget(rng: &mut Rng) -> String {
         "request",
         "request",
     ] {
-        if rng.below(6) == 0 && !list.iter().any(|item: &String| item.starts_with(name)) {
-            list.push(match rng.below(6) {
+        if rng.next_below(6) == 0 && !list.iter().any(|item: &String| item.starts_with(name)) {
+            list.push(match rng.next_below(6) {
                 0 => format!("{name}=2"),
                 1 if name != "duplicate" && name != "elect" => format!("{name}=*"),
                 _ => format!("{name}=1"),
@@ -205,7 +205,7 @@ fn random_predicate(rng: &mut Rng, depth: usize) -> String {
         random_predicate(rng, depth - 1),
         random_predicate(rng, depth - 1),
     );
-    match rng.below(10) {
+    match rng.next_below(10) {
         0..=2 => format!("All([{one}, {other}])"),
         3 => format!("Any([{one}, {other}])"),
         4 | 5 => format!("Not({one})"),
@@ -220,7 +220,7 @@ pub(super) fn random_case(seed: u64) -> Case {
     add_random_prefix(rng, &mut scenario);
     let budget = random_budget(rng);
     let mut run = Playback::new(&scenario).unwrap();
-    let goal_depth = rng.below(4);
+    let goal_depth = rng.next_below(4);
     let (goal_text, goal) = if goal_depth == 0 {
         ("agreement is violated".to_owned(), Goal::AgreementViolated)
     } else {

@@ -206,7 +206,7 @@ fn counterexample_is_reordered_to_show_one_leader_at_a_time() {
         panic!("the bug should violate agreement")
     };
     let leader = |action: &Action| {
-        let envelope = action.message().unwrap();
+        let envelope = action.envelope().unwrap();
         [envelope.from, envelope.to]
             .into_iter()
             .find(|process| matches!(process, ProcessId::Leader(_)))

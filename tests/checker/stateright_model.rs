@@ -32,7 +32,7 @@ pub(crate) fn parse_budget(text: &str) -> Budget {
     parse_allowance(text)
         .into_iter()
         .fold(Budget::default(), |budget, (kind, limit)| {
-            budget.with(kind, limit)
+            budget.with_limit(kind, limit)
         })
 }
 
@@ -40,13 +40,13 @@ pub(crate) fn parse_budget(text: &str) -> Budget {
 pub(crate) fn allowed_actions(world: &World, allowance: &Allowance) -> Vec<(Action, Allowance)> {
     if allowance.is_empty() {
         // Listing every enabled action would dominate the running time of the large searches.
-        let deliveries = world.deliverable().cloned().map(Action::Deliver);
+        let deliveries = world.deliverable_messages().cloned().map(Action::Deliver);
         return deliveries.map(|action| (action, Vec::new())).collect();
     }
     let reboots = Machine::all(world.cluster())
         .filter(|machine| world.is_machine_up(*machine))
         .map(Action::Restart);
-    let actions = world.enabled().into_iter().chain(reboots);
+    let actions = world.enabled_actions().into_iter().chain(reboots);
     actions
         .filter_map(|action| spend(world, allowance, &action).map(|left| (action, left)))
         .collect()

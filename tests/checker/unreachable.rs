@@ -27,12 +27,12 @@ const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
 fn random_scenario(rng: &mut Rng) -> Scenario {
     let acceptors = rng.pick(&[1, 2, 3]).unwrap();
     let replicas = rng.pick(&[1, 2]).unwrap();
-    let bug = if rng.below(3) == 0 {
+    let bug = if rng.next_below(3) == 0 {
         rng.pick(Bug::ALL).unwrap().name()
     } else {
         ""
     };
-    let local = if rng.below(4) == 0 {
+    let local = if rng.next_below(4) == 0 {
         "stepped"
     } else {
         "instant"
@@ -53,20 +53,20 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
 fn random_state(rng: &mut Rng) -> (State, Vec<String>) {
     let mut state = State::new(&random_scenario(rng).setup).unwrap();
     let mut steps = vec![format!("{:?}", state.world.context().config.bugs)];
-    for _ in 0..rng.below(MAX_PREFIX_STEPS) {
-        let enabled = state.world.enabled();
+    for _ in 0..rng.next_below(MAX_PREFIX_STEPS) {
+        let enabled = state.world.enabled_actions();
         let deliveries: Vec<&Action> = enabled
             .iter()
             .filter(|action| matches!(action, Action::Deliver(_)))
             .collect();
-        let action = if rng.below(3) > 0 {
+        let action = if rng.next_below(3) > 0 {
             rng.pick(&deliveries).copied()
         } else {
             rng.pick(&enabled)
         };
         let partition = parse_action("partition A0", &state.world)
             .ok()
-            .filter(|_| rng.below(60) == 0);
+            .filter(|_| rng.next_below(60) == 0);
         let Some(action) = partition.or(action.cloned()) else {
             continue;
         };
@@ -75,7 +75,7 @@ fn random_state(rng: &mut Rng) -> (State, Vec<String>) {
             steps.push(text);
         }
     }
-    if rng.below(2) == 0 {
+    if rng.next_below(2) == 0 {
         let in_flight: Vec<_> = state.world.network().all_copies().cloned().collect();
         for envelope in in_flight {
             _ = state.apply(&Action::Drop(envelope));
@@ -108,7 +108,7 @@ type IsRefuted = Box<dyn Fn(&State) -> bool>;
 /// Returns the claims that the simulator makes about the future of `state` without searching.
 fn static_claims(state: &State) -> Vec<(String, IsRefuted)> {
     let mut claims: Vec<(String, IsRefuted)> = Vec::new();
-    if state.is_chosen_final() {
+    if state.are_chosen_commands_final() {
         claims.push((
             "agreement holds from now on".to_owned(),
             Box::new(|state| state.violates_agreement()),
@@ -117,11 +117,11 @@ fn static_claims(state: &State) -> Vec<(String, IsRefuted)> {
     let commands = (0..state.world.context().commands.len() as u16).map(CommandId);
     for (command, slot) in commands.flat_map(|command| [1, 2, 3].map(|slot| (command, Slot(slot))))
     {
-        if state.is_chosen_final() && !state.may_choose(slot, command) {
+        if state.are_chosen_commands_final() && !state.may_choose(slot, command) {
             let is_chosen = move |state: &State| {
                 state
                     .history()
-                    .chosen(slot)
+                    .chosen_commands(slot)
                     .any(|(chosen, _)| chosen == command)
             };
             claims.push((
@@ -140,16 +140,16 @@ fn random_action(
     allowance: &mut Allowance,
     fault_one_in: usize,
 ) -> Option<Action> {
-    let deliverable: Vec<_> = world.deliverable().collect();
-    if rng.below(fault_one_in) > 0 && !deliverable.is_empty() {
+    let deliverable: Vec<_> = world.deliverable_messages().collect();
+    if rng.next_below(fault_one_in) > 0 && !deliverable.is_empty() {
         return rng
             .pick(&deliverable)
             .map(|envelope| Action::Deliver((*envelope).clone()));
     }
-    let index = rng.below(allowance.len());
+    let index = rng.next_below(allowance.len());
     let (kind, limit) = &mut allowance[index];
     let action = rng
-        .pick(&world.enabled_of_kind(*kind))
+        .pick(&world.enabled_actions_of_kind(*kind))
         .filter(|_| *limit != Some(0))?
         .clone();
     *limit = limit.map(|limit| limit - 1);

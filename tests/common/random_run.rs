@@ -93,7 +93,7 @@ impl Schedule {
 
     /// Returns a random enabled action, or `None` if there is none.
     pub(crate) fn next(&mut self, world: &World) -> Option<Action> {
-        let is_congested = world.network().distinct().len() > CONGESTION_LIMIT;
+        let is_congested = world.network().distinct_messages().len() > CONGESTION_LIMIT;
         for _ in 0..MAX_DRAWS {
             let kind = self.random_kind();
             if is_congested && KINDS_THAT_ADD_MESSAGES.contains(&kind) {
@@ -115,18 +115,20 @@ impl Schedule {
         if request.is_none() && pending_command(world).is_none() {
             return None;
         }
-        if request.is_some() && (self.rng.below(20) == 0 || world.deliverable().next().is_none()) {
+        if request.is_some()
+            && (self.rng.next_below(20) == 0 || world.deliverable_messages().next().is_none())
+        {
             return request;
         }
         self.random_action(ActionKind::Deliver, world).or_else(|| {
-            let leader = LeaderId(self.rng.below(world.leaders().len()) as u8);
+            let leader = LeaderId(self.rng.next_below(world.leaders().len()) as u8);
             Some(Action::StartElection(leader))
         })
     }
 
     fn random_kind(&mut self) -> ActionKind {
         let total: usize = self.weights.iter().map(|(_, weight)| weight).sum();
-        let mut remaining = self.rng.below(total);
+        let mut remaining = self.rng.next_below(total);
         for &(kind, weight) in &self.weights {
             if remaining < weight {
                 return kind;
@@ -137,8 +139,8 @@ impl Schedule {
     }
 
     fn random_action(&mut self, kind: ActionKind, world: &World) -> Option<Action> {
-        let can_deliver = |envelope: &Envelope| world.can_deliver(envelope).is_ok();
-        let can_drop = |envelope: &Envelope| world.can_drop(envelope).is_ok();
+        let can_deliver = |envelope: &Envelope| world.check_deliverable(envelope).is_ok();
+        let can_drop = |envelope: &Envelope| world.check_droppable(envelope).is_ok();
         match kind {
             ActionKind::Deliver => self.random_message(world, can_deliver).map(Action::Deliver),
             ActionKind::Drop => self.random_message(world, can_drop).map(Action::Drop),
@@ -147,7 +149,7 @@ impl Schedule {
             ActionKind::Partition => self.random_partition(world).map(Action::Partition),
             ActionKind::Heal => world.partition().map(|_| Action::Heal),
             _ => {
-                let mut candidates = world.enabled_of_kind(kind);
+                let mut candidates = world.enabled_actions_of_kind(kind);
                 // Restarting a running machine would crash it, and crashes may be excluded.
                 candidates.retain(|action| match action {
                     Action::Restart(machine) => !world.is_machine_up(*machine),
@@ -163,13 +165,13 @@ impl Schedule {
         world: &World,
         is_eligible: impl Fn(&Envelope) -> bool,
     ) -> Option<Envelope> {
-        let count = world.network().distinct().len();
-        let start = self.rng.below(count);
+        let count = world.network().distinct_messages().len();
+        let start = self.rng.next_below(count);
         let rotated = world
             .network()
-            .distinct()
+            .distinct_messages()
             .skip(start)
-            .chain(world.network().distinct().take(start));
+            .chain(world.network().distinct_messages().take(start));
         rotated
             .map(|(envelope, _)| envelope)
             .find(|envelope| is_eligible(envelope))
@@ -192,7 +194,7 @@ impl Schedule {
             .collect();
         let client = *self.rng.pick(&running)?;
         self.generated_requests += 1;
-        let key = format!("k{}", self.rng.below(3) + 1);
+        let key = format!("k{}", self.rng.next_below(3) + 1);
         let value = format!("v{}", self.generated_requests);
         Some(Action::Request(client, Op::Put { key, value }))
     }
@@ -201,7 +203,7 @@ impl Schedule {
     fn random_partition(&mut self, world: &World) -> Option<Partition> {
         let mut groups = [BTreeSet::new(), BTreeSet::new()];
         for machine in Machine::all(world.cluster()) {
-            if let Some(group) = groups.get_mut(self.rng.below(3)) {
+            if let Some(group) = groups.get_mut(self.rng.next_below(3)) {
                 group.insert(machine);
             }
         }

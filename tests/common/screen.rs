@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, ClickTarget, Effect, LessonScreen, Library, Overlay, RunScreen, Screen, Settings,
+    App, ClickTarget, ContentLibrary, Effect, LaunchSettings, LessonScreen, Overlay, RunScreen,
+    Screen,
 };
-use paxoscope::lesson::{LessonFrame, Progress, built_in_lessons};
+use paxoscope::lesson::{LessonFrame, LessonProgress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::{Cluster, LeaderId};
 use paxoscope::sim::World;
@@ -32,13 +33,13 @@ pub(crate) fn lesson(id: &str) -> Arc<Lesson> {
 
 impl Session {
     /// Starts on the home screen of a user who has made `progress`.
-    pub(crate) fn home(progress: Vec<Progress>) -> Self {
-        let settings = Settings {
+    pub(crate) fn home(progress: Vec<LessonProgress>) -> Self {
+        let settings = LaunchSettings {
             no_animation: true,
-            ..Settings::default()
+            ..LaunchSettings::default()
         };
         Self {
-            app: App::new(Library::new(Vec::new(), progress), settings),
+            app: App::new(ContentLibrary::new(Vec::new(), progress), settings),
             size: ui::STANDARD_SCREEN_SIZE,
             effects: Vec::new(),
         }
@@ -46,7 +47,7 @@ impl Session {
 
     pub(crate) fn of(screen: impl Into<Screen>) -> Self {
         let mut session = Self::home(Vec::new());
-        session.effects = session.app.open(screen);
+        session.effects = session.app.open_screen_with_effects(screen);
         session.wait(0);
         session
     }
@@ -72,7 +73,7 @@ impl Session {
     }
 
     pub(crate) fn sandbox(cluster: Cluster) -> Self {
-        Self::of(RunScreen::sandbox(cluster).unwrap())
+        Self::of(RunScreen::new_sandbox(cluster).unwrap())
     }
 
     /// Presses each of `keys`, which are separated by spaces: `c A 2 page-down`.
@@ -162,7 +163,7 @@ impl Session {
 
     /// Returns the frame of the lesson on top.
     pub(crate) fn frame(&self) -> &LessonFrame {
-        let Screen::Lesson(lesson) = self.app.screen() else {
+        let Screen::Lesson(lesson) = self.app.top_screen() else {
             panic!("no lesson is on top:\n{}", self.text())
         };
         lesson.current_frame()
@@ -170,7 +171,7 @@ impl Session {
 
     /// Returns the run screen on top.
     pub(crate) fn run_screen(&self) -> &RunScreen {
-        let Screen::Run(run) = self.app.screen() else {
+        let Screen::Run(run) = self.app.top_screen() else {
             panic!("no run is on top:\n{}", self.text())
         };
         run
@@ -234,8 +235,8 @@ impl Session {
 
     /// Returns the run that is on screen.
     pub(crate) fn run_tree(&self) -> &RunTree {
-        match self.app.screen() {
-            Screen::Run(screen) => screen.run(),
+        match self.app.top_screen() {
+            Screen::Run(screen) => screen.run_tree(),
             other => other.view_model().expect("a run is on screen").run,
         }
     }

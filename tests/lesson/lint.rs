@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use paxoscope::app::{App, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons, built_in_sources};
 use paxoscope::protocol::Ballot;
-use paxoscope::syntax::{Lesson, Track, strip_markdown};
+use paxoscope::syntax::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::ui::{self, DisplayOptions};
 
 use crate::common::screen::Session;
@@ -20,7 +20,7 @@ fn lessons_are_concise_and_their_tasks_are_not_trivial() {
     // Lectures are exempt, because the lecturer explains them.
     let lessons = built_in_lessons()
         .iter()
-        .filter(|lesson| lesson.track != Some(Track::Lecture));
+        .filter(|lesson| lesson.track != Some(LessonTrack::Lecture));
     let problems: BTreeSet<String> = lessons.flat_map(lint).collect();
     assert!(
         problems.is_empty(),
@@ -75,7 +75,7 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
             }
         }
         let screen = ui::buffer_to_string(&ui::render_screen(
-            &App::showing(lesson.clone()),
+            &App::with_screen(lesson.clone()),
             DisplayOptions::default(),
             (80, 24),
         ));
@@ -105,7 +105,7 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
 /// Returns `true` if pressing `keys` over and over solves the current task.
 fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
     let mut screen = Session::of(lesson.clone());
-    let is_solved = |screen: &Session| matches!(screen.app.screen(), Screen::Lesson(_));
+    let is_solved = |screen: &Session| matches!(screen.app.top_screen(), Screen::Lesson(_));
     (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {
             screen.app.handle_key(key.parse().unwrap());
@@ -119,7 +119,7 @@ fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
 fn terms_introduced_later(lesson: &Lesson) -> Vec<(String, String)> {
     let story = built_in_lessons()
         .iter()
-        .filter(|other| other.track == Some(Track::Story));
+        .filter(|other| other.track == Some(LessonTrack::Story));
     let later = story.skip_while(|other| other.id != lesson.id).skip(1);
     later
         .flat_map(|other| {

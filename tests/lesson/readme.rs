@@ -1,7 +1,7 @@
 //! The tables in `lessons/README.md` match the built-in lessons.
 
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::syntax::{Lesson, Track};
+use paxoscope::syntax::{Lesson, LessonTrack};
 
 /// Returns a lesson's table row: title, minutes, summary and new terms.
 fn row(lesson: &Lesson) -> String {
@@ -16,7 +16,7 @@ fn row(lesson: &Lesson) -> String {
     )
 }
 
-fn group(track: Track) -> impl Iterator<Item = &'static Lesson> {
+fn group(track: LessonTrack) -> impl Iterator<Item = &'static Lesson> {
     built_in_lessons()
         .iter()
         .map(|lesson| &**lesson)
@@ -27,10 +27,10 @@ fn group(track: Track) -> impl Iterator<Item = &'static Lesson> {
 fn readme_lists_every_track() {
     let readme = std::fs::read_to_string("lessons/README.md").unwrap();
     for track in [
-        Track::Course,
-        Track::Story,
-        Track::Implement,
-        Track::Further,
+        LessonTrack::Course,
+        LessonTrack::Story,
+        LessonTrack::Implement,
+        LessonTrack::Further,
     ] {
         let table: String = group(track).map(row).collect();
         assert!(
@@ -38,6 +38,8 @@ fn readme_lists_every_track() {
             "lessons/README.md should have this table:\n\n{table}"
         );
     }
-    let minutes: u16 = group(Track::Course).map(|lesson| lesson.minutes).sum();
+    let minutes: u16 = group(LessonTrack::Course)
+        .map(|lesson| lesson.minutes)
+        .sum();
     assert!(minutes <= 110 && readme.contains(&format!("The main course takes {minutes} minutes")));
 }

@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use paxoscope::narration::{
-    Concept, SUMMARY_WIDTH, ViewOptions, describe_action, narrate, process_status, summarize,
+    HideableConcept, SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step,
+    process_status_lines, summarize_step,
 };
 use paxoscope::protocol::{Ballot, CommandId, HandlerBranch, Leader, Phase, ProcessId};
 use paxoscope::sim::format::comma_separated;
@@ -18,9 +19,9 @@ use super::{notation, story};
 pub(super) fn check(step: &Step) {
     let facts = facts(step);
     let mut without_ballots = story();
-    without_ballots.hide(Concept::Ballots);
+    without_ballots.hide_concept(HideableConcept::Ballots);
     for view in [notation(), story(), without_ballots] {
-        let narration = narrate(&view, step);
+        let narration = narrate_step(&view, step);
         let actual = narration.split(" In correct Paxos: ").next().unwrap();
         let checker = Checker {
             step,
@@ -41,7 +42,7 @@ pub(super) fn check(step: &Step) {
 
 fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     let view = &notation();
-    let summary = summarize(view, step);
+    let summary = summarize_step(view, step);
     assert!(summary.width() <= SUMMARY_WIDTH, "{summary}");
     let is_option = matches!(step.action, Action::SetOption(_));
     assert!(is_option || !summary.ends_with('…'), "{summary}");
@@ -51,7 +52,12 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
-        let status = comma_separated(process_status(view, world, leader.state.id.into(), 80));
+        let status = comma_separated(process_status_lines(
+            view,
+            world,
+            leader.state.id.into(),
+            80,
+        ));
         assert!(!status.contains("preempted"), "{status}");
     }
 }
@@ -105,18 +111,20 @@ impl Checker<'_> {
         }
         let mentions_ballot = tokens(self.text).any(|token| token.parse::<Ballot>().is_ok());
         self.require(
-            self.view.shows(Concept::Ballots) || !mentions_ballot,
+            self.view.shows_concept(HideableConcept::Ballots) || !mentions_ballot,
             "hidden ballot",
         );
     }
 
     fn check_tally(&self) {
-        let tally = self.step.branches().find_map(|branch| match branch {
-            HandlerBranch::P1bCounted { count, .. } | HandlerBranch::P2bCounted { count, .. } => {
-                Some(*count)
-            }
-            _ => None,
-        });
+        let tally = self
+            .step
+            .handler_branches()
+            .find_map(|branch| match branch {
+                HandlerBranch::P1bCounted { count, .. }
+                | HandlerBranch::P2bCounted { count, .. } => Some(*count),
+                _ => None,
+            });
         let Some(tally) = tally.filter(|tally| tally.is_new) else {
             return;
         };
@@ -132,7 +140,7 @@ impl Checker<'_> {
     }
 
     fn check_chosen(&self) {
-        let is_chosen = self.step.after.monitor.newly_chosen().is_some();
+        let is_chosen = self.step.after.monitor.newly_chosen_pvalue().is_some();
         self.require(
             self.text.contains("is chosen") == is_chosen,
             "wrong about chosen",
@@ -226,7 +234,7 @@ fn facts(step: &Step) -> BTreeSet<String> {
             texts.extend(fields.iter().map(|(_, value)| value.to_string()));
         }
     }
-    for envelope in step.sent().chain(step.action.message()) {
+    for envelope in step.sent_messages().chain(step.action.envelope()) {
         texts.push(format!("{} {}", envelope.to, envelope.message));
         // The text of a p2b leaves out its command.
         texts.extend(
@@ -255,7 +263,7 @@ fn facts(step: &Step) -> BTreeSet<String> {
 /// Returns `true` if no process changed and nothing was sent to another process.
 fn has_no_effect(step: &Step) -> bool {
     let [before, after] = [&step.before.world, &step.after.world];
-    step.sent().all(|sent| sent.message.is_local())
+    step.sent_messages().all(|sent| sent.message.is_local())
         && leaders_without_old_scouts(before) == leaders_without_old_scouts(after)
         && before.acceptors() == after.acceptors()
         && before.replicas() == after.replicas()
@@ -285,7 +293,7 @@ fn numbers(sentence: &str) -> Vec<usize> {
 }
 
 fn has_adopted_named_ballot(step: &Step, sentence: &str) -> bool {
-    let ProcessId::Acceptor(id) = step.action.message().unwrap().to else {
+    let ProcessId::Acceptor(id) = step.action.envelope().unwrap().to else {
         return false;
     };
     step.after.world.acceptor(id).unwrap().state.ballot_num == named_ballot(sentence)
@@ -306,7 +314,7 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
     let promises = step
         .after
         .history()
-        .promises(named_ballot(sentence).unwrap());
+        .acceptors_that_promised(named_ballot(sentence).unwrap());
     promises.count() >= step.after.world.context().quorum_size(Phase::One)
 }
 
@@ -314,7 +322,7 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
 fn proposes_what_was_reported(step: &Step) -> bool {
     let [_, leader] = step.leader_before_and_after().unwrap();
     let mut reported = step
-        .branches()
+        .handler_branches()
         .filter_map(|branch| match branch {
             HandlerBranch::Pmax { accepted, .. } => Some(accepted),
             _ => None,
@@ -325,7 +333,7 @@ fn proposes_what_was_reported(step: &Step) -> bool {
 }
 
 fn is_blocked_on_named_slot(step: &Step, sentence: &str) -> bool {
-    let ProcessId::Replica(id) = step.action.message().unwrap().to else {
+    let ProcessId::Replica(id) = step.action.envelope().unwrap().to else {
         return false;
     };
     let replica = &step.after.world.replica(id).unwrap().state;

@@ -5,7 +5,7 @@ mod random_runs;
 mod state;
 mod steps;
 
-use paxoscope::narration::{ViewOptions, Wording, narrate};
+use paxoscope::narration::{ViewOptions, Wording, narrate_step};
 use paxoscope::sim::{Action, Envelope, State, Step};
 use paxoscope::syntax::{Scenario, parse_action};
 
@@ -31,7 +31,7 @@ fn words() -> ViewOptions {
 
 /// The story's view, with nothing hidden.
 fn story() -> ViewOptions {
-    ViewOptions::with_labels(["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec())
+    ViewOptions::with_command_labels(["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec())
 }
 
 /// The story's view, restricted to `items`.
@@ -63,7 +63,7 @@ impl Run {
 
     fn message(&self, text: &str) -> Envelope {
         let action = self.action(&format!("deliver {text}"));
-        action.message().unwrap().clone()
+        action.envelope().unwrap().clone()
     }
 
     fn apply(&mut self, action: Action) -> Step {
@@ -86,6 +86,6 @@ impl Run {
 
     /// Plays `script` and returns the narration of its last step.
     fn narrate(&mut self, view: &ViewOptions, script: &str) -> String {
-        narrate(view, &self.play(script).unwrap())
+        narrate_step(view, &self.play(script).unwrap())
     }
 }

@@ -1,6 +1,6 @@
 //! Random runs under every protocol variant and every bug.
 
-use paxoscope::narration::{NARRATION_WIDTH, narrate};
+use paxoscope::narration::{NARRATION_WIDTH, narrate_step};
 use paxoscope::protocol::{Bug, StableField};
 use paxoscope::sim::{ActionKind, Step};
 use unicode_width::UnicodeWidthStr;
@@ -16,7 +16,7 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let mut lines = Vec::new();
     for step in random_steps(0) {
         // Comparing a buggy step with correct Paxos takes a second line.
-        let texts = [notation(), words(), story()].map(|view| narrate(&view, &step));
+        let texts = [notation(), words(), story()].map(|view| narrate_step(&view, &step));
         lines.extend(
             texts
                 .into_iter()

@@ -2,7 +2,8 @@
 
 use paxoscope::narration::{
     LogCell, LogGrid, ProcessField, SafetyStatus, ViewOptions, VoteTable, describe_violation,
-    process_status, stale_leader_remark, stuck_hint, visible_fields, with_command_names,
+    process_status_lines, stale_leader_remark, stuck_cluster_hint, visible_fields,
+    with_command_names,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::format::comma_separated;
@@ -16,7 +17,7 @@ const A: CommandId = CommandId(0);
 const B: CommandId = CommandId(1);
 
 fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
-    comma_separated(process_status(
+    comma_separated(process_status_lines(
         view,
         &run.state.world,
         process.parse().unwrap(),
@@ -62,7 +63,7 @@ fn status_is_shortened_to_fit_a_narrow_box() {
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0"),
     );
     let leader = "L0".parse().unwrap();
-    let status = |width| process_status(&notation(), &run.state.world, leader, width);
+    let status = |width| process_status_lines(&notation(), &run.state.world, leader, width);
     assert_eq!(status(24), ["slot 1 needs 1 more vote"]);
     assert_eq!(status(23), ["slot 1 needs 1 more"]);
     assert_eq!(status(18), ["needs 1 more vote"]);
@@ -105,7 +106,7 @@ fn status_shows_preemption_and_pending_slots() {
 
 #[test]
 fn stuck_hint_explains_why_there_is_no_progress() {
-    let hint = |script| stuck_hint(&Run::new("", script).state.world);
+    let hint = |script| stuck_cluster_hint(&Run::new("", script).state.world);
     assert_eq!(hint("crash A0; crash L0; crash R0"), None);
     assert_eq!(hint("partition L0 A0 | L1 A1 A2"), None);
     for (script, expected) in [
@@ -140,7 +141,7 @@ fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
 
 #[test]
 fn safety_status_escalates_to_a_safety_violation() {
-    let header = |run: &Run| SafetyStatus::of(&run.state);
+    let header = |run: &Run| SafetyStatus::from_state(&run.state);
     let mut run = Run::new(
         &format!("{RIVALS}, rules: (bugs: [ignore_pvals])"),
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
@@ -179,7 +180,7 @@ fn safety_status_remembers_an_earlier_violation() {
     let script = "elect L0; deliver L0>A0; drop A0>L0; restart A0; deliver L0>A1";
     let run = Run::new("rules: (bugs: [amnesia])", script);
     assert_eq!(
-        SafetyStatus::of(&run.state),
+        SafetyStatus::from_state(&run.state),
         SafetyStatus::ViolatedEarlier(Invariant::BallotNeverDecreases)
     );
 }
@@ -226,9 +227,15 @@ fn log_grid_scrolls_with_the_slowest_running_replica() {
         decide(&mut run, arguments);
         run.play("deliver L0>R0");
     }
-    assert_eq!(LogGrid::current(&run.state, 2).slots, [Slot(1), Slot(2)]);
+    assert_eq!(
+        LogGrid::following_log_end(&run.state, 2).slots,
+        [Slot(1), Slot(2)]
+    );
     run.play("crash R1");
-    assert_eq!(LogGrid::current(&run.state, 2).slots, [Slot(2), Slot(3)]);
+    assert_eq!(
+        LogGrid::following_log_end(&run.state, 2).slots,
+        [Slot(2), Slot(3)]
+    );
 }
 
 #[test]

@@ -4,8 +4,8 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::narration::{
-    Concept, Framing, LabelLength, ViewOptions, describe_action, forecast_action, message_label,
-    message_text, narrate, summarize,
+    HideableConcept, LabelLength, StoryFraming, ViewOptions, describe_action, message_label,
+    message_label_in_view, narrate_step, preview_action_narration, summarize_step,
 };
 
 use super::{
@@ -20,12 +20,12 @@ fn transcript(mut run: Run, script: &str) -> String {
         let world = &step.before.world;
         let mut rows = vec![
             ("next", describe_action(&notation(), world, &step.action)),
-            ("last", narrate(&notation(), &step)),
-            ("event", summarize(&notation(), &step)),
+            ("last", narrate_step(&notation(), &step)),
+            ("event", summarize_step(&notation(), &step)),
             ("story next", describe_action(&story(), world, &step.action)),
-            ("story last", narrate(&story(), &step)),
+            ("story last", narrate_step(&story(), &step)),
         ];
-        if let Some(envelope) = step.action.message() {
+        if let Some(envelope) = step.action.envelope() {
             let labels = LabelLength::ALL
                 .map(|length| message_label(&notation(), &envelope.message, length));
             rows.push(("labels", labels.join("  ")));
@@ -163,11 +163,11 @@ fn conflicting_pvalues_are_compared_by_ballot() {
     );
     let step = Run::new(RIVALS, &script).play("deliver A2>L0 p1b").unwrap();
     assert_eq!(
-        narrate(&notation(), &step),
+        narrate_step(&notation(), &step),
         "L0 wins and must propose B for slot 1: B has the highest ballot (0.1)."
     );
     assert_eq!(
-        narrate(&story(), &step),
+        narrate_step(&story(), &step),
         "L0 wins, but must propose Bob, not Ann: ballot 0.1 is higher than 0.0."
     );
 }
@@ -241,7 +241,7 @@ fn rejection_label_mentions_preemption_unless_the_message_is_dropped() {
     let script = format!("{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A1 p2a");
     let mut run = Run::new(RIVALS, &script);
     assert_eq!(
-        message_text(
+        message_label_in_view(
             &story(),
             &run.state.world,
             &run.message("A1>L0"),
@@ -260,16 +260,16 @@ fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     let mut run = Run::new(RIVALS, L0_IS_ELECTED);
     let p2a = run.action("deliver L0>A0 p2a");
     assert_eq!(
-        forecast_action(&notation(), &run.state, &p2a),
+        preview_action_narration(&notation(), &run.state, &p2a),
         "A0 accepts ⟨0.0, 1, A⟩."
     );
     assert_eq!(
-        forecast_action(&story(), &run.state, &run.action("elect L1")),
+        preview_action_narration(&story(), &run.state, &run.action("elect L1")),
         "L1 starts an election and asks A0, A1 and A2 to promise ballot 0.1."
     );
     run.play("crash A0");
     assert_eq!(
-        forecast_action(&notation(), &run.state, &p2a),
+        preview_action_narration(&notation(), &run.state, &p2a),
         "The message can't be delivered while A0 is down."
     );
 }
@@ -297,13 +297,13 @@ fn seat_wording_is_used_only_in_the_ticket_office_framing() {
         "request C0 put k a; request C1 put k b",
     );
     let seats = ViewOptions {
-        framing: Framing::TicketOffices,
+        framing: StoryFraming::TicketOffices,
         ..story_showing(&[])
     };
     let step = run.play("deliver C0>R0").unwrap();
-    assert_eq!(narrate(&seats, &step), "R0 sells seat 1 to Ann.");
+    assert_eq!(narrate_step(&seats, &step), "R0 sells seat 1 to Ann.");
     assert_eq!(
-        narrate(&words(), &step),
+        narrate_step(&words(), &step),
         "R0 asks L0 and L1 to put A in slot 1."
     );
     assert_eq!(
@@ -322,11 +322,11 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
     let correct = "L1 must propose A, not B, for slot 1.";
     let mut view = notation();
     assert_eq!(
-        narrate(&view, &step),
+        narrate_step(&view, &step),
         format!("{actual} In correct Paxos: {correct}")
     );
-    view.hide(Concept::Rules);
-    assert_eq!(narrate(&view, &step), actual);
+    view.hide_concept(HideableConcept::Rules);
+    assert_eq!(narrate_step(&view, &step), actual);
 }
 
 #[test]
@@ -337,7 +337,7 @@ fn replica_announces_a_reconfiguration() {
     );
     let run = Run::new("cluster: (standby: 1)", &script);
     assert_eq!(
-        forecast_action(&notation(), &run.state, &run.action("deliver L0>R0")),
+        preview_action_narration(&notation(), &run.state, &run.action("deliver L0>R0")),
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 6."
     );
 }

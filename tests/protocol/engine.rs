@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use paxoscope::narration::pseudocode::executed_lines;
-use paxoscope::narration::{ViewOptions, narrate};
+use paxoscope::narration::{ViewOptions, narrate_step};
 use paxoscope::protocol::HandlerBranch;
 use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
 use paxoscope::syntax::{Scenario, format_message};
@@ -83,7 +83,7 @@ fn event_ids(step: &Step) -> Vec<&'static str> {
 /// Formats the effects of `step` in the table's notation.
 fn outcome(step: &Step) -> String {
     let mut text = format!("branches: {}\n", event_ids(step).join(" "));
-    for envelope in step.sent() {
+    for envelope in step.sent_messages() {
         let message = format_message(envelope, &step.after.world);
         writeln!(text, "sent: {}>{} {message}", envelope.from, envelope.to).unwrap();
     }
@@ -190,7 +190,7 @@ fn every_step_that_runs_a_handler_has_pseudocode() {
         let step = last_step(&case);
         let code = executed_lines(&ViewOptions::default(), &step);
         assert!(
-            step.branches().next().is_none() || !code.is_empty(),
+            step.handler_branches().next().is_none() || !code.is_empty(),
             "{}",
             case.name
         );
@@ -201,9 +201,9 @@ fn every_step_that_runs_a_handler_has_pseudocode() {
 fn narration_never_says_ignored_when_a_message_was_sent() {
     for case in cases() {
         let step = last_step(&case);
-        let text = narrate(&ViewOptions::default(), &step);
+        let text = narrate_step(&ViewOptions::default(), &step);
         assert!(
-            !text.contains("ignores the message") || step.sent().next().is_none(),
+            !text.contains("ignores the message") || step.sent_messages().next().is_none(),
             "{}: {text}",
             case.name
         );

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::coursework::log_check::{HasReconfiguration, export_log};
-use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate};
+use paxoscope::coursework::log_check::{UnsupportedReconfiguration, export_log};
+use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate_step};
 use paxoscope::protocol::{
     AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,
     P2aRule, ProtocolConfig, Slot,
@@ -13,7 +13,8 @@ use paxoscope::protocol::{
 use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    AcceptorStatus, Action, Invariant, Machine, Setup, Simulation, State, TimingSettings, Workload,
+    AcceptorStatus, Action, Invariant, Machine, Setup, Simulation, State, TimingSettings,
+    WorkloadMode,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::RunTree;
@@ -56,7 +57,7 @@ fn voters(run: &Run, slot: u32) -> Vec<u8> {
 /// Follows the default schedule until it has nothing left to do.
 fn settle(tree: &mut RunTree) {
     for _ in 0..20_000 {
-        let Some(action) = tree.suggested_action(Workload::Manual) else {
+        let Some(action) = tree.suggested_action(WorkloadMode::Manual) else {
             return;
         };
         tree.apply(action).unwrap();
@@ -167,19 +168,25 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
         for action in parse_actions(text, &simulation.state().world).unwrap() {
             simulation.apply_at(now, &action).unwrap();
         }
-        let before = simulation.clock().metrics().command_count();
+        let before = simulation.clock().metrics().completed_command_count();
         now += Duration::from_secs(8);
         simulation.run_until(now).unwrap();
-        let completed = simulation.clock().metrics().command_count() - before;
+        let completed = simulation.clock().metrics().completed_command_count() - before;
         assert!(completed >= 3, "{completed} commands after {text}");
     }
-    assert!(simulation.state().monitor.ever_violated().is_empty());
+    assert!(
+        simulation
+            .state()
+            .monitor
+            .ever_violated_invariants()
+            .is_empty()
+    );
 }
 
 #[test]
 fn reconfiguring_immediately_violates_agreement() {
     let run = Run::from_scenario(&load_scenario("bugs/reconfigure_at_once"));
-    assert_eq!(run.state.history().chosen(Slot(2)).count(), 2);
+    assert_eq!(run.state.history().chosen_commands(Slot(2)).count(), 2);
     assert!(run.violated().contains(&Invariant::OneConfiguration));
 }
 
@@ -219,7 +226,7 @@ fn log_export_rejects_a_run_with_a_reconfiguration() {
     apply_and_settle(&mut tree, "put k A");
     assert!(!export_log(&tree).unwrap().contains("A3"));
     apply_and_settle(&mut tree, "reconfigure A0 A1 A3");
-    assert_eq!(export_log(&tree), Err(HasReconfiguration));
+    assert_eq!(export_log(&tree), Err(UnsupportedReconfiguration));
 }
 
 #[test]
@@ -229,7 +236,7 @@ fn narration_follows_the_handover() {
     apply_and_settle(&mut tree, "put k B");
     let view = ViewOptions::default();
     let steps = tree.past_steps();
-    let lines: Vec<String> = steps.map(|(_, step)| narrate(&view, step)).collect();
+    let lines: Vec<String> = steps.map(|(_, step)| narrate_step(&view, step)).collect();
     for expected in [
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 2.",
         "L0 learns of a new configuration and sends p1a(0.0) to A0, A1 and A3.",
@@ -251,7 +258,7 @@ fn random_setup(rng: &mut Rng) -> Setup {
         p2a: *rng.pick(P2aRule::VARIANTS).unwrap(),
         local: *rng.pick(LocalDelivery::VARIANTS).unwrap(),
         on_preempted: *rng.pick(OnPreempted::VARIANTS).unwrap(),
-        state_reduction: rng.below(2) == 0,
+        state_reduction: rng.next_below(2) == 0,
         duplicate_request: OnDuplicateRequest::Answer,
         ..ProtocolConfig::default()
     };
@@ -265,7 +272,7 @@ fn random_setup(rng: &mut Rng) -> Setup {
 fn random_reconfiguration(rng: &mut Rng, cluster: Cluster) -> Op {
     let mut acceptors: Vec<AcceptorId> = cluster.acceptors().collect();
     for _ in 0..cluster.standby {
-        acceptors.remove(rng.below(acceptors.len()));
+        acceptors.remove(rng.next_below(acceptors.len()));
     }
     Op::Reconfigure(acceptors.into_iter().collect())
 }
@@ -279,7 +286,7 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
     let mut actions = Vec::new();
     while actions.len() < 1_000 && state.monitor.violations().is_empty() {
         let action = match schedule.next(&state.world).unwrap() {
-            Action::Request(..) if rng.below(2) == 0 => {
+            Action::Request(..) if rng.next_below(2) == 0 => {
                 Action::Request(ClientId(0), random_reconfiguration(&mut rng, setup.cluster))
             }
             action => action,
@@ -325,7 +332,7 @@ fn random_runs_with_faults_keep_all_invariants_and_recover() {
         handovers += u64::from(state.world.current_configuration().first_slot() > Slot(0));
 
         let tree = recover(&setup, actions);
-        let violated = tree.state().monitor.ever_violated();
+        let violated = tree.state().monitor.ever_violated_invariants();
         assert!(violated.is_empty(), "seed {seed}: {violated:?}");
     }
     assert!(handovers >= rounds(4), "only {handovers} runs reconfigured");

@@ -63,7 +63,7 @@ impl Run {
     /// Delivers messages until none is deliverable.
     pub(super) fn deliver_all(&mut self) {
         loop {
-            let next = self.state.world.deliverable().next().cloned();
+            let next = self.state.world.deliverable_messages().next().cloned();
             let Some(envelope) = next else { return };
             self.try_action(&Action::Deliver(envelope)).unwrap();
         }

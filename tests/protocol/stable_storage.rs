@@ -30,7 +30,7 @@ fn request(run: &mut Run, command: &str) {
 }
 
 fn responses_sent(run: &Run) -> u64 {
-    run.state.history().sent(MessageKind::Response)
+    run.state.history().sent_count(MessageKind::Response)
 }
 
 #[test]

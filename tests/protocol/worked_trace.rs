@@ -224,7 +224,10 @@ fn is_response(envelope: &Envelope) -> bool {
 /// Formats the messages that `step` sent, except responses, grouping each broadcast.
 fn sent(step: &Step) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
-    for envelope in step.sent().filter(|envelope| !is_response(envelope)) {
+    for envelope in step
+        .sent_messages()
+        .filter(|envelope| !is_response(envelope))
+    {
         let (text, to) = (message(&envelope.message), receiver(envelope));
         match groups.last_mut() {
             Some((last, receivers)) if *last == text => receivers.push(to),
@@ -307,12 +310,21 @@ fn engine_matches_the_independent_trace() {
         assert_eq!(states(&step.after.world), expected, "line {}", line.number);
         assert_eq!(sent(&step), line.sent, "line {}", line.number);
         assert_eq!(step.after.monitor.violations(), [], "line {}", line.number);
-        for envelope in step.sent().filter(|envelope| is_response(envelope)) {
+        for envelope in step
+            .sent_messages()
+            .filter(|envelope| is_response(envelope))
+        {
             let text = format_message(envelope, &step.after.world);
             write!(responses, "{} {}>{text};", line.number, envelope.from).unwrap();
         }
         let slots = (1..=3)
-            .filter(|slot| step.after.history().chosen(Slot(*slot)).next().is_some())
+            .filter(|slot| {
+                step.after
+                    .history()
+                    .chosen_commands(Slot(*slot))
+                    .next()
+                    .is_some()
+            })
             .count();
         if slots > chosen.len() {
             chosen.push(line.number);

@@ -18,15 +18,15 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
     let field = *rng.pick(&StableField::ALL).unwrap();
-    let quorum = 1 + rng.below(3) as u32;
-    Action::SetOption(match rng.below(15) {
+    let quorum = 1 + rng.next_below(3) as u32;
+    Action::SetOption(match rng.next_below(15) {
         0 => OptionChange::Bugs(SetChange::Add(bug)),
         1 => OptionChange::Bugs(SetChange::Remove(bug)),
         2 | 3 => OptionChange::Stable(SetChange::Remove(field)),
         4 => OptionChange::Stable(SetChange::Add(field)),
         5 => OptionChange::Phase1Quorum(quorum),
         6 => OptionChange::Phase2Quorum(quorum),
-        7 => OptionChange::StateReduction(rng.below(2) == 0),
+        7 => OptionChange::StateReduction(rng.next_below(2) == 0),
         8 | 9 => {
             let op = state.world.suggested_reconfiguration();
             return Action::Request(ClientId(0), op.unwrap_or(Op::Noop));
@@ -54,7 +54,7 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
     let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
     let mut rng = Rng::new(!seed);
     for step in 0..STEPS {
-        let action = if with_sabotage && rng.below(8) == 0 {
+        let action = if with_sabotage && rng.next_below(8) == 0 {
             sabotage(&state, &mut rng)
         } else {
             schedule.next(&state.world).unwrap()
@@ -64,7 +64,7 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
             continue;
         }
         let mut fully_checked = Monitor::clone(&state.monitor);
-        fully_checked.check_all(&state.world);
+        fully_checked.recheck_all_invariants(&state.world);
         assert!(
             *state.monitor == fully_checked,
             "{bug:?}, seed {seed}, step {step}, {action:?}:\nincremental: {:?}\nfull: {:?}",
@@ -72,7 +72,7 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
             fully_checked.violations(),
         );
     }
-    state.monitor.ever_violated().clone()
+    state.monitor.ever_violated_invariants().clone()
 }
 
 #[test]

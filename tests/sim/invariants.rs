@@ -1,7 +1,7 @@
 //! The invariants catch the deliberate bugs. For correct variants, see `properties`.
 
 use paxoscope::protocol::{Bug, Cluster, LeaderId, Op, ProtocolConfig, Slot};
-use paxoscope::sim::{Action, ActionKind, InitialCommand, InitialProposal, Setup, State};
+use paxoscope::sim::{Action, ActionKind, InitialProposal, ProposedCommand, Setup, State};
 
 use crate::common::random_run::Schedule;
 
@@ -81,7 +81,7 @@ fn initial_proposal_counts_as_requested() {
     let proposals = vec![InitialProposal {
         leader: LeaderId(0),
         slot: Slot(1),
-        command: InitialCommand::New(Op::Noop),
+        command: ProposedCommand::New(Op::Noop),
     }];
     let cluster = Cluster {
         acceptors: 1,

@@ -40,7 +40,7 @@ fn assert_round_trips(action: &Action, world: &World) {
 }
 
 fn assert_enabled_actions_apply_and_round_trip(world: &World) {
-    for action in world.enabled() {
+    for action in world.enabled_actions() {
         assert_round_trips(&action, world);
         assert!(world.clone().apply(&action).is_ok(), "{action:?}");
     }
@@ -77,6 +77,6 @@ proptest! {
 
         // Faults can prevent progress. A run that decides almost nothing doesn't count as a case.
         let second_slot = setup.config.first_slot.next();
-        prop_assume!(state.history().decided(second_slot).next().is_some());
+        prop_assume!(state.history().decided_commands(second_slot).next().is_some());
     }
 }

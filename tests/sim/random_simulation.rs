@@ -113,7 +113,7 @@ fn correct_variants_answer_every_request_when_faults_stop() {
         }
         for round in 0.. {
             loop {
-                let next = world.deliverable().next().cloned();
+                let next = world.deliverable_messages().next().cloned();
                 let Some(envelope) = next else { break };
                 world.apply(&Action::Deliver(envelope)).unwrap();
             }

@@ -7,7 +7,7 @@ use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, BackOff, Machine, Metrics, Partition, Setup, Simulation, State, TimeMark,
+    Action, BackOff, Machine, Metrics, Partition, Setup, Simulation, State, TimeAxisMark,
     TimingSettings, World,
 };
 use paxoscope::syntax::{Scenario, parse_action};
@@ -62,7 +62,7 @@ fn timed_run(settings: TimingSettings) -> RunTree {
 }
 
 fn advance(run: &mut RunTree, end: Duration) {
-    while run.next_timed().is_some_and(|(time, _)| time <= end) {
+    while run.next_timed_action().is_some_and(|(time, _)| time <= end) {
         run.step_timed().unwrap();
     }
 }
@@ -81,9 +81,9 @@ fn latency_is_six_message_delays_through_the_fastest_quorum() {
         };
         let metrics = measure(&setup(acceptors, 2), settings, ms(30_000));
         assert_eq!(metrics.median_latency(), Some(ms(latency)));
-        assert_eq!(metrics.longest_gap(ms(30_000)), ms(latency));
+        assert_eq!(metrics.longest_response_gap(ms(30_000)), ms(latency));
         assert_eq!(
-            (metrics.command_count(), metrics.election_count()),
+            (metrics.completed_command_count(), metrics.election_count()),
             (commands, 2)
         );
     }
@@ -116,22 +116,22 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
 
     advance(&mut run, detector.deadline.saturating_sub(ms(1)));
     assert_eq!(
-        run.next_timed(),
+        run.next_timed_action(),
         Some((detector.deadline, Action::Timeout(L0)))
     );
     advance(&mut run, ms(7_000));
     let metrics = run.clock().unwrap().metrics();
     let marks: Vec<_> = metrics
-        .marks(ms(7_000), ms(5_000))
+        .recent_marks(ms(7_000), ms(5_000))
         .map(|(_, mark)| mark)
         .collect();
     assert!(matches!(
         marks[..],
-        [TimeMark::Crash(_), TimeMark::Election(_)]
+        [TimeAxisMark::Crash(_), TimeAxisMark::Election(_)]
     ));
 
     let mut is_flowing: Vec<bool> = metrics
-        .throughput(ms(7_000), ms(5_000), 50)
+        .throughput_samples(ms(7_000), ms(5_000), 50)
         .into_iter()
         .map(|rate| rate > 0.0)
         .collect();
@@ -142,7 +142,7 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
 #[test]
 fn steady_throughput_is_the_inverse_of_the_latency() {
     let metrics = measure(&setup(3, 2), no_jitter(), ms(5_000));
-    for rate in metrics.throughput(ms(5_000), ms(4_000), 20) {
+    for rate in metrics.throughput_samples(ms(5_000), ms(4_000), 20) {
         assert!((rate - 1.0 / 0.6).abs() < 1e-9, "{rate}");
     }
 }
@@ -196,7 +196,7 @@ fn back_off_ends_the_duel_of_three_leaders() {
     let at_once = measure(BackOff::AtOnce, ms(1_000));
     let fixed = measure(BackOff::Fixed, ms(1_000));
     assert_eq!(fixed.election_count(), 3);
-    assert!(at_once.command_count() < fixed.command_count() * 2 / 3);
+    assert!(at_once.completed_command_count() < fixed.completed_command_count() * 2 / 3);
     assert!(at_once.messages_per_command() > fixed.messages_per_command().map(|cost| cost * 10.0));
 
     let impatient = measure(BackOff::Fixed, ms(100));
@@ -211,12 +211,12 @@ fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
         ..no_jitter()
     };
     let mut simulation = simulate(&setup(3, 2), settings, ms(1_200));
-    assert_eq!(simulation.clock().timeout_of(L0), ms(2_000));
+    assert_eq!(simulation.clock().leader_timeout(L0), ms(2_000));
     simulation
         .apply_at(ms(1_200), &Action::Crash(L1.into()))
         .unwrap();
-    while simulation.clock().metrics().command_count() < 5 {
-        let (time, action) = simulation.next_until(ms(10_000)).unwrap();
+    while simulation.clock().metrics().completed_command_count() < 5 {
+        let (time, action) = simulation.next_action_due_by(ms(10_000)).unwrap();
         simulation.apply_at(time, &action).unwrap();
     }
     // L0 got three commands chosen, one of them twice because its client retried.
@@ -224,29 +224,29 @@ fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
         simulation.state().world.leaders()[0].state.proposals.len(),
         6
     );
-    assert_eq!(simulation.clock().timeout_of(L0), ms(1_600));
+    assert_eq!(simulation.clock().leader_timeout(L0), ms(1_600));
     simulation.run_until(ms(15_000)).unwrap();
-    assert_eq!(simulation.clock().timeout_of(L0), ms(1_000));
+    assert_eq!(simulation.clock().leader_timeout(L0), ms(1_000));
 }
 
 #[test]
 fn going_back_restores_the_clock_and_replays_the_same_steps() {
     let mut run = timed_run(TimingSettings::default());
     advance(&mut run, ms(1_000));
-    let (middle, clock) = (run.current(), format!("{:?}", run.clock()));
+    let (middle, clock) = (run.current_node_id(), format!("{:?}", run.clock()));
     advance(&mut run, ms(2_000));
-    let end = run.current();
+    let end = run.current_node_id();
     run.jump(middle);
     assert_eq!(format!("{:?}", run.clock()), clock);
     advance(&mut run, ms(2_000));
-    assert_eq!(run.current(), end);
+    assert_eq!(run.current_node_id(), end);
 }
 
 #[test]
 fn delivering_early_does_not_advance_the_clock() {
     let mut run = timed_run(no_jitter());
     advance(&mut run, ms(0));
-    let envelope = run.next_message().unwrap().clone();
+    let envelope = run.oldest_live_message().unwrap().clone();
     assert_eq!(run.clock().unwrap().arrival_time(&envelope), Some(ms(100)));
     run.apply(Action::Deliver(envelope.clone())).unwrap();
     let clock = run.clock().unwrap();
@@ -257,7 +257,7 @@ fn delivering_early_does_not_advance_the_clock() {
 fn changing_the_policy_restarts_the_metrics() {
     let mut run = timed_run(TimingSettings::default());
     advance(&mut run, ms(2_000));
-    let commands = |run: &RunTree| run.clock().unwrap().metrics().command_count();
+    let commands = |run: &RunTree| run.clock().unwrap().metrics().completed_command_count();
     run.set_timing(Some(no_jitter())).unwrap();
     assert_eq!(commands(&run), 3);
     run.set_timing(Some(policy(BackOff::Aimd, ms(1_000))))
@@ -271,7 +271,7 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
     run.apply_line("elect L0").unwrap();
     run.set_timing(Some(TimingSettings::default())).unwrap();
     advance(&mut run, ms(900));
-    let fork = run.current();
+    let fork = run.current_node_id();
     let slow = TimingSettings {
         slow: BTreeSet::from([AcceptorId(2).into()]),
         ..policy(BackOff::AtOnce, ms(300))
@@ -315,12 +315,12 @@ fn malformed_timestamp_is_rejected_and_changes_nothing() {
 fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
     let machine = *rng.pick(&machines)?;
-    if world.cluster().is_reconfigurable() && rng.below(3) == 0 {
+    if world.cluster().is_reconfigurable() && rng.next_below(3) == 0 {
         return reconfiguration(world);
     }
-    Some(match rng.below(5) {
+    Some(match rng.next_below(5) {
         0 => {
-            let (left, right) = machines.iter().partition(|_| rng.below(2) == 0);
+            let (left, right) = machines.iter().partition(|_| rng.next_below(2) == 0);
             Action::Partition(Partition::new([left, right])?)
         }
         1 => world.partition().map(|_| Action::Heal)?,
@@ -352,8 +352,8 @@ fn check_faulty_run(seed: u64) {
         ..TimingSettings::default()
     };
     let stormy = TimingSettings {
-        loss_percent: rng.below(25) as u8,
-        jitter: ms(rng.below(100) as u64),
+        loss_percent: rng.next_below(25) as u8,
+        jitter: ms(rng.next_below(100) as u64),
         ..calm.clone()
     };
     // With `Rescout` the protocol itself retries at once, which promises no progress.
@@ -361,7 +361,7 @@ fn check_faulty_run(seed: u64) {
     let mut simulation = simulate(&setup, stormy, ms(0));
     let mut now = ms(0);
     while now < ms(8_000) {
-        now += ms(rng.below(1_500) as u64);
+        now += ms(rng.next_below(1_500) as u64);
         simulation.run_until(now).unwrap();
         if let Some(fault) = random_fault(&mut rng, &simulation.state().world) {
             simulation.apply_at(now, &fault).unwrap();
@@ -373,11 +373,11 @@ fn check_faulty_run(seed: u64) {
     }
     let first_new = simulation.state().world.context().commands.len();
     while must_recover && !has_answered_all_clients_since(&simulation.state().world, first_new) {
-        let next = simulation.next_until(now + ms(30_000));
+        let next = simulation.next_action_due_by(now + ms(30_000));
         let (time, action) = next.unwrap_or_else(|| panic!("seed {seed}: no progress"));
         simulation.apply_at(time, &action).unwrap();
     }
-    let violated = simulation.state().monitor.ever_violated();
+    let violated = simulation.state().monitor.ever_violated_invariants();
     assert!(violated.is_empty(), "seed {seed}: {violated:?}");
 }
 

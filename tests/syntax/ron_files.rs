@@ -48,7 +48,7 @@ fn invalid_scenarios_report_a_source_excerpt() {
     ];
     let describe = |text| {
         let error = Scenario::parse("test.ron", text).unwrap_err();
-        format!("{}\n\n", error.with_excerpt(text))
+        format!("{}\n\n", error.format_with_excerpt(text))
     };
     insta::assert_snapshot!(texts.map(describe).concat());
 }
@@ -67,7 +67,7 @@ fn invalid_lesson_pages_report_a_source_excerpt() {
             "Lesson(format: 1, id: \"x\", title: \"x\", about: \"x\", pages: [\n{page}\n])"
         );
         let error = Lesson::parse("test.ron", &text).unwrap_err();
-        format!("{}\n\n", error.with_excerpt(&text))
+        format!("{}\n\n", error.format_with_excerpt(&text))
     };
     insta::assert_snapshot!(pages.map(describe).concat());
 }
@@ -80,6 +80,10 @@ fn truncated_files_are_rejected_without_panicking() {
     for (length, _) in text.char_indices() {
         let truncated = &text[..length];
         let error = Scenario::parse("test.ron", truncated).unwrap_err();
-        assert!(error.with_excerpt(truncated).starts_with("test.ron:"));
+        assert!(
+            error
+                .format_with_excerpt(truncated)
+                .starts_with("test.ron:")
+        );
     }
 }

@@ -75,7 +75,7 @@ fn request_without_a_client_uses_one_that_is_up() {
 fn deliver_all_runs_until_the_network_is_empty() {
     let mut world = world_with_proposals();
     apply(&mut world, "elect L0; Deliver ALL");
-    assert_eq!(world.deliverable().count(), 0);
+    assert_eq!(world.deliverable_messages().count(), 0);
     assert_eq!(world.replicas()[0].state.decisions.len(), 2);
 }
 

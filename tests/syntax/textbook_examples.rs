@@ -17,7 +17,7 @@ fn final_state(scenario: &Scenario) -> State {
 }
 
 fn chosen_in_slot_1(state: &State) -> Vec<CommandId> {
-    let chosen = state.history().chosen(Slot(1));
+    let chosen = state.history().chosen_commands(Slot(1));
     chosen.map(|(command, _)| command).collect()
 }
 
@@ -33,7 +33,7 @@ fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
 
     let end = final_state(&scenario);
     assert_eq!(chosen_in_slot_1(&end), [v2]);
-    assert!(end.monitor.ever_violated().is_empty());
+    assert!(end.monitor.ever_violated_invariants().is_empty());
 
     scenario.actions.pop();
     let before_last_ballot = final_state(&scenario);

@@ -468,13 +468,13 @@ fn send_random_input(sessions: u64, count: usize) {
         let (data, mut terminal) = start_sandbox();
         for _ in 0..count {
             assert!(!terminal.has_ended(), "seed {seed}");
-            match rng.below(200) {
-                0 => terminal.resize(rng.below(200) as u16, rng.below(60) as u16),
+            match rng.next_below(200) {
+                0 => terminal.resize(rng.next_below(200) as u16, rng.next_below(60) as u16),
                 1 => terminal.type_keys(&format!(
                     "\x0c\x1b[200~{}\x1b[201~",
                     "crash A1\rq\x03".repeat(1_000)
                 )),
-                _ => terminal.type_keys(keys[rng.below(keys.len())]),
+                _ => terminal.type_keys(keys[rng.next_below(keys.len())]),
             }
             thread::sleep(Duration::from_millis(1));
         }

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 use paxoscope::coursework::exam::PracticeHistory;
-use paxoscope::lesson::Progress;
+use paxoscope::lesson::LessonProgress;
 use tempfile::tempdir;
 
 use crate::common::pty::Terminal;
@@ -54,7 +54,7 @@ fn solved_tasks(data: &Path) -> Vec<String> {
     let text = saved_files(data)
         .remove("lesson-own.ron")
         .unwrap_or_default();
-    Progress::parse("own", &text).map_or(Vec::new(), |progress| {
+    LessonProgress::parse("own", &text).map_or(Vec::new(), |progress| {
         progress.solutions.into_keys().collect()
     })
 }
@@ -139,7 +139,7 @@ fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
     write_five_page_lesson(data.path());
     let saved_page = || {
         let text = saved_files(data.path()).remove("lesson-own.ron");
-        Progress::parse("own", &text.unwrap())
+        LessonProgress::parse("own", &text.unwrap())
             .unwrap()
             .position
             .page

@@ -1,8 +1,8 @@
 //! The order and the digits of the messages in flight.
 
 use paxoscope::narration::ViewOptions;
-use paxoscope::sim::{Envelope, Relevance};
-use paxoscope::timeline::{InFlightMessage, MessageDigits, RunTree};
+use paxoscope::sim::{Envelope, MessageRelevance};
+use paxoscope::timeline::{InFlightMessage, MessagesByDigitKey, RunTree};
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::rounds;
@@ -12,18 +12,18 @@ fn link(envelope: &Envelope) -> String {
 }
 
 /// Returns the link of each digit's message, with `-` for a free digit.
-fn digit_links(digits: MessageDigits<'_>) -> String {
+fn digit_links(digits: MessagesByDigitKey<'_>) -> String {
     digits
         .map(|holder| holder.map_or("-".to_owned(), link))
         .join(" ")
 }
 
 fn digits(run: &RunTree) -> String {
-    digit_links(run.digits(&ViewOptions::default(), 0))
+    digit_links(run.messages_by_digit_key(&ViewOptions::default(), 0))
 }
 
 fn display_order(run: &RunTree) -> String {
-    let messages = run.in_flight().iter();
+    let messages = run.messages_in_display_order().iter();
     let links: Vec<_> = messages.map(|message| link(&message.envelope)).collect();
     links.join(" ")
 }
@@ -42,22 +42,32 @@ fn p2a_is_marked_early_until_its_p1a_is_delivered() {
         "request C0 put k Ann, deliver C0>R0, deliver R0>L0, elect L0, deliver L0>A0, \
          deliver L0>A1, deliver A0>L0, deliver A1>L0",
     );
-    let [.., p1a, p2a] = run.in_flight() else {
+    let [.., p1a, p2a] = run.messages_in_display_order() else {
         panic!("too few messages");
     };
     assert_eq!(
         [link(&p1a.envelope), link(&p2a.envelope)],
         ["L0>A2", "L0>A2"]
     );
-    assert_eq!((p1a.sent_at_step, p1a.relevance), (4, Relevance::Live));
-    assert_eq!((p2a.sent_at_step, p2a.relevance), (8, Relevance::Early));
+    assert_eq!(
+        (p1a.sent_at_step, p1a.relevance),
+        (4, MessageRelevance::Live)
+    );
+    assert_eq!(
+        (p2a.sent_at_step, p2a.relevance),
+        (8, MessageRelevance::Early)
+    );
 
     let p2a = p2a.envelope.clone();
     apply_all(
         &mut run,
         "drop C0>R1, drop R0>L1, drop L0>A0, drop L0>A1, deliver L0>A2 p1a",
     );
-    assert_eq!(run.next_message(), Some(&p2a), "the p1a has made it live");
+    assert_eq!(
+        run.oldest_live_message(),
+        Some(&p2a),
+        "the p1a has made it live"
+    );
 }
 
 #[test]
@@ -66,11 +76,11 @@ fn new_message_gets_the_lowest_free_digit() {
     assert_eq!(digits(&run), "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
     apply_all(&mut run, "deliver L0>A1");
     assert_eq!(digits(&run), "L0>A0 A1>L0 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
-    assert_eq!(run.message_with_digit(2).map(link).unwrap(), "A1>L0");
+    assert_eq!(run.message_for_digit_key(2).map(link).unwrap(), "A1>L0");
     assert!(
         [0, 7, 10]
             .iter()
-            .all(|digit| run.message_with_digit(*digit).is_none())
+            .all(|digit| run.message_for_digit_key(*digit).is_none())
     );
 }
 
@@ -78,7 +88,7 @@ fn new_message_gets_the_lowest_free_digit() {
 fn held_message_has_no_digit_until_it_is_released() {
     let mut run = run_after("elect L0, crash A0, partition L0 | A2");
     assert_eq!(digits(&run), "- L0>A1 - - - - - - -");
-    assert_eq!(run.next_message().map(link).unwrap(), "L0>A1");
+    assert_eq!(run.oldest_live_message().map(link).unwrap(), "L0>A1");
     apply_all(&mut run, "heal");
     assert_eq!(digits(&run), "L0>A2 L0>A1 - - - - - - -");
 }
@@ -87,7 +97,7 @@ fn held_message_has_no_digit_until_it_is_released() {
 fn oldest_and_newest_live_messages_are_found() {
     let run =
         run_after("elect L0, elect L1, deliver L1>A0, deliver L1>A1, deliver A0>L1, deliver A1>L1");
-    assert_eq!(run.next_message().map(link).unwrap(), "L0>A0");
+    assert_eq!(run.oldest_live_message().map(link).unwrap(), "L0>A0");
     assert_eq!(run.newest_live_message().map(link).unwrap(), "L1>A2");
     let run = run_after("elect L0, elect L1");
     assert_eq!(run.newest_live_message().map(link).unwrap(), "L1>A0");
@@ -96,12 +106,12 @@ fn oldest_and_newest_live_messages_are_found() {
 #[test]
 fn digits_are_reassigned_at_the_start_of_a_page() {
     let run = run_after("elect L0, drop L0>A0");
-    let page_digits = digit_links(run.digits(&ViewOptions::default(), 2));
+    let page_digits = digit_links(run.messages_by_digit_key(&ViewOptions::default(), 2));
     assert_eq!(page_digits, "L0>A1 L0>A2 - - - - - - -");
 }
 
 fn needs_digit(message: &InFlightMessage) -> bool {
-    !message.is_held && message.relevance != Relevance::Stale
+    !message.is_held && message.relevance != MessageRelevance::Stale
 }
 
 #[test]
@@ -117,7 +127,7 @@ fn digits_are_stable_and_prefer_live_messages_in_random_runs() {
             let messages: Vec<_> = run.messages().collect();
             assert_eq!(
                 messages.len(),
-                world.network().distinct().len(),
+                world.network().distinct_messages().len(),
                 "{context}"
             );
 
@@ -130,7 +140,7 @@ fn digits_are_stable_and_prefer_live_messages_in_random_runs() {
             for message in &messages {
                 assert_eq!(
                     message.is_held,
-                    world.can_deliver(&message.envelope).is_err()
+                    world.check_deliverable(&message.envelope).is_err()
                 );
                 assert!(!message.is_held || message.digit.is_none(), "{context}");
                 let old = before.iter().find(|old| old.envelope == message.envelope);

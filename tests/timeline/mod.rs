@@ -1,6 +1,6 @@
 //! Tests of the run tree.
 
-mod fixed_replay;
+mod bug_free_replay;
 mod messages;
 mod navigation;
 mod saving;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolConfig};
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Costs, NotEnabled, Setup, State};
+use paxoscope::sim::{Action, NotEnabled, RunCosts, Setup, State};
 use paxoscope::timeline::{MarkKind, NodeId, RunTree};
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
@@ -13,7 +13,7 @@ use crate::common::random_run::Schedule;
 #[test]
 fn new_action_in_an_earlier_state_keeps_the_old_branch() {
     let mut run = run_after("elect L0, deliver L0>A0");
-    let delivered = run.current();
+    let delivered = run.current_node_id();
     let world = run.world().clone();
     run.back();
     apply_all(&mut run, "elect L1");
@@ -21,7 +21,11 @@ fn new_action_in_an_earlier_state_keeps_the_old_branch() {
     assert_eq!(run.world(), &world);
     run.back();
     apply_all(&mut run, "deliver L0>A0");
-    assert_eq!(run.current(), delivered, "the existing step is reused");
+    assert_eq!(
+        run.current_node_id(),
+        delivered,
+        "the existing step is reused"
+    );
 }
 
 #[test]
@@ -102,17 +106,17 @@ fn marks_follow_the_current_branch() {
         "elect L0, deliver L0>A0, deliver L0>A1, deliver A0>L0, deliver A1>L0, request C0 noop, \
          deliver C0>R0, deliver R0>L0, deliver L0>A0, deliver L0>A1, crash A0, restart A0",
     );
-    let end = run.current();
+    let end = run.current_node_id();
     let first_branch = ["1 election 0.0", "10 chosen A", "11 crash A0"];
     run.jump_to_step(9);
     assert_eq!(marks(&run), first_branch);
     assert_eq!(run.marks_in(2..=10), &run.marks()[1..2]);
-    assert_eq!(run.deciding_votes().count(), 0);
+    assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
     assert_eq!(marks(&run), ["1 election 0.0", "10 Partition"]);
     run.jump(end);
     assert_eq!(marks(&run), first_branch);
-    assert_eq!(run.deciding_votes().count(), 1);
+    assert_eq!(run.quorum_completing_votes().count(), 1);
 }
 
 #[test]
@@ -123,9 +127,9 @@ fn steps_are_found_by_number_and_by_node() {
         apply_random_action(&mut run, &mut schedule);
     }
     let actions = run.actions();
-    let end = run.current();
+    let end = run.current_node_id();
     run.jump_to_step(120);
-    let middle = run.current();
+    let middle = run.current_node_id();
     let nearby: Vec<_> = run.nearby_steps().map(|(number, _)| number).collect();
     assert_eq!(nearby, (21..=220).collect::<Vec<_>>());
     assert_eq!(run.step_at(250).map(|step| &step.action), actions.last());
@@ -147,27 +151,30 @@ type Paths = BTreeMap<NodeId, Vec<Action>>;
 
 /// Asserts that the current state and its totals equal those of a replay from the start.
 fn assert_matches_replay(run: &RunTree, paths: &Paths) {
-    let path = &paths[&run.current()];
+    let path = &paths[&run.current_node_id()];
     assert_eq!(&run.actions(), path);
     assert_eq!(run.step_number() as usize, path.len());
     let mut state = State::new(run.setup()).unwrap();
-    let mut costs = Costs::default();
+    let mut costs = RunCosts::default();
     let mut deciding_votes = Vec::new();
     for (number, action) in (1..).zip(path) {
         let step = state.step(action.clone()).unwrap();
         assert_eq!(run.step_at(number).unwrap().events, step.events);
         costs.observe(&step);
-        deciding_votes.extend(step.after.monitor.newly_chosen());
+        deciding_votes.extend(step.after.monitor.newly_chosen_pvalue());
         state = step.after;
     }
     assert_eq!((run.state(), run.costs()), (&state, &costs));
-    assert!(run.deciding_votes().eq(deciding_votes.into_iter().rev()));
+    assert!(
+        run.quorum_completing_votes()
+            .eq(deciding_votes.into_iter().rev())
+    );
 }
 
 /// Usually applies an action, and sometimes moves elsewhere in the tree.
 fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedule, rng: &mut Rng) {
-    let distance = rng.below(40);
-    match rng.below(40) {
+    let distance = rng.next_below(40);
+    match rng.next_below(40) {
         0 => {
             let nodes: Vec<_> = paths.keys().copied().collect();
             run.jump(*rng.pick(&nodes).unwrap());
@@ -184,11 +191,13 @@ fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedul
         }
         3 => run.jump_to_end(),
         _ => {
-            let mut path = paths[&run.current()].clone();
+            let mut path = paths[&run.current_node_id()].clone();
             apply_random_action(run, schedule);
             path.extend(run.last_action().cloned());
             assert_eq!(
-                paths.entry(run.current()).or_insert_with(|| path.clone()),
+                paths
+                    .entry(run.current_node_id())
+                    .or_insert_with(|| path.clone()),
                 &path
             );
         }
@@ -209,7 +218,7 @@ fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
         let mut run = RunTree::new(setup).unwrap();
         let mut schedule = schedule_with_faults(seed);
         let mut rng = Rng::new(seed + 100);
-        let mut paths = Paths::from([(run.current(), Vec::new())]);
+        let mut paths = Paths::from([(run.current_node_id(), Vec::new())]);
         for turn in 0..600 {
             take_random_turn(&mut run, &mut paths, &mut schedule, &mut rng);
             if turn % 60 == 0 {

@@ -26,7 +26,7 @@ fn all_runs(mut run: RunTree) -> BTreeSet<Vec<String>> {
     let mut runs = BTreeSet::new();
     for branch in run.branches() {
         run.jump(branch.end);
-        runs.insert(run.lines_since(0));
+        runs.insert(run.action_lines_since(0));
     }
     runs
 }
@@ -95,7 +95,7 @@ fn current_branch_is_saved_as_the_main_line() {
     let mut run = run_after("elect L0");
     run.jump_to_start();
     apply_all(&mut run, "crash A0");
-    run.set_branch_name(run.current(), "A0 is down");
+    run.set_branch_name(run.current_node_id(), "A0 is down");
     apply_all(&mut run, "crash A1");
     run.back();
     apply_all(&mut run, "elect L1");
@@ -132,7 +132,7 @@ fn errors_in_branches_name_their_position() {
         let text = format!("(format: 1, actions: [\"elect L0\"],\n{fields})");
         let scenario = Scenario::parse("a.ron", &text).unwrap();
         let error = RunTree::from_scenario(&scenario).unwrap_err();
-        error.locate("a.ron", &text).to_string()
+        error.to_file_error("a.ron", &text).to_string()
     };
     assert_eq!(
         error("branches: [(run: 0, after: 1, actions: [\"heal\"])]"),

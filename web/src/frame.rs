@@ -56,27 +56,27 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
             sandbox_size,
             slide_size,
         } => {
-            let is_sandbox = matches!(app.screens().get(1), Some(Screen::Run(_)));
+            let is_sandbox = matches!(app.screen_stack().get(1), Some(Screen::Run(_)));
             let size = if is_sandbox { sandbox_size } else { slide_size };
             (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0)
         }
         Layout::Compact { size, text_width } => {
-            let cluster = narrow_layout::picture(app, size);
+            let cluster = narrow_layout::render_cluster_diagram(app, size);
             (cluster.unwrap_or_default(), text_width)
         }
     };
     let mut targets = Vec::new();
     let mut text = Vec::new();
-    for section in narrow_layout::text(app, text_width) {
+    for section in narrow_layout::render_text_sections(app, text_width) {
         text.extend(html::section(&section, &mut targets));
         // In the full layout, only screen readers get the sections.
         if let (Layout::Compact { .. }, Some(offset)) = (layout, section.panel_scroll) {
             app.set_panel_scroll(offset);
         }
     }
-    let messages = match (app.screen(), app.overlay(), app.view_model()) {
+    let messages = match (app.top_screen(), app.overlay(), app.view_model()) {
         (Screen::Run(_) | Screen::Task(_), None | Some(Overlay::Prompt(_)), Some(model)) => {
-            html::section(&narrow_layout::messages(&model), &mut targets)
+            html::section(&narrow_layout::message_list_section(&model), &mut targets)
         }
         _ => Vec::new(),
     };
@@ -88,9 +88,12 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
         target: html::register(target, &mut targets),
     });
     let (toolbar, menu) = toolbar::buttons(app);
-    let input = app.overlay().and_then(Overlay::input);
+    let input = app.overlay().and_then(Overlay::text_input);
     let frame = Frame {
-        title: app.screens().get(1).map(|screen| screen.heading().title),
+        title: app
+            .screen_stack()
+            .get(1)
+            .map(|screen| screen.heading().title),
         size: (grid.area.width, grid.area.height),
         grid: html::rows(&grid).map(html::spans).collect(),
         areas: areas.collect(),

@@ -5,7 +5,7 @@
 
 use paxoscope::app::ClickTarget;
 use paxoscope::ui::narrow_layout::NarrowSection;
-use paxoscope::ui::{CellSide, box_drawing_sides, rgb, same_style_runs};
+use paxoscope::ui::{CellSide, box_drawing_sides, chunk_cells_by_style, color_to_rgb};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
@@ -39,14 +39,14 @@ pub(crate) fn rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
 
 /// Returns one span for each run of `cells` that has the same style.
 pub(crate) fn spans(cells: &[Cell]) -> String {
-    same_style_runs(cells).map(span).collect()
+    chunk_cells_by_style(cells).map(span).collect()
 }
 
 fn span(run: &[Cell]) -> String {
     let cell = &run[0];
     let mut style = format!("--cells:{}", run.len());
     for (property, color) in [("fg", cell.fg), ("bg", cell.bg)] {
-        if let Some([red, green, blue]) = rgb(color) {
+        if let Some([red, green, blue]) = color_to_rgb(color) {
             style += &format!(";--{property}:#{red:02x}{green:02x}{blue:02x}");
         }
     }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, BuildPaxosScreen, ClickTarget, Effect, Intent, LessonScreen, Library, RunScreen, SaveKey,
-    Screen, Settings,
+    App, BuildPaxosScreen, ClickTarget, ContentLibrary, Effect, Intent, LaunchSettings,
+    LessonScreen, RunScreen, SaveFileKey, Screen,
 };
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
@@ -67,7 +67,7 @@ pub struct Session {
 impl Default for Session {
     fn default() -> Self {
         Self {
-            app: App::new(Library::default(), Settings::default()),
+            app: App::new(ContentLibrary::default(), LaunchSettings::default()),
             layout: Layout::default(),
             targets: Vec::new(),
             saves: SaveQueue::default(),
@@ -88,7 +88,7 @@ impl Session {
         }
         let (frame, targets) = frame::render(&mut self.app, self.layout);
         self.targets = targets;
-        let open_work = self.app.open_work().filter(|_| !self.is_demo);
+        let open_work = self.app.current_save_key().filter(|_| !self.is_demo);
         Response {
             frame,
             is_animating: self.app.needs_frequent_ticks(),
@@ -116,7 +116,7 @@ impl Session {
             }
             Event::Navigate(fragment) => return self.open_link(fragment.parse()?),
             Event::OpenFile { name, text } => return Ok(self.open_file(&name, &text)),
-            Event::Hide => return Ok(self.app.save_now()),
+            Event::Hide => return Ok(self.app.save_unsaved_work()),
             Event::Tick => {}
             Event::Resize(layout) => self.layout = layout,
             Event::Input(text) => self.app.set_input_text(&text),
@@ -161,11 +161,11 @@ impl Session {
     }
 
     fn start(&mut self, startup: Startup) -> Outcome {
-        let settings = Settings {
+        let settings = LaunchSettings {
             window_id: startup.tab_id,
             no_animation: startup.prefers_reduced_motion,
             mouse_enabled: true,
-            ..Settings::default()
+            ..LaunchSettings::default()
         };
         self.app = App::new(storage::load_library(&startup.stored), settings);
         if !startup.fragment.is_empty() {
@@ -179,26 +179,26 @@ impl Session {
     }
 
     /// Reopens `work`, or returns `None` if it is no longer stored.
-    fn resume(&mut self, work: &SaveKey) -> Option<Vec<Effect>> {
+    fn resume(&mut self, work: &SaveFileKey) -> Option<Vec<Effect>> {
         let library = &self.app.library;
         Some(match work {
-            SaveKey::Run(name) => {
+            SaveFileKey::Run(name) => {
                 let mut runs = library.saved_runs.iter();
                 let run = runs.find(|run| run.file_stem == *name)?.clone();
                 self.app.open_saved_run(run)
             }
-            SaveKey::LessonProgress(id) => {
+            SaveFileKey::LessonProgress(id) => {
                 let lesson = Arc::clone(library.find_lesson(id)?);
                 self.app.open_lesson(lesson)
             }
-            SaveKey::ExamPractice => self.app.open_exam(),
+            SaveFileKey::ExamPractice => self.app.open_exam(),
         })
     }
 
     /// Opens a sandbox in which the first messages are already in flight.
     fn start_demo(&mut self) -> Outcome {
         self.is_demo = true;
-        let mut effects = self.app.open(new_sandbox()?);
+        let mut effects = self.app.open_screen_with_effects(new_sandbox()?);
         effects.extend(self.press(Intent::Step));
         if !self.app.settings.no_animation {
             effects.extend(self.press(Intent::Autoplay));
@@ -219,23 +219,24 @@ impl Session {
     fn open_link(&mut self, link: Link) -> Outcome {
         self.go_home();
         Ok(match link {
-            Link::Sandbox => self.app.open(new_sandbox()?),
+            Link::Sandbox => self.app.open_screen_with_effects(new_sandbox()?),
             Link::TimedSandbox => {
-                let mut effects = self.app.open(new_sandbox()?);
+                let mut effects = self.app.open_screen_with_effects(new_sandbox()?);
                 effects.extend(self.press(Intent::Timed));
                 effects
             }
             Link::Exam => self.app.open_exam(),
             Link::BuildPaxos(None) => self.open_build_paxos(BuildPaxosScreen::default()),
             Link::BuildPaxos(Some(variants)) => self.open_build_paxos(variants.parse()?),
-            Link::BreakPaxos => self.open_build_paxos(BuildPaxosScreen::correct_paxos()),
+            Link::BreakPaxos => self.open_build_paxos(BuildPaxosScreen::with_correct_rules()),
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
             Link::File(text) => self.open_file("link", &text),
         })
     }
 
     fn open_build_paxos(&mut self, screen: BuildPaxosScreen) -> Vec<Effect> {
-        self.app.open(Screen::BuildPaxos(screen))
+        self.app
+            .open_screen_with_effects(Screen::BuildPaxos(screen))
     }
 
     fn open_lesson(&mut self, id: &str, page: Option<usize>) -> Outcome {
@@ -250,7 +251,7 @@ impl Session {
             let count = lesson.pages.len();
             return Err(format!("`{id}` has no page {page}: expected 1 to {count}.").into());
         }
-        Ok(self.app.open(screen))
+        Ok(self.app.open_screen_with_effects(screen))
     }
 
     /// Opens a scenario or a lesson. A lesson is also stored, so that it is listed from now on.
@@ -267,7 +268,7 @@ impl Session {
 
     /// Responds with a link to what is on screen, or with a file if the link would be too long.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
-        let link = self.app.screens().iter().rev().find_map(link_to);
+        let link = self.app.screen_stack().iter().rev().find_map(link_to);
         let link = link.ok_or("Open a lesson or the sandbox first. The link will lead there.")?;
         let fragment = link.to_string();
         if let Link::File(text) = link
@@ -287,7 +288,7 @@ fn new_sandbox() -> Result<RunScreen, Box<dyn Error>> {
         clients: 2,
         ..Cluster::default()
     };
-    Ok(RunScreen::sandbox(cluster)?)
+    Ok(RunScreen::new_sandbox(cluster)?)
 }
 
 /// Returns a link to `screen`, or `None` if it has none or the screen below it serves better.

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use paxoscope::app::{Library, SaveData, SaveKey, SavedRun};
+use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey, SavedRun};
 use paxoscope::coursework::exam::PracticeHistory;
-use paxoscope::lesson::Progress;
+use paxoscope::lesson::LessonProgress;
 use paxoscope::syntax::{Lesson, Scenario};
 
 const RUN_PREFIX: &str = "run/";
@@ -16,23 +16,23 @@ const EXAM_KEY: &str = "exam";
 pub(crate) type Entries = BTreeMap<String, String>;
 
 /// Returns the key of the entry that holds `work`.
-pub(crate) fn entry_key(work: &SaveKey) -> String {
+pub(crate) fn entry_key(work: &SaveFileKey) -> String {
     match work {
-        SaveKey::Run(name) => format!("{RUN_PREFIX}{name}"),
-        SaveKey::LessonProgress(id) => format!("{PROGRESS_PREFIX}{id}"),
-        SaveKey::ExamPractice => EXAM_KEY.to_owned(),
+        SaveFileKey::Run(name) => format!("{RUN_PREFIX}{name}"),
+        SaveFileKey::LessonProgress(id) => format!("{PROGRESS_PREFIX}{id}"),
+        SaveFileKey::ExamPractice => EXAM_KEY.to_owned(),
     }
 }
 
 /// Returns the work that the entry `key` holds. This is the inverse of [`entry_key`].
-pub(crate) fn parse_entry_key(key: &str) -> Option<SaveKey> {
+pub(crate) fn parse_entry_key(key: &str) -> Option<SaveFileKey> {
     if let Some(name) = key.strip_prefix(RUN_PREFIX) {
-        return Some(SaveKey::Run(name.to_owned()));
+        return Some(SaveFileKey::Run(name.to_owned()));
     }
     if let Some(id) = key.strip_prefix(PROGRESS_PREFIX) {
-        return Some(SaveKey::LessonProgress(id.to_owned()));
+        return Some(SaveFileKey::LessonProgress(id.to_owned()));
     }
-    (key == EXAM_KEY).then_some(SaveKey::ExamPractice)
+    (key == EXAM_KEY).then_some(SaveFileKey::ExamPractice)
 }
 
 /// Returns the key of the entry that holds the source of a custom lesson.
@@ -41,7 +41,7 @@ pub(crate) fn lesson_key(lesson: &Lesson) -> String {
 }
 
 /// Returns the library of everything in `stored` that parses.
-pub(crate) fn load_library(stored: &Entries) -> Library {
+pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     // A run's name begins with the id of its tab, so reversing puts the newest first.
     let runs = with_prefix(stored, RUN_PREFIX)
         .rev()
@@ -50,11 +50,11 @@ pub(crate) fn load_library(stored: &Entries) -> Library {
             Some(SavedRun::new(name.to_owned(), &summary, text.to_owned()))
         });
     let progress = with_prefix(stored, PROGRESS_PREFIX)
-        .filter_map(|(id, text)| Progress::parse(id, text).ok());
-    let mut library = Library::new(runs.collect(), progress.collect());
+        .filter_map(|(id, text)| LessonProgress::parse(id, text).ok());
+    let mut library = ContentLibrary::new(runs.collect(), progress.collect());
     for (id, text) in with_prefix(stored, LESSON_PREFIX) {
         if let Ok(lesson) = Lesson::parse(id, text) {
-            library.add_lesson(lesson);
+            library.add_custom_lesson(lesson);
         }
     }
     library.exam_history = stored
@@ -79,7 +79,7 @@ impl SaveQueue {
 
     /// Returns the keys of the entries that [`Self::finish`] needs.
     pub(crate) fn keys(&self) -> Vec<String> {
-        let keys = self.pending.iter().map(|data| entry_key(&data.key()));
+        let keys = self.pending.iter().map(|data| entry_key(&data.file_key()));
         keys.collect()
     }
 
@@ -89,7 +89,7 @@ impl SaveQueue {
     pub(crate) fn finish(&mut self, stored: &Entries, tab_id: &str) -> Entries {
         let mut writes = Entries::new();
         for data in self.pending.drain(..) {
-            let key = entry_key(&data.key());
+            let key = entry_key(&data.file_key());
             let mut text = data.to_ron();
             let mut existing = stored.get(&key);
             if matches!(data, SaveData::Run(..)) {
@@ -98,7 +98,7 @@ impl SaveQueue {
                 existing = existing.filter(|existing| previous.as_ref() != Some(existing));
             }
             if let Some(existing) = existing {
-                match data.merged_with(existing) {
+                match data.to_ron_merged_with(existing) {
                     Some(merged) => text = merged,
                     None => {
                         _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing.clone())

@@ -1,6 +1,6 @@
 //! The buttons that stand in for the keyboard on a touch screen.
 
-use paxoscope::app::{App, Availability, Intent, KeyGroup, KeyHint, PanelSize, Screen};
+use paxoscope::app::{App, Intent, KeyAvailability, KeyGroup, KeyHint, PanelSize, Screen};
 
 use crate::html::escape;
 
@@ -12,13 +12,13 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let primary = take(&mut hints, &[Intent::Step, Intent::Confirm])
         .or_else(|| take(&mut hints, &[Intent::Cancel]));
     let mut toolbar = vec![back_button(app)];
-    if matches!(app.screen(), Screen::Run(_) | Screen::Task(_)) {
+    if matches!(app.top_screen(), Screen::Run(_) | Screen::Task(_)) {
         while let Some(hint) = take(&mut hints, &[Intent::Autoplay, Intent::FaultMenu]) {
             toolbar.push(button(&hint, ""));
         }
     }
     let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
-    toolbar.push(match (primary, app.screen()) {
+    toolbar.push(match (primary, app.top_screen()) {
         (Some(hint), _) => button(&hint, "primary"),
         (None, Screen::Run(_) | Screen::Task(_)) => placeholder("tap a message"),
         (None, _) => placeholder("tap an answer"),
@@ -31,14 +31,16 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
 fn hints(app: &App) -> Vec<KeyHint> {
     let mut hints = app.key_hints().concat();
     // Messages and rows are tapped directly.
-    hints.retain(|hint| hint.key().is_some() && hint.availability != Availability::Irrelevant);
+    hints.retain(|hint| {
+        hint.key_sent_on_click().is_some() && hint.availability != KeyAvailability::Irrelevant
+    });
     // The toolbar has a back button of its own.
     take(&mut hints, &[Intent::Back]);
     if take(&mut hints, &[Intent::Faster]).is_some() {
         hints.extend([Intent::Faster, Intent::Slower].map(KeyHint::new));
     }
     let is_free_play = matches!(
-        app.screen(),
+        app.top_screen(),
         Screen::Run(run) if run.is_free_play()
     );
     if is_free_play && app.overlay().is_none() {
@@ -61,7 +63,7 @@ fn take(hints: &mut Vec<KeyHint>, intents: &[Intent]) -> Option<KeyHint> {
 
 /// Returns the button that closes a menu or panel if one is open, and otherwise steps back.
 fn back_button(app: &App) -> String {
-    let intent = match app.screen() {
+    let intent = match app.top_screen() {
         _ if app.overlay().is_some() => Intent::Cancel,
         Screen::Home(_) => return r#"<button aria-label="back" disabled>←</button>"#.to_owned(),
         _ if app.panel().size != PanelSize::Automatic => Intent::Cancel,
@@ -76,8 +78,8 @@ fn button(hint: &KeyHint, class: &str) -> String {
     let label = escape(&hint.label);
     // An unavailable button still works: like its key, it tells the user why it is unavailable.
     let dim = match hint.availability {
-        Availability::Available => "",
-        Availability::Unavailable | Availability::Irrelevant => " dim",
+        KeyAvailability::Available => "",
+        KeyAvailability::Unavailable | KeyAvailability::Irrelevant => " dim",
     };
     format!(r#"<button class="{class}{dim}" data-key="{key}">{label}</button>"#)
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use paxoscope::app::Screen;
 use paxoscope::coursework::exam::PracticeHistory;
-use paxoscope::lesson::Progress;
+use paxoscope::lesson::LessonProgress;
 use paxoscope_web::{Event, Layout, Response, Session, Startup};
 
 const LESSON: &str = include_str!("lesson.ron");
@@ -135,7 +135,7 @@ impl Tab {
     }
 
     fn screen(&self) -> &Screen {
-        self.session.app().screen()
+        self.session.app().top_screen()
     }
 }
 
@@ -178,7 +178,7 @@ fn opening_run_is_saved_only_after_the_user_takes_part() {
 fn timed_link_starts_the_clock() {
     let mut tab = Browser::default().open("#timed");
     tab.wait(2);
-    let now = tab.session.app().view_model().unwrap().now();
+    let now = tab.session.app().view_model().unwrap().virtual_time();
     assert_eq!(now, Some(Duration::from_secs(2)));
 }
 
@@ -196,7 +196,7 @@ fn tasks_solved_in_two_tabs_are_merged() {
     let mut tabs = [browser.open("#fixture/2"), browser.open("#fixture/3")].map(Tab::on_phone);
     tabs[0].tap("L0 → A1");
     tabs[1].tap("L1 → A2");
-    let progress = Progress::parse("fixture", &browser.stored("progress/fixture")).unwrap();
+    let progress = LessonProgress::parse("fixture", &browser.stored("progress/fixture")).unwrap();
     let solved: Vec<&String> = progress.solutions.keys().collect();
     assert_eq!(solved, ["First task", "Second task"]);
 }

@@ -2,7 +2,7 @@
 
 use crate::app::injection::{Injection, NodeOperation};
 use crate::app::key::Key;
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::sim::World;
 use crate::syntax::parse_actions;
 
@@ -12,7 +12,7 @@ use super::text_input::TextInput;
 pub struct CommandLine {
     input: TextInput,
     /// The default text, which Enter submits if the input is empty.
-    suggestion: Option<String>,
+    suggested_input: Option<String>,
     world: World,
     /// Previously entered lines, oldest first.
     history: Vec<String>,
@@ -28,7 +28,7 @@ impl CommandLine {
     ) -> Self {
         Self {
             input: TextInput::default(),
-            suggestion,
+            suggested_input: suggestion,
             world: world.clone(),
             history: history.to_vec(),
             history_index: history.len(),
@@ -41,12 +41,12 @@ impl CommandLine {
     }
 
     /// Returns the default text, which Enter submits if the input is empty.
-    pub fn suggestion(&self) -> Option<&str> {
-        self.suggestion.as_deref()
+    pub fn suggested_input(&self) -> Option<&str> {
+        self.suggested_input.as_deref()
     }
 
-    pub(super) const fn explanation(&self) -> &'static str {
-        match self.suggestion {
+    pub(super) const fn usage_hint(&self) -> &'static str {
+        match self.suggested_input {
             Some(_) => {
                 "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press Enter to take the suggestion."
             }
@@ -58,9 +58,9 @@ impl CommandLine {
 
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         match key {
-            Key::Enter => return self.submit().map(Some),
-            Key::Up => self.recall(self.history_index.saturating_sub(1)),
-            Key::Down => self.recall(self.history_index + 1),
+            Key::Enter => return self.parse_submitted_line().map(Some),
+            Key::Up => self.recall_history_entry(self.history_index.saturating_sub(1)),
+            Key::Down => self.recall_history_entry(self.history_index + 1),
             _ if self.input.handle_key(key) => {}
             _ => return Err(InputError::OverlayIsOpen),
         }
@@ -71,16 +71,16 @@ impl CommandLine {
         edit(&mut self.input);
     }
 
-    fn recall(&mut self, index: usize) {
+    fn recall_history_entry(&mut self, index: usize) {
         self.history_index = index.min(self.history.len());
         let line = self.history.get(index).map_or("", String::as_str);
-        self.input.replace(line);
+        self.input.set_text(line);
     }
 
-    fn submit(&self) -> Result<AppEvent, InputError> {
-        let line = match (self.input.text().trim(), &self.suggestion) {
+    fn parse_submitted_line(&self) -> Result<AppEvent, InputError> {
+        let line = match (self.input.text().trim(), &self.suggested_input) {
             ("", Some(suggestion)) => suggestion,
-            ("", None) => return Ok(AppEvent::CloseOverlay(Exit::Closed)),
+            ("", None) => return Ok(AppEvent::CloseOverlay(CloseReason::Closed)),
             (typed, _) => typed,
         };
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));

@@ -1,6 +1,6 @@
 //! The fault menu: the bindings that change a run, with an explanation of each.
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::key::Key;
 use crate::app::keymap::{BINDINGS, Intent, KeyBinding, KeyGroup};
@@ -21,7 +21,7 @@ impl FaultMenu {
             .iter()
             .filter(|binding| KeyGroup::FAULTS.contains(&binding.group));
         let rows = bindings.map(|binding| {
-            let obstacle = check_available(binding.intent, model).err();
+            let obstacle = check_intent_available(binding.intent, model).err();
             (binding, obstacle.map(|error| error.to_string()))
         });
         Self {
@@ -32,9 +32,13 @@ impl FaultMenu {
 
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         let len = self.rows.len();
-        match Intent::of(key) {
-            Some(Intent::Up) => self.selected = Direction::Previous.cycle(self.selected, len),
-            Some(Intent::Down) => self.selected = Direction::Next.cycle(self.selected, len),
+        match Intent::from_key(key) {
+            Some(Intent::Up) => {
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len)
+            }
+            Some(Intent::Down) => {
+                self.selected = CycleDirection::Next.neighbor_index(self.selected, len)
+            }
             Some(Intent::Confirm | Intent::Step) => {
                 return Ok(Some(AppEvent::Intent(self.rows[self.selected].0.intent)));
             }
@@ -46,23 +50,26 @@ impl FaultMenu {
         Ok(None)
     }
 
-    pub(super) fn explanation(&self) -> Vec<String> {
+    pub(super) fn explain_selected_fault(&self) -> Vec<String> {
         let (binding, obstacle) = &self.rows[self.selected];
         let second = obstacle
             .as_deref()
             .unwrap_or("Type its key, then the target. The keys also work without this menu.");
-        vec![describe(binding.intent).to_owned(), second.to_owned()]
+        vec![
+            describe_fault_intent(binding.intent).to_owned(),
+            second.to_owned(),
+        ]
     }
 }
 
 /// Checks that `intent` has something to act on in the current state.
-pub(in crate::app) fn check_available(
+pub(in crate::app) fn check_intent_available(
     intent: Intent,
     model: &RunViewModel<'_>,
 ) -> Result<(), InputError> {
     let world = model.world();
     match intent {
-        Intent::OnNode(operation) if operation.targets(world).is_empty() => {
+        Intent::OnNode(operation) if operation.eligible_targets(world).is_empty() => {
             Err(InputError::NoTarget(operation))
         }
         Intent::OnMessage(_) if model.messages_in_flight().next().is_none() => {
@@ -80,7 +87,7 @@ pub(in crate::app) fn check_available(
     }
 }
 
-const fn describe(intent: Intent) -> &'static str {
+const fn describe_fault_intent(intent: Intent) -> &'static str {
     match intent {
         Intent::OnNode(NodeOperation::Crash) => {
             "A crash stops a node. It keeps what is on disk and loses the rest."

@@ -9,19 +9,19 @@ const MIN_STEM_LEN: usize = 4;
 
 /// A search query. Each word is matched as a word prefix, so "read" matches "reads" but not
 /// "already".
-pub(super) struct Filter {
+pub(super) struct KeywordFilter {
     terms: Vec<Atom>,
     matcher: Matcher,
 }
 
-impl Filter {
+impl KeywordFilter {
     pub(super) fn new(query: &str) -> Self {
         let term = |word| {
             let (case, accents) = (CaseMatching::Ignore, Normalization::Smart);
-            Atom::new(stem(word), case, accents, AtomKind::Prefix, false)
+            Atom::new(word_stem(word), case, accents, AtomKind::Prefix, false)
         };
         Self {
-            terms: words(&query.to_lowercase()).map(term).collect(),
+            terms: split_words(&query.to_lowercase()).map(term).collect(),
             matcher: Matcher::new(Config::DEFAULT),
         }
     }
@@ -32,10 +32,10 @@ impl Filter {
     }
 
     /// Returns, for each word of the query, the index of the first of `fields` that matches it.
-    pub(super) fn matching_fields(&mut self, fields: &[&str]) -> Vec<Option<usize>> {
+    pub(super) fn first_matching_field_per_term(&mut self, fields: &[&str]) -> Vec<Option<usize>> {
         let mut scratch = Vec::new();
         let mut has_match = |term: &Atom, field: &str| {
-            words(field).any(|word| {
+            split_words(field).any(|word| {
                 let word = Utf32Str::new(word, &mut scratch);
                 term.score(word, &mut self.matcher).is_some()
             })
@@ -45,12 +45,12 @@ impl Filter {
     }
 }
 
-fn words(text: &str) -> impl Iterator<Item = &str> {
+fn split_words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|char: char| !char.is_alphanumeric())
         .filter(|word| !word.is_empty())
 }
 
-fn stem(word: &str) -> &str {
+fn word_stem(word: &str) -> &str {
     let mut stems = INFLECTIONS.iter().filter_map(|end| word.strip_suffix(end));
     stems
         .find(|stem| stem.len() >= MIN_STEM_LEN)
@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     fn matches(query: &str, text: &str) -> bool {
-        Filter::new(query).matching_fields(&[text]) == [Some(0)]
+        KeywordFilter::new(query).first_matching_field_per_term(&[text]) == [Some(0)]
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use strum::VariantArray;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
 use crate::app::{InputError, UpdateResult};
 
@@ -22,11 +22,11 @@ pub enum HelpPage {
 impl HelpPage {
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         let direction = match key {
-            Key::Tab | Key::Right | Key::SPACE => Direction::Next,
-            Key::BackTab | Key::Left => Direction::Previous,
+            Key::Tab | Key::Right | Key::SPACE => CycleDirection::Next,
+            Key::BackTab | Key::Left => CycleDirection::Previous,
             _ => return Err(InputError::OverlayIsOpen),
         };
-        *self = Self::VARIANTS[direction.cycle(*self as usize, Self::VARIANTS.len())];
+        *self = Self::VARIANTS[direction.neighbor_index(*self as usize, Self::VARIANTS.len())];
         Ok(None)
     }
 }

@@ -6,26 +6,26 @@ mod filter;
 mod help;
 mod options;
 mod picker;
-mod prompt;
 mod search;
 mod search_summary;
+mod target_prompt;
 mod text_input;
 
 use super::click::ClickTarget;
 use super::key::Key;
 use super::keymap::{Intent, KeyHint};
-use super::{AppEvent, Exit, InputError, UpdateResult};
+use super::{AppEvent, CloseReason, InputError, UpdateResult};
 
 pub use command_line::CommandLine;
 pub use fault_menu::FaultMenu;
-pub(super) use fault_menu::check_available;
+pub(super) use fault_menu::check_intent_available;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
-pub(super) use options::{Options, Preferences};
+pub(super) use options::{DisplayPreferences, RunOptions};
 pub use picker::{FilterOutcome, Picker, PickerEntry};
-pub use prompt::TargetPrompt;
-pub use search::Search;
+pub use search::ReachabilitySearch;
 pub(super) use search::{DescribedGoal, STEPS_PER_SLICE, suggested_goals};
+pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
 /// A menu or prompt on top of a screen.
@@ -50,7 +50,7 @@ pub enum Overlay {
     /// The options menu.
     Options(Box<OptionsMenu>),
     /// A "Can it happen that…?" search.
-    Search(Box<Search>),
+    Search(Box<ReachabilitySearch>),
 }
 
 impl From<TargetPrompt> for Overlay {
@@ -67,9 +67,9 @@ impl From<CommandLine> for Overlay {
 
 impl Overlay {
     /// Returns the overlay's input field, if it has one.
-    pub fn input(&self) -> Option<&TextInput> {
+    pub fn text_input(&self) -> Option<&TextInput> {
         match self {
-            Self::Picker(picker) => picker.input(),
+            Self::Picker(picker) => picker.filter_input(),
             Self::CommandLine(line) => Some(line.input()),
             _ => None,
         }
@@ -79,10 +79,10 @@ impl Overlay {
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         match (self, key) {
             // A presenter with only a clicker must be able to get out of anything.
-            (_, Key::PageUp) => Ok(Some(AppEvent::CloseOverlay(Exit::WentBack))),
+            (_, Key::PageUp) => Ok(Some(AppEvent::CloseOverlay(CloseReason::WentBack))),
             (_, Key::PageDown | Key::Esc)
             | (Self::Text { .. } | Self::Search(_), Key::SPACE | Key::Enter) => {
-                Ok(Some(AppEvent::CloseOverlay(Exit::Closed)))
+                Ok(Some(AppEvent::CloseOverlay(CloseReason::Closed)))
             }
             (Self::Text { .. } | Self::Search(_), _) => Err(InputError::OverlayIsOpen),
             (Self::Help(page), _) => page.handle_key(key),
@@ -101,7 +101,7 @@ impl Overlay {
                 prompt.pick_node((*process).into())
             }
             (Self::Prompt(prompt), ClickTarget::Message(envelope)) => prompt.pick_message(envelope),
-            (Self::Picker(picker), ClickTarget::Row(row)) => picker.pick(*row),
+            (Self::Picker(picker), ClickTarget::Row(row)) => picker.activate_row(*row),
             (Self::Options(menu), ClickTarget::Row(row)) => {
                 menu.select_row(*row);
                 None
@@ -147,14 +147,14 @@ impl Overlay {
     }
 
     /// Returns the explanatory text that replaces the narration while the overlay is open.
-    pub(super) fn explanation(&self) -> Vec<String> {
+    pub(super) fn explanation_lines(&self) -> Vec<String> {
         match self {
             Self::Help(_) | Self::Text { .. } | Self::Picker(_) => Vec::new(),
-            Self::FaultMenu(menu) => menu.explanation(),
-            Self::Prompt(prompt) => prompt.explanation(),
-            Self::CommandLine(line) => vec![line.explanation().to_owned()],
-            Self::Options(menu) => menu.explanation(),
-            Self::Search(search) => search.explanation(),
+            Self::FaultMenu(menu) => menu.explain_selected_fault(),
+            Self::Prompt(prompt) => prompt.question_and_preview(),
+            Self::CommandLine(line) => vec![line.usage_hint().to_owned()],
+            Self::Options(menu) => menu.explain_selected_setting(),
+            Self::Search(search) => search.progress_or_answer_lines(),
         }
     }
 }

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use strum::VariantArray;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::Wording;
 use crate::protocol::{Cluster, OptionChange, ProtocolConfig, SetChange, StableField};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{BackOff, Machine, TimingSettings};
 use crate::syntax::ConfigOption;
 
@@ -20,7 +20,7 @@ const MAX_PER_OTHER_ROLE: u8 = 5;
 
 /// Display settings that apply to every screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(in crate::app) struct Preferences {
+pub(in crate::app) struct DisplayPreferences {
     /// The user's wording override, or `None` to use the lesson's default.
     pub wording: Option<Wording>,
     /// Whether the Next line reveals the outcome of the step.
@@ -31,7 +31,7 @@ pub(in crate::app) struct Preferences {
 
 /// Everything that the options menu can change.
 #[derive(Clone, PartialEq, Debug)]
-pub(in crate::app) struct Options {
+pub(in crate::app) struct RunOptions {
     /// The size of the cluster.
     pub cluster: Cluster,
     /// The protocol variants.
@@ -43,7 +43,7 @@ pub(in crate::app) struct Options {
     /// Whether a client submits a command that replaces an acceptor with a standby.
     pub requests_reconfiguration: bool,
     /// The display settings.
-    pub preferences: Preferences,
+    pub preferences: DisplayPreferences,
 }
 
 /// A row of the options menu.
@@ -60,13 +60,13 @@ pub struct OptionRow {
 pub struct OptionsMenu {
     /// The index of the selected row.
     pub selected: usize,
-    settings: Vec<Setting>,
+    settings: Vec<MenuSetting>,
     original_cluster: Cluster,
-    draft: Options,
+    draft: RunOptions,
 }
 
 #[derive(Clone, Copy)]
-enum Setting {
+enum MenuSetting {
     Acceptors,
     Leaders,
     Replicas,
@@ -91,8 +91,8 @@ enum Setting {
 }
 
 impl OptionsMenu {
-    pub(in crate::app) fn new(options: Options) -> Self {
-        use Setting as S;
+    pub(in crate::app) fn new(options: RunOptions) -> Self {
+        use MenuSetting as S;
         #[rustfmt::skip]
         let mut settings = vec![
             S::Acceptors, S::Leaders, S::Replicas, S::Clients, S::Colocated, S::Standby, S::Reconfigure,
@@ -102,7 +102,7 @@ impl OptionsMenu {
         settings.extend(
             ConfigOption::ALL
                 .iter()
-                .filter(|option| is_variant(option))
+                .filter(|option| is_protocol_variant_option(option))
                 .map(S::Variant),
         );
         settings.extend(StableField::ALL.map(S::Stable));
@@ -116,10 +116,10 @@ impl OptionsMenu {
 
     /// Returns the rows of the menu.
     pub fn rows(&self) -> Vec<OptionRow> {
-        let row = |setting: &Setting| OptionRow {
-            group: setting.group(),
+        let row = |setting: &MenuSetting| OptionRow {
+            group: setting.group_heading(),
             label: setting.label(),
-            value: setting.value(&self.draft),
+            value: setting.format_value(&self.draft),
         };
         self.settings.iter().map(row).collect()
     }
@@ -127,14 +127,18 @@ impl OptionsMenu {
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         let setting = self.settings[self.selected];
         let len = self.settings.len();
-        match Intent::of(key) {
-            Some(Intent::Up) => self.selected = Direction::Previous.cycle(self.selected, len),
-            Some(Intent::Down) => self.selected = Direction::Next.cycle(self.selected, len),
+        match Intent::from_key(key) {
+            Some(Intent::Up) => {
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len)
+            }
+            Some(Intent::Down) => {
+                self.selected = CycleDirection::Next.neighbor_index(self.selected, len)
+            }
             Some(Intent::Forward | Intent::Step | Intent::Faster) => {
-                setting.adjust(&mut self.draft, Direction::Next);
+                setting.step_value(&mut self.draft, CycleDirection::Next);
             }
             Some(Intent::Back | Intent::Slower) => {
-                setting.adjust(&mut self.draft, Direction::Previous);
+                setting.step_value(&mut self.draft, CycleDirection::Previous);
             }
             Some(Intent::Confirm) => {
                 return Ok(Some(AppEvent::ApplyOptions(Box::new(self.draft.clone()))));
@@ -148,8 +152,8 @@ impl OptionsMenu {
         self.selected = row.min(self.settings.len() - 1);
     }
 
-    pub(super) fn explanation(&self) -> Vec<String> {
-        let mut sentences = vec![self.settings[self.selected].explain(&self.draft)];
+    pub(super) fn explain_selected_setting(&self) -> Vec<String> {
+        let mut sentences = vec![self.settings[self.selected].help_text(&self.draft)];
         if self.draft.cluster != self.original_cluster {
             sentences
                 .push("Enter starts a new run. The current one stays in the jump list.".to_owned());
@@ -158,21 +162,23 @@ impl OptionsMenu {
     }
 }
 
-impl Options {
+impl RunOptions {
     /// Returns the changes that turn `config` into [`Self::config`].
-    pub(in crate::app) fn changes_from(&self, config: &ProtocolConfig) -> Vec<OptionChange> {
+    pub(in crate::app) fn config_changes_from(&self, config: &ProtocolConfig) -> Vec<OptionChange> {
         let listed = ConfigOption::ALL
             .iter()
             .flat_map(ConfigOption::possible_changes);
         let changes = listed.chain([OptionChange::Window(self.config.window)]);
         changes
-            .filter(|change| is_in_effect(*change, &self.config) && !is_in_effect(*change, config))
+            .filter(|change| {
+                is_change_in_effect(*change, &self.config) && !is_change_in_effect(*change, config)
+            })
             .collect()
     }
 }
 
-impl Setting {
-    const fn group(self) -> &'static str {
+impl MenuSetting {
+    const fn group_heading(self) -> &'static str {
         match self {
             Self::Acceptors | Self::Leaders | Self::Replicas | Self::Clients | Self::Colocated => {
                 "Cluster"
@@ -212,8 +218,8 @@ impl Setting {
         label.to_owned()
     }
 
-    fn value(self, options: &Options) -> String {
-        let Options {
+    fn format_value(self, options: &RunOptions) -> String {
+        let RunOptions {
             cluster,
             config,
             timing,
@@ -248,7 +254,7 @@ impl Setting {
             Self::Variant(option) => {
                 let mut changes = option.possible_changes().into_iter();
                 changes
-                    .find(|change| is_in_effect(*change, config))
+                    .find(|change| is_change_in_effect(*change, config))
                     .map(OptionChange::value_text)
                     .unwrap_or_default()
             }
@@ -257,8 +263,8 @@ impl Setting {
     }
 
     /// Changes the value by one notch.
-    fn adjust(self, options: &mut Options, direction: Direction) {
-        let Options {
+    fn step_value(self, options: &mut RunOptions, direction: CycleDirection) {
+        let RunOptions {
             cluster,
             config,
             timing,
@@ -271,7 +277,7 @@ impl Setting {
                 .saturating_add_signed(direction.sign())
                 .clamp(min, max.max(value))
         };
-        let millis = |value, notches| next_notch(value, notches, direction);
+        let millis = |value, notches| next_preset_duration(value, notches, direction);
         match self {
             Self::Acceptors | Self::Leaders | Self::Replicas if cluster.is_colocated => {
                 *cluster = Cluster::colocated(
@@ -306,13 +312,14 @@ impl Setting {
                     .chain(Machine::all(*cluster).map(Some))
                     .collect();
                 let current = timing.slow.first().copied();
-                timing.slow = cycle(&machines, |machine| *machine == current, direction)
-                    .into_iter()
-                    .collect();
+                timing.slow =
+                    cycle_to_neighbor(&machines, |machine| *machine == current, direction)
+                        .into_iter()
+                        .collect();
             }
             Self::BackOff => {
                 let is_current = |policy: &BackOff| *policy == timing.back_off;
-                timing.back_off = cycle(BackOff::VARIANTS, is_current, direction);
+                timing.back_off = cycle_to_neighbor(BackOff::VARIANTS, is_current, direction);
             }
             Self::Timeout => {
                 timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000]);
@@ -331,9 +338,9 @@ impl Setting {
                     .max(1);
             }
             Self::Variant(option) => {
-                let change = cycle(
+                let change = cycle_to_neighbor(
                     &option.possible_changes(),
-                    |change| is_in_effect(*change, config),
+                    |change| is_change_in_effect(*change, config),
                     direction,
                 );
                 config.apply(change);
@@ -347,11 +354,12 @@ impl Setting {
         timing.slow.retain(|machine| machine.exists_in(*cluster));
     }
 
-    fn explain(self, options: &Options) -> String {
+    fn help_text(self, options: &RunOptions) -> String {
         let sentence = match self {
             Self::Acceptors => {
                 let acceptors = usize::from(options.cluster.acceptors);
-                let crashes = pluralize((acceptors - 1) / 2, "acceptor crash", "acceptor crashes");
+                let crashes =
+                    format_count((acceptors - 1) / 2, "acceptor crash", "acceptor crashes");
                 return format!(
                     "A quorum is {} of {acceptors}, so the cluster tolerates {crashes}.",
                     acceptors / 2 + 1
@@ -404,7 +412,7 @@ impl Setting {
 }
 
 /// Returns `true` if `option` has a small set of values and can be changed during a run.
-fn is_variant(option: &ConfigOption) -> bool {
+fn is_protocol_variant_option(option: &ConfigOption) -> bool {
     let first = option.possible_changes().first().copied();
     !option.is_fixed_at_start()
         && !matches!(
@@ -413,24 +421,28 @@ fn is_variant(option: &ConfigOption) -> bool {
         )
 }
 
-fn is_in_effect(change: OptionChange, config: &ProtocolConfig) -> bool {
+fn is_change_in_effect(change: OptionChange, config: &ProtocolConfig) -> bool {
     let mut changed = config.clone();
     changed.apply(change);
     changed == *config
 }
 
 /// Returns the item before or after the current one in `items`, wrapping around.
-fn cycle<T: Copy>(items: &[T], is_current: impl Fn(&T) -> bool, direction: Direction) -> T {
+fn cycle_to_neighbor<T: Copy>(
+    items: &[T],
+    is_current: impl Fn(&T) -> bool,
+    direction: CycleDirection,
+) -> T {
     let index = items.iter().position(is_current).unwrap_or(0);
-    items[direction.cycle(index, items.len())]
+    items[direction.neighbor_index(index, items.len())]
 }
 
 /// Returns the next preset above or below `value`. `notches` holds the presets in milliseconds.
-fn next_notch(value: Duration, notches: &[u64], direction: Direction) -> Duration {
+fn next_preset_duration(value: Duration, notches: &[u64], direction: CycleDirection) -> Duration {
     let mut notches = notches.iter().map(|millis| Duration::from_millis(*millis));
     let next = match direction {
-        Direction::Previous => notches.rfind(|notch| *notch < value),
-        Direction::Next => notches.find(|notch| *notch > value),
+        CycleDirection::Previous => notches.rfind(|notch| *notch < value),
+        CycleDirection::Next => notches.find(|notch| *notch > value),
     };
     next.unwrap_or(value)
 }

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 
-use super::filter::Filter;
+use super::filter::KeywordFilter;
 use super::text_input::TextInput;
 
 /// A list with one selected entry.
@@ -21,7 +21,7 @@ pub struct Picker {
     /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
     matches: Vec<usize>,
     filter: Option<TextInput>,
-    outcome: FilterOutcome,
+    filter_outcome: FilterOutcome,
     open_folder: Option<String>,
     /// Builds an entry from a number typed into the filter. That entry is listed first.
     number_entry: Option<fn(u32) -> PickerEntry>,
@@ -47,13 +47,13 @@ pub struct PickerEntry {
     /// The text in the list.
     pub label: String,
     /// The heading above it. Consecutive entries of one group share the heading.
-    pub group: String,
+    pub with_group: String,
     /// A short right-aligned status, such as the progress in a lesson.
-    pub status: String,
+    pub with_status: String,
     /// Markdown that is shown while the entry is selected.
-    pub detail: String,
+    pub with_detail: String,
     /// Additional search keywords for the filter.
-    keywords: String,
+    with_keywords: String,
     /// The label of the folder that contains the entry.
     pub folder: Option<String>,
     /// The result of picking the entry, or `None` if it is a folder.
@@ -72,10 +72,10 @@ impl PickerEntry {
     pub(in crate::app) fn new_folder(label: impl Into<String>) -> Self {
         Self {
             label: label.into(),
-            group: String::new(),
-            status: String::new(),
-            detail: String::new(),
-            keywords: String::new(),
+            with_group: String::new(),
+            with_status: String::new(),
+            with_detail: String::new(),
+            with_keywords: String::new(),
             folder: None,
             event: None,
         }
@@ -91,23 +91,23 @@ impl PickerEntry {
         self
     }
 
-    pub(in crate::app) fn group(mut self, group: impl Into<String>) -> Self {
-        self.group = group.into();
+    pub(in crate::app) fn with_group(mut self, group: impl Into<String>) -> Self {
+        self.with_group = group.into();
         self
     }
 
-    pub(in crate::app) fn status(mut self, status: impl Into<String>) -> Self {
-        self.status = status.into();
+    pub(in crate::app) fn with_status(mut self, status: impl Into<String>) -> Self {
+        self.with_status = status.into();
         self
     }
 
-    pub(in crate::app) fn detail(mut self, detail: impl Into<String>) -> Self {
-        self.detail = detail.into();
+    pub(in crate::app) fn with_detail(mut self, detail: impl Into<String>) -> Self {
+        self.with_detail = detail.into();
         self
     }
 
-    pub(in crate::app) fn keywords(mut self, keywords: impl Into<String>) -> Self {
-        self.keywords = keywords.into();
+    pub(in crate::app) fn with_keywords(mut self, keywords: impl Into<String>) -> Self {
+        self.with_keywords = keywords.into();
         self
     }
 }
@@ -121,7 +121,7 @@ impl Picker {
             entries,
             matches: Vec::new(),
             filter: None,
-            outcome: FilterOutcome::Unfiltered,
+            filter_outcome: FilterOutcome::Unfiltered,
             open_folder: None,
             number_entry: None,
         }
@@ -132,7 +132,10 @@ impl Picker {
         self
     }
 
-    pub(in crate::app) fn with_number_entry(mut self, entry: fn(u32) -> PickerEntry) -> Self {
+    pub(in crate::app) fn with_entry_for_typed_number(
+        mut self,
+        entry: fn(u32) -> PickerEntry,
+    ) -> Self {
         self.number_entry = Some(entry);
         self.with_filter()
     }
@@ -143,7 +146,7 @@ impl Picker {
     }
 
     /// Returns the filter, if the list has one.
-    pub const fn input(&self) -> Option<&TextInput> {
+    pub const fn filter_input(&self) -> Option<&TextInput> {
         self.filter.as_ref()
     }
 
@@ -176,12 +179,12 @@ impl Picker {
     }
 
     /// Returns the result of applying the filter.
-    pub const fn outcome(&self) -> FilterOutcome {
-        self.outcome
+    pub const fn filter_outcome(&self) -> FilterOutcome {
+        self.filter_outcome
     }
 
     /// Returns `true` if `entry` is the expanded folder.
-    pub fn is_open(&self, entry: &PickerEntry) -> bool {
+    pub fn is_folder_expanded(&self, entry: &PickerEntry) -> bool {
         entry.is_folder() && self.open_folder.as_ref() == Some(&entry.label)
     }
 
@@ -200,19 +203,19 @@ impl Picker {
             return Ok(None);
         }
         let len = self.visible_indices().len();
-        self.selected = match Intent::of(key) {
-            Some(Intent::Up) => Direction::Previous.cycle(self.selected, len),
-            Some(Intent::Down) => Direction::Next.cycle(self.selected, len),
+        self.selected = match Intent::from_key(key) {
+            Some(Intent::Up) => CycleDirection::Previous.neighbor_index(self.selected, len),
+            Some(Intent::Down) => CycleDirection::Next.neighbor_index(self.selected, len),
             Some(Intent::First) => 0,
             Some(Intent::Last) => len.saturating_sub(1),
-            Some(Intent::Confirm | Intent::Step) => return Ok(self.pick(self.selected)),
+            Some(Intent::Confirm | Intent::Step) => return Ok(self.activate_row(self.selected)),
             _ => return Err(InputError::OverlayIsOpen),
         };
         Ok(None)
     }
 
     /// Toggles the folder in `row`, or hands over the event of the entry, which closes the picker.
-    pub(super) fn pick(&mut self, row: usize) -> Option<AppEvent> {
+    pub(super) fn activate_row(&mut self, row: usize) -> Option<AppEvent> {
         let index = *self.visible_indices().get(row)?;
         if self.entries[index].is_folder() {
             self.toggle_folder(index);
@@ -224,7 +227,7 @@ impl Picker {
     /// Expands or collapses the folder at `index`, and selects it. At most one folder is expanded.
     fn toggle_folder(&mut self, index: usize) {
         let folder = &self.entries[index];
-        self.open_folder = (!self.is_open(folder)).then(|| folder.label.clone());
+        self.open_folder = (!self.is_folder_expanded(folder)).then(|| folder.label.clone());
         self.selected = self
             .visible_indices()
             .partition_point(|&other| other < index);
@@ -242,15 +245,15 @@ impl Picker {
             return;
         };
         self.entries.truncate(self.fixed_entry_count);
-        (self.outcome, self.matches) = find_matches(&self.entries, query);
+        (self.filter_outcome, self.matches) = rank_matching_entries(&self.entries, query);
         if let (Some(number_entry), Ok(number)) = (self.number_entry, query.parse()) {
             self.matches.insert(0, self.entries.len());
             self.entries.push(number_entry(number));
-            self.outcome = FilterOutcome::Matches;
+            self.filter_outcome = FilterOutcome::Matches;
         }
         self.open_folder = None;
         self.selected = 0;
-        if self.outcome == FilterOutcome::NoMatch {
+        if self.filter_outcome == FilterOutcome::NoMatch {
             let mut visible = self.visible_entries().into_iter();
             self.selected = visible.position(PickerEntry::is_folder).unwrap_or(0);
         }
@@ -261,8 +264,8 @@ impl Picker {
 /// first, then those in the keywords, then those in the name of the folder or group.
 ///
 /// If a query of two words matches nothing, returns the entries that match the rarer word.
-fn find_matches(entries: &[PickerEntry], query: &str) -> (FilterOutcome, Vec<usize>) {
-    let mut filter = Filter::new(query);
+fn rank_matching_entries(entries: &[PickerEntry], query: &str) -> (FilterOutcome, Vec<usize>) {
+    let mut filter = KeywordFilter::new(query);
     let term_count = filter.term_count();
     if term_count == 0 {
         return (FilterOutcome::Unfiltered, Vec::new());
@@ -270,8 +273,12 @@ fn find_matches(entries: &[PickerEntry], query: &str) -> (FilterOutcome, Vec<usi
     let mut matching_fields = Vec::new();
     for (index, entry) in entries.iter().enumerate() {
         if !entry.is_folder() {
-            let heading = entry.folder.as_ref().unwrap_or(&entry.group);
-            let fields = filter.matching_fields(&[&entry.label, &entry.keywords, heading]);
+            let heading = entry.folder.as_ref().unwrap_or(&entry.with_group);
+            let fields = filter.first_matching_field_per_term(&[
+                &entry.label,
+                &entry.with_keywords,
+                heading,
+            ]);
             matching_fields.push((index, fields));
         }
     }

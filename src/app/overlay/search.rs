@@ -7,7 +7,7 @@ use crate::checker::{
 };
 use crate::narration::{ViewOptions, join_with_and};
 use crate::protocol::{CommandId, LeaderId, MessageKind, ProcessId, Slot};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{
     Action, ActionKind, ClientRequest, Pattern, Predicate, State, World, next_request,
 };
@@ -47,7 +47,7 @@ pub(in crate::app) struct DescribedGoal {
 }
 
 /// A search from the current state for a run that reaches a goal.
-pub struct Search {
+pub struct ReachabilitySearch {
     /// The goal as a clause, such as "L1 becomes active".
     goal_text: String,
     /// The final answer, if the search ended without finding a run.
@@ -66,14 +66,14 @@ pub struct Search {
 }
 
 /// A run that reaches the goal. Its steps are recorded ahead of its current state.
-pub(in crate::app) struct Witness {
+pub(in crate::app) struct WitnessRun {
     pub(in crate::app) title: String,
     pub(in crate::app) run: RunTree,
     pub(in crate::app) view: ViewOptions,
     pub(in crate::app) conclusion: String,
 }
 
-impl Search {
+impl ReachabilitySearch {
     pub(in crate::app) fn new(goal: DescribedGoal, run: RunTree, view: ViewOptions) -> Self {
         let DescribedGoal {
             text: goal_text,
@@ -82,8 +82,8 @@ impl Search {
         let start = run
             .state()
             .clone()
-            .with_workload(search_workload(run.world()));
-        let unreachable_reason = why_unreachable(&goal, &run, &view);
+            .with_workload(client_requests_for_search(run.world()));
+        let unreachable_reason = explain_unreachable_goal(&goal, &run, &view);
         let limits = SearchLimits {
             max_states: Some(MAX_STATES),
             ..SearchLimits::default()
@@ -94,16 +94,16 @@ impl Search {
         };
         if unreachable_reason.is_some() {
             // The search only illustrates the reason, so it should end quickly.
-            query.budget = Budget::default().with(ActionKind::Elect, Some(1));
+            query.budget = Budget::default().with_limit(ActionKind::Elect, Some(1));
             query.limits.max_states = Some(MAX_STATES / 4);
         }
         let may_restart = query.budget.allows(ActionKind::Restart);
-        let negative_verdict = negative_verdict(run.world(), |_| !may_restart);
+        let negative_verdict = negative_answer_prefix(run.world(), |_| !may_restart);
         let random_walk = RandomWalk::new(&start, &query);
         let mut breadth_first = BreadthFirstSearch::new(&start, query.clone());
         let mut fallback = None;
         if matches!(query.goal, Goal::Predicate(Predicate::Active(_))) {
-            query.budget = query.budget.with(ActionKind::Request, Some(0));
+            query.budget = query.budget.with_limit(ActionKind::Request, Some(0));
             let elections_only = BreadthFirstSearch::new(&start, query)
                 .with_blocked_kinds(NON_ELECTION_MESSAGES.into());
             fallback = Some(std::mem::replace(&mut breadth_first, elections_only));
@@ -131,19 +131,19 @@ impl Search {
         self.answer.is_none()
     }
 
-    pub(super) fn explanation(&self) -> Vec<String> {
+    pub(super) fn progress_or_answer_lines(&self) -> Vec<String> {
         let searching = || format!("Can it happen that {}? Searching…", self.goal_text);
         vec![self.answer.clone().unwrap_or_else(searching)]
     }
 
     /// Runs the search for one time slice. Returns a witness as soon as one is found.
-    pub(in crate::app) fn run_slice(&mut self) -> Option<Witness> {
+    pub(in crate::app) fn run_time_slice(&mut self) -> Option<WitnessRun> {
         if !self.is_running() {
             return None;
         }
         let outcome = self.breadth_first.advance(STEPS_PER_SLICE).cloned();
         if let Some(SearchOutcome::Found { actions }) = outcome {
-            return self.witness(actions);
+            return self.build_witness_or_answer(actions);
         }
         if outcome.is_some()
             && let Some(fallback) = self.fallback.take()
@@ -158,25 +158,25 @@ impl Search {
             self.random_walks_left -= RANDOM_WALKS_PER_SLICE;
             let actions = (0..RANDOM_WALKS_PER_SLICE).find_map(|_| self.random_walk.run_once());
             if actions.is_some() || is_inconclusive {
-                return self.witness(actions?);
+                return self.build_witness_or_answer(actions?);
             }
         }
         self.answer = Some(self.describe_not_found(&outcome?));
         None
     }
 
-    fn witness(&mut self, actions: Vec<Action>) -> Option<Witness> {
+    fn build_witness_or_answer(&mut self, actions: Vec<Action>) -> Option<WitnessRun> {
         if actions.is_empty() {
             self.answer = Some("Yes: that is already the case.".to_owned());
             return None;
         }
-        let steps = pluralize(actions.len(), "step", "steps");
+        let steps = format_count(actions.len(), "step", "steps");
         let mut run = self.run.clone();
         if let Err(error) = run.queue_actions(actions) {
             self.answer = Some(error.to_string());
             return None;
         }
-        Some(Witness {
+        Some(WitnessRun {
             title: format!("Yes, in {steps}: {}", self.goal_text),
             run,
             view: self.view.clone(),
@@ -192,7 +192,7 @@ impl Search {
                 &self.negative_verdict,
             );
         };
-        let states = pluralize(self.breadth_first.state_count(), "state", "states");
+        let states = format_count(self.breadth_first.state_count(), "state", "states");
         let extent = if *outcome == SearchOutcome::Exhausted {
             "A"
         } else {
@@ -211,18 +211,18 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
             .map(|id| CommandId(id as u16))
     };
     let mut predicates = Vec::new();
-    if let Some(vote) = run.deciding_votes().next() {
-        let rivals = commands().map(|command| command_is_chosen(view, vote.slot, command));
+    if let Some(vote) = run.quorum_completing_votes().next() {
+        let rivals = commands().map(|command| command_chosen_goal(view, vote.slot, command));
         predicates.extend(rivals.map(|(text, predicate)| (format!("{text}, too"), predicate)));
     }
     let leaders = world
         .cluster()
         .leaders()
         .filter(|leader| view.shows_process((*leader).into()));
-    predicates.extend(leaders.map(leader_is_active));
+    predicates.extend(leaders.map(leader_active_goal));
     let next_slot = world.replicas()[0].state.slot_out;
-    if run.history().chosen(next_slot).next().is_none() {
-        predicates.extend(commands().map(|command| command_is_chosen(view, next_slot, command)));
+    if run.history().chosen_commands(next_slot).next().is_none() {
+        predicates.extend(commands().map(|command| command_chosen_goal(view, next_slot, command)));
     }
     predicates.retain(|(_, predicate)| !predicate.holds(run.state()));
 
@@ -243,14 +243,14 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
     goals
 }
 
-fn leader_is_active(leader: LeaderId) -> (String, Predicate) {
+fn leader_active_goal(leader: LeaderId) -> (String, Predicate) {
     (
         format!("{leader} becomes active"),
         Predicate::Active(Pattern::Exact(leader)),
     )
 }
 
-fn command_is_chosen(view: &ViewOptions, slot: Slot, command: CommandId) -> (String, Predicate) {
+fn command_chosen_goal(view: &ViewOptions, slot: Slot, command: CommandId) -> (String, Predicate) {
     let text = format!("{} is chosen for slot {slot}", view.command_name(command));
     (
         text,
@@ -259,7 +259,7 @@ fn command_is_chosen(view: &ViewOptions, slot: Slot, command: CommandId) -> (Str
 }
 
 /// Returns the client requests that the search may submit: one, or two if a bug needs two to show.
-fn search_workload(world: &World) -> Vec<ClientRequest> {
+fn client_requests_for_search(world: &World) -> Vec<ClientRequest> {
     let Some(first) = next_request(world) else {
         return Vec::new();
     };
@@ -293,7 +293,7 @@ fn has_competing_proposals(world: &World) -> bool {
 }
 
 /// Returns "No", or for example "Not while A1 is down", counting only the relevant crashed processes.
-fn negative_verdict(world: &World, is_relevant: impl Fn(&ProcessId) -> bool) -> String {
+fn negative_answer_prefix(world: &World, is_relevant: impl Fn(&ProcessId) -> bool) -> String {
     let mut down: Vec<_> = world.cluster().processes().collect();
     down.retain(|process| !world.is_up(*process) && is_relevant(process));
     let mut faults = Vec::new();
@@ -311,26 +311,26 @@ fn negative_verdict(world: &World, is_relevant: impl Fn(&ProcessId) -> bool) -> 
 }
 
 /// Returns the reason why the protocol's guarantees rule `goal` out, if they apply to this run.
-fn why_unreachable(goal: &Goal, run: &RunTree, view: &ViewOptions) -> Option<String> {
+fn explain_unreachable_goal(goal: &Goal, run: &RunTree, view: &ViewOptions) -> Option<String> {
     let state = run.state();
     if state.world.context().is_correct_paxos()
-        && let Some(reason) = why_no_quorum(goal, state)
+        && let Some(reason) = explain_no_quorum(goal, state)
     {
         return Some(reason);
     }
-    if !run.is_chosen_final() {
+    if !run.are_chosen_commands_final() {
         return None;
     }
     match goal {
         Goal::AgreementViolated => Some("No: correct Paxos guarantees agreement.".to_owned()),
         Goal::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command))) => {
-            why_never_chosen(state, view, *slot, *command)
+            explain_never_chosen(state, view, *slot, *command)
         }
         Goal::Predicate(_) => None,
     }
 }
 
-fn why_no_quorum(goal: &Goal, state: &State) -> Option<String> {
+fn explain_no_quorum(goal: &Goal, state: &State) -> Option<String> {
     let world = &state.world;
     match goal {
         Goal::Predicate(Predicate::Active(Pattern::Exact(leader)))
@@ -342,13 +342,14 @@ fn why_no_quorum(goal: &Goal, state: &State) -> Option<String> {
             if !state.may_become_active(*leader) =>
         {
             let verdict =
-                negative_verdict(world, |process| matches!(process, ProcessId::Acceptor(_)));
+                negative_answer_prefix(world, |process| matches!(process, ProcessId::Acceptor(_)));
             Some(format!("{verdict}: {leader} cannot reach a quorum."))
         }
         Goal::Predicate(Predicate::Chosen(Pattern::Exact(slot), _))
-            if state.history().chosen(*slot).next().is_none() && !state.may_choose_any(*slot) =>
+            if state.history().chosen_commands(*slot).next().is_none()
+                && !state.may_choose_any_command(*slot) =>
         {
-            let verdict = negative_verdict(world, |process| {
+            let verdict = negative_answer_prefix(world, |process| {
                 matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
             });
             Some(format!("{verdict}: no leader can reach a quorum."))
@@ -357,13 +358,13 @@ fn why_no_quorum(goal: &Goal, state: &State) -> Option<String> {
     }
 }
 
-fn why_never_chosen(
+fn explain_never_chosen(
     state: &State,
     view: &ViewOptions,
     slot: Slot,
     command: CommandId,
 ) -> Option<String> {
-    if let Some((chosen, _)) = state.history().chosen(slot).next() {
+    if let Some((chosen, _)) = state.history().chosen_commands(slot).next() {
         return Some(format!(
             "No: {} is chosen, and that is final.",
             view.command_name(chosen)

@@ -3,7 +3,7 @@
 use crate::checker::{Assumptions, BreadthFirstSearch, Budget, SearchOutcome};
 use crate::narration::join_with_and;
 use crate::sim::ActionKind;
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 
 /// Describes `outcome`. If the search was exhaustive, the text starts with `verdict`, such as "No".
 pub(super) fn describe_unsuccessful_search(
@@ -16,7 +16,7 @@ pub(super) fn describe_unsuccessful_search(
         let assumptions = describe_assumptions(search.assumptions());
         return format!("{verdict}: nothing leads there with {budget}{assumptions}.");
     }
-    let steps = pluralize(search.completed_depth(), "step", "steps");
+    let steps = format_count(search.completed_depth(), "step", "steps");
     format!(
         "Inconclusive: no run of up to {steps} leads there with {budget}. \
          Only some longer runs were tried."
@@ -39,10 +39,10 @@ fn describe_assumptions(assumptions: Assumptions) -> &'static str {
 fn describe_budget(budget: Budget) -> String {
     let mut allowances = Vec::new();
     for kind in Budget::SEARCHED_KINDS {
-        let (singular, plural) = nouns(kind);
+        let (singular, plural) = singular_and_plural_nouns(kind);
         match budget.remaining(kind) {
             Some(0) => {}
-            Some(count) => allowances.push(pluralize(count, singular, plural)),
+            Some(count) => allowances.push(format_count(count, singular, plural)),
             None => allowances.push(format!("any number of {plural}")),
         }
     }
@@ -52,7 +52,7 @@ fn describe_budget(budget: Budget) -> String {
     join_with_and(allowances)
 }
 
-fn nouns(kind: ActionKind) -> (&'static str, &'static str) {
+fn singular_and_plural_nouns(kind: ActionKind) -> (&'static str, &'static str) {
     match kind {
         ActionKind::Drop => ("dropped message", "dropped messages"),
         ActionKind::Duplicate => ("duplicated message", "duplicated messages"),
@@ -73,9 +73,9 @@ mod tests {
     #[test]
     fn budget_description_lists_each_allowance() {
         let budget = Budget::default()
-            .with(ActionKind::Drop, Some(1))
-            .with(ActionKind::Elect, Some(2))
-            .with(ActionKind::Crash, None);
+            .with_limit(ActionKind::Drop, Some(1))
+            .with_limit(ActionKind::Elect, Some(2))
+            .with_limit(ActionKind::Crash, None);
         assert_eq!(
             describe_budget(budget),
             "1 dropped message, any number of crashes and 2 elections"

@@ -18,7 +18,7 @@ impl TextInput {
     }
 
     /// Returns the column of the cursor.
-    pub fn cursor(&self) -> usize {
+    pub fn cursor_column(&self) -> usize {
         self.0.visual_cursor()
     }
 
@@ -41,7 +41,7 @@ impl TextInput {
         true
     }
 
-    pub(in crate::app) fn replace(&mut self, text: &str) {
+    pub(in crate::app) fn set_text(&mut self, text: &str) {
         self.0.reset();
         self.insert(text);
     }

@@ -6,23 +6,23 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::build_paxos::{
     BUYER_NAMES, Example, Flaw, Outcome, ParseRuleSetError, RULE_COUNT, RuleSet, paxos_example,
     paxos_example_run, rules,
 };
-use crate::narration::{Concept, ProcessField, ProcessGroup, ViewItem, ViewOptions};
+use crate::narration::{HideableConcept, ProcessField, ProcessGroup, ViewItem, ViewOptions};
 use crate::protocol::MessageKind;
 
 use super::run::RunScreen;
 
 /// The state that an example run displays, limited to what the beginners' story explains.
 const VISIBLE_ITEMS: [ViewItem; 7] = [
-    ViewItem::Concept(Concept::Ballots),
-    ViewItem::Concept(Concept::Chosen),
-    ViewItem::Concept(Concept::Status),
+    ViewItem::Concept(HideableConcept::Ballots),
+    ViewItem::Concept(HideableConcept::Chosen),
+    ViewItem::Concept(HideableConcept::Status),
     ViewItem::GroupField(ProcessGroup::Leaders, ProcessField::BallotNum),
     ViewItem::GroupField(ProcessGroup::Leaders, ProcessField::Proposals),
     ViewItem::GroupField(ProcessGroup::Acceptors, ProcessField::BallotNum),
@@ -31,7 +31,7 @@ const VISIBLE_ITEMS: [ViewItem; 7] = [
 
 /// The current stage of the exercise.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum BuildStage {
+pub enum BuildPaxosStage {
     /// The learner is repairing the rules.
     Repairing(RepairFeedback),
     /// Quiz: one rule is broken and the run is hidden, so that the class can predict the outcome.
@@ -71,7 +71,7 @@ pub struct BuildPaxosScreen {
     blamed_rule: Option<usize>,
     /// The index of a rule, or [`Self::SOLUTION_ROW`].
     selected_row: usize,
-    stage: BuildStage,
+    stage: BuildPaxosStage,
 }
 
 impl BuildPaxosScreen {
@@ -80,10 +80,10 @@ impl BuildPaxosScreen {
 
     /// Starts the exercise with the given rules.
     pub fn new(rule_set: RuleSet) -> Self {
-        let blamed_rule = rule_set.first_rule_to_blame();
+        let blamed_rule = rule_set.first_rule_to_demonstrate();
         let (selected_row, stage) = match blamed_rule {
-            Some(_) => (0, BuildStage::Repairing(RepairFeedback::NoAttempt)),
-            None => (Self::SOLUTION_ROW, BuildStage::Revealed),
+            Some(_) => (0, BuildPaxosStage::Repairing(RepairFeedback::NoAttempt)),
+            None => (Self::SOLUTION_ROW, BuildPaxosStage::Revealed),
         };
         Self {
             rule_set,
@@ -95,7 +95,7 @@ impl BuildPaxosScreen {
     }
 
     /// Starts with every rule correct, ready for the quiz.
-    pub fn correct_paxos() -> Self {
+    pub fn with_correct_rules() -> Self {
         Self::new(RuleSet::paxos())
     }
 
@@ -115,13 +115,13 @@ impl BuildPaxosScreen {
     }
 
     /// Returns the current stage of the exercise.
-    pub const fn stage(&self) -> BuildStage {
+    pub const fn stage(&self) -> BuildPaxosStage {
         self.stage
     }
 
     /// Returns `true` while the learner is repairing the rules.
     pub const fn is_repairing(&self) -> bool {
-        matches!(self.stage, BuildStage::Repairing(_))
+        matches!(self.stage, BuildPaxosStage::Repairing(_))
     }
 
     /// Returns `true` if the arrow keys can change the selected rule.
@@ -132,7 +132,7 @@ impl BuildPaxosScreen {
             return false;
         };
         if self.is_repairing() {
-            return self.rule_set.flaw(rule).is_some();
+            return self.rule_set.selected_flaw(rule).is_some();
         }
         !self.is_awaiting_guess()
     }
@@ -149,14 +149,14 @@ impl BuildPaxosScreen {
     }
 
     /// Returns the displayed example.
-    pub fn example(&self) -> &'static Example {
-        self.blamed_flaw()
+    pub fn displayed_example(&self) -> &'static Example {
+        self.displayed_flaw()
             .map_or_else(paxos_example, |flaw| &flaw.example)
     }
 
     /// Returns a screen that plays the displayed example from its first step.
-    pub fn example_run(&self) -> RunScreen {
-        let (title, run) = match self.blamed_flaw() {
+    pub fn example_demo_screen(&self) -> RunScreen {
+        let (title, run) = match self.displayed_flaw() {
             Some(flaw) => (
                 "Build Paxos: a run with one faulty rule",
                 flaw.example_run(),
@@ -166,14 +166,14 @@ impl BuildPaxosScreen {
         let view = ViewOptions {
             visible: VISIBLE_ITEMS.into_iter().collect(),
             hidden_messages: [MessageKind::Decision].into(),
-            ..ViewOptions::with_labels(BUYER_NAMES.map(str::to_owned).to_vec())
+            ..ViewOptions::with_command_labels(BUYER_NAMES.map(str::to_owned).to_vec())
         };
-        let example = self.example();
+        let example = self.displayed_example();
         let conclusion = match example.outcome {
             Outcome::NeverSold => format!("The seat can't be sold. {}", example.explanation),
             Outcome::SoldOnce | Outcome::SoldTwice => example.explanation.clone(),
         };
-        RunScreen::demo(title, run, view, conclusion)
+        RunScreen::new_demo(title, run, view, conclusion)
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
@@ -182,45 +182,45 @@ impl BuildPaxosScreen {
             ..KeyHint::labeled(Intent::Forward, "change")
         };
         vec![
-            KeyHint::labeled(Intent::Step, self.advance_label()),
+            KeyHint::labeled(Intent::Step, self.step_key_label()),
             KeyHint::new(Intent::Up),
             change.relevant_if(self.can_change_selected_rule()),
             KeyHint::labeled(Intent::Autoplay, "play")
-                .relevant_if(self.stage != BuildStage::PredictOutcome),
+                .relevant_if(self.stage != BuildPaxosStage::PredictOutcome),
             KeyHint::new(Intent::Faq),
         ]
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Quit => return Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            Intent::Quit => return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             Intent::Step | Intent::Confirm | Intent::Advance => {
-                if self.stage == BuildStage::Finished {
-                    return Ok(Some(AppEvent::CloseScreen(Exit::Closed)));
+                if self.stage == BuildPaxosStage::Finished {
+                    return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)));
                 }
-                self.advance();
+                self.advance_repair_or_quiz();
             }
-            Intent::Retreat => self.retreat(),
-            Intent::Autoplay if self.stage != BuildStage::PredictOutcome => {
+            Intent::Retreat => self.go_back_in_repair_or_quiz(),
+            Intent::Autoplay if self.stage != BuildPaxosStage::PredictOutcome => {
                 return Ok(Some(AppEvent::OpenScreen(
-                    self.example_run().with_autoplay().into(),
+                    self.example_demo_screen().with_autoplay().into(),
                 )));
             }
             Intent::Digit(digit) if (1..=RULE_COUNT).contains(&digit.into()) => {
-                self.activate_rule(usize::from(digit) - 1);
+                self.handle_rule_digit(usize::from(digit) - 1);
             }
             Intent::Digit(digit) if usize::from(digit) == Self::SOLUTION_ROW + 1 => {
                 self.toggle_solution();
             }
             // Moving on during a question would skip its answer.
-            Intent::Up | Intent::Down if self.is_awaiting_guess() => self.advance(),
-            Intent::Up => self.move_selection(Direction::Previous),
-            Intent::Down => self.move_selection(Direction::Next),
+            Intent::Up | Intent::Down if self.is_awaiting_guess() => self.advance_repair_or_quiz(),
+            Intent::Up => self.move_selection(CycleDirection::Previous),
+            Intent::Down => self.move_selection(CycleDirection::Next),
             Intent::Forward if self.can_change_selected_rule() => {
-                self.change_variant(Direction::Next);
+                self.cycle_rule_variant(CycleDirection::Next);
             }
             Intent::Back if self.can_change_selected_rule() => {
-                self.change_variant(Direction::Previous);
+                self.cycle_rule_variant(CycleDirection::Previous);
             }
             _ => return Err(InputError::Unsupported(intent)),
         }
@@ -231,14 +231,14 @@ impl BuildPaxosScreen {
         (self.selected_row != Self::SOLUTION_ROW).then_some(self.selected_row)
     }
 
-    fn blamed_flaw(&self) -> Option<&'static Flaw> {
-        self.rule_set.flaw(self.blamed_rule?)
+    fn displayed_flaw(&self) -> Option<&'static Flaw> {
+        self.rule_set.selected_flaw(self.blamed_rule?)
     }
 
     fn is_awaiting_guess(&self) -> bool {
         matches!(
             self.stage,
-            BuildStage::PredictOutcome | BuildStage::SpotMistake
+            BuildPaxosStage::PredictOutcome | BuildPaxosStage::SpotMistake
         )
     }
 
@@ -248,99 +248,105 @@ impl BuildPaxosScreen {
 
     /// Returns `true` if the selected rule is not at fault: changing it cannot prevent the
     /// displayed run.
-    fn is_selected_rule_cleared(&self) -> bool {
-        self.stage == BuildStage::Repairing(RepairFeedback::WrongRule)
+    fn is_selected_rule_blameless(&self) -> bool {
+        self.stage == BuildPaxosStage::Repairing(RepairFeedback::WrongRule)
             || !self.can_change_selected_rule()
     }
 
-    fn advance_label(&self) -> &'static str {
+    fn step_key_label(&self) -> &'static str {
         match self.stage {
-            BuildStage::Repairing(_) if self.is_selected_rule_cleared() => "next rule",
-            BuildStage::Repairing(_) => "next variant",
-            BuildStage::PredictOutcome | BuildStage::SpotMistake => "reveal",
-            BuildStage::Revealed if self.selected_rule().is_none() => "break a rule",
-            BuildStage::Revealed if self.selected_row + 1 == Self::SOLUTION_ROW => "show Paxos",
-            BuildStage::Revealed => "break the next rule",
-            BuildStage::Finished => "close",
+            BuildPaxosStage::Repairing(_) if self.is_selected_rule_blameless() => "next rule",
+            BuildPaxosStage::Repairing(_) => "next variant",
+            BuildPaxosStage::PredictOutcome | BuildPaxosStage::SpotMistake => "reveal",
+            BuildPaxosStage::Revealed if self.selected_rule().is_none() => "break a rule",
+            BuildPaxosStage::Revealed if self.selected_row + 1 == Self::SOLUTION_ROW => {
+                "show Paxos"
+            }
+            BuildPaxosStage::Revealed => "break the next rule",
+            BuildPaxosStage::Finished => "close",
         }
     }
 
     /// Tries the next repair, or moves to the next step of the quiz.
-    fn advance(&mut self) {
+    fn advance_repair_or_quiz(&mut self) {
         match self.stage {
-            BuildStage::Repairing(_) if self.is_selected_rule_cleared() => {
+            BuildPaxosStage::Repairing(_) if self.is_selected_rule_blameless() => {
                 self.select_next_flawed_rule();
             }
-            BuildStage::Repairing(_) => self.change_variant(Direction::Next),
-            BuildStage::PredictOutcome => self.stage = BuildStage::SpotMistake,
-            BuildStage::SpotMistake => self.stage = BuildStage::Revealed,
-            BuildStage::Revealed => {
-                self.show_quiz_row((self.selected_row + 1) % (RULE_COUNT + 1));
+            BuildPaxosStage::Repairing(_) => self.cycle_rule_variant(CycleDirection::Next),
+            BuildPaxosStage::PredictOutcome => self.stage = BuildPaxosStage::SpotMistake,
+            BuildPaxosStage::SpotMistake => self.stage = BuildPaxosStage::Revealed,
+            BuildPaxosStage::Revealed => {
+                self.select_and_break_rule((self.selected_row + 1) % (RULE_COUNT + 1));
                 self.stage = match self.selected_rule() {
-                    Some(_) => BuildStage::PredictOutcome,
-                    None => BuildStage::Finished,
+                    Some(_) => BuildPaxosStage::PredictOutcome,
+                    None => BuildPaxosStage::Finished,
                 };
             }
-            BuildStage::Finished => {}
+            BuildPaxosStage::Finished => {}
         }
     }
 
     /// Tries the previous variant, or moves to the previous step of the quiz.
-    fn retreat(&mut self) {
+    fn go_back_in_repair_or_quiz(&mut self) {
         match self.stage {
-            BuildStage::Repairing(_) => self.change_variant(Direction::Previous),
-            BuildStage::SpotMistake => self.stage = BuildStage::PredictOutcome,
-            BuildStage::Revealed if !self.shows_solution() => self.stage = BuildStage::SpotMistake,
-            BuildStage::PredictOutcome | BuildStage::Revealed | BuildStage::Finished => {
+            BuildPaxosStage::Repairing(_) => self.cycle_rule_variant(CycleDirection::Previous),
+            BuildPaxosStage::SpotMistake => self.stage = BuildPaxosStage::PredictOutcome,
+            BuildPaxosStage::Revealed if !self.shows_solution() => {
+                self.stage = BuildPaxosStage::SpotMistake
+            }
+            BuildPaxosStage::PredictOutcome
+            | BuildPaxosStage::Revealed
+            | BuildPaxosStage::Finished => {
                 let previous_row = self.selected_row.checked_sub(1);
-                self.show_quiz_row(previous_row.unwrap_or(Self::SOLUTION_ROW));
+                self.select_and_break_rule(previous_row.unwrap_or(Self::SOLUTION_ROW));
             }
         }
     }
 
-    fn move_selection(&mut self, direction: Direction) {
+    fn move_selection(&mut self, direction: CycleDirection) {
         // During the repair, the arrow keys must not give the solution away.
         let row_count = RULE_COUNT + usize::from(!self.is_repairing());
-        let row = direction.cycle(self.selected_row, row_count);
+        let row = direction.neighbor_index(self.selected_row, row_count);
         if self.is_repairing() {
             self.select_rule_to_repair(row);
         } else {
-            self.show_quiz_row(row);
+            self.select_and_break_rule(row);
         }
     }
 
     fn select_rule_to_repair(&mut self, rule: usize) {
         self.selected_row = rule;
-        self.stage = BuildStage::Repairing(RepairFeedback::NoAttempt);
+        self.stage = BuildPaxosStage::Repairing(RepairFeedback::NoAttempt);
     }
 
     fn select_next_flawed_rule(&mut self) {
         let mut following =
             (1..=RULE_COUNT).map(|offset| (self.selected_row + offset) % RULE_COUNT);
-        if let Some(rule) = following.find(|&rule| self.rule_set.flaw(rule).is_some()) {
+        if let Some(rule) = following.find(|&rule| self.rule_set.selected_flaw(rule).is_some()) {
             self.select_rule_to_repair(rule);
         }
     }
 
     /// Selects `row` and shows Paxos with only that rule broken, or intact for the solution row.
-    fn show_quiz_row(&mut self, row: usize) {
+    fn select_and_break_rule(&mut self, row: usize) {
         self.selected_row = row;
         self.blamed_rule = self.selected_rule();
         self.rule_set = self
             .blamed_rule
             .map_or_else(RuleSet::paxos, RuleSet::paxos_with_flaw);
-        self.stage = BuildStage::Revealed;
+        self.stage = BuildPaxosStage::Revealed;
     }
 
     /// Handles a rule's digit, or a click on the rule.
-    fn activate_rule(&mut self, rule: usize) {
+    fn handle_rule_digit(&mut self, rule: usize) {
         if self.is_awaiting_guess() {
-            self.advance();
+            self.advance_repair_or_quiz();
         } else if self.is_repairing() || self.selected_row == rule {
             self.selected_row = rule;
-            self.change_variant(Direction::Next);
+            self.cycle_rule_variant(CycleDirection::Next);
         } else {
-            self.show_quiz_row(rule);
+            self.select_and_break_rule(rule);
         }
     }
 
@@ -352,44 +358,47 @@ impl BuildPaxosScreen {
         if self.is_repairing() {
             self.saved_rule_set = self.rule_set;
         }
-        self.show_quiz_row(Self::SOLUTION_ROW);
+        self.select_and_break_rule(Self::SOLUTION_ROW);
     }
 
-    fn change_variant(&mut self, direction: Direction) {
+    fn cycle_rule_variant(&mut self, direction: CycleDirection) {
         let Some(rule) = self.selected_rule() else {
             return;
         };
-        let variant = direction.cycle(self.rule_set.variant(rule), rules()[rule].variant_count());
+        let variant = direction.neighbor_index(
+            self.rule_set.selected_variant(rule),
+            rules()[rule].variant_count(),
+        );
         let changed = self.rule_set.with_variant(rule, variant);
         if self.is_repairing() {
-            self.try_repair(rule, changed);
+            self.try_rule_repair(rule, changed);
         } else {
             self.rule_set = changed;
-            self.blamed_rule = changed.first_rule_to_blame();
+            self.blamed_rule = changed.first_rule_to_demonstrate();
         }
     }
 
     /// Switches to `changed`, which differs in `rule`, if that prevents the displayed run.
-    fn try_repair(&mut self, rule: usize, changed: RuleSet) {
-        if self.rule_set.flaw(rule).is_none() {
-            self.stage = BuildStage::Repairing(RepairFeedback::AlreadyCorrect);
+    fn try_rule_repair(&mut self, rule: usize, changed: RuleSet) {
+        if self.rule_set.selected_flaw(rule).is_none() {
+            self.stage = BuildPaxosStage::Repairing(RepairFeedback::AlreadyCorrect);
             return;
         }
-        let still_fails = |blamed| blamed != rule && changed.can_blame(blamed);
+        let still_fails = |blamed| blamed != rule && changed.can_demonstrate_flaw(blamed);
         if self.blamed_rule.is_some_and(still_fails) {
             // Keeping the change could fix this rule before the learner has seen it fail.
-            self.stage = BuildStage::Repairing(RepairFeedback::WrongRule);
+            self.stage = BuildPaxosStage::Repairing(RepairFeedback::WrongRule);
             return;
         }
         self.rule_set = changed;
-        if changed.can_blame(rule) {
+        if changed.can_demonstrate_flaw(rule) {
             self.blamed_rule = Some(rule);
-            self.stage = BuildStage::Repairing(RepairFeedback::NewVariantFails);
-        } else if let Some(other) = changed.first_rule_to_blame() {
+            self.stage = BuildPaxosStage::Repairing(RepairFeedback::NewVariantFails);
+        } else if let Some(other) = changed.first_rule_to_demonstrate() {
             self.blamed_rule = Some(other);
-            self.stage = BuildStage::Repairing(RepairFeedback::OtherRuleFails);
+            self.stage = BuildPaxosStage::Repairing(RepairFeedback::OtherRuleFails);
         } else {
-            self.show_quiz_row(Self::SOLUTION_ROW);
+            self.select_and_break_rule(Self::SOLUTION_ROW);
         }
     }
 }

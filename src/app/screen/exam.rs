@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::Overlay;
-use crate::app::view_model::{Presentation, RunViewModel, Scene};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::{ExamQuestion, Misconception, PracticeHistory, QuestionKind};
-use crate::narration::{ViewOptions, Visibility};
+use crate::narration::{ViewOptions, VisibleItems};
 use crate::timeline::RunTree;
 
 use super::run::RunScreen;
-use super::{ChoiceRow, Heading, TextPanel};
+use super::{ChoiceRow, ScreenHeading, TextPanel};
 
 /// The key that inspects a node on other screens shows the learner's progress here.
 const SHOW_PROGRESS: Intent = Intent::OnNode(NodeOperation::Inspect);
@@ -25,7 +25,7 @@ const READY: &str = "You can answer questions like these. Your exam may also ask
 
 /// The current question, and the learner's answers so far.
 pub struct ExamScreen {
-    history: PracticeHistory,
+    practice_history: PracticeHistory,
     question: ExamQuestion,
     /// The run that leads to the state that the question asks about.
     run: RunTree,
@@ -42,7 +42,7 @@ impl ExamScreen {
         Self {
             run: question.run.to_run_tree(),
             mock_exam_number: history.mock_exam_position().map(|answered| answered + 1),
-            history,
+            practice_history: history,
             question,
             selected_choice: None,
             is_answered: false,
@@ -50,8 +50,8 @@ impl ExamScreen {
     }
 
     /// Returns the learner's answers so far.
-    pub const fn history(&self) -> &PracticeHistory {
-        &self.history
+    pub const fn practice_history(&self) -> &PracticeHistory {
+        &self.practice_history
     }
 
     /// Returns the question on screen.
@@ -61,46 +61,46 @@ impl ExamScreen {
 
     /// Returns `true` if the cluster view shows everything that the question depends on. Otherwise,
     /// the screen shows the question's own description of the state.
-    pub fn is_fully_drawable(&self) -> bool {
-        let model = RunViewModel::from(self.scene());
+    pub fn diagram_shows_whole_question(&self) -> bool {
+        let model = RunViewModel::from(self.run_scene());
         let processes = model.visible_processes();
         let mut fields = processes
             .iter()
-            .flat_map(|process| model.fields(*process, MAX_DRAWN_ENTRIES));
+            .flat_map(|process| model.visible_fields(*process, MAX_DRAWN_ENTRIES));
         let acceptors = self.run.world().cluster().acceptors;
         let has_room =
             acceptors <= 3 && model.messages().len() <= 3 && fields.all(|field| field.omitted == 0);
         !processes.is_empty() && has_room
     }
 
-    pub(super) fn scene(&self) -> Scene<'_> {
-        Scene {
+    pub(super) fn run_scene(&self) -> RunScene<'_> {
+        RunScene {
             run: &self.run,
             view: self.question.view.clone(),
             next_action: None,
-            presentation: Presentation::Exam,
+            presentation: PresentationMode::Exam,
         }
     }
 
-    pub(super) fn heading(&self) -> Heading {
+    pub(super) fn heading(&self) -> ScreenHeading {
         let Some(number) = self.mock_exam_number else {
-            let number = self.history.answer_count() + usize::from(!self.is_answered);
-            return Heading {
+            let number = self.practice_history.answer_count() + usize::from(!self.is_answered);
+            return ScreenHeading {
                 title: format!("Exam practice, question {number}"),
-                position: format!("{}% mastered", self.history.percent_mastered()),
-                ..Heading::default()
+                position: format!("{}% mastered", self.practice_history.percent_mastered()),
+                ..ScreenHeading::default()
             };
         };
-        Heading {
+        ScreenHeading {
             title: "Mock exam".to_owned(),
             position: format!("question {number} of {}", QuestionKind::ALL.len()),
-            ..Heading::default()
+            ..ScreenHeading::default()
         }
     }
 
     pub(super) fn text_panel(&self) -> TextPanel {
         if self.is_answered {
-            return TextPanel::of(self.feedback());
+            return TextPanel::from_markdown(self.answer_feedback_text());
         }
         let choices = self
             .question
@@ -123,7 +123,7 @@ impl ExamScreen {
             vec![
                 KeyHint::labeled(Intent::Step, "next"),
                 KeyHint::labeled(Intent::Forward, "counterexample")
-                    .relevant_if(self.misconception().is_some()),
+                    .relevant_if(self.misconception_to_illustrate().is_some()),
                 KeyHint::labeled(Intent::Back, "replay").relevant_if(self.run.step_number() > 0),
             ]
         } else if self.selected_choice.is_some() {
@@ -133,7 +133,7 @@ impl ExamScreen {
             ]
         } else {
             vec![
-                KeyHint::digits(self.question.choices.len(), "answer"),
+                KeyHint::for_digit_range(self.question.choices.len(), "answer"),
                 KeyHint::labeled(Intent::Advance, "show the answer"),
             ]
         };
@@ -144,9 +144,9 @@ impl ExamScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             SHOW_PROGRESS => Ok(Some(AppEvent::OpenOverlay(self.progress_report()))),
             _ if self.is_answered => self.handle_after_answer(intent),
             _ => self.handle_before_answer(intent),
@@ -159,13 +159,17 @@ impl ExamScreen {
             Intent::Step | Intent::Confirm if selected.is_none() => {
                 return Err(InputError::NoAnswerSelected);
             }
-            Intent::Step | Intent::Confirm => self.answer(selected),
-            Intent::Advance => self.answer(None),
+            Intent::Step | Intent::Confirm => self.submit_answer(selected),
+            Intent::Advance => self.submit_answer(None),
             Intent::Digit(digit) if usize::from(digit) <= len => {
-                self.answer(Some(usize::from(digit) - 1));
+                self.submit_answer(Some(usize::from(digit) - 1));
             }
-            Intent::Up => self.selected_choice = Direction::Previous.select(selected, len),
-            Intent::Down => self.selected_choice = Direction::Next.select(selected, len),
+            Intent::Up => {
+                self.selected_choice = CycleDirection::Previous.next_selection(selected, len)
+            }
+            Intent::Down => {
+                self.selected_choice = CycleDirection::Next.next_selection(selected, len)
+            }
             _ => return Err(InputError::Unsupported(intent)),
         }
         Ok(None)
@@ -173,25 +177,31 @@ impl ExamScreen {
 
     fn handle_after_answer(&mut self, intent: Intent) -> UpdateResult {
         let demo = match intent {
-            Intent::Step | Intent::Confirm | Intent::Advance => return Ok(self.next_question()),
-            Intent::Forward => self.counterexample().ok_or(InputError::NoCounterexample)?,
-            Intent::Back | Intent::Retreat if self.run.step_number() > 0 => self.replay(),
+            Intent::Step | Intent::Confirm | Intent::Advance => {
+                return Ok(self.go_to_next_question());
+            }
+            Intent::Forward => self
+                .counterexample_screen()
+                .ok_or(InputError::NoCounterexample)?,
+            Intent::Back | Intent::Retreat if self.run.step_number() > 0 => {
+                self.question_replay_screen()
+            }
             _ => return Err(InputError::Unsupported(intent)),
         };
         Ok(Some(AppEvent::OpenScreen(demo.into())))
     }
 
     /// Records `choice` as the answer. `None` skips the question and reveals the correct answer.
-    fn answer(&mut self, choice: Option<usize>) {
+    fn submit_answer(&mut self, choice: Option<usize>) {
         match choice {
-            Some(index) => self.history.record_answer(&self.question, index),
-            None => self.history.skip(&self.question),
+            Some(index) => self.practice_history.record_answer(&self.question, index),
+            None => self.practice_history.skip(&self.question),
         }
         self.selected_choice = choice;
         self.is_answered = true;
     }
 
-    fn feedback(&self) -> String {
+    fn answer_feedback_text(&self) -> String {
         let ExamQuestion {
             choices,
             explanation,
@@ -213,12 +223,12 @@ impl ExamScreen {
         let choice = &choices[index];
         let diagnosis = choice
             .sole_misconception()
-            .map(Misconception::diagnosis)
+            .map(Misconception::wrong_answer_feedback)
             .unwrap_or_default();
         let consequence = choice
             .misconceptions
             .first()
-            .map(|likeliest| likeliest.consequence())
+            .map(|likeliest| likeliest.counterexample_summary())
             .unwrap_or_default();
         format!(
             "Your answer: {} {}\n{correct}\n{explanation} {diagnosis}\n{consequence}",
@@ -227,9 +237,9 @@ impl ExamScreen {
         )
     }
 
-    fn next_question(&mut self) -> Option<AppEvent> {
-        let score = self.history.mock_exam_score();
-        *self = Self::new(self.history.clone());
+    fn go_to_next_question(&mut self) -> Option<AppEvent> {
+        let score = self.practice_history.mock_exam_score();
+        *self = Self::new(self.practice_history.clone());
         match score {
             Some(score) => Some(AppEvent::OpenOverlay(self.mock_exam_report(score))),
             None if self.mock_exam_number == Some(1) => Some(AppEvent::Notify(
@@ -241,7 +251,7 @@ impl ExamScreen {
 
     /// Returns the misconception behind the learner's wrong answer, falling back to that of another
     /// choice.
-    fn misconception(&self) -> Option<Misconception> {
+    fn misconception_to_illustrate(&self) -> Option<Misconception> {
         let choices = &self.question.choices;
         let picked = self.selected_choice.map(|index| &choices[index]);
         picked
@@ -250,10 +260,13 @@ impl ExamScreen {
             .find_map(|choice| choice.misconceptions.first().copied())
     }
 
-    fn counterexample(&self) -> Option<RunScreen> {
-        let misconception = self.misconception()?;
-        let (run, conclusion) = (misconception.counterexample(), misconception.consequence());
-        Some(RunScreen::demo(
+    fn counterexample_screen(&self) -> Option<RunScreen> {
+        let misconception = self.misconception_to_illustrate()?;
+        let (run, conclusion) = (
+            misconception.counterexample(),
+            misconception.counterexample_summary(),
+        );
+        Some(RunScreen::new_demo(
             "Counterexample",
             run,
             ViewOptions::default(),
@@ -261,17 +274,17 @@ impl ExamScreen {
         ))
     }
 
-    fn replay(&self) -> RunScreen {
+    fn question_replay_screen(&self) -> RunScreen {
         let mut run = self.run.clone();
         run.clear_redo();
         run.jump_to_start();
         let view = ViewOptions {
-            visible: Visibility::All,
+            visible: VisibleItems::All,
             hidden_messages: BTreeSet::new(),
             ..self.question.view.clone()
         };
         let conclusion = "This is the state shown in the question.".to_owned();
-        RunScreen::demo("The run behind the question", run, view, conclusion)
+        RunScreen::new_demo("The run behind the question", run, view, conclusion)
     }
 
     fn mock_exam_report(&self, score: usize) -> Overlay {
@@ -283,7 +296,7 @@ impl ExamScreen {
         let mut paragraphs = vec![verdict.to_owned()];
         let to_review = Misconception::ALL
             .iter()
-            .filter(|misconception| !self.history.is_mastered(**misconception));
+            .filter(|misconception| !self.practice_history.is_mastered(**misconception));
         paragraphs.extend(
             to_review.map(|misconception| format!("- To review: {}", misconception.correct_rule())),
         );
@@ -297,7 +310,7 @@ impl ExamScreen {
     fn progress_report(&self) -> Overlay {
         let mut lines = Vec::new();
         for misconception in Misconception::ALL {
-            let mastery = self.history.mastery(*misconception);
+            let mastery = self.practice_history.mastery(*misconception);
             let marks = match mastery.correct_needed {
                 0 => "✓✓",
                 1 => "✓·",
@@ -313,14 +326,17 @@ impl ExamScreen {
                 misconception.correct_rule()
             ));
         }
-        let outlook = if self.history.has_passed_mock_exam() {
+        let outlook = if self.practice_history.has_passed_mock_exam() {
             READY
         } else {
             "A mock exam follows once every rule has two check marks."
         };
         lines.push(outlook.to_owned());
         Overlay::Text {
-            title: format!("Progress: {}% mastered", self.history.percent_mastered()),
+            title: format!(
+                "Progress: {}% mastered",
+                self.practice_history.percent_mastered()
+            ),
             markdown: lines.join("\n"),
         }
     }

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use strum::VariantArray;
 
-use crate::app::catalog::{lesson_picker, saved_run_picker};
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::library::Library;
+use crate::app::library::ContentLibrary;
 use crate::app::overlay::Overlay;
-use crate::app::view_model::{Presentation, RunViewModel, Scene};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::pickers::{lesson_picker, saved_run_picker};
+use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::narration::{ViewItem, ViewOptions};
 use crate::protocol::Cluster;
 use crate::sim::{Action, Setup};
@@ -84,14 +84,14 @@ impl HomeItem {
     }
 
     /// Returns the menu item that opens `lesson`.
-    pub(in crate::app) fn of_lesson(lesson: &Lesson) -> Self {
+    pub(in crate::app) fn for_lesson(lesson: &Lesson) -> Self {
         let mut items = Self::VARIANTS.iter().copied();
         items
             .find(|item| item.lesson_id() == Some(&lesson.id))
             .unwrap_or(Self::Lessons)
     }
 
-    fn lesson(self, library: &Library) -> Option<&Arc<Lesson>> {
+    fn lesson(self, library: &ContentLibrary) -> Option<&Arc<Lesson>> {
         library.find_lesson(self.lesson_id()?)
     }
 
@@ -104,7 +104,7 @@ impl HomeItem {
     }
 
     /// Returns the actions and visible fields for the item's preview.
-    const fn preview(self) -> (&'static str, &'static str) {
+    const fn preview_script_and_fields(self) -> (&'static str, &'static str) {
         match self {
             Self::Slides | Self::Exam => (
                 "elect L1; phase1 L1 A0 A1; propose L1 1 Put k1 v1",
@@ -124,8 +124,8 @@ impl HomeItem {
 
 /// The main menu.
 pub struct HomeScreen {
-    selected: HomeItem,
-    preview: (RunTree, ViewOptions),
+    selected_item: HomeItem,
+    preview_view_model: (RunTree, ViewOptions),
 }
 
 impl Default for HomeScreen {
@@ -136,7 +136,7 @@ impl Default for HomeScreen {
 
 impl HomeScreen {
     pub(in crate::app) fn new(selected: HomeItem) -> Self {
-        let (script, fields) = selected.preview();
+        let (script, fields) = selected.preview_script_and_fields();
         let mut run = RunTree::new(Setup::default()).expect("the default cluster is valid");
         for action in parse_actions(script, run.world()).expect("the previews are valid scripts") {
             run.apply(action).expect("parsed actions are enabled");
@@ -151,34 +151,38 @@ impl HomeScreen {
             ..ViewOptions::default()
         };
         Self {
-            selected,
-            preview: (run, view),
+            selected_item: selected,
+            preview_view_model: (run, view),
         }
     }
 
     /// Returns the selected item.
-    pub const fn selected(&self) -> HomeItem {
-        self.selected
+    pub const fn selected_item(&self) -> HomeItem {
+        self.selected_item
     }
 
     /// Returns the view model for the selected item's preview.
-    pub fn preview(&self) -> RunViewModel<'_> {
-        let (run, view) = &self.preview;
+    pub fn preview_view_model(&self) -> RunViewModel<'_> {
+        let (run, view) = &self.preview_view_model;
         let just_sent = run.messages().find(|message| {
             message.sent_at_step == run.step_number() && view.shows_message(&message.envelope)
         });
-        RunViewModel::from(Scene {
+        RunViewModel::from(RunScene {
             run,
             view: view.clone(),
             next_action: just_sent.map(|message| Action::Deliver(message.envelope)),
-            presentation: Presentation::Preview,
+            presentation: PresentationMode::Preview,
         })
     }
 
-    pub(super) fn key_hints(&self, library: &Library) -> Vec<KeyHint> {
-        let lesson = self.selected.lesson(library);
+    pub(super) fn key_hints(&self, library: &ContentLibrary) -> Vec<KeyHint> {
+        let lesson = self.selected_item.lesson(library);
         let resume_page = lesson.and_then(|lesson| library.resume_page(lesson));
-        let (open, reset) = match (self.selected, library.latest_run(), resume_page) {
+        let (open, reset) = match (
+            self.selected_item,
+            library.latest_resumable_run(),
+            resume_page,
+        ) {
             (HomeItem::Sandbox, Some(run), _) => {
                 (format!("resume at step {}", run.step), Some("new run"))
             }
@@ -191,27 +195,38 @@ impl HomeScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
+    pub(super) fn handle_intent(
+        &mut self,
+        intent: Intent,
+        library: &ContentLibrary,
+    ) -> UpdateResult {
         let items = HomeItem::VARIANTS;
         match intent {
-            Intent::Confirm | Intent::Step | Intent::Advance => self.open(library).map(Some),
+            Intent::Confirm | Intent::Step | Intent::Advance => {
+                self.open_selected_item(library).map(Some)
+            }
             Intent::Digit(digit) if usize::from(digit) <= items.len() => {
                 *self = Self::new(items[usize::from(digit) - 1]);
-                self.open(library).map(Some)
+                self.open_selected_item(library).map(Some)
             }
             Intent::Up | Intent::Back => {
                 *self = Self::new(
-                    items[Direction::Previous.cycle(self.selected as usize, items.len())],
+                    items[CycleDirection::Previous
+                        .neighbor_index(self.selected_item as usize, items.len())],
                 );
                 Ok(None)
             }
             Intent::Down | Intent::Forward => {
-                *self =
-                    Self::new(items[Direction::Next.cycle(self.selected as usize, items.len())]);
+                *self = Self::new(
+                    items[CycleDirection::Next
+                        .neighbor_index(self.selected_item as usize, items.len())],
+                );
                 Ok(None)
             }
-            Intent::Reset if self.selected == HomeItem::Sandbox => Ok(Some(new_sandbox())),
-            Intent::Reset => match self.selected.lesson(library) {
+            Intent::Reset if self.selected_item == HomeItem::Sandbox => {
+                Ok(Some(open_new_sandbox_event()))
+            }
+            Intent::Reset => match self.selected_item.lesson(library) {
                 Some(lesson) => {
                     let mut screen =
                         LessonScreen::resume(lesson, library.progress_to_resume(lesson))?;
@@ -220,19 +235,19 @@ impl HomeScreen {
                 }
                 None => Err(InputError::Unsupported(intent)),
             },
-            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ => Err(InputError::Unsupported(intent)),
         }
     }
 
-    fn open(&self, library: &Library) -> Result<AppEvent, InputError> {
-        Ok(match self.selected {
-            HomeItem::Sandbox => match library.latest_run() {
+    fn open_selected_item(&self, library: &ContentLibrary) -> Result<AppEvent, InputError> {
+        Ok(match self.selected_item {
+            HomeItem::Sandbox => match library.latest_resumable_run() {
                 Some(run) => AppEvent::OpenSavedRun(run.clone()),
-                None => new_sandbox(),
+                None => open_new_sandbox_event(),
             },
             HomeItem::Slides | HomeItem::Lecture => {
-                let lesson = self.selected.lesson(library).expect("it is built in");
+                let lesson = self.selected_item.lesson(library).expect("it is built in");
                 AppEvent::OpenLesson(Arc::clone(lesson))
             }
             HomeItem::Lessons => AppEvent::OpenOverlay(Overlay::Picker(lesson_picker(library))),
@@ -247,18 +262,18 @@ impl HomeScreen {
                 AppEvent::OpenOverlay(Overlay::Picker(saved_run_picker(library)))
             }
             HomeItem::Tools => AppEvent::OpenOverlay(Overlay::Text {
-                title: self.selected.to_string(),
+                title: self.selected_item.to_string(),
                 markdown: COMMAND_LINE_TOOLS.to_owned(),
             }),
         })
     }
 }
 
-fn new_sandbox() -> AppEvent {
+fn open_new_sandbox_event() -> AppEvent {
     let cluster = Cluster {
         clients: 2,
         ..Cluster::default()
     };
-    let sandbox = RunScreen::sandbox(cluster).expect("the default cluster is valid");
+    let sandbox = RunScreen::new_sandbox(cluster).expect("the default cluster is valid");
     AppEvent::OpenScreen(sandbox.into())
 }

@@ -2,16 +2,18 @@
 
 use std::time::Duration;
 
-use crate::app::direction::Direction;
-use crate::app::injection::{Injection, Plan};
+use crate::app::direction::CycleDirection;
+use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::library::SavedRun;
 use crate::app::overlay::{Picker, PickerEntry};
-use crate::app::view_model::{MessageState, Presentation, RunViewModel, Scene};
+use crate::app::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, InputError, UpdateResult};
-use crate::narration::{Concept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize};
+use crate::narration::{
+    HideableConcept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize_step,
+};
 use crate::sim::{Action, NotEnabled};
 use crate::syntax::Scenario;
-use crate::timeline::{Mark, MarkKind, NodeId, RunTree};
+use crate::timeline::{MarkKind, NodeId, RunTree, TimelineMark};
 
 /// Maximum number of events, and of other runs, in the jump list.
 const MAX_JUMP_ENTRIES: usize = 200;
@@ -29,7 +31,7 @@ pub(in crate::app) struct InteractiveRun {
 
 /// A recorded state to move to.
 #[derive(Clone, Copy)]
-pub(in crate::app) enum Destination {
+pub(in crate::app) enum JumpDestination {
     /// The state before the last step or undo group.
     Previous,
     /// The state after the next step or undo group.
@@ -56,7 +58,7 @@ impl InteractiveRun {
         }
     }
 
-    pub(super) fn has_progressed(&self) -> bool {
+    pub(super) fn is_past_first_step(&self) -> bool {
         self.tree.step_number() > self.first_step
     }
 
@@ -64,8 +66,8 @@ impl InteractiveRun {
         self.tree.to_scenario(&self.title, &self.view)
     }
 
-    pub(super) fn scene<'a>(&'a self, presentation: Presentation<'a>) -> Scene<'a> {
-        Scene {
+    pub(super) fn run_scene<'a>(&'a self, presentation: PresentationMode<'a>) -> RunScene<'a> {
+        RunScene {
             run: &self.tree,
             view: self.view.clone(),
             next_action: self.next_action.clone(),
@@ -73,54 +75,58 @@ impl InteractiveRun {
         }
     }
 
-    pub(super) fn go_to(&mut self, destination: Destination) -> Result<(), InputError> {
+    pub(super) fn go_to(&mut self, destination: JumpDestination) -> Result<(), InputError> {
         let last = self.tree.branch_length();
         match destination {
-            Destination::Previous => _ = self.tree.undo(),
-            Destination::Next => _ = self.tree.redo(),
-            Destination::Start => self.tree.jump_to_step(self.first_step),
-            Destination::End => self.tree.jump_to_end(),
-            Destination::Step(step) if step > last => {
+            JumpDestination::Previous => _ = self.tree.undo(),
+            JumpDestination::Next => _ = self.tree.redo(),
+            JumpDestination::Start => self.tree.jump_to_step(self.first_step),
+            JumpDestination::End => self.tree.jump_to_end(),
+            JumpDestination::Step(step) if step > last => {
                 return Err(InputError::NoSuchStep { step, last });
             }
-            Destination::Step(step) => self.tree.jump_to_step(step.max(self.first_step)),
-            Destination::Node(node) => self.tree.jump(node),
+            JumpDestination::Step(step) => self.tree.jump_to_step(step.max(self.first_step)),
+            JumpDestination::Node(node) => self.tree.jump(node),
         }
         Ok(())
     }
 
     /// Returns `true` if `action` is the recorded next step.
-    pub(super) fn is_recorded(&self, action: &Action) -> bool {
+    pub(super) fn is_recorded_next_step(&self, action: &Action) -> bool {
         self.tree.next_action() == Some(action)
     }
 
     /// Applies `action`. In timed mode, a new step happens at the virtual time `now`.
-    pub(super) fn apply(
+    pub(super) fn apply_action(
         &mut self,
         action: &Action,
         now: Option<Duration>,
     ) -> Result<(), NotEnabled> {
-        let is_new = !self.is_recorded(action);
+        let is_new = !self.is_recorded_next_step(action);
         let starts_branch = is_new && self.tree.steps_ahead() > 0;
         match now {
             Some(now) if is_new => self.tree.apply_at(now, action.clone())?,
             _ => self.tree.apply(action.clone())?,
         }
         let step = self.tree.last_step().expect("a step was just taken");
-        let branch_name = starts_branch.then(|| summarize(&self.view, step));
-        if step.started_election().is_some() {
+        let branch_name = starts_branch.then(|| summarize_step(&self.view, step));
+        if step.started_election_ballot().is_some() {
             // From now on, one command can be accepted in two ballots.
-            self.view.reveal(Concept::Ballots);
+            self.view.reveal_concept(HideableConcept::Ballots);
         }
         if let Some(name) = branch_name {
-            self.tree.set_branch_name(self.tree.current(), &name);
+            self.tree
+                .set_branch_name(self.tree.current_node_id(), &name);
         }
         Ok(())
     }
 
     /// Returns the actions that carry out `injection`, or `None` if there is nothing to do.
-    pub(super) fn plan(&self, injection: &Injection) -> Result<Option<Plan>, InputError> {
-        let plan = injection.plan(self.tree.world())?;
+    pub(super) fn plan_injection(
+        &self,
+        injection: &Injection,
+    ) -> Result<Option<InjectionPlan>, InputError> {
+        let plan = injection.plan_actions(self.tree.world())?;
         if !plan.immediate.is_empty() {
             return Ok(Some(plan));
         }
@@ -131,7 +137,7 @@ impl InteractiveRun {
     }
 
     /// Returns the delivery of the message that is labeled with `digit`.
-    pub(super) fn delivery_of_digit(&self, digit: u8) -> Result<Action, InputError> {
+    pub(super) fn deliver_action_for_digit(&self, digit: u8) -> Result<Action, InputError> {
         let model = self.view_model_with_digits();
         let mut messages = model.messages().iter();
         match messages.find(|message| message.digit == Some(digit)) {
@@ -141,7 +147,7 @@ impl InteractiveRun {
     }
 
     /// Makes the delivery of the previous or next message the next action.
-    pub(super) fn select_message(&mut self, direction: Direction) -> UpdateResult {
+    pub(super) fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
         let model = self.view_model_with_digits();
         let mut messages: Vec<_> = model.messages_in_flight().collect();
         messages.sort_by_key(|message| {
@@ -152,29 +158,29 @@ impl InteractiveRun {
             .iter()
             .position(|message| model.is_selected(message));
         let index = direction
-            .select(selected, messages.len())
+            .next_selection(selected, messages.len())
             .ok_or(InputError::NoMessageInFlight)?;
         self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
         Ok(None)
     }
 
     fn view_model_with_digits(&self) -> RunViewModel<'_> {
-        let presentation = Presentation::Interactive {
+        let presentation = PresentationMode::Interactive {
             shows_digits: true,
             spoiler_level: SpoilerLevel::All,
             now: None,
         };
-        self.scene(presentation).into()
+        self.run_scene(presentation).into()
     }
 
     /// Returns the user's steps as action lines, or `None` if the user never took a step.
-    pub(super) fn attempted_lines(&self) -> Option<Vec<String>> {
-        (self.has_progressed() || self.tree.steps_ahead() > 0)
-            .then(|| self.tree.lines_since(self.first_step))
+    pub(super) fn user_action_lines(&self) -> Option<Vec<String>> {
+        (self.is_past_first_step() || self.tree.steps_ahead() > 0)
+            .then(|| self.tree.action_lines_since(self.first_step))
     }
 
     /// Replays the action `lines` from the first step, stopping at the first one that fails.
-    pub(super) fn replay(&mut self, lines: &[String]) {
+    pub(super) fn replay_action_lines(&mut self, lines: &[String]) {
         if !lines.is_empty() {
             self.tree.jump_to_step(self.first_step);
             // The lesson may have changed since the lines were saved.
@@ -183,16 +189,16 @@ impl InteractiveRun {
     }
 
     /// Returns a picker of the events on this branch, the other branches and `other_runs`.
-    pub(super) fn jump_list(&self, other_runs: &[&SavedRun]) -> Picker {
+    pub(super) fn jump_picker(&self, other_runs: &[&SavedRun]) -> Picker {
         let entry = |group: &str, label: &str, step: u32, event| {
             PickerEntry::new(label, event)
-                .group(group)
-                .status(format!("step {step}"))
+                .with_group(group)
+                .with_status(format!("step {step}"))
         };
-        let go_to_step = |step| AppEvent::GoTo(Destination::Step(step));
+        let go_to_step = |step| AppEvent::GoTo(JumpDestination::Step(step));
         let mut entries = vec![entry("This branch", "Start", 0, go_to_step(0))];
         for mark in self.tree.marks().iter().rev().take(MAX_JUMP_ENTRIES).rev() {
-            let label = self.describe_mark(mark);
+            let label = self.describe_timeline_mark(mark);
             entries.push(entry(
                 "This branch",
                 &label,
@@ -206,22 +212,22 @@ impl InteractiveRun {
             if branch.is_current {
                 label += " (current)";
             }
-            let event = AppEvent::GoTo(Destination::Node(branch.end));
+            let event = AppEvent::GoTo(JumpDestination::Node(branch.end));
             entries.push(entry("Ends of branches", &label, branch.length, event));
         }
         for &run in other_runs.iter().take(MAX_JUMP_ENTRIES) {
             let event = AppEvent::OpenSavedRun(run.clone());
             entries.push(entry("Other runs", &run.title, run.step, event));
         }
-        Picker::new("Jump to a step number or event", entries).with_number_entry(|step| {
+        Picker::new("Jump to a step number or event", entries).with_entry_for_typed_number(|step| {
             PickerEntry::new(
                 format!("Step {step}"),
-                AppEvent::GoTo(Destination::Step(step)),
+                AppEvent::GoTo(JumpDestination::Step(step)),
             )
         })
     }
 
-    fn describe_mark(&self, mark: &Mark) -> String {
+    fn describe_timeline_mark(&self, mark: &TimelineMark) -> String {
         match &mark.kind {
             MarkKind::Election(ballot) => format!("Election for {ballot}"),
             MarkKind::Chosen(vote) => {

@@ -3,28 +3,29 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::app::catalog::pseudocode_picker;
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, Picker, PickerEntry};
-use crate::app::view_model::{Presentation, RunViewModel, Scene};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::pickers::pseudocode_picker;
+use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::lesson::{
-    FrameKind, FramePosition, LessonFrame, Progress, QuizChoice, fixed_replay_frames, lesson_frames,
+    FrameKind, FramePosition, LessonFrame, LessonProgress, QuizChoice, bug_free_replay_frames,
+    lesson_frames,
 };
-use crate::narration::Visibility;
+use crate::narration::VisibleItems;
 use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen};
 
 use super::build_paxos::BuildPaxosScreen;
 use super::run::RunScreen;
 use super::task::TaskScreen;
-use super::{ChoiceRow, Heading, Screen, TextPanel};
+use super::{ChoiceRow, Screen, ScreenHeading, TextPanel};
 
 /// The learner's choice in a quiz, by index.
 #[derive(Clone, Copy)]
-enum Choice {
+enum QuizSelection {
     /// Selected with the arrows, but not confirmed.
     Highlighted(usize),
     /// Given as the answer, so that its feedback is shown.
@@ -36,7 +37,7 @@ enum Choice {
 pub struct LessonScreen {
     frames: Vec<LessonFrame>,
     frame_index: usize,
-    choice: Option<Choice>,
+    choice: Option<QuizSelection>,
     /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
     is_faq_answer: bool,
     /// Whether the screen or menu on top was opened by the current frame, not by the user.
@@ -73,26 +74,29 @@ impl LessonScreen {
     /// # Errors
     ///
     /// Returns a [`FileError`] if any page cannot be run.
-    pub fn resume(lesson: &Arc<Lesson>, progress: Option<&Progress>) -> Result<Self, FileError> {
+    pub fn resume(
+        lesson: &Arc<Lesson>,
+        progress: Option<&LessonProgress>,
+    ) -> Result<Self, FileError> {
         let mut screen = Self::new(lesson)?;
         let Some(progress) = progress else {
             return Ok(screen);
         };
         for (page, lines) in &progress.solutions {
-            screen.restore_solution(page, lines);
+            screen.restore_task_solution(page, lines);
         }
         let first = screen
             .frames
             .iter()
             .position(|frame| frame.page().title.as_str() == progress.position.page);
-        let page = screen.page_frames(first.unwrap_or(0));
+        let page = screen.page_frame_range(first.unwrap_or(0));
         screen.frame_index = (page.end - 1).min(page.start + progress.position.offset);
         screen.attempts.clone_from(&progress.attempts);
         Ok(screen)
     }
 
     /// Opens only `page` (1-based), skipping the frame that poses its question.
-    pub(in crate::app) fn faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
+    pub(in crate::app) fn for_faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
         let mut screen = Self::new(&Arc::new(lesson.pruned_to_page(page - 1)))?;
         screen.frames.retain(|frame| {
             frame.page == page && !(frame.page().is_faq_entry() && frame.text.is_empty())
@@ -143,19 +147,19 @@ impl LessonScreen {
 
     /// Returns the view model for printing the current frame.
     pub fn handout_view_model(&self) -> RunViewModel<'_> {
-        RunViewModel::from(Scene {
-            presentation: Presentation::Handout(self.current_frame()),
-            ..self.scene()
+        RunViewModel::from(RunScene {
+            presentation: PresentationMode::Handout(self.current_frame()),
+            ..self.run_scene()
         })
     }
 
-    pub(super) fn scene(&self) -> Scene<'_> {
+    pub(super) fn run_scene(&self) -> RunScene<'_> {
         let frame = self.current_frame();
-        Scene {
+        RunScene {
             run: &frame.run,
             view: frame.view.clone(),
-            next_action: self.next_action().cloned(),
-            presentation: Presentation::Lesson(frame),
+            next_action: self.action_toward_next_frame().cloned(),
+            presentation: PresentationMode::Lesson(frame),
         }
     }
 
@@ -164,12 +168,12 @@ impl LessonScreen {
         let frame = self.current_frame();
         let (markdown, selected) = match &frame.kind {
             FrameKind::Question(choices) => match self.choice {
-                Some(Choice::Picked(index)) => (&choices[index].feedback, Some(index)),
-                Some(Choice::Highlighted(index)) => (&frame.text, Some(index)),
+                Some(QuizSelection::Picked(index)) => (&choices[index].feedback, Some(index)),
+                Some(QuizSelection::Highlighted(index)) => (&frame.text, Some(index)),
                 None => (&frame.text, None),
             },
             FrameKind::Answer(choices) => {
-                let index = self.explained_choice(choices);
+                let index = self.choice_index_to_explain(choices);
                 (&choices[index].feedback, Some(index))
             }
             FrameKind::Alternative(shown) => (&frame.text, *shown),
@@ -203,10 +207,10 @@ impl LessonScreen {
         }
     }
 
-    pub(super) fn heading(&self) -> Heading {
+    pub(super) fn heading(&self) -> ScreenHeading {
         let frame = self.current_frame();
         let lesson = &frame.lesson;
-        Heading {
+        ScreenHeading {
             title: frame.page().title.to_string(),
             lesson: lesson.title.to_string(),
             position: if self.is_faq_answer {
@@ -226,23 +230,25 @@ impl LessonScreen {
         let step = |label: &str| KeyHint::labeled(Intent::Step, label);
         let mut hints = match &frame.kind {
             FrameKind::Question(choices) => match self.choice {
-                Some(Choice::Picked(_)) => vec![
+                Some(QuizSelection::Picked(_)) => vec![
                     step("show the answer"),
-                    KeyHint::digits(choices.len(), "try again"),
+                    KeyHint::for_digit_range(choices.len(), "try again"),
                 ],
-                Some(Choice::Highlighted(_)) => vec![step("answer"), KeyHint::new(Intent::Up)],
+                Some(QuizSelection::Highlighted(_)) => {
+                    vec![step("answer"), KeyHint::new(Intent::Up)]
+                }
                 None => vec![
-                    KeyHint::digits(choices.len(), "answer"),
+                    KeyHint::for_digit_range(choices.len(), "answer"),
                     KeyHint::labeled(Intent::Advance, "show the answer"),
                 ],
             },
             FrameKind::Answer(choices) => vec![
                 step("next"),
-                KeyHint::digits(choices.len(), "other answers"),
+                KeyHint::for_digit_range(choices.len(), "other answers"),
             ],
             FrameKind::Alternative(_) => vec![
                 step("next"),
-                KeyHint::digits(frame.page().alternatives().len(), "compare"),
+                KeyHint::for_digit_range(frame.page().alternatives().len(), "compare"),
             ],
             FrameKind::Task(_) => vec![
                 step("skip"),
@@ -252,7 +258,7 @@ impl LessonScreen {
                 vec![step("done").available_if(self.is_faq_answer)]
             }
             _ => vec![step(frame.next_label.as_deref().unwrap_or(
-                match self.next_action() {
+                match self.action_toward_next_frame() {
                     Some(Action::Deliver(_)) => "deliver",
                     _ => "next",
                 },
@@ -280,63 +286,71 @@ impl LessonScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         let kind = &self.current_frame().kind;
         let choice_count = self.text_panel().choices.len();
         match (intent, kind) {
             (Intent::Step | Intent::Confirm, FrameKind::Question(_)) => match self.choice {
                 None => Err(InputError::NoAnswerSelected),
-                Some(Choice::Highlighted(index)) => self.pick_choice(index),
-                Some(Choice::Picked(_)) => self.enter_frame(self.frame_index + 1),
+                Some(QuizSelection::Highlighted(index)) => self.confirm_choice(index),
+                Some(QuizSelection::Picked(_)) => {
+                    self.go_to_frame_and_open_linked(self.frame_index + 1)
+                }
             },
             (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
-                self.enter_frame(self.page_frames(self.frame_index).end)
+                self.go_to_frame_and_open_linked(self.page_frame_range(self.frame_index).end)
             }
             (Intent::Forward, FrameKind::Task(_)) => self.open_linked_screen(),
             (Intent::Step | Intent::Confirm | Intent::Advance | Intent::Forward, _) => {
-                self.enter_frame(self.frame_index + 1)
+                self.go_to_frame_and_open_linked(self.frame_index + 1)
             }
-            (Intent::Back | Intent::Retreat, _) => self.back(),
+            (Intent::Back | Intent::Retreat, _) => self.go_to_previous_frame(),
             (Intent::Digit(digit), _) if usize::from(digit) <= choice_count => {
-                self.pick_choice(usize::from(digit) - 1)
+                self.confirm_choice(usize::from(digit) - 1)
             }
-            (Intent::Up, _) if choice_count > 0 => self.select_choice(Direction::Previous),
-            (Intent::Down, _) if choice_count > 0 => self.select_choice(Direction::Next),
+            (Intent::Up, _) if choice_count > 0 => {
+                self.cycle_selected_choice(CycleDirection::Previous)
+            }
+            (Intent::Down, _) if choice_count > 0 => {
+                self.cycle_selected_choice(CycleDirection::Next)
+            }
             (Intent::Reset | Intent::First, _) => match self.bookmark {
-                Some(index) if intent == Intent::Reset => self.enter_frame(index),
+                Some(index) if intent == Intent::Reset => self.go_to_frame_and_open_linked(index),
                 _ => {
                     self.show_first_page();
                     Ok(None)
                 }
             },
-            (Intent::Last, _) => self.enter_frame(self.page_frames(self.frames.len() - 1).start),
+            (Intent::Last, _) => {
+                self.go_to_frame_and_open_linked(self.page_frame_range(self.frames.len() - 1).start)
+            }
             (Intent::Jump, _) => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
-                self.page_list(),
+                self.page_picker(),
             )))),
             (Intent::Autoplay, _) => Ok(Some(AppEvent::OpenScreen(
-                self.scratch_run().with_autoplay().into(),
+                self.scratch_run_screen().with_autoplay().into(),
             ))),
             (Intent::Timed, _) => Ok(Some(AppEvent::OpenScreen(
-                self.scratch_run().with_timed_autoplay()?.into(),
+                self.scratch_run_screen().with_timed_autoplay()?.into(),
             ))),
             (Intent::ReplayWithoutBug, _) => {
-                let replay = RunScreen::fixed_replay(&self.scratch_run().run)?;
+                let replay = RunScreen::replay_without_bug(&self.scratch_run_screen().run_tree)?;
                 Ok(Some(AppEvent::OpenScreen(replay.into())))
             }
-            (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ => Err(InputError::Unsupported(intent)),
         }
     }
 
     /// Returns a scratch copy of the frame's run. Except in the story, its view is unrestricted.
-    pub(super) fn scratch_run(&self) -> RunScreen {
+    pub(super) fn scratch_run_screen(&self) -> RunScreen {
         let frame = self.current_frame();
         let mut view = frame.view.clone();
         if !view.framing.is_story() {
-            view.visible = Visibility::All;
+            view.visible = VisibleItems::All;
             view.hidden_messages.clear();
         }
-        RunScreen::scratch(&frame.run, view)
+        RunScreen::new_scratch_copy(&frame.run, view)
     }
 
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
@@ -346,7 +360,7 @@ impl LessonScreen {
             Some(_) => Vec::new(),
             None => self
                 .attempts
-                .remove(&self.position(self.frame_index))
+                .remove(&self.frame_position(self.frame_index))
                 .unwrap_or_default(),
         };
         let frame = &self.frames[self.frame_index];
@@ -364,7 +378,7 @@ impl LessonScreen {
                 Screen::BuildPaxos(BuildPaxosScreen::default())
             }
             FrameKind::OpenScreen(LinkedScreen::Timed) => {
-                self.scratch_run().with_timed_autoplay()?.into()
+                self.scratch_run_screen().with_timed_autoplay()?.into()
             }
             FrameKind::OpenScreen(LinkedScreen::Costs) => {
                 // The panel is part of this frame, not something that closes.
@@ -372,85 +386,92 @@ impl LessonScreen {
                 return Ok(None);
             }
             _ if attempt.is_empty() => return Ok(None),
-            _ => self.scratch_run().with_attempt(&attempt).into(),
+            _ => self
+                .scratch_run_screen()
+                .with_replayed_attempt(&attempt)
+                .into(),
         };
         Ok(Some(AppEvent::OpenScreen(screen)))
     }
 
     /// Returns the steps on `screen` that belong to the current frame. On a task's frame, those of a
     /// scratch run must not replace the attempt at the task.
-    fn attempt_in(&self, screen: &Screen) -> Option<Vec<String>> {
+    fn attempt_lines_from_screen(&self, screen: &Screen) -> Option<Vec<String>> {
         let is_at_task = matches!(self.current_frame().kind, FrameKind::Task(_));
         match screen {
-            Screen::Task(task) => task.run.attempted_lines(),
-            Screen::Run(scratch) if !is_at_task => scratch.run.attempted_lines(),
+            Screen::Task(task) => task.run_tree.user_action_lines(),
+            Screen::Run(scratch) if !is_at_task => scratch.run_tree.user_action_lines(),
             _ => None,
         }
     }
 
     /// Stores the attempt if `closed` is a task. A scratch run is discarded.
-    pub(in crate::app) fn store_attempt(&mut self, closed: &Screen) {
-        let mut attempt = self.attempt_in(closed);
+    pub(in crate::app) fn store_task_attempt(&mut self, closed: &Screen) {
+        let mut attempt = self.attempt_lines_from_screen(closed);
         if let Screen::Task(task) = closed {
-            self.frames[self.frame_index].run = task.run().clone();
+            self.frames[self.frame_index].run = task.run_tree().clone();
         } else if let Some(lines) = &mut attempt {
             // An empty attempt, unlike a missing one, replaces the one in the saved file.
             lines.clear();
         }
         if let Some(lines) = attempt {
-            self.attempts.insert(self.position(self.frame_index), lines);
+            self.attempts
+                .insert(self.frame_position(self.frame_index), lines);
         }
     }
 
     /// Resumes the lesson after the screen or menu on top of it closes.
-    pub(in crate::app) fn on_return(&mut self, exit: Exit) -> UpdateResult {
+    pub(in crate::app) fn on_child_closed(&mut self, exit: CloseReason) -> UpdateResult {
         let was_linked = std::mem::take(&mut self.is_showing_linked_screen);
         match (exit, &self.current_frame().kind) {
-            (Exit::Solved, _) => {
-                self.record_solution(self.frame_index);
-                self.enter_frame(self.frame_index + 1)
+            (CloseReason::Solved, _) => {
+                self.record_task_solution(self.frame_index);
+                self.go_to_frame_and_open_linked(self.frame_index + 1)
             }
-            (Exit::WentBack, _) if was_linked => self.back(),
-            (Exit::Closed, FrameKind::OpenScreen(_)) if was_linked => {
-                self.enter_frame(self.frame_index + 1)
+            (CloseReason::WentBack, _) if was_linked => self.go_to_previous_frame(),
+            (CloseReason::Closed, FrameKind::OpenScreen(_)) if was_linked => {
+                self.go_to_frame_and_open_linked(self.frame_index + 1)
             }
             _ => Ok(None),
         }
     }
 
     /// Returns the progress to save, including the steps taken on the screen `on_top`.
-    pub(in crate::app) fn progress(&self, on_top: Option<&Screen>) -> Option<Progress> {
+    pub(in crate::app) fn progress_to_save(
+        &self,
+        on_top: Option<&Screen>,
+    ) -> Option<LessonProgress> {
         if self.is_faq_answer {
             return None;
         }
         let index = self.bookmark.unwrap_or(self.frame_index);
-        let position = self.position(index);
+        let position = self.frame_position(index);
         let attempt = on_top
             .filter(|_| self.bookmark.is_none())
-            .and_then(|screen| self.attempt_in(screen));
+            .and_then(|screen| self.attempt_lines_from_screen(screen));
         let mut attempts = self.attempts.clone();
         attempts.extend(attempt.map(|lines| (position.clone(), lines)));
-        Some(Progress {
+        Some(LessonProgress {
             lesson: self.frames[index].lesson.id.clone(),
             position,
             page_number: self.frames[index].page,
             is_finished: index + 1 == self.frames.len(),
             solutions: self.solutions.clone(),
             attempts,
-            ..Progress::default()
+            ..LessonProgress::default()
         })
     }
 
-    pub(in crate::app) fn enter_frame(&mut self, index: usize) -> UpdateResult {
+    pub(in crate::app) fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
         if index >= self.frames.len() && self.is_faq_answer {
-            return Ok(Some(AppEvent::CloseScreen(Exit::Closed)));
+            return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)));
         }
         if index >= self.frames.len() {
             return Err(InputError::AtLastPage);
         }
         self.set_frame(index);
         if self.is_at_solved_task() {
-            let first_step = self.current_frame().first_step();
+            let first_step = self.current_frame().start_step_number();
             self.frames[index].run.jump_to_step(first_step);
         }
         self.open_linked_screen()
@@ -464,14 +485,14 @@ impl LessonScreen {
         }
     }
 
-    fn back(&mut self) -> UpdateResult {
+    fn go_to_previous_frame(&mut self) -> UpdateResult {
         let is_page_frame = |frame: &LessonFrame| !matches!(frame.kind, FrameKind::OpenScreen(_));
         let Some(previous) = self.frames[..self.frame_index]
             .iter()
             .rposition(is_page_frame)
         else {
             if self.is_faq_answer {
-                return Ok(Some(AppEvent::CloseScreen(Exit::WentBack)));
+                return Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)));
             }
             return Err(InputError::AtFirstPage);
         };
@@ -490,21 +511,21 @@ impl LessonScreen {
     }
 
     /// Returns the indices of all frames on the same page as frame `index`.
-    fn page_frames(&self, index: usize) -> std::ops::Range<usize> {
+    fn page_frame_range(&self, index: usize) -> std::ops::Range<usize> {
         let page = self.frames[index].page;
         self.frames.partition_point(|frame| frame.page < page)
             ..self.frames.partition_point(|frame| frame.page <= page)
     }
 
-    fn position(&self, index: usize) -> FramePosition {
+    fn frame_position(&self, index: usize) -> FramePosition {
         FramePosition {
             page: self.frames[index].page().title.to_string(),
-            offset: index - self.page_frames(index).start,
+            offset: index - self.page_frame_range(index).start,
         }
     }
 
     /// Returns the action that leads to the next frame, unless the class is asked to predict it.
-    fn next_action(&self) -> Option<&Action> {
+    fn action_toward_next_frame(&self) -> Option<&Action> {
         let frame = self.current_frame();
         if matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_)) {
             return None;
@@ -512,30 +533,30 @@ impl LessonScreen {
         frame.first_action_toward(self.frames.get(self.frame_index + 1)?)
     }
 
-    fn explained_choice(&self, choices: &[QuizChoice]) -> usize {
-        if let Some(Choice::Picked(index)) = self.choice {
+    fn choice_index_to_explain(&self, choices: &[QuizChoice]) -> usize {
+        if let Some(QuizSelection::Picked(index)) = self.choice {
             return index;
         }
         let correct = choices.iter().position(|choice| choice.is_correct);
         correct.unwrap_or(0)
     }
 
-    fn select_choice(&mut self, direction: Direction) -> UpdateResult {
+    fn cycle_selected_choice(&mut self, direction: CycleDirection) -> UpdateResult {
         let choices = self.text_panel().choices;
         let selected = choices.iter().position(|choice| choice.is_selected);
-        let Some(index) = direction.select(selected, choices.len()) else {
+        let Some(index) = direction.next_selection(selected, choices.len()) else {
             return Ok(None);
         };
         if !self.is_awaiting_answer() {
-            return self.pick_choice(index);
+            return self.confirm_choice(index);
         }
-        self.choice = Some(Choice::Highlighted(index));
+        self.choice = Some(QuizSelection::Highlighted(index));
         Ok(None)
     }
 
     /// Returns the index of the first frame that shows `alternative` of the current page.
     fn frame_of_alternative(&self, alternative: usize) -> Option<usize> {
-        let mut indexes = self.page_frames(self.frame_index);
+        let mut indexes = self.page_frame_range(self.frame_index);
         indexes.find(|&index| match self.frames[index].kind {
             FrameKind::Alternative(shown) => shown == Some(alternative),
             _ => false,
@@ -543,23 +564,23 @@ impl LessonScreen {
     }
 
     /// Answers the question, shows the feedback on another answer, or shows an alternative.
-    fn pick_choice(&mut self, index: usize) -> UpdateResult {
+    fn confirm_choice(&mut self, index: usize) -> UpdateResult {
         let frame = self.current_frame();
         let result = match &frame.kind {
             FrameKind::Question(choices) if choices[index].is_correct || frame.is_poll() => {
-                self.enter_frame(self.frame_index + 1)
+                self.go_to_frame_and_open_linked(self.frame_index + 1)
             }
             FrameKind::Alternative(_) => {
                 let picked = self.frame_of_alternative(index);
-                return self.enter_frame(picked.unwrap_or(self.frame_index));
+                return self.go_to_frame_and_open_linked(picked.unwrap_or(self.frame_index));
             }
             _ => Ok(None),
         };
-        self.choice = Some(Choice::Picked(index));
+        self.choice = Some(QuizSelection::Picked(index));
         result
     }
 
-    fn restore_solution(&mut self, page: &str, lines: &[String]) {
+    fn restore_task_solution(&mut self, page: &str, lines: &[String]) {
         let is_task = |frame: &LessonFrame| {
             matches!(frame.kind, FrameKind::Task(_)) && frame.page().title.as_str() == page
         };
@@ -569,18 +590,18 @@ impl LessonScreen {
         let mut run = self.frames[index].run.clone();
         if lines.iter().all(|line| run.apply_line(line).is_ok()) {
             self.frames[index].run = run;
-            self.record_solution(index);
+            self.record_task_solution(index);
         }
     }
 
     /// Makes the frames after task `index` show the learner's solution instead of the author's.
-    fn record_solution(&mut self, index: usize) {
-        self.attempts.remove(&self.position(index));
+    fn record_task_solution(&mut self, index: usize) {
+        self.attempts.remove(&self.frame_position(index));
         let task = &self.frames[index];
         let run = task.run.clone();
         self.solutions.insert(
             task.page().title.to_string(),
-            run.lines_since(task.first_step()),
+            run.action_lines_since(task.start_step_number()),
         );
         let solved = index + 1;
         self.frames[solved].run = run;
@@ -589,15 +610,15 @@ impl LessonScreen {
             .task()
             .is_some_and(|task| task.replay_without_bug)
         {
-            let replay = fixed_replay_frames(&self.frames[solved]);
+            let replay = bug_free_replay_frames(&self.frames[solved]);
             self.frames
-                .splice(solved + 1..self.page_frames(solved).end, replay);
+                .splice(solved + 1..self.page_frame_range(solved).end, replay);
         }
     }
 
-    fn page_list(&self) -> Picker {
+    fn page_picker(&self) -> Picker {
         let first_frames =
-            (0..self.frames.len()).filter(|index| self.page_frames(*index).start == *index);
+            (0..self.frames.len()).filter(|index| self.page_frame_range(*index).start == *index);
         let first_frames: Vec<usize> = first_frames.collect();
         let selected = first_frames.partition_point(|index| *index <= self.frame_index) - 1;
         let entries = first_frames.into_iter().map(|index| {

@@ -14,15 +14,15 @@ use crate::syntax::Scenario;
 
 use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
-use super::library::Library;
+use super::library::ContentLibrary;
 use super::overlay::{HelpPage, Overlay};
-use super::view_model::{RunViewModel, Scene};
-use super::{Exit, UpdateResult};
+use super::view_model::{RunScene, RunViewModel};
+use super::{CloseReason, UpdateResult};
 
-pub use build_paxos::{BuildPaxosScreen, BuildStage, RepairFeedback};
+pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
 pub use exam::ExamScreen;
 pub use home::{HomeItem, HomeScreen};
-pub(super) use interactive_run::Destination;
+pub(super) use interactive_run::JumpDestination;
 pub use lesson::LessonScreen;
 pub use run::RunScreen;
 pub use student_test::StudentTestScreen;
@@ -48,7 +48,7 @@ pub enum Screen {
 
 /// The left and right parts of the header line.
 #[derive(Default)]
-pub struct Heading {
+pub struct ScreenHeading {
     /// The title, at the left.
     pub title: String,
     /// The title of the lesson that the page belongs to, if any.
@@ -95,7 +95,7 @@ impl From<StudentTestScreen> for Screen {
 }
 
 impl TextPanel {
-    fn of(markdown: impl Into<String>) -> Self {
+    fn from_markdown(markdown: impl Into<String>) -> Self {
         Self {
             markdown: markdown.into(),
             choices: Vec::new(),
@@ -106,25 +106,25 @@ impl TextPanel {
 impl Screen {
     /// Returns the view model for the screen's run, if it has one, without the user's preferences.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
-        self.scene().map(RunViewModel::from)
+        self.run_scene().map(RunViewModel::from)
     }
 
-    pub(super) fn scene(&self) -> Option<Scene<'_>> {
+    pub(super) fn run_scene(&self) -> Option<RunScene<'_>> {
         match self {
-            Self::Lesson(lesson) => Some(lesson.scene()),
-            Self::Run(run) => Some(run.scene()),
-            Self::Task(task) => Some(task.scene()),
-            Self::Exam(exam) => Some(exam.scene()),
-            Self::StudentTest(test) => Some(test.scene()),
+            Self::Lesson(lesson) => Some(lesson.run_scene()),
+            Self::Run(run) => Some(run.run_scene()),
+            Self::Task(task) => Some(task.run_scene()),
+            Self::Exam(exam) => Some(exam.run_scene()),
+            Self::StudentTest(test) => Some(test.run_scene()),
             Self::Home(_) | Self::BuildPaxos(_) => None,
         }
     }
 
     /// Returns the text of the header line.
-    pub fn heading(&self) -> Heading {
-        let titled = |title: &str| Heading {
+    pub fn heading(&self) -> ScreenHeading {
+        let titled = |title: &str| ScreenHeading {
             title: title.to_owned(),
-            ..Heading::default()
+            ..ScreenHeading::default()
         };
         match self {
             Self::Home(_) => titled("Paxoscope"),
@@ -144,7 +144,9 @@ impl Screen {
             Self::Run(run) => run.text_panel(),
             Self::Task(task) => Some(task.text_panel()),
             Self::Exam(exam) => Some(exam.text_panel()),
-            Self::StudentTest(test) => Some(TextPanel::of(test.text().join("\n"))),
+            Self::StudentTest(test) => Some(TextPanel::from_markdown(
+                test.report_paragraphs().join("\n"),
+            )),
             Self::Home(_) | Self::BuildPaxos(_) => None,
         }
     }
@@ -154,21 +156,25 @@ impl Screen {
         matches!(self, Self::Lesson(_) | Self::Run(_) | Self::Task(_))
     }
 
-    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
+    pub(super) fn handle_intent(
+        &mut self,
+        intent: Intent,
+        library: &ContentLibrary,
+    ) -> UpdateResult {
         match self {
-            Self::Home(home) => home.handle(intent, library),
-            Self::Lesson(lesson) => lesson.handle(intent),
-            Self::Run(run) => run.handle(intent, library),
-            Self::Task(task) => task.handle(intent),
-            Self::BuildPaxos(exercise) => exercise.handle(intent),
-            Self::Exam(exam) => exam.handle(intent),
-            Self::StudentTest(test) => test.handle(intent),
+            Self::Home(home) => home.handle_intent(intent, library),
+            Self::Lesson(lesson) => lesson.handle_intent(intent),
+            Self::Run(run) => run.handle_intent(intent, library),
+            Self::Task(task) => task.handle_intent(intent),
+            Self::BuildPaxos(exercise) => exercise.handle_intent(intent),
+            Self::Exam(exam) => exam.handle_intent(intent),
+            Self::StudentTest(test) => test.handle_intent(intent),
         }
     }
 
     pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
         match self {
-            Self::Lesson(lesson) => lesson.scratch_run().open_with(injection),
+            Self::Lesson(lesson) => lesson.scratch_run_screen().inject_and_open(injection),
             Self::Run(run) => run.inject(injection),
             Self::Task(task) => task.inject(injection),
             _ => Ok(None),
@@ -176,33 +182,33 @@ impl Screen {
     }
 
     /// Returns the overlay that `?` opens.
-    pub(super) fn help(&self) -> Overlay {
+    pub(super) fn help_overlay(&self) -> Overlay {
         match self {
-            Self::StudentTest(_) => StudentTestScreen::help(),
+            Self::StudentTest(_) => StudentTestScreen::help_overlay(),
             _ => Overlay::Help(HelpPage::Keys),
         }
     }
 
     /// Delivers a message that the user has clicked on.
-    pub(super) fn deliver(&mut self, envelope: Envelope) -> UpdateResult {
+    pub(super) fn deliver_message(&mut self, envelope: Envelope) -> UpdateResult {
         match self {
-            Self::Run(run) => run.deliver(envelope),
-            Self::Task(task) => task.take(&Action::Deliver(envelope)),
+            Self::Run(run) => run.deliver_message(envelope),
+            Self::Task(task) => task.take_step(&Action::Deliver(envelope)),
             _ => self.inject(&Injection::Actions(vec![Action::Deliver(envelope)])),
         }
     }
 
     pub(super) fn go_to_frame(&mut self, index: usize) -> UpdateResult {
         match self {
-            Self::Lesson(lesson) => lesson.enter_frame(index),
+            Self::Lesson(lesson) => lesson.go_to_frame_and_open_linked(index),
             _ => Ok(None),
         }
     }
 
-    pub(super) fn go_to(&mut self, destination: Destination) -> UpdateResult {
+    pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
         match self {
-            Self::Run(run) => run.go_to(destination),
-            Self::Task(task) => task.go_to(destination),
+            Self::Run(run) => run.jump_in_run(destination),
+            Self::Task(task) => task.jump_in_run(destination),
             _ => Ok(None),
         }
     }
@@ -210,15 +216,15 @@ impl Screen {
     pub(super) fn rename_run(&mut self, title: String) {
         match self {
             Self::Run(run) => run.rename(title),
-            Self::Task(task) => task.run.title = title,
+            Self::Task(task) => task.run_tree.title = title,
             _ => {}
         }
     }
 
     /// Resumes the screen after the screen or overlay on top of it has closed.
-    pub(super) fn on_return(&mut self, exit: Exit) -> UpdateResult {
+    pub(super) fn on_child_closed(&mut self, exit: CloseReason) -> UpdateResult {
         match self {
-            Self::Lesson(lesson) => lesson.on_return(exit),
+            Self::Lesson(lesson) => lesson.on_child_closed(exit),
             _ => Ok(None),
         }
     }
@@ -233,7 +239,11 @@ impl Screen {
     }
 
     /// Returns the rows of the key bar, each with its most important keys first.
-    pub(super) fn key_hints(&self, below: Option<&Self>, library: &Library) -> Vec<Vec<KeyHint>> {
+    pub(super) fn key_hints(
+        &self,
+        below: Option<&Self>,
+        library: &ContentLibrary,
+    ) -> Vec<Vec<KeyHint>> {
         let return_label = match below {
             Some(Self::Lesson(_)) => "back to lesson",
             Some(Self::Task(_)) => "back to task",

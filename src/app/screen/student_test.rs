@@ -5,14 +5,14 @@ use std::sync::mpsc::Receiver;
 use crate::coursework::student_test::{
     StudentCounterexample, StudentRole, TestStatus, TestVerdict,
 };
-use crate::narration::{Concept, ProcessGroup, ViewItem, ViewOptions};
+use crate::narration::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
 use crate::sim::Setup;
 use crate::timeline::RunTree;
 
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::Overlay;
-use crate::app::view_model::{Presentation, Scene};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::view_model::{PresentationMode, RunScene};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 
 const HELP: &str = "\
 Edit your file in another window. Every time you save it, Paxoscope tests it in random runs that \
@@ -48,22 +48,22 @@ impl StudentTestScreen {
             updates,
             status: TestStatus::Running(None),
             versions: 0,
-            run: idle_cluster(),
+            run: empty_default_run(),
         };
-        screen.receive_updates();
+        screen.poll_test_status();
         screen
     }
 
     /// Applies the pending updates. A new counterexample opens at its first mistake.
     ///
     /// Returns `true` if there were any.
-    pub(in crate::app) fn receive_updates(&mut self) -> bool {
+    pub(in crate::app) fn poll_test_status(&mut self) -> bool {
         let mut has_changed = false;
         while let Ok(status) = self.updates.try_recv() {
             match &status {
                 TestStatus::Running(None) => {
                     self.versions += 1;
-                    self.run = idle_cluster();
+                    self.run = empty_default_run();
                 }
                 TestStatus::Finished(TestVerdict::Failed(counterexample)) => {
                     self.run = counterexample.run().clone();
@@ -108,26 +108,26 @@ impl StudentTestScreen {
     }
 
     /// Returns the status in one sentence.
-    pub fn headline(&self) -> String {
+    pub fn status_headline(&self) -> String {
         self.status.headline()
     }
 
     /// Returns the paragraphs below the cluster.
-    pub fn text(&self) -> Vec<String> {
+    pub fn report_paragraphs(&self) -> Vec<String> {
         let mut text = self.status.details();
         match &self.status {
             TestStatus::Finished(TestVerdict::Failed(counterexample)) => {
-                return self.step_text(counterexample);
+                return self.current_step_paragraphs(counterexample);
             }
             TestStatus::Finished(TestVerdict::Passed(pass)) => {
-                text.push(pass.next_step().to_owned());
+                text.push(pass.next_exercise_hint().to_owned());
             }
             TestStatus::Running(_) | TestStatus::Error(_) => {}
         }
         text
     }
 
-    fn step_text(&self, counterexample: &StudentCounterexample) -> Vec<String> {
+    fn current_step_paragraphs(&self, counterexample: &StudentCounterexample) -> Vec<String> {
         let (step, last) = (self.run.step_number(), counterexample.step_count());
         let lines = counterexample.report_lines(step).into_iter();
         let mut text: Vec<_> = lines
@@ -143,11 +143,13 @@ impl StudentTestScreen {
     }
 
     /// Returns the leaders and acceptors. Replicas play no part in a test.
-    pub(super) fn scene(&self) -> Scene<'_> {
+    pub(super) fn run_scene(&self) -> RunScene<'_> {
         let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
-        let fields = groups.into_iter().flat_map(ProcessGroup::items);
+        let fields = groups.into_iter().flat_map(ProcessGroup::view_items);
         let view = ViewOptions {
-            visible: fields.chain(Concept::ALL.map(ViewItem::Concept)).collect(),
+            visible: fields
+                .chain(HideableConcept::ALL.map(ViewItem::Concept))
+                .collect(),
             ..ViewOptions::default()
         };
         let is_students = |process: &_| {
@@ -156,16 +158,16 @@ impl StudentTestScreen {
         };
         let processes = self.run.world().cluster().processes();
         let student_processes = processes.filter(is_students).collect();
-        Scene {
+        RunScene {
             run: &self.run,
             view,
             next_action: None,
-            presentation: Presentation::StudentTest { student_processes },
+            presentation: PresentationMode::StudentTest { student_processes },
         }
     }
 
     /// Returns this screen's own help, since few of the usual keys apply to it.
-    pub(super) fn help() -> Overlay {
+    pub(super) fn help_overlay() -> Overlay {
         Overlay::Text {
             title: "Testing your code".to_owned(),
             markdown: HELP.to_owned(),
@@ -183,22 +185,22 @@ impl StudentTestScreen {
         ]
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Quit => return Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            Intent::Quit => return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ if self.counterexample().is_none() => return Err(InputError::Unsupported(intent)),
             Intent::Step | Intent::Advance | Intent::Forward => _ = self.run.forward(),
             Intent::Back | Intent::Retreat => _ = self.run.back(),
             Intent::First | Intent::Reset => self.run.jump_to_start(),
             Intent::Last => self.run.jump_to_end(),
-            Intent::Jump => self.next_mistake(),
+            Intent::Jump => self.jump_to_next_mistake(),
             _ => return Err(InputError::Unsupported(intent)),
         }
         Ok(None)
     }
 
     /// Moves to the next mistake, wrapping around.
-    fn next_mistake(&mut self) {
+    fn jump_to_next_mistake(&mut self) {
         let steps = self.counterexample().into_iter();
         let steps: Vec<_> = steps
             .flat_map(StudentCounterexample::mistake_steps)
@@ -211,6 +213,6 @@ impl StudentTestScreen {
     }
 }
 
-fn idle_cluster() -> RunTree {
+fn empty_default_run() -> RunTree {
     RunTree::new(Setup::default()).expect("the default cluster is valid")
 }

@@ -1,11 +1,11 @@
 //! A learner's attempt at a task of a lesson, with hints and a way out of dead ends.
 
-use crate::app::direction::Direction;
-use crate::app::injection::{Injection, MessageOperation, NodeOperation, Plan};
+use crate::app::direction::CycleDirection;
+use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, STEPS_PER_SLICE};
-use crate::app::view_model::{Presentation, RunViewModel, Scene};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
+use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::checker::BreadthFirstSearch;
 use crate::lesson::{LessonFrame, Task};
 use crate::narration::SpoilerLevel;
@@ -13,16 +13,16 @@ use crate::sim::Action;
 use crate::syntax::Scenario;
 use crate::timeline::RunTree;
 
-use super::interactive_run::{Destination, InteractiveRun};
+use super::interactive_run::{InteractiveRun, JumpDestination};
 use super::run::RunScreen;
-use super::{Heading, TextPanel};
+use super::{ScreenHeading, TextPanel};
 
 /// Bounds the search after each undone step to a fraction of a second.
 const MAX_SLICES_PER_UNDO: usize = 50;
 
 /// An attempt at a task. The learner picks every step, and the screen closes once it is solved.
 pub struct TaskScreen {
-    pub(super) run: InteractiveRun,
+    pub(super) run_tree: InteractiveRun,
     task: Task,
     instructions: String,
     hints_given: usize,
@@ -40,8 +40,8 @@ enum Solvability {
 }
 
 impl Solvability {
-    fn search(task: &Task, run: &RunTree) -> Self {
-        Self::Searching(Box::new(task.search_for_solution(run)))
+    fn start_search(task: &Task, run: &RunTree) -> Self {
+        Self::Searching(Box::new(task.new_solution_search(run)))
     }
 }
 
@@ -50,11 +50,11 @@ impl TaskScreen {
     pub(super) fn new(task: Task, frame: &LessonFrame, attempt: &[String]) -> Self {
         let title = &frame.page().title;
         let mut run = InteractiveRun::new(title, frame.run.clone(), frame.view.clone());
-        run.first_step = task.first_step(&frame.run);
-        run.replay(attempt);
+        run.first_step = task.start_step_number(&frame.run);
+        run.replay_action_lines(attempt);
         Self {
-            solvability: Solvability::search(&task, &run.tree),
-            run,
+            solvability: Solvability::start_search(&task, &run.tree),
+            run_tree: run,
             task,
             instructions: frame.text.clone(),
             hints_given: 0,
@@ -62,22 +62,24 @@ impl TaskScreen {
     }
 
     /// Returns the run.
-    pub const fn run(&self) -> &RunTree {
-        &self.run.tree
+    pub const fn run_tree(&self) -> &RunTree {
+        &self.run_tree.tree
     }
 
     /// Returns the attempt as a scenario file, or `None` if it has no steps yet.
     pub fn attempt_as_scenario(&self) -> Option<Scenario> {
-        self.run.has_progressed().then(|| self.run.to_scenario())
+        self.run_tree
+            .is_past_first_step()
+            .then(|| self.run_tree.to_scenario())
     }
 
-    pub(super) fn heading(&self) -> Heading {
-        let allowance = self.task.delivery_allowance(self.run());
+    pub(super) fn heading(&self) -> ScreenHeading {
+        let allowance = self.task.deliveries_left_and_limit(self.run_tree());
         let position = allowance.map(|(left, total)| format!("deliveries left: {left} of {total}"));
-        Heading {
-            title: self.run.title.clone(),
+        ScreenHeading {
+            title: self.run_tree.title.clone(),
             position: position.unwrap_or_default(),
-            ..Heading::default()
+            ..ScreenHeading::default()
         }
     }
 
@@ -88,18 +90,18 @@ impl TaskScreen {
             _ => &self.instructions,
         };
         match self.task.hints[..self.hints_given].last() {
-            Some(hint) => TextPanel::of(format!("**Hint:** {hint}\n\n{text}")),
-            None => TextPanel::of(text),
+            Some(hint) => TextPanel::from_markdown(format!("**Hint:** {hint}\n\n{text}")),
+            None => TextPanel::from_markdown(text),
         }
     }
 
-    pub(super) fn scene(&self) -> Scene<'_> {
+    pub(super) fn run_scene(&self) -> RunScene<'_> {
         let spoiler_level = if self.hints_given > 0 || self.is_at_dead_end() {
             SpoilerLevel::All
         } else {
             SpoilerLevel::Nothing
         };
-        self.run.scene(Presentation::Interactive {
+        self.run_tree.run_scene(PresentationMode::Interactive {
             shows_digits: true,
             spoiler_level,
             now: None,
@@ -107,7 +109,7 @@ impl TaskScreen {
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let step = match self.run.next_action {
+        let step = match self.run_tree.next_action {
             _ if self.is_at_dead_end() => KeyHint::labeled(Intent::Step, "undo the mistake"),
             Some(_) => KeyHint::labeled(Intent::Step, "deliver"),
             None => KeyHint::new(Intent::Digit(1)),
@@ -120,129 +122,134 @@ impl TaskScreen {
         hints
     }
 
-    pub(super) fn handle(&mut self, intent: Intent) -> UpdateResult {
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Step | Intent::Confirm => self.step(),
-            Intent::Digit(digit) => self.take(&self.run.delivery_of_digit(digit)?),
-            Intent::Up => self.run.select_message(Direction::Previous),
-            Intent::Down => self.run.select_message(Direction::Next),
-            Intent::Back | Intent::Retreat if self.run.has_progressed() => {
-                self.go_to(Destination::Previous)
+            Intent::Step | Intent::Confirm => self.step_or_undo_dead_end(),
+            Intent::Digit(digit) => self.take_step(&self.run_tree.deliver_action_for_digit(digit)?),
+            Intent::Up => self
+                .run_tree
+                .cycle_selected_message(CycleDirection::Previous),
+            Intent::Down => self.run_tree.cycle_selected_message(CycleDirection::Next),
+            Intent::Back | Intent::Retreat if self.run_tree.is_past_first_step() => {
+                self.jump_in_run(JumpDestination::Previous)
             }
-            Intent::Back | Intent::Retreat => Ok(Some(AppEvent::CloseScreen(Exit::WentBack))),
-            Intent::Forward if self.run().steps_ahead() == 0 => self.step(),
-            Intent::Forward => self.go_to(Destination::Next),
-            Intent::First | Intent::Reset => self.go_to(Destination::Start),
-            Intent::Last => self.go_to(Destination::End),
+            Intent::Back | Intent::Retreat => {
+                Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)))
+            }
+            Intent::Forward if self.run_tree().steps_ahead() == 0 => self.step_or_undo_dead_end(),
+            Intent::Forward => self.jump_in_run(JumpDestination::Next),
+            Intent::First | Intent::Reset => self.jump_in_run(JumpDestination::Start),
+            Intent::Last => self.jump_in_run(JumpDestination::End),
             Intent::Jump => {
-                let list = Overlay::Picker(self.run.jump_list(&[]));
+                let list = Overlay::Picker(self.run_tree.jump_picker(&[]));
                 Ok(Some(AppEvent::OpenOverlay(list)))
             }
             Intent::Hint if self.hints_given < self.task.hints.len() => {
                 self.hints_given += 1;
                 Ok(None)
             }
-            Intent::Hint | Intent::Advance => self.show_solution_step(),
+            Intent::Hint | Intent::Advance => self.take_solution_step(),
             Intent::ReplayWithoutBug => {
-                let replay = RunScreen::fixed_replay(&self.run)?;
+                let replay = RunScreen::replay_without_bug(&self.run_tree)?;
                 Ok(Some(AppEvent::OpenScreen(replay.into())))
             }
-            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ => Err(InputError::Unsupported(intent)),
         }
     }
 
-    pub(in crate::app) const fn is_searching(&self) -> bool {
+    pub(in crate::app) const fn is_checking_solvability(&self) -> bool {
         matches!(self.solvability, Solvability::Searching(_))
     }
 
     /// Runs the search for a solution for one time slice.
-    pub(in crate::app) fn advance_search(&mut self) {
+    pub(in crate::app) fn advance_solvability_search(&mut self) {
         if let Solvability::Searching(search) = &mut self.solvability
             && let Some(outcome) = search.advance(STEPS_PER_SLICE)
         {
-            self.solvability = match self.task.dead_end_reason(&self.run.tree, outcome) {
+            self.solvability = match self.task.dead_end_reason(&self.run_tree.tree, outcome) {
                 Some(reason) => Solvability::DeadEnd { reason },
                 None => Solvability::NotRuledOut,
             };
         }
     }
 
-    pub(super) fn go_to(&mut self, destination: Destination) -> UpdateResult {
-        self.run.go_to(destination)?;
-        self.refresh();
+    pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
+        self.run_tree.go_to(destination)?;
+        self.reset_selection_and_search();
         Ok(self.close_if_solved())
     }
 
     /// Applies `action` as the next step, if the task allows it.
-    pub(super) fn take(&mut self, action: &Action) -> UpdateResult {
-        self.task.check_allowed(self.run(), action)?;
-        let result = self.run.apply(action, None);
-        self.refresh();
+    pub(super) fn take_step(&mut self, action: &Action) -> UpdateResult {
+        self.task.check_allowed(self.run_tree(), action)?;
+        let result = self.run_tree.apply_action(action, None);
+        self.reset_selection_and_search();
         result?;
         Ok(self.close_if_solved())
     }
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
     pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(plan) = self.run.plan(injection)? else {
+        let Some(plan) = self.run_tree.plan_injection(injection)? else {
             return Ok(None);
         };
-        if !self.allows(&plan) {
-            return RunScreen::scratch(self.run(), self.run.view.clone()).open_with(injection);
+        if !self.allows_injection_plan(&plan) {
+            return RunScreen::new_scratch_copy(self.run_tree(), self.run_tree.view.clone())
+                .inject_and_open(injection);
         }
-        let before = self.run().step_number();
+        let before = self.run_tree().step_number();
         let mut actions = plan.immediate.iter();
-        let result = actions.try_for_each(|action| self.run.apply(action, None));
-        self.run.tree.group_steps_since(before);
-        self.refresh();
+        let result = actions.try_for_each(|action| self.run_tree.apply_action(action, None));
+        self.run_tree.tree.group_steps_since(before);
+        self.reset_selection_and_search();
         result?;
         Ok(self.close_if_solved())
     }
 
-    fn step(&mut self) -> UpdateResult {
+    fn step_or_undo_dead_end(&mut self) -> UpdateResult {
         if self.is_at_dead_end() {
             self.undo_to_solvable_state();
             return Ok(None);
         }
-        let action = self.run.next_action.clone();
-        self.take(&action.ok_or(InputError::NoMessageSelected)?)
+        let action = self.run_tree.next_action.clone();
+        self.take_step(&action.ok_or(InputError::NoMessageSelected)?)
     }
 
     /// Takes the next step of a solution. If none leads on from here, starts the task over.
-    fn show_solution_step(&mut self) -> UpdateResult {
+    fn take_solution_step(&mut self) -> UpdateResult {
         self.undo_to_solvable_state();
-        let mut recorded = self.run().clone();
+        let mut recorded = self.run_tree().clone();
         recorded.jump_to_end();
         if self.task.is_solved(&recorded) {
-            return self.go_to(Destination::Next);
+            return self.jump_in_run(JumpDestination::Next);
         }
-        match self.task.suggest_action(self.run()) {
-            Some(action) => self.take(&action),
-            None => self.go_to(Destination::Start),
+        match self.task.suggest_action(self.run_tree()) {
+            Some(action) => self.take_step(&action),
+            None => self.jump_in_run(JumpDestination::Start),
         }
     }
 
     fn undo_to_solvable_state(&mut self) {
-        while self.is_at_dead_end() && self.run.tree.back() {
-            self.refresh();
+        while self.is_at_dead_end() && self.run_tree.tree.back() {
+            self.reset_selection_and_search();
             for _ in 0..MAX_SLICES_PER_UNDO {
-                self.advance_search();
+                self.advance_solvability_search();
             }
             // Forward must not repeat the mistake.
-            self.run.tree.clear_redo();
+            self.run_tree.tree.clear_redo();
         }
     }
 
     /// Resets everything that depends on the current state.
-    fn refresh(&mut self) {
-        self.run.next_action = None;
-        self.solvability = Solvability::search(&self.task, self.run());
+    fn reset_selection_and_search(&mut self) {
+        self.run_tree.next_action = None;
+        self.solvability = Solvability::start_search(&self.task, self.run_tree());
     }
 
     fn close_if_solved(&self) -> Option<AppEvent> {
-        let is_solved = self.task.is_solved(self.run());
-        is_solved.then_some(AppEvent::CloseScreen(Exit::Solved))
+        let is_solved = self.task.is_solved(self.run_tree());
+        is_solved.then_some(AppEvent::CloseScreen(CloseReason::Solved))
     }
 
     const fn is_at_dead_end(&self) -> bool {
@@ -250,10 +257,10 @@ impl TaskScreen {
     }
 
     /// Returns `true` if `plan` is a single move: allowed actions that involve at most one message.
-    fn allows(&self, plan: &Plan) -> bool {
-        let message = plan.immediate.first().and_then(Action::message);
+    fn allows_injection_plan(&self, plan: &InjectionPlan) -> bool {
+        let message = plan.immediate.first().and_then(Action::envelope);
         let is_allowed = |action: &Action| {
-            action.message() == message && self.task.check_allowed(self.run(), action).is_ok()
+            action.envelope() == message && self.task.check_allowed(self.run_tree(), action).is_ok()
         };
         plan.queued.is_empty() && plan.immediate.iter().all(is_allowed)
     }
@@ -261,13 +268,16 @@ impl TaskScreen {
     /// Returns the operations other than delivery that the task currently allows.
     fn allowed_operations(&self) -> Vec<Intent> {
         use NodeOperation::{Crash, Elect, Resend, Restart};
-        let model = RunViewModel::from(self.scene());
+        let model = RunViewModel::from(self.run_scene());
         let world = model.world();
-        let is_allowed =
-            |injection: Injection| injection.plan(world).is_ok_and(|plan| self.allows(&plan));
+        let is_allowed = |injection: Injection| {
+            injection
+                .plan_actions(world)
+                .is_ok_and(|plan| self.allows_injection_plan(&plan))
+        };
         let mut intents = Vec::new();
         for operation in [Elect, Crash, Restart, Resend] {
-            let mut targets = operation.targets(world).into_iter();
+            let mut targets = operation.eligible_targets(world).into_iter();
             if targets.any(|target| is_allowed(Injection::OnNode(operation, target))) {
                 intents.push(Intent::OnNode(operation));
             }

@@ -1,34 +1,34 @@
 //! Input handling: routes keys, clicks and pasted text to the overlay, the panel or the screen.
 
-use crate::app::catalog::bug_picker;
 use crate::app::click::ClickTarget;
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::faq::faq_picker;
 use crate::app::injection::Injection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::overlay::{
-    CommandLine, FaultMenu, OptionsMenu, Overlay, TargetPrompt, check_available,
+    CommandLine, FaultMenu, OptionsMenu, Overlay, TargetPrompt, check_intent_available,
 };
 use crate::app::panel::{PanelSize, PanelTab};
+use crate::app::pickers::bug_picker;
 use crate::app::screen::Screen;
 use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, UpdateResult};
-use crate::narration::{Concept, Wording};
+use crate::narration::{HideableConcept, Wording};
 use crate::sim::{Action, next_request};
 
 use super::{App, Effect};
 
 /// A key that probably belongs to the previous input, and is ignored if it comes next.
 #[derive(Clone, Copy)]
-pub(super) enum TrailingKey {
+pub(super) enum KeyToIgnore {
     /// The rest of a node's name that was typed without an action.
     Digit,
     /// The confirmation of a target that needed none.
     Enter,
 }
 
-impl TrailingKey {
+impl KeyToIgnore {
     const fn matches(self, key: Key) -> bool {
         matches!(
             (self, key),
@@ -41,11 +41,11 @@ impl App {
     /// Handles a key press.
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
         match key {
-            Key::Ctrl('c') => self.save_then(Effect::RequestQuit),
-            Key::Ctrl('z') => self.save_then(Effect::Suspend),
+            Key::Ctrl('c') => self.save_all_then_emit(Effect::RequestQuit),
+            Key::Ctrl('z') => self.save_all_then_emit(Effect::Suspend),
             Key::Ctrl('l') => vec![Effect::RepaintAll],
-            _ if self.swallows(key) => Vec::new(),
-            _ => self.process_input(|app| app.route_key(key)),
+            _ if self.consume_ignored_key(key) => Vec::new(),
+            _ => self.run_input_handler(|app| app.route_key(key)),
         }
     }
 
@@ -53,7 +53,7 @@ impl App {
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
         match target {
             ClickTarget::Key(key) => self.handle_key(*key),
-            _ => self.process_input(|app| app.route_click(target)),
+            _ => self.run_input_handler(|app| app.route_click(target)),
         }
     }
 
@@ -67,12 +67,12 @@ impl App {
     /// Replaces the contents of the active input field, if there is one.
     pub fn set_input_text(&mut self, text: &str) {
         if let Some(overlay) = &mut self.overlay {
-            overlay.edit_input(|input| input.replace(text));
+            overlay.edit_input(|input| input.set_text(text));
         }
     }
 
     /// Runs `handler` for one input, applies its event, and saves what has changed.
-    pub(super) fn process_input(
+    pub(super) fn run_input_handler(
         &mut self,
         handler: impl FnOnce(&mut Self) -> UpdateResult,
     ) -> Vec<Effect> {
@@ -80,7 +80,7 @@ impl App {
         self.trailing_key = None;
         let step_before = self.step_number();
         let result = handler(self);
-        self.dispatch(result);
+        self.apply_event_chain(result);
         let has_stepped = step_before.is_some_and(|step| self.step_number() == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
         self.save_after_input();
@@ -88,17 +88,17 @@ impl App {
     }
 
     fn step_number(&self) -> Option<u32> {
-        match self.screen() {
+        match self.top_screen() {
             Screen::Lesson(lesson) => Some(lesson.current_frame().run.step_number()),
-            Screen::Run(screen) => Some(screen.run().step_number()),
-            Screen::Task(task) => Some(task.run().step_number()),
+            Screen::Run(screen) => Some(screen.run_tree().step_number()),
+            Screen::Task(task) => Some(task.run_tree().step_number()),
             _ => None,
         }
     }
 
     /// Returns `true` if `key` only ends the blanking, or belongs to the previous input.
-    fn swallows(&mut self, key: Key) -> bool {
-        std::mem::take(&mut self.is_blank)
+    fn consume_ignored_key(&mut self, key: Key) -> bool {
+        std::mem::take(&mut self.is_screen_blanked)
             || self
                 .trailing_key
                 .take()
@@ -107,7 +107,7 @@ impl App {
 
     fn route_key(&mut self, key: Key) -> UpdateResult {
         let Some(overlay) = &mut self.overlay else {
-            let intent = Intent::of(key).ok_or_else(|| self.reject_unbound_key(key))?;
+            let intent = Intent::from_key(key).ok_or_else(|| self.reject_unbound_key(key))?;
             return self.handle_intent(intent);
         };
         let Some(event) = overlay.handle_key(key)? else {
@@ -115,10 +115,10 @@ impl App {
         };
         match (self.overlay.take(), key) {
             (Some(Overlay::Prompt(_)), Key::Char(_)) => {
-                self.trailing_key = Some(TrailingKey::Enter);
+                self.trailing_key = Some(KeyToIgnore::Enter);
             }
             (Some(Overlay::CommandLine(line)), Key::Enter) => {
-                self.remember_command(line.input().text());
+                self.add_to_command_history(line.input().text());
             }
             _ => {}
         }
@@ -134,12 +134,14 @@ impl App {
             return Ok(event);
         }
         match target {
-            ClickTarget::Message(envelope) => self.screen_mut().deliver(envelope.clone()),
-            ClickTarget::Node(process) if self.screen().accepts_injections() => {
+            ClickTarget::Message(envelope) => {
+                self.top_screen_mut().deliver_message(envelope.clone())
+            }
+            ClickTarget::Node(process) if self.top_screen().accepts_injections() => {
                 Ok(Some(AppEvent::Inspect(*process)))
             }
             ClickTarget::Tab(tab) => {
-                self.panel.open(*tab);
+                self.panel.open_tab(*tab);
                 Ok(None)
             }
             _ => Ok(None),
@@ -148,14 +150,14 @@ impl App {
 
     fn reject_unbound_key(&mut self, key: Key) -> InputError {
         let starts_node_name = matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'));
-        if starts_node_name && self.screen().accepts_injections() {
-            self.trailing_key = Some(TrailingKey::Digit);
+        if starts_node_name && self.top_screen().accepts_injections() {
+            self.trailing_key = Some(KeyToIgnore::Digit);
             return InputError::NodeWithoutAction;
         }
         InputError::UnboundKey(key)
     }
 
-    fn remember_command(&mut self, line: &str) {
+    fn add_to_command_history(&mut self, line: &str) {
         if !line.trim().is_empty() {
             self.command_history.retain(|earlier| earlier != line);
             self.command_history.push(line.to_owned());
@@ -166,18 +168,18 @@ impl App {
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         let is_panel_maximized = self.panel.size == PanelSize::Maximized;
         match intent {
-            Intent::Help => self.overlay = Some(self.screen().help()),
-            Intent::Faq => self.overlay = Some(self.faq()),
-            Intent::Blank => self.is_blank = true,
+            Intent::Help => self.overlay = Some(self.top_screen().help_overlay()),
+            Intent::Faq => self.overlay = Some(self.faq_overlay()),
+            Intent::Blank => self.is_screen_blanked = true,
             Intent::Cancel => self.panel.close(),
-            Intent::Wording => return self.toggle_wording(),
+            Intent::Wording => return self.toggle_plain_english(),
             // The remaining screens have neither a panel nor a run to change.
-            _ if !self.screen().accepts_injections() => return self.forward_to_screen(intent),
+            _ if !self.top_screen().accepts_injections() => return self.forward_to_screen(intent),
             Intent::NextPanel | Intent::PreviousPanel if self.is_panel_hidden() => {
-                self.panel.open(self.panel.tab);
+                self.panel.open_tab(self.panel.tab);
             }
-            Intent::NextPanel => self.panel.cycle(Direction::Next),
-            Intent::PreviousPanel => self.panel.cycle(Direction::Previous),
+            Intent::NextPanel => self.panel.cycle_tab(CycleDirection::Next),
+            Intent::PreviousPanel => self.panel.cycle_tab(CycleDirection::Previous),
             Intent::Maximize => self.panel.toggle_maximized(),
             Intent::Up if is_panel_maximized => self.panel.scroll -= 1,
             Intent::Down if is_panel_maximized => self.panel.scroll += 1,
@@ -190,37 +192,45 @@ impl App {
     fn handle_run_intent(&mut self, intent: Intent) -> UpdateResult {
         let overlay = match intent {
             Intent::OnNode(operation) => {
-                TargetPrompt::for_node(operation, &self.model_for(intent)?).into()
+                TargetPrompt::for_node(operation, &self.view_model_if_intent_available(intent)?)
+                    .into()
             }
             Intent::OnMessage(operation) => {
-                TargetPrompt::for_message(operation, &self.model_for(intent)?).into()
+                TargetPrompt::for_message(operation, &self.view_model_if_intent_available(intent)?)
+                    .into()
             }
-            Intent::Partition => TargetPrompt::for_partition(&self.model_for(intent)?).into(),
-            Intent::FaultMenu => Overlay::FaultMenu(FaultMenu::new(&self.model_for(intent)?)),
-            Intent::BugMenu => self.bug_menu(&self.model_for(intent)?)?,
+            Intent::Partition => {
+                TargetPrompt::for_partition(&self.view_model_if_intent_available(intent)?).into()
+            }
+            Intent::FaultMenu => Overlay::FaultMenu(FaultMenu::new(
+                &self.view_model_if_intent_available(intent)?,
+            )),
+            Intent::BugMenu => {
+                self.bug_menu_overlay(&self.view_model_if_intent_available(intent)?)?
+            }
             Intent::CommandLine => {
-                let world = self.model_for(intent)?.world();
+                let world = self.view_model_if_intent_available(intent)?.world();
                 CommandLine::new(world, &self.command_history, None).into()
             }
             Intent::Submit => {
-                let world = self.model_for(intent)?.world();
+                let world = self.view_model_if_intent_available(intent)?.world();
                 let request = next_request(world).ok_or(InputError::NoClientIsUp)?;
                 CommandLine::new(world, &self.command_history, Some(request.op.to_string())).into()
             }
-            Intent::Options => match self.screen() {
-                Screen::Run(run) if run.is_free_play() => {
-                    Overlay::Options(Box::new(OptionsMenu::new(run.options(self.preferences))))
-                }
+            Intent::Options => match self.top_screen() {
+                Screen::Run(run) if run.is_free_play() => Overlay::Options(Box::new(
+                    OptionsMenu::new(run.current_options(self.preferences)),
+                )),
                 _ => return self.forward_to_screen(intent),
             },
             Intent::Heal => {
-                self.model_for(intent)?;
+                self.view_model_if_intent_available(intent)?;
                 return Ok(Some(AppEvent::Inject(Injection::Actions(vec![
                     Action::Heal,
                 ]))));
             }
             Intent::ReplayWithoutBug => {
-                self.model_for(intent)?;
+                self.view_model_if_intent_available(intent)?;
                 return self.forward_to_screen(intent);
             }
             _ => return self.forward_to_screen(intent),
@@ -229,8 +239,8 @@ impl App {
     }
 
     fn forward_to_screen(&mut self, intent: Intent) -> UpdateResult {
-        let top = self.screens.len() - 1;
-        let event = self.screens[top].handle(intent, &self.library)?;
+        let top = self.screen_stack.len() - 1;
+        let event = self.screen_stack[top].handle_intent(intent, &self.library)?;
         if intent == Intent::Timed {
             self.show_costs_in_timed_mode();
         }
@@ -238,28 +248,31 @@ impl App {
     }
 
     /// Returns the view model of the run, provided that `intent` has something to act on in it.
-    fn model_for(&self, intent: Intent) -> Result<RunViewModel<'_>, InputError> {
+    fn view_model_if_intent_available(
+        &self,
+        intent: Intent,
+    ) -> Result<RunViewModel<'_>, InputError> {
         let model = self.view_model().ok_or(InputError::Unsupported(intent))?;
-        check_available(intent, &model)?;
+        check_intent_available(intent, &model)?;
         Ok(model)
     }
 
-    fn bug_menu(&self, model: &RunViewModel<'_>) -> Result<Overlay, InputError> {
-        if self.is_in_task() && !model.view.shows(Concept::Rules) {
+    fn bug_menu_overlay(&self, model: &RunViewModel<'_>) -> Result<Overlay, InputError> {
+        if self.is_in_task() && !model.view.shows_concept(HideableConcept::Rules) {
             return Err(InputError::RulesAreFixed);
         }
         Ok(Overlay::Picker(bug_picker(&model.world().context().config)))
     }
 
     fn is_panel_hidden(&self) -> bool {
-        self.panel.size == PanelSize::Automatic && self.screen().text_panel().is_some()
+        self.panel.size == PanelSize::Automatic && self.top_screen().text_panel().is_some()
     }
 
-    fn faq(&self) -> Overlay {
+    fn faq_overlay(&self) -> Overlay {
         let model = self
             .view_model()
-            .filter(|_| self.screen().accepts_injections());
-        let suggested = match self.screen() {
+            .filter(|_| self.top_screen().accepts_injections());
+        let suggested = match self.top_screen() {
             // Before a vote, the suggestions could give the answer away.
             Screen::Lesson(lesson) if !lesson.is_awaiting_answer() => {
                 &lesson.current_frame().page().related_questions[..]
@@ -269,8 +282,12 @@ impl App {
         Overlay::Picker(faq_picker(&self.library, model.as_ref(), suggested))
     }
 
-    fn toggle_wording(&mut self) -> UpdateResult {
-        let wording = self.model_for(Intent::Wording)?.view.wording().toggled();
+    fn toggle_plain_english(&mut self) -> UpdateResult {
+        let wording = self
+            .view_model_if_intent_available(Intent::Wording)?
+            .view
+            .wording()
+            .toggled();
         self.preferences.wording = Some(wording);
         let notice = match wording {
             Wording::Words => "Showing plain English. Press v again for the slides' notation.",
@@ -280,7 +297,7 @@ impl App {
     }
 
     pub(super) fn show_costs_in_timed_mode(&mut self) {
-        if matches!(self.screen(), Screen::Run(screen) if screen.run().clock().is_some()) {
+        if matches!(self.top_screen(), Screen::Run(screen) if screen.run_tree().clock().is_some()) {
             self.panel.tab = PanelTab::Costs;
         }
     }

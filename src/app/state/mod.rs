@@ -11,13 +11,13 @@ use crate::lesson::FrameKind;
 use crate::syntax::LinkedScreen;
 
 use super::keymap::KeyHint;
-use super::library::Library;
-use super::overlay::{Overlay, Preferences};
-use super::panel::{Panel, PanelSize, PanelTab};
+use super::library::ContentLibrary;
+use super::overlay::{DisplayPreferences, Overlay};
+use super::panel::{PanelSize, PanelState, PanelTab};
 use super::save_data::SaveData;
 use super::screen::{RunScreen, Screen};
 use super::status::{StatusKind, StatusLine, narration_lines};
-use super::view_model::{RunViewModel, UserState};
+use super::view_model::{RunViewModel, UserViewState};
 use super::{AppEvent, UpdateResult};
 
 /// Duration of the animation that draws the next message's wire after a step.
@@ -53,7 +53,7 @@ pub enum Effect {
 
 /// Settings from the command line.
 #[derive(Clone, Debug, Default)]
-pub struct Settings {
+pub struct LaunchSettings {
     /// Turns the step animation off.
     pub no_animation: bool,
     /// Whether the program captures the mouse instead of leaving it to the terminal.
@@ -67,76 +67,76 @@ pub struct Settings {
 /// The whole state of the user interface.
 pub struct App {
     /// The lessons, saved runs and progress.
-    pub library: Library,
+    pub library: ContentLibrary,
     /// The settings from the command line.
-    pub settings: Settings,
+    pub settings: LaunchSettings,
     /// A message that is shown until the next key press.
     pub notice: Option<String>,
     /// The error message, if saving is currently failing.
     pub save_error: Option<String>,
     /// The open screens. The first is the home screen, which is never closed.
-    screens: Vec<Screen>,
+    screen_stack: Vec<Screen>,
     overlay: Option<Overlay>,
-    panel: Panel,
-    preferences: Preferences,
+    panel: PanelState,
+    preferences: DisplayPreferences,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
-    is_blank: bool,
-    trailing_key: Option<input::TrailingKey>,
+    is_screen_blanked: bool,
+    trailing_key: Option<input::KeyToIgnore>,
     /// The time since the app was created.
     uptime: Duration,
     animation_start: Option<Duration>,
     last_file_poll: Duration,
-    saving: saving::SaveState,
+    saving: saving::AutosaveState,
     /// The effects of the current input, which the caller has yet to receive.
     effects: Vec<Effect>,
 }
 
 impl App {
     /// Creates an app that shows the home screen.
-    pub fn new(library: Library, settings: Settings) -> Self {
+    pub fn new(library: ContentLibrary, settings: LaunchSettings) -> Self {
         Self {
             library,
             settings,
             notice: None,
             save_error: None,
-            screens: vec![Screen::Home(Box::default())],
+            screen_stack: vec![Screen::Home(Box::default())],
             overlay: None,
-            panel: Panel::default(),
-            preferences: Preferences::default(),
+            panel: PanelState::default(),
+            preferences: DisplayPreferences::default(),
             command_history: Vec::new(),
-            is_blank: false,
+            is_screen_blanked: false,
             trailing_key: None,
             uptime: Duration::ZERO,
             animation_start: None,
             last_file_poll: Duration::ZERO,
-            saving: saving::SaveState::default(),
+            saving: saving::AutosaveState::default(),
             effects: Vec::new(),
         }
     }
 
     /// Creates an app that shows `screen` exactly as it is, for drawing a figure.
-    pub fn showing(screen: impl Into<Screen>) -> Self {
-        let mut app = Self::new(Library::default(), Settings::default());
-        app.screens.push(screen.into());
+    pub fn with_screen(screen: impl Into<Screen>) -> Self {
+        let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
+        app.screen_stack.push(screen.into());
         app.show_costs_in_timed_mode();
         app
     }
 
     /// Returns the screen on top.
-    pub fn screen(&self) -> &Screen {
-        &self.screens[self.screens.len() - 1]
+    pub fn top_screen(&self) -> &Screen {
+        &self.screen_stack[self.screen_stack.len() - 1]
     }
 
     /// Returns the screen on top.
-    pub fn screen_mut(&mut self) -> &mut Screen {
-        let top = self.screens.len() - 1;
-        &mut self.screens[top]
+    pub fn top_screen_mut(&mut self) -> &mut Screen {
+        let top = self.screen_stack.len() - 1;
+        &mut self.screen_stack[top]
     }
 
     /// Returns all open screens, the home screen first.
-    pub fn screens(&self) -> &[Screen] {
-        &self.screens
+    pub fn screen_stack(&self) -> &[Screen] {
+        &self.screen_stack
     }
 
     /// Returns the open menu or prompt.
@@ -145,12 +145,12 @@ impl App {
     }
 
     /// Returns `true` if the presenter has blanked the screen.
-    pub const fn is_blank(&self) -> bool {
-        self.is_blank
+    pub const fn is_screen_blanked(&self) -> bool {
+        self.is_screen_blanked
     }
 
     /// Returns the state of the panel.
-    pub const fn panel(&self) -> &Panel {
+    pub const fn panel(&self) -> &PanelState {
         &self.panel
     }
 
@@ -162,8 +162,8 @@ impl App {
 
     /// Returns the panel's effective tab and size. A lesson page can override them to show the
     /// costs.
-    pub fn panel_request(&self) -> (PanelTab, PanelSize) {
-        match self.screen() {
+    pub fn effective_panel_tab_and_size(&self) -> (PanelTab, PanelSize) {
+        match self.top_screen() {
             Screen::Lesson(lesson)
                 if self.panel.size == PanelSize::Automatic
                     && matches!(
@@ -180,12 +180,12 @@ impl App {
     /// Returns the view model for the current run, with the user's preferences and any open prompt
     /// applied.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
-        let user = UserState {
+        let user = UserViewState {
             wording: self.preferences.wording,
             // A task's text may refer to any message.
             hides_stale_messages: !self.preferences.shows_stale_messages && !self.is_in_task(),
             prompt: match &self.overlay {
-                Some(Overlay::Prompt(prompt)) => Some(prompt.targets()),
+                Some(Overlay::Prompt(prompt)) => Some(prompt.targets_to_highlight()),
                 _ => None,
             },
             animation_progress: self.animation_start.map(|start| {
@@ -194,7 +194,7 @@ impl App {
                     .div_duration_f32(STEP_ANIMATION)
             }),
         };
-        Some(RunViewModel::new(self.screen().scene()?, user))
+        Some(RunViewModel::new(self.top_screen().run_scene()?, user))
     }
 
     /// Returns the status lines below the cluster, in order. `model` is [`Self::view_model`].
@@ -202,15 +202,15 @@ impl App {
         let explanation = self
             .overlay
             .as_ref()
-            .map(Overlay::explanation)
+            .map(Overlay::explanation_lines)
             .unwrap_or_default();
-        let mut lines = match (self.screen(), model) {
+        let mut lines = match (self.top_screen(), model) {
             _ if !explanation.is_empty() => explanation
                 .into_iter()
                 .map(|text| StatusLine::new(StatusKind::Explanation, text))
                 .collect(),
             (Screen::StudentTest(test), _) => {
-                vec![StatusLine::new(StatusKind::Notice, test.headline())]
+                vec![StatusLine::new(StatusKind::Notice, test.status_headline())]
             }
             (_, Some(model)) => {
                 narration_lines(model, self.preferences.shows_outcome || self.is_in_task())
@@ -230,8 +230,8 @@ impl App {
         match &self.overlay {
             Some(overlay) => vec![overlay.key_hints()],
             None => {
-                let below = self.screens.iter().nth_back(1);
-                self.screen().key_hints(below, &self.library)
+                let below = self.screen_stack.iter().nth_back(1);
+                self.top_screen().key_hints(below, &self.library)
             }
         }
     }
@@ -240,10 +240,10 @@ impl App {
     /// called every frame.
     pub fn needs_frequent_ticks(&self) -> bool {
         self.animation_start.is_some()
-            || match (&self.overlay, self.screen()) {
+            || match (&self.overlay, self.top_screen()) {
                 (Some(Overlay::Search(search)), _) => search.is_running(),
                 (None, Screen::Run(run)) => run.is_playing(),
-                (None, Screen::Task(task)) => task.is_searching(),
+                (None, Screen::Task(task)) => task.is_checking_solvability(),
                 (_, Screen::StudentTest(test)) => test.is_running(),
                 _ => false,
             }
@@ -255,8 +255,8 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
-        let result = self.tick_top(elapsed);
-        self.dispatch(result);
+        let result = self.tick_overlay_or_screen(elapsed);
+        self.apply_event_chain(result);
         self.save_run_if_due();
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
@@ -266,19 +266,20 @@ impl App {
     }
 
     /// Advances the overlay or the screen on top. A run is paused while an overlay is open.
-    fn tick_top(&mut self, elapsed: Duration) -> UpdateResult {
-        match (&mut self.overlay, self.screens.last_mut()) {
-            (Some(Overlay::Search(search)), _) => Ok(search.run_slice().map(|found| {
-                let demo = RunScreen::demo(&found.title, found.run, found.view, found.conclusion);
+    fn tick_overlay_or_screen(&mut self, elapsed: Duration) -> UpdateResult {
+        match (&mut self.overlay, self.screen_stack.last_mut()) {
+            (Some(Overlay::Search(search)), _) => Ok(search.run_time_slice().map(|found| {
+                let demo =
+                    RunScreen::new_demo(&found.title, found.run, found.view, found.conclusion);
                 AppEvent::OpenScreen(demo.into())
             })),
-            (None, Some(Screen::Run(run))) => run.tick(elapsed),
+            (None, Some(Screen::Run(run))) => run.tick_autoplay(elapsed),
             (None, Some(Screen::Task(task))) => {
-                task.advance_search();
+                task.advance_solvability_search();
                 Ok(None)
             }
             (_, Some(Screen::StudentTest(test))) => {
-                if test.receive_updates() {
+                if test.poll_test_status() {
                     self.effects.push(Effect::Redraw);
                 }
                 Ok(None)
@@ -292,6 +293,6 @@ impl App {
     }
 
     fn is_in_task(&self) -> bool {
-        matches!(self.screen(), Screen::Task(_))
+        matches!(self.top_screen(), Screen::Task(_))
     }
 }

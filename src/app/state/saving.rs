@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::app::save_data::{SaveData, SaveKey};
+use crate::app::save_data::{SaveData, SaveFileKey};
 use crate::app::screen::Screen;
 
 use super::{App, Effect};
@@ -14,7 +14,7 @@ const MAX_STEPS_FOR_IMMEDIATE_SAVE: u32 = 300;
 const SAVE_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
-pub(super) struct SaveState {
+pub(super) struct AutosaveState {
     /// The lesson progress or exam history as it was when it was opened or last saved.
     baseline: Option<SaveData>,
     last_run_save: Duration,
@@ -24,34 +24,34 @@ pub(super) struct SaveState {
 
 impl App {
     /// Returns the effects that save all unsaved work. Call it before the program ends.
-    pub fn save_now(&mut self) -> Vec<Effect> {
-        self.save_all();
+    pub fn save_unsaved_work(&mut self) -> Vec<Effect> {
+        self.queue_all_saves();
         self.take_effects()
     }
 
     /// Returns the save key of the open run, lesson or exam practice.
-    pub fn open_work(&self) -> Option<SaveKey> {
-        match self.screens.get(1)? {
-            Screen::Run(run) => run.file()?.stem.clone().map(SaveKey::Run),
-            _ => self.saving.baseline.as_ref().map(SaveData::key),
+    pub fn current_save_key(&self) -> Option<SaveFileKey> {
+        match self.screen_stack.get(1)? {
+            Screen::Run(run) => run.autosave_file()?.stem.clone().map(SaveFileKey::Run),
+            _ => self.saving.baseline.as_ref().map(SaveData::file_key),
         }
     }
 
-    pub(super) fn save_then(&mut self, effect: Effect) -> Vec<Effect> {
-        self.save_all();
+    pub(super) fn save_all_then_emit(&mut self, effect: Effect) -> Vec<Effect> {
+        self.queue_all_saves();
         self.effects.push(effect);
         self.take_effects()
     }
 
-    pub(super) fn save_all(&mut self) {
+    pub(super) fn queue_all_saves(&mut self) {
         self.save_run();
         self.save_progress();
     }
 
     pub(super) fn save_after_input(&mut self) {
-        match self.screens.get(1) {
+        match self.screen_stack.get(1) {
             Some(Screen::Run(screen))
-                if screen.run().branch_length() > MAX_STEPS_FOR_IMMEDIATE_SAVE => {}
+                if screen.run_tree().branch_length() > MAX_STEPS_FOR_IMMEDIATE_SAVE => {}
             Some(Screen::Run(_)) => self.save_run(),
             _ => self.save_progress(),
         }
@@ -65,10 +65,10 @@ impl App {
 
     /// Saves the sandbox run if it has changed. Runs on top of a lesson are part of its progress.
     pub(super) fn save_run(&mut self) {
-        let Some(Screen::Run(screen)) = self.screens.get_mut(1) else {
+        let Some(Screen::Run(screen)) = self.screen_stack.get_mut(1) else {
             return;
         };
-        let Some(file) = screen.file_mut().filter(|file| file.is_outdated) else {
+        let Some(file) = screen.autosave_file_mut().filter(|file| file.is_outdated) else {
             return;
         };
         file.is_outdated = false;
@@ -78,30 +78,32 @@ impl App {
         });
         let data = SaveData::Run(stem.clone(), screen.to_scenario());
         self.saving.last_run_save = self.uptime;
-        self.record(data);
+        self.record_and_queue_save(data);
     }
 
     /// Saves the lesson progress or exam history if it has changed. Merely opening it is not a
     /// change.
     fn save_progress(&mut self) {
-        let current = match &self.screens[1..] {
-            [Screen::Exam(exam), ..] => Some(SaveData::ExamPractice(exam.history().clone())),
-            [Screen::Lesson(lesson), above @ ..] => {
-                lesson.progress(above.first()).map(SaveData::LessonProgress)
+        let current = match &self.screen_stack[1..] {
+            [Screen::Exam(exam), ..] => {
+                Some(SaveData::ExamPractice(exam.practice_history().clone()))
             }
+            [Screen::Lesson(lesson), above @ ..] => lesson
+                .progress_to_save(above.first())
+                .map(SaveData::LessonProgress),
             _ => None,
         };
         let baseline = std::mem::replace(&mut self.saving.baseline, current.clone());
         if let (Some(current), Some(baseline)) = (current, baseline)
-            && current.key() == baseline.key()
+            && current.file_key() == baseline.file_key()
             && current != baseline
         {
-            self.record(current);
+            self.record_and_queue_save(current);
         }
     }
 
-    fn record(&mut self, mut data: SaveData) {
-        self.library.record(&mut data);
+    fn record_and_queue_save(&mut self, mut data: SaveData) {
+        self.library.record_save_data(&mut data);
         self.effects.push(Effect::Save(Box::new(data)));
     }
 }

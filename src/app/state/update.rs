@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use crate::app::library::SavedRun;
-use crate::app::overlay::{Options, Overlay, Search};
+use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
 use crate::app::screen::{ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen};
-use crate::app::{AppEvent, Exit, UpdateResult};
+use crate::app::{AppEvent, CloseReason, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
 use crate::sim::rng::Rng;
 use crate::syntax::{Lesson, is_lesson_source};
@@ -15,56 +15,56 @@ use super::{App, Effect};
 
 impl App {
     /// Opens `screen` on top of the current one.
-    pub fn open(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
-        self.process_input(|app| app.open_screen(screen.into()))
+    pub fn open_screen_with_effects(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
+        self.run_input_handler(|app| app.open_screen(screen.into()))
     }
 
     /// Resumes exam practice where the user left off.
     pub fn open_exam(&mut self) -> Vec<Effect> {
-        self.process_input(|app| app.update(AppEvent::OpenExam))
+        self.run_input_handler(|app| app.apply_event(AppEvent::OpenExam))
     }
 
     /// Resumes `lesson` where the user left off.
     pub fn open_lesson(&mut self, lesson: Arc<Lesson>) -> Vec<Effect> {
-        self.process_input(|app| app.update(AppEvent::OpenLesson(lesson)))
+        self.run_input_handler(|app| app.apply_event(AppEvent::OpenLesson(lesson)))
     }
 
     /// Resumes a saved run.
     pub fn open_saved_run(&mut self, run: SavedRun) -> Vec<Effect> {
-        self.process_input(|app| app.update(AppEvent::OpenSavedRun(run)))
+        self.run_input_handler(|app| app.apply_event(AppEvent::OpenSavedRun(run)))
     }
 
     /// Opens `text`, the contents of the lesson or scenario file `name`, from the home screen.
     pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
-        self.close_all();
-        self.process_input(|app| {
+        self.save_and_close_screens();
+        self.run_input_handler(|app| {
             if !is_lesson_source(text) {
                 return app.load_run(name, text, None);
             }
-            let lesson = app.library.add_lesson(Lesson::parse(name, text)?);
+            let lesson = app.library.add_custom_lesson(Lesson::parse(name, text)?);
             Ok(Some(AppEvent::OpenLesson(lesson)))
         })
     }
 
     /// Closes everything but the home screen.
     pub fn go_home(&mut self) -> Vec<Effect> {
-        self.close_all();
+        self.save_and_close_screens();
         self.take_effects()
     }
 
     /// Replaces the open lesson with a new version of its file, and stays on the same page.
     pub fn reload_lesson(&mut self, mut lesson: Lesson) {
-        let Some(Screen::Lesson(open)) = self.screens.get(1) else {
+        let Some(Screen::Lesson(open)) = self.screen_stack.get(1) else {
             return;
         };
         // The library may have assigned an id that differs from the one in the file.
         lesson.id.clone_from(&open.current_frame().lesson.id);
         let file = lesson.file.clone();
         self.notice = Some(
-            match LessonScreen::resume(&Arc::new(lesson), open.progress(None).as_ref()) {
+            match LessonScreen::resume(&Arc::new(lesson), open.progress_to_save(None).as_ref()) {
                 Ok(reloaded) => {
                     self.go_home();
-                    self.open(reloaded);
+                    self.open_screen_with_effects(reloaded);
                     format!("Reloaded {file}.")
                 }
                 Err(error) => error.to_string(),
@@ -73,16 +73,16 @@ impl App {
     }
 
     /// Applies the event in `result` and those that follow from it. An error becomes the notice.
-    pub(super) fn dispatch(&mut self, mut result: UpdateResult) {
+    pub(super) fn apply_event_chain(&mut self, mut result: UpdateResult) {
         while let Ok(Some(event)) = result {
-            result = self.update(event);
+            result = self.apply_event(event);
         }
         if let Err(error) = result {
             self.notice = Some(error.to_string());
         }
     }
 
-    fn update(&mut self, event: AppEvent) -> UpdateResult {
+    fn apply_event(&mut self, event: AppEvent) -> UpdateResult {
         match event {
             AppEvent::Intent(intent) => self.handle_intent(intent),
             AppEvent::Notify(notice) => {
@@ -97,42 +97,42 @@ impl App {
             }
             AppEvent::CloseOverlay(exit) => {
                 self.overlay = None;
-                self.screen_mut().on_return(exit)
+                self.top_screen_mut().on_child_closed(exit)
             }
             AppEvent::OpenLesson(lesson) => {
                 let progress = self.library.progress_to_resume(&lesson);
                 self.open_screen(LessonScreen::resume(&lesson, progress)?.into())
             }
             AppEvent::OpenFaqAnswer(lesson, page) => {
-                self.open_screen(LessonScreen::faq_answer(&lesson, page)?.into())
+                self.open_screen(LessonScreen::for_faq_answer(&lesson, page)?.into())
             }
             AppEvent::OpenExam => {
-                let exam = ExamScreen::new(self.exam_history());
+                let exam = ExamScreen::new(self.saved_or_new_exam_history());
                 self.open_screen(Screen::Exam(Box::new(exam)))
             }
             AppEvent::OpenSavedRun(saved) => {
-                self.close_all();
+                self.save_and_close_screens();
                 self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
             }
-            AppEvent::GoToFrame(index) => self.screen_mut().go_to_frame(index),
-            AppEvent::GoTo(destination) => self.screen_mut().go_to(destination),
-            AppEvent::Inject(injection) => self.screen_mut().inject(&injection),
+            AppEvent::GoToFrame(index) => self.top_screen_mut().go_to_frame(index),
+            AppEvent::GoTo(destination) => self.top_screen_mut().jump_in_run(destination),
+            AppEvent::Inject(injection) => self.top_screen_mut().inject(&injection),
             AppEvent::Inspect(process) => {
                 self.panel.inspected = Some(process);
-                self.panel.open(PanelTab::State);
+                self.panel.open_tab(PanelTab::State);
                 Ok(None)
             }
             AppEvent::Search(goal) => Ok(self.view_model().map(|model| {
-                let search = Search::new(goal, model.run.clone(), model.view);
+                let search = ReachabilitySearch::new(goal, model.run.clone(), model.view);
                 AppEvent::OpenOverlay(Overlay::Search(Box::new(search)))
             })),
             AppEvent::ApplyOptions(options) => self.apply_options(&options),
             AppEvent::RenameRun(title) => {
-                self.screen_mut().rename_run(title);
+                self.top_screen_mut().rename_run(title);
                 Ok(None)
             }
             AppEvent::SaveRunAs(path) => {
-                if let Some(scenario) = self.screen().to_scenario() {
+                if let Some(scenario) = self.top_screen().to_scenario() {
                     let contents = scenario.to_ron();
                     self.effects.push(Effect::WriteFile { path, contents });
                 }
@@ -143,50 +143,52 @@ impl App {
 
     fn open_screen(&mut self, screen: Screen) -> UpdateResult {
         self.overlay = None;
-        if self.screens.len() == 1 {
-            self.select_on_home_screen(&screen);
+        if self.screen_stack.len() == 1 {
+            self.select_home_item_for(&screen);
         }
-        self.screens.push(screen);
+        self.screen_stack.push(screen);
         self.show_costs_in_timed_mode();
-        match self.screen_mut() {
+        match self.top_screen_mut() {
             Screen::Lesson(lesson) => lesson.open_linked_screen(),
             _ => Ok(None),
         }
     }
 
-    fn close_screen(&mut self, exit: Exit) -> UpdateResult {
-        if self.screens.len() == 1 {
+    fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
+        if self.screen_stack.len() == 1 {
             self.effects.push(Effect::RequestQuit);
             return Ok(None);
         }
         self.save_run();
         self.panel.close();
-        if let (Some(closed), Screen::Lesson(lesson)) = (self.screens.pop(), self.screen_mut()) {
-            lesson.store_attempt(&closed);
+        if let (Some(closed), Screen::Lesson(lesson)) =
+            (self.screen_stack.pop(), self.top_screen_mut())
+        {
+            lesson.store_task_attempt(&closed);
         }
-        self.screen_mut().on_return(exit)
+        self.top_screen_mut().on_child_closed(exit)
     }
 
-    fn close_all(&mut self) {
-        self.save_all();
-        self.screens.truncate(1);
+    fn save_and_close_screens(&mut self) {
+        self.queue_all_saves();
+        self.screen_stack.truncate(1);
         self.overlay = None;
         self.notice = None;
     }
 
     /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
-    fn select_on_home_screen(&mut self, screen: &Screen) {
+    fn select_home_item_for(&mut self, screen: &Screen) {
         let item = match screen {
-            Screen::Lesson(lesson) if lesson.progress(None).is_some() => {
-                HomeItem::of_lesson(&lesson.current_frame().lesson)
+            Screen::Lesson(lesson) if lesson.progress_to_save(None).is_some() => {
+                HomeItem::for_lesson(&lesson.current_frame().lesson)
             }
             Screen::Run(_) => HomeItem::Sandbox,
             _ => return,
         };
-        self.screens[0] = Screen::Home(Box::new(HomeScreen::new(item)));
+        self.screen_stack[0] = Screen::Home(Box::new(HomeScreen::new(item)));
     }
 
-    fn exam_history(&self) -> PracticeHistory {
+    fn saved_or_new_exam_history(&self) -> PracticeHistory {
         let window = Rng::from_text(&self.settings.window_id).next_u64();
         let mut history = self
             .library
@@ -200,19 +202,19 @@ impl App {
     /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
     /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
-        let (mut run, error) = RunScreen::load(name, text)?;
-        if let (Some(file), None) = (run.file_mut(), &error) {
+        let (mut run, error) = RunScreen::load_scenario(name, text)?;
+        if let (Some(file), None) = (run.autosave_file_mut(), &error) {
             file.stem = file_stem.map(str::to_owned);
         }
         self.notice = error.map(|error| error.to_string());
         self.open_screen(run.into())
     }
 
-    fn apply_options(&mut self, options: &Options) -> UpdateResult {
+    fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
         // A different cluster replaces the run.
         self.save_run();
         self.preferences = options.preferences;
-        let Screen::Run(screen) = self.screen_mut() else {
+        let Screen::Run(screen) = self.top_screen_mut() else {
             return Ok(None);
         };
         let result = screen.apply_options(options);

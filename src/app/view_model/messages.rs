@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::protocol::MessageKind;
-use crate::sim::{Action, Envelope, Relevance};
+use crate::sim::{Action, Envelope, MessageRelevance};
 use crate::timeline::{InFlightMessage, RunTree};
 
 use super::RunViewModel;
-use super::scene::{Presentation, Scene, UserState};
+use super::scene::{PresentationMode, RunScene, UserViewState};
 
 /// Maximum number of messages to draw. No screen fits more, and an election in a long run can send
 /// thousands.
@@ -56,8 +56,8 @@ impl MessageView {
     fn from_in_flight_message(message: InFlightMessage) -> Self {
         let state = match message.relevance {
             _ if message.is_held => MessageState::Held,
-            Relevance::Stale => MessageState::Stale,
-            Relevance::Live | Relevance::Early => MessageState::Deliverable,
+            MessageRelevance::Stale => MessageState::Stale,
+            MessageRelevance::Live | MessageRelevance::Early => MessageState::Deliverable,
         };
         Self {
             envelope: message.envelope,
@@ -68,7 +68,7 @@ impl MessageView {
         }
     }
 
-    fn removed(envelope: &Envelope, state: MessageState) -> Self {
+    fn unnumbered(envelope: &Envelope, state: MessageState) -> Self {
         Self {
             envelope: envelope.clone(),
             copies: 1,
@@ -85,12 +85,12 @@ pub(super) struct VisibleMessages {
 }
 
 impl VisibleMessages {
-    pub(super) fn new(scene: &Scene<'_>, user: &UserState) -> Self {
-        let selected = scene.next_action.as_ref().and_then(Action::message);
+    pub(super) fn new(scene: &RunScene<'_>, user: &UserViewState) -> Self {
+        let selected = scene.next_action.as_ref().and_then(Action::envelope);
         let is_new = |message: &MessageView| message.sent_at_step == scene.run.step_number();
-        let mut messages = just_removed(scene);
-        messages.extend(in_flight(scene.run, &scene.view, selected));
-        if matches!(scene.presentation, Presentation::Preview) {
+        let mut messages = just_removed_messages(scene);
+        messages.extend(visible_in_flight_messages(scene.run, &scene.view, selected));
+        if matches!(scene.presentation, PresentationMode::Preview) {
             messages.retain(is_new);
         }
 
@@ -133,7 +133,7 @@ impl RunViewModel<'_> {
 
     /// Returns the message that the next action targets.
     pub fn selected_message(&self) -> Option<&Envelope> {
-        self.next_action().and_then(Action::message)
+        self.next_action().and_then(Action::envelope)
     }
 
     /// Returns `true` if the next action targets `message`.
@@ -143,7 +143,7 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if a wire leads to `message`: it is the selected message, or part of the same
     /// broadcast. Without a selection, wires lead to the messages that the last step sent.
-    pub fn has_wire(&self, message: &MessageView) -> bool {
+    pub fn should_draw_wire_to(&self, message: &MessageView) -> bool {
         if !message.is_in_flight() || message.state == MessageState::Held {
             return false;
         }
@@ -163,7 +163,7 @@ impl RunViewModel<'_> {
 
     /// Returns the `capacity` most relevant of the messages that satisfy `filter`, oldest first,
     /// and the others that are still in flight.
-    pub fn most_relevant_messages(
+    pub fn split_messages_by_relevance(
         &self,
         capacity: usize,
         filter: impl Fn(&Envelope) -> bool,
@@ -203,13 +203,13 @@ impl RunViewModel<'_> {
     /// Returns the virtual time until `message` arrives, or `None` outside timed mode.
     pub fn time_to_arrival(&self, message: &MessageView) -> Option<Duration> {
         let arrival = self.run.clock()?.arrival_time(&message.envelope)?;
-        Some(arrival.saturating_sub(self.now()?))
+        Some(arrival.saturating_sub(self.virtual_time()?))
     }
 }
 
 /// Returns the messages that the last step dropped or, in a lesson, delivered.
-fn just_removed(scene: &Scene<'_>) -> Vec<MessageView> {
-    let Scene {
+fn just_removed_messages(scene: &RunScene<'_>) -> Vec<MessageView> {
+    let RunScene {
         run,
         view,
         presentation,
@@ -221,7 +221,10 @@ fn just_removed(scene: &Scene<'_>) -> Vec<MessageView> {
     if let Some(Action::Deliver(envelope)) = run.last_action()
         && !presentation.is_interactive()
     {
-        return vec![MessageView::removed(envelope, MessageState::JustDelivered)];
+        return vec![MessageView::unnumbered(
+            envelope,
+            MessageState::JustDelivered,
+        )];
     }
     // A lesson may drop a whole broadcast in one frame.
     let max_steps = if presentation.is_interactive() {
@@ -235,7 +238,7 @@ fn just_removed(scene: &Scene<'_>) -> Vec<MessageView> {
             break;
         };
         if view.shows_message(envelope) {
-            dropped.push(MessageView::removed(envelope, MessageState::JustDropped));
+            dropped.push(MessageView::unnumbered(envelope, MessageState::JustDropped));
         }
     }
     dropped.reverse();
@@ -243,7 +246,11 @@ fn just_removed(scene: &Scene<'_>) -> Vec<MessageView> {
 }
 
 /// Returns the visible messages in flight. `selected` is included even if the list is truncated.
-fn in_flight(run: &RunTree, view: &ViewOptions, selected: Option<&Envelope>) -> Vec<MessageView> {
+fn visible_in_flight_messages(
+    run: &RunTree,
+    view: &ViewOptions,
+    selected: Option<&Envelope>,
+) -> Vec<MessageView> {
     let is_displayed = |message: &InFlightMessage| {
         let to = message.envelope.to;
         view.shows_message(&message.envelope) && (view.shows_process(to) || run.world().is_up(to))
@@ -262,12 +269,12 @@ fn in_flight(run: &RunTree, view: &ViewOptions, selected: Option<&Envelope>) -> 
     {
         messages.push(MessageView {
             sent_at_step: run.step_number(),
-            ..MessageView::removed(selected, MessageState::Deliverable)
+            ..MessageView::unnumbered(selected, MessageState::Deliverable)
         });
     }
     if !view.shows_everything() || !view.hidden_messages.is_empty() {
         // Hidden messages must not use up the digits.
-        let digits = run.digits(view, 0);
+        let digits = run.messages_by_digit_key(view, 0);
         for message in &mut messages {
             let index = digits
                 .iter()

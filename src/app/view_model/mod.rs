@@ -1,6 +1,6 @@
 //! The view model: everything the widgets need to draw a run, independent of input and layout.
 //!
-//! A screen describes its run as a [`Scene`], and the app adds the [`UserState`]. The model built
+//! A screen describes its run as a [`RunScene`], and the app adds the [`UserViewState`]. The model built
 //! from the two answers questions about the messages, the processes and the progress of the run.
 
 mod messages;
@@ -16,9 +16,9 @@ use crate::sim::{Action, Clock, State, Step, World};
 use crate::timeline::RunTree;
 
 pub use messages::{MessageState, MessageView};
-pub use processes::{ClientActivity, CommandProgress, Countdown, NodeBadge};
+pub use processes::{ClientCommandStatus, CommandProgress, ElectionCountdown, NodeBadge};
 pub use scene::PromptTargets;
-pub(super) use scene::{Presentation, Scene, UserState};
+pub(super) use scene::{PresentationMode, RunScene, UserViewState};
 
 use messages::VisibleMessages;
 
@@ -28,14 +28,14 @@ pub struct RunViewModel<'a> {
     pub run: &'a RunTree,
     /// The fields and concepts that are visible, and their wording.
     pub view: ViewOptions,
-    presentation: Presentation<'a>,
+    presentation: PresentationMode<'a>,
     next_action: Option<Action>,
     messages: VisibleMessages,
-    user: UserState,
+    user: UserViewState,
 }
 
 impl<'a> RunViewModel<'a> {
-    pub(super) fn new(mut scene: Scene<'a>, user: UserState) -> Self {
+    pub(super) fn new(mut scene: RunScene<'a>, user: UserViewState) -> Self {
         scene.view.wording_override = user.wording.or(scene.view.wording_override);
         let messages = VisibleMessages::new(&scene, &user);
         let next_action = match &user.prompt {
@@ -78,9 +78,9 @@ impl<'a> RunViewModel<'a> {
     }
 
     /// Returns the virtual time in timed mode. During autoplay it runs ahead of the last step's time.
-    pub fn now(&self) -> Option<Duration> {
+    pub fn virtual_time(&self) -> Option<Duration> {
         match self.presentation {
-            Presentation::Interactive { now, .. } => now,
+            PresentationMode::Interactive { now, .. } => now,
             _ => self.run.clock().map(Clock::now),
         }
     }
@@ -96,12 +96,12 @@ impl<'a> RunViewModel<'a> {
     }
 
     /// Returns `true` if messages show their digits.
-    pub const fn shows_digits(&self) -> bool {
+    pub const fn shows_message_digits(&self) -> bool {
         match (&self.user.prompt, &self.presentation) {
             (Some(PromptTargets::Message(_)), _) => true,
-            (_, Presentation::Interactive { shows_digits, .. }) => *shows_digits,
+            (_, PresentationMode::Interactive { shows_digits, .. }) => *shows_digits,
             // A written solution refers to messages by number.
-            (_, Presentation::Handout(frame)) => matches!(frame.kind, FrameKind::Task(_)),
+            (_, PresentationMode::Handout(frame)) => matches!(frame.kind, FrameKind::Task(_)),
             _ => false,
         }
     }
@@ -109,8 +109,10 @@ impl<'a> RunViewModel<'a> {
     /// Returns `true` if the vote grid may be shown.
     pub const fn shows_votes(&self) -> bool {
         match self.presentation {
-            Presentation::Lesson(frame) | Presentation::Handout(frame) => frame.shows_vote_table,
-            Presentation::Exam => false,
+            PresentationMode::Lesson(frame) | PresentationMode::Handout(frame) => {
+                frame.shows_vote_table
+            }
+            PresentationMode::Exam => false,
             _ => true,
         }
     }
@@ -123,8 +125,8 @@ impl<'a> RunViewModel<'a> {
 }
 
 /// Builds the model without any of the user's preferences.
-impl<'a> From<Scene<'a>> for RunViewModel<'a> {
-    fn from(scene: Scene<'a>) -> Self {
-        Self::new(scene, UserState::default())
+impl<'a> From<RunScene<'a>> for RunViewModel<'a> {
+    fn from(scene: RunScene<'a>) -> Self {
+        Self::new(scene, UserViewState::default())
     }
 }

@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use crate::narration::{Concept, ProcessField, VisibleField, process_status, visible_fields};
+use crate::narration::{
+    HideableConcept, ProcessField, VisibleField, process_status_lines, visible_fields,
+};
 use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId, StableField};
 use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine};
 
 use super::RunViewModel;
-use super::scene::Presentation;
+use super::scene::PresentationMode;
 
 /// A one-word status badge for a node's title.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -28,7 +30,7 @@ pub enum NodeBadge {
 
 /// A client's latest command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ClientActivity {
+pub struct ClientCommandStatus {
     /// The command.
     pub command: CommandId,
     /// Whether it has been answered.
@@ -45,7 +47,7 @@ pub enum CommandProgress {
 }
 
 /// A leader's countdown to its next election, in timed mode.
-pub struct Countdown {
+pub struct ElectionCountdown {
     /// The failure detector that is counting.
     pub detector: FailureDetector,
     /// The virtual time until it expires.
@@ -63,7 +65,7 @@ impl RunViewModel<'_> {
     }
 
     /// Returns `true` if there is a cluster to draw.
-    pub fn has_cluster(&self) -> bool {
+    pub fn has_visible_processes(&self) -> bool {
         !self.visible_processes().is_empty()
     }
 
@@ -81,7 +83,7 @@ impl RunViewModel<'_> {
     ///
     /// Returns a single side unless the cut links divide all servers into groups. Clients that reach
     /// everyone are on the first side.
-    pub fn sides(&self) -> Vec<Vec<ProcessId>> {
+    pub fn partition_sides(&self) -> Vec<Vec<ProcessId>> {
         let cluster = self.world().cluster();
         let groups = self
             .world()
@@ -105,39 +107,39 @@ impl RunViewModel<'_> {
     }
 
     /// Returns the visible fields of `process`, with the newest `max_entries` entries of each list.
-    pub fn fields(&self, process: ProcessId, max_entries: usize) -> Vec<VisibleField> {
+    pub fn visible_fields(&self, process: ProcessId, max_entries: usize) -> Vec<VisibleField> {
         let before = self.highlighted_step().map(|step| &step.before.world);
         visible_fields(&self.view, before, self.world(), process, max_entries)
     }
 
     /// Returns what `process` is waiting for, the most important line first, worded to fit `width`
     /// columns.
-    pub fn status(&self, process: ProcessId, width: usize) -> Vec<String> {
-        process_status(&self.view, self.world(), process, width)
+    pub fn process_status_lines(&self, process: ProcessId, width: usize) -> Vec<String> {
+        process_status_lines(&self.view, self.world(), process, width)
     }
 
     /// Returns the countdown of `leader`, if its failure detector is running.
-    pub fn countdown(&self, leader: LeaderId) -> Option<Countdown> {
+    pub fn election_countdown(&self, leader: LeaderId) -> Option<ElectionCountdown> {
         let detector = self.run.clock()?.failure_detector(leader)?;
-        let time_left = detector.time_left(self.now()?);
-        Some(Countdown {
+        let time_left = detector.time_left(self.virtual_time()?);
+        Some(ElectionCountdown {
             detector,
             time_left,
         })
     }
 
     /// Returns the status badge for `process`.
-    pub fn badge(&self, process: ProcessId) -> Option<NodeBadge> {
+    pub fn status_badge(&self, process: ProcessId) -> Option<NodeBadge> {
         if !self.world().is_up(process) {
             return Some(NodeBadge::Crashed);
         }
-        if let Presentation::StudentTest { student_processes } = &self.presentation
+        if let PresentationMode::StudentTest { student_processes } = &self.presentation
             && student_processes.contains(&process)
         {
             return Some(NodeBadge::Student);
         }
         match process {
-            ProcessId::Leader(id) if self.view.shows(Concept::Ballots) => {
+            ProcessId::Leader(id) if self.view.shows_concept(HideableConcept::Ballots) => {
                 let leader = &self.world().leader(id)?.state;
                 let scouting = leader.is_scouting().then_some(NodeBadge::Scouting);
                 leader.active.then_some(NodeBadge::Active).or(scouting)
@@ -154,7 +156,7 @@ impl RunViewModel<'_> {
     /// Returns `true` if `field` of `process` survives a crash.
     pub fn is_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
         let config = &self.world().context().config;
-        config.is_stable(match (process, field) {
+        config.survives_crash(match (process, field) {
             (ProcessId::Acceptor(_), ProcessField::BallotNum) => StableField::AcceptorBallotNum,
             (ProcessId::Acceptor(_), ProcessField::Accepted) => StableField::AcceptorAccepted,
             (ProcessId::Leader(_), ProcessField::BallotNum) => StableField::LeaderBallotNum,
@@ -175,22 +177,22 @@ impl RunViewModel<'_> {
     }
 
     /// Returns the latest command of `client`, or `None` if it has submitted none.
-    pub fn client_activity(&self, client: ClientId) -> Option<ClientActivity> {
+    pub fn latest_client_command(&self, client: ClientId) -> Option<ClientCommandStatus> {
         let client = &self.world().client(client)?.state;
         let (command, progress) = match client.pending.last() {
             Some(&command) => (
                 command,
-                CommandProgress::Waiting(self.waiting_time(command)),
+                CommandProgress::Waiting(self.command_waiting_time(command)),
             ),
             None => (*client.responses.last_key_value()?.0, CommandProgress::Done),
         };
-        Some(ClientActivity { command, progress })
+        Some(ClientCommandStatus { command, progress })
     }
 
-    fn waiting_time(&self, command: CommandId) -> Option<Duration> {
+    fn command_waiting_time(&self, command: CommandId) -> Option<Duration> {
         self.run
             .clock()?
             .metrics()
-            .waiting_time(command, self.now()?)
+            .waiting_time(command, self.virtual_time()?)
     }
 }

@@ -1,7 +1,7 @@
 //! The progress of the run: the last step, the votes and the chosen commands.
 
 use crate::narration::{
-    Concept, ProcessField, VoteTable, describe_violation, join_with_and, narrate,
+    HideableConcept, ProcessField, VoteTable, describe_violation, join_with_and, narrate_step,
 };
 use crate::protocol::{CommandId, MessageKind, Slot};
 use crate::sim::{Action, Violation};
@@ -10,20 +10,22 @@ use super::RunViewModel;
 
 impl RunViewModel<'_> {
     /// Returns the narration of the last step, unless the view hides that step.
-    pub fn narration(&self) -> Option<String> {
+    pub fn last_step_narration(&self) -> Option<String> {
         let step = self.highlighted_step()?;
         let is_hidden = match &step.action {
-            Action::SetOption(_) => !self.is_interactive() && !self.view.shows(Concept::Rules),
-            action => action.message().is_some_and(|envelope| {
+            Action::SetOption(_) => {
+                !self.is_interactive() && !self.view.shows_concept(HideableConcept::Rules)
+            }
+            action => action.envelope().is_some_and(|envelope| {
                 self.view.hidden_messages.contains(&envelope.message.kind())
             }),
         };
-        (!is_hidden).then(|| narrate(&self.view, step))
+        (!is_hidden).then(|| narrate_step(&self.view, step))
     }
 
     /// Describes the invariant that the last step violated. A restricted view mentions only
     /// agreement, because it hasn't introduced the other invariants.
-    pub fn new_violation(&self) -> Option<String> {
+    pub fn describe_new_violation(&self) -> Option<String> {
         self.highlighted_step()?;
         let violations = self.state().monitor.new_violations();
         let violation = violations.iter().find(|violation| {
@@ -33,19 +35,25 @@ impl RunViewModel<'_> {
     }
 
     /// Returns the command that became chosen in the last step, if the view may reveal it.
-    pub fn newly_chosen(&self) -> Option<CommandId> {
-        let vote = self.highlighted_step()?.after.monitor.newly_chosen()?;
-        self.view.shows(Concept::Chosen).then_some(vote.command)
+    pub fn newly_chosen_command(&self) -> Option<CommandId> {
+        let vote = self
+            .highlighted_step()?
+            .after
+            .monitor
+            .newly_chosen_pvalue()?;
+        self.view
+            .shows_concept(HideableConcept::Chosen)
+            .then_some(vote.command)
     }
 
     /// Returns a headline such as `slot 1: A is chosen` for the slot that was chosen last.
     pub fn chosen_headline(&self) -> Option<String> {
         let vote = self
             .run
-            .deciding_votes()
+            .quorum_completing_votes()
             .next()
-            .filter(|_| self.view.shows(Concept::Chosen))?;
-        let chosen = self.run.history().chosen(vote.slot);
+            .filter(|_| self.view.shows_concept(HideableConcept::Chosen))?;
+        let chosen = self.run.history().chosen_commands(vote.slot);
         let names: Vec<String> = chosen
             .map(|(command, _)| self.view.command_name(command))
             .collect();
@@ -72,7 +80,7 @@ impl RunViewModel<'_> {
         }
         let mut messages = [
             self.selected_message(),
-            self.run.last_action().and_then(Action::message),
+            self.run.last_action().and_then(Action::envelope),
         ];
         if !self.is_interactive() {
             // A lesson's text is about the last step.

@@ -9,16 +9,16 @@ use crate::sim::{Action, Envelope, Machine};
 use crate::timeline::RunTree;
 
 /// A run as a screen presents it.
-pub(in crate::app) struct Scene<'a> {
+pub(in crate::app) struct RunScene<'a> {
     pub(in crate::app) run: &'a RunTree,
     pub(in crate::app) view: ViewOptions,
     /// The action that Space applies.
     pub(in crate::app) next_action: Option<Action>,
-    pub(in crate::app) presentation: Presentation<'a>,
+    pub(in crate::app) presentation: PresentationMode<'a>,
 }
 
 /// The purpose for which a run is shown, which decides how much of it is revealed.
-pub(in crate::app) enum Presentation<'a> {
+pub(in crate::app) enum PresentationMode<'a> {
     /// A run that the user controls.
     Interactive {
         shows_digits: bool,
@@ -38,9 +38,9 @@ pub(in crate::app) enum Presentation<'a> {
     Preview,
 }
 
-/// The user's preferences and current interaction, which apply on top of any [`Scene`].
+/// The user's preferences and current interaction, which apply on top of any [`RunScene`].
 #[derive(Default)]
-pub(in crate::app) struct UserState {
+pub(in crate::app) struct UserViewState {
     /// The wording to use instead of the scene's.
     pub(in crate::app) wording: Option<Wording>,
     pub(in crate::app) hides_stale_messages: bool,
@@ -63,7 +63,7 @@ pub enum PromptTargets {
     },
 }
 
-impl Presentation<'_> {
+impl PresentationMode<'_> {
     pub(super) const fn is_interactive(&self) -> bool {
         matches!(self, Self::Interactive { .. })
     }
@@ -74,7 +74,7 @@ impl Presentation<'_> {
             Self::Lesson(frame) | Self::Handout(frame) => frame.narrates_last_step,
             Self::Exam | Self::StudentTest { .. } => false,
             Self::Interactive { .. } | Self::Preview => {
-                let message = run.last_action().and_then(Action::message);
+                let message = run.last_action().and_then(Action::envelope);
                 message.is_none_or(|message| view.shows_message(message))
             }
         }

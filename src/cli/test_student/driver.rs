@@ -11,13 +11,15 @@ use std::{io, mem};
 use serde::de::DeserializeOwned;
 
 use crate::coursework::student_test::{
-    AcceptorCall, AcceptorReply, ChooseCall, ProgramError, StudentProgram, StudentRole, Traced,
-    Tracing,
+    AcceptorCall, AcceptorReply, ChooseCall, ProgramError, StudentProgram, StudentRole, TraceMode,
+    Traced,
 };
 use crate::protocol::CommandId;
 
-use super::process::{LineProcess, MAX_LINE_BYTES, NoLine};
-use super::wire_format::{Call, CallResult, ErrorResponse, Greeting, Request, Response};
+use super::process::{LineProcess, MAX_LINE_BYTES, ReadLineError};
+use super::wire_format::{
+    BatchRequest, BatchResponse, CallResult, DriverGreeting, ErrorResponse, JsonCall,
+};
 
 const PYTHON_DRIVER: &str = include_str!("../../../assets/student/driver.py");
 /// Ways to start Python, in the order in which they are tried.
@@ -73,7 +75,7 @@ pub(super) struct Driver {
     canceled: Arc<AtomicBool>,
     /// Whether the next request must discard the acceptor objects.
     needs_reset: bool,
-    tracing: Tracing,
+    tracing: TraceMode,
 }
 
 impl Driver {
@@ -87,7 +89,7 @@ impl Driver {
     ) -> Result<(Self, BTreeSet<StudentRole>), ProgramError> {
         let mut command = match command {
             Some(line) => parse_command(line),
-            None => python_driver()?,
+            None => python_driver_command()?,
         };
         let process = LineProcess::spawn(command.arg(file)).map_err(|source| {
             let program = command.get_program().display().to_string();
@@ -99,26 +101,26 @@ impl Driver {
             time_limit,
             canceled,
             needs_reset: false,
-            tracing: Tracing::Off,
+            tracing: TraceMode::Off,
         };
-        let greeting: Greeting = driver.receive()?;
+        let greeting: DriverGreeting = driver.read_json()?;
         Ok((driver, greeting.roles))
     }
 
     /// Sends one batch of calls, and returns one result for each.
-    fn exchange(&mut self, calls: Vec<Call>) -> Result<Vec<CallResult>, ProgramError> {
+    fn call_batch(&mut self, calls: Vec<JsonCall>) -> Result<Vec<CallResult>, ProgramError> {
         let count = calls.len();
         if count == 0 {
             return Ok(Vec::new());
         }
-        let request = Request {
+        let request = BatchRequest {
             reset: mem::take(&mut self.needs_reset),
-            trace: self.tracing == Tracing::On,
+            trace: self.tracing == TraceMode::On,
             calls,
         };
         let line = serde_json::to_vec(&request).expect("a request has no maps or floats");
         self.process.write_line(line);
-        let Response { results } = self.receive()?;
+        let BatchResponse { results } = self.read_json()?;
         if results.len() != count {
             let (results, calls) = (results.len(), count);
             return Err(DriverError::WrongResultCount { results, calls }.into());
@@ -126,13 +128,13 @@ impl Driver {
         Ok(results)
     }
 
-    fn receive<T: DeserializeOwned>(&mut self) -> Result<T, ProgramError> {
+    fn read_json<T: DeserializeOwned>(&mut self) -> Result<T, ProgramError> {
         let line = self.read_line()?;
         serde_json::from_slice(&line).map_err(|source| {
             if let Ok(response) = serde_json::from_slice::<ErrorResponse>(&line) {
                 return ProgramError::Failed(response.describe());
             }
-            let line = quote(&line);
+            let line = excerpt_for_error(&line);
             DriverError::InvalidJson { line, source }.into()
         })
     }
@@ -144,10 +146,10 @@ impl Driver {
             let length_before = self.process.partial_line().len();
             match self.process.read_line(POLL_INTERVAL) {
                 Ok(line) => return Ok(line),
-                Err(NoLine::Timeout) => {}
-                Err(NoLine::TooLong) => return Err(DriverError::LineTooLong.into()),
-                Err(NoLine::Closed) => {
-                    return Err(DriverError::Exited(self.process.describe_exit()).into());
+                Err(ReadLineError::Timeout) => {}
+                Err(ReadLineError::TooLong) => return Err(DriverError::LineTooLong.into()),
+                Err(ReadLineError::Closed) => {
+                    return Err(DriverError::Exited(self.process.kill_and_describe_exit()).into());
                 }
             }
             if self.process.partial_line().len() > length_before {
@@ -163,7 +165,7 @@ impl Driver {
         }
         let partial = self.process.partial_line();
         if !partial.is_empty() && silence > MAX_PAUSE_IN_LINE {
-            return Err(DriverError::UnfinishedLine(quote(partial)).into());
+            return Err(DriverError::UnfinishedLine(excerpt_for_error(partial)).into());
         }
         if self.started.elapsed() <= self.time_limit {
             return Ok(());
@@ -176,7 +178,7 @@ impl Driver {
 }
 
 impl StudentProgram for Driver {
-    fn reset(&mut self, tracing: Tracing) {
+    fn reset(&mut self, tracing: TraceMode) {
         self.needs_reset = true;
         self.tracing = tracing;
     }
@@ -185,7 +187,7 @@ impl StudentProgram for Driver {
         &mut self,
         calls: &[AcceptorCall],
     ) -> Result<Vec<Traced<Option<AcceptorReply>>>, ProgramError> {
-        let results = self.exchange(calls.iter().map(Call::from).collect())?;
+        let results = self.call_batch(calls.iter().map(JsonCall::from).collect())?;
         results.into_iter().map(CallResult::into_reply).collect()
     }
 
@@ -193,7 +195,7 @@ impl StudentProgram for Driver {
         &mut self,
         calls: &[ChooseCall],
     ) -> Result<Vec<Traced<CommandId>>, ProgramError> {
-        let results = self.exchange(calls.iter().map(Call::from).collect())?;
+        let results = self.call_batch(calls.iter().map(JsonCall::from).collect())?;
         results.into_iter().map(CallResult::into_command).collect()
     }
 }
@@ -205,7 +207,7 @@ fn parse_command(line: &str) -> Command {
     command
 }
 
-fn python_driver() -> Result<Command, ProgramError> {
+fn python_driver_command() -> Result<Command, ProgramError> {
     // On Windows, `python3` may be a stub that starts but only points to the app store.
     let works = |line: &&str| {
         parse_command(line)
@@ -228,7 +230,7 @@ fn python_driver() -> Result<Command, ProgramError> {
 }
 
 /// Returns the beginning of `line` for an error message.
-fn quote(line: &[u8]) -> String {
+fn excerpt_for_error(line: &[u8]) -> String {
     let text = String::from_utf8_lossy(line);
     text.trim().chars().take(MAX_QUOTED_CHARS).collect()
 }

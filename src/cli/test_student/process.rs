@@ -16,7 +16,7 @@ const EXIT_GRACE_PERIOD: Duration = Duration::from_millis(500);
 
 /// The reason why no line was read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum NoLine {
+pub(super) enum ReadLineError {
     /// The line is not complete yet.
     Timeout,
     TooLong,
@@ -83,7 +83,7 @@ impl LineProcess {
     }
 
     /// Returns the next line of output, waiting for at most `timeout`.
-    pub(super) fn read_line(&mut self, timeout: Duration) -> Result<Vec<u8>, NoLine> {
+    pub(super) fn read_line(&mut self, timeout: Duration) -> Result<Vec<u8>, ReadLineError> {
         let deadline = Instant::now() + timeout;
         loop {
             let unscanned = &self.buffer[self.scanned..];
@@ -94,13 +94,16 @@ impl LineProcess {
             }
             self.scanned = self.buffer.len();
             if self.buffer.len() > MAX_LINE_BYTES {
-                return Err(NoLine::TooLong);
+                return Err(ReadLineError::TooLong);
             }
             let remaining = deadline.checked_duration_since(Instant::now());
-            match self.stdout.recv_timeout(remaining.ok_or(NoLine::Timeout)?) {
+            match self
+                .stdout
+                .recv_timeout(remaining.ok_or(ReadLineError::Timeout)?)
+            {
                 Ok(chunk) => self.buffer.extend(chunk),
-                Err(RecvTimeoutError::Timeout) => return Err(NoLine::Timeout),
-                Err(RecvTimeoutError::Disconnected) => return Err(NoLine::Closed),
+                Err(RecvTimeoutError::Timeout) => return Err(ReadLineError::Timeout),
+                Err(RecvTimeoutError::Disconnected) => return Err(ReadLineError::Closed),
             }
         }
     }
@@ -111,7 +114,7 @@ impl LineProcess {
     }
 
     /// Describes how the process ended: its exit status and the end of its standard error.
-    pub(super) fn describe_exit(&mut self) -> String {
+    pub(super) fn kill_and_describe_exit(&mut self) -> String {
         let stderr = self
             .stderr
             .recv_timeout(EXIT_GRACE_PERIOD)

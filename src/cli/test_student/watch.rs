@@ -43,7 +43,9 @@ impl Watcher {
                 let _ = verdict_sender.send(());
             }
         };
-        let thread = Some(thread::spawn(move || watch(&file, &stopped, &run_test)));
+        let thread = Some(thread::spawn(move || {
+            retest_on_change(&file, &stopped, &run_test)
+        }));
         let watcher = Self {
             stop,
             verdicts,
@@ -67,7 +69,11 @@ impl Drop for Watcher {
     }
 }
 
-fn watch(file: &Path, stopped: &Receiver<()>, run_test: &(impl Fn(Arc<AtomicBool>) + Sync)) {
+fn retest_on_change(
+    file: &Path,
+    stopped: &Receiver<()>,
+    run_test: &(impl Fn(Arc<AtomicBool>) + Sync),
+) {
     let mut keep_watching = true;
     while keep_watching {
         let content = fs::read(file).ok();

@@ -14,20 +14,20 @@ use crate::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
 type JsonBallot = (i64, i64);
 
 #[derive(Deserialize)]
-pub(super) struct Greeting {
+pub(super) struct DriverGreeting {
     pub(super) roles: BTreeSet<StudentRole>,
 }
 
 #[derive(Serialize)]
-pub(super) struct Request {
+pub(super) struct BatchRequest {
     pub(super) reset: bool,
     pub(super) trace: bool,
-    pub(super) calls: Vec<Call>,
+    pub(super) calls: Vec<JsonCall>,
 }
 
 #[derive(Serialize)]
 #[serde(tag = "call", rename_all = "lowercase")]
-pub(super) enum Call {
+pub(super) enum JsonCall {
     P1a {
         acceptor: usize,
         ballot: JsonBallot,
@@ -44,7 +44,7 @@ pub(super) enum Call {
     },
 }
 
-impl From<&AcceptorCall> for Call {
+impl From<&AcceptorCall> for JsonCall {
     fn from(call: &AcceptorCall) -> Self {
         let acceptor = call.object;
         let ballot = encode_ballot(call.request.ballot());
@@ -60,7 +60,7 @@ impl From<&AcceptorCall> for Call {
     }
 }
 
-impl From<&ChooseCall> for Call {
+impl From<&ChooseCall> for JsonCall {
     fn from(call: &ChooseCall) -> Self {
         let pair = |pvalue: &PValue| (encode_ballot(pvalue.ballot), pvalue.command.to_string());
         Self::Choose {
@@ -71,7 +71,7 @@ impl From<&ChooseCall> for Call {
 }
 
 #[derive(Deserialize)]
-pub(super) struct Response {
+pub(super) struct BatchResponse {
     pub(super) results: Vec<CallResult>,
 }
 

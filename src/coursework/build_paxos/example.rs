@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::protocol::{Cluster, LeaderId, Op, PValue, Phase, ProtocolConfig, Slot};
-use crate::sim::{AcceptorSet, Action, InitialCommand, InitialProposal, Setup, State};
+use crate::sim::{AcceptorSet, Action, InitialProposal, ProposedCommand, Setup, State};
 use crate::syntax::parse_action;
 use crate::timeline::RunTree;
 
@@ -56,8 +56,8 @@ impl Example {
     }
 
     /// Runs the example under `config`. Returns `None` if one of its steps is not enabled.
-    pub(super) fn trace(&self, config: ProtocolConfig) -> Option<Trace> {
-        let mut state = State::new(&two_buyer_setup(config)).expect("the setup is valid");
+    pub(super) fn trace_under(&self, config: ProtocolConfig) -> Option<Trace> {
+        let mut state = State::new(&competing_proposals_setup(config)).expect("the setup is valid");
         let mut actions = Vec::new();
         for step in self.before.iter().chain(&self.after) {
             let action = parse_action(step, &state.world).ok()?;
@@ -71,10 +71,10 @@ impl Example {
     /// Returns a run at step 0 with the example's steps ahead of it.
     ///
     /// `config` must be the configuration that the example was written for.
-    pub(super) fn run(&self, config: ProtocolConfig) -> RunTree {
-        let trace = self.trace(config.clone());
+    pub(super) fn to_run_tree(&self, config: ProtocolConfig) -> RunTree {
+        let trace = self.trace_under(config.clone());
         let trace = trace.expect("the tests play every example");
-        let mut run = RunTree::new(two_buyer_setup(config)).expect("the setup is valid");
+        let mut run = RunTree::new(competing_proposals_setup(config)).expect("the setup is valid");
         run.queue_actions(trace.actions)
             .expect("the same actions were just applied");
         run
@@ -104,11 +104,11 @@ pub fn tally_votes(state: &State) -> impl Iterator<Item = PValueVotes> {
 }
 
 /// Returns a setup in which each leader has its own buyer to propose for the seat.
-fn two_buyer_setup(config: ProtocolConfig) -> Setup {
+fn competing_proposals_setup(config: ProtocolConfig) -> Setup {
     let proposal = |(leader, buyer)| InitialProposal {
         leader: LeaderId(leader),
         slot: SEAT,
-        command: InitialCommand::New(Op::Append {
+        command: ProposedCommand::New(Op::Append {
             key: "row".to_owned(),
             value: format!("[{buyer}]"),
         }),

@@ -37,7 +37,7 @@ pub fn paxos_example() -> &'static Example {
 
 /// Returns a run at step 0 with the steps of [`paxos_example`] ahead of it.
 pub fn paxos_example_run() -> RunTree {
-    paxos_example().run(ProtocolConfig::default())
+    paxos_example().to_run_tree(ProtocolConfig::default())
 }
 
 /// The part of the protocol that a rule governs.
@@ -102,7 +102,7 @@ pub struct Flaw {
 impl Flaw {
     /// Returns a run at step 0 with the example's steps ahead of it. All other rules are correct.
     pub fn example_run(&self) -> RunTree {
-        self.example.run(self.example_config())
+        self.example.to_run_tree(self.example_config())
     }
 
     /// Adds this flaw to `config`.
@@ -113,7 +113,7 @@ impl Flaw {
 
     /// Returns `true` if the example takes the same steps and casts the same votes under `config`.
     pub(super) fn is_reproduced_under(&self, config: ProtocolConfig) -> bool {
-        self.example.trace(config) == self.example.trace(self.example_config())
+        self.example.trace_under(config) == self.example.trace_under(self.example_config())
     }
 
     fn example_config(&self) -> ProtocolConfig {

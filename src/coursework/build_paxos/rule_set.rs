@@ -35,7 +35,7 @@ impl RuleSet {
     }
 
     /// Returns the number of the selected variant of `rule`, counting from 0.
-    pub fn variant(self, rule: usize) -> usize {
+    pub fn selected_variant(self, rule: usize) -> usize {
         self.variants[rule]
     }
 
@@ -47,13 +47,13 @@ impl RuleSet {
     }
 
     /// Returns the selected flaw of `rule`, or `None` if the rule is correct.
-    pub fn flaw(self, rule: usize) -> Option<&'static Flaw> {
+    pub fn selected_flaw(self, rule: usize) -> Option<&'static Flaw> {
         rules()[rule].flaws.get(self.variants[rule])
     }
 
     /// Returns the text of the selected variant of `rule`.
-    pub fn text(self, rule: usize) -> &'static str {
-        match self.flaw(rule) {
+    pub fn variant_text(self, rule: usize) -> &'static str {
+        match self.selected_flaw(rule) {
             Some(flaw) => &flaw.text,
             None => &rules()[rule].correct_text,
         }
@@ -61,7 +61,7 @@ impl RuleSet {
 
     /// Returns the selected flaws, in rule order.
     pub fn flaws(self) -> impl Iterator<Item = &'static Flaw> {
-        (0..RULE_COUNT).filter_map(move |rule| self.flaw(rule))
+        (0..RULE_COUNT).filter_map(move |rule| self.selected_flaw(rule))
     }
 
     /// Returns the configuration that has all the selected flaws.
@@ -76,16 +76,18 @@ impl RuleSet {
     /// Returns `true` if `rule` is flawed and the other selected flaws leave its example unchanged.
     ///
     /// Only such an example can be shown without contradicting the rules listed next to it.
-    pub fn can_blame(self, rule: usize) -> bool {
-        self.flaw(rule)
+    pub fn can_demonstrate_flaw(self, rule: usize) -> bool {
+        self.selected_flaw(rule)
             .is_some_and(|flaw| flaw.is_reproduced_under(self.protocol_config()))
     }
 
     /// Returns the first rule that [can be blamed](Self::can_blame), or `None` if all are correct.
-    pub fn first_rule_to_blame(self) -> Option<usize> {
+    pub fn first_rule_to_demonstrate(self) -> Option<usize> {
         let mut order: Vec<usize> = (0..RULE_COUNT).collect();
         order.sort_by_key(|&rule| rules()[rule].blame_order);
-        order.into_iter().find(|&rule| self.can_blame(rule))
+        order
+            .into_iter()
+            .find(|&rule| self.can_demonstrate_flaw(rule))
     }
 }
 

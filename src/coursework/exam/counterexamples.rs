@@ -14,7 +14,7 @@ macro_rules! scenario_file {
 
 impl Misconception {
     /// Returns a one-line summary of the [counterexample](Self::counterexample).
-    pub fn consequence(self) -> String {
+    pub fn counterexample_summary(self) -> String {
         self.scenario().title
     }
 
@@ -57,7 +57,7 @@ mod tests {
 
     /// Returns the names of the commands chosen in `slot`, sorted and concatenated.
     fn chosen(run: &RunTree, slot: u32) -> String {
-        let chosen = run.history().chosen(Slot(slot));
+        let chosen = run.history().chosen_commands(Slot(slot));
         let mut commands: Vec<_> = chosen.map(|(command, _)| command.to_string()).collect();
         commands.sort();
         commands.dedup();
@@ -67,7 +67,7 @@ mod tests {
     fn can_choose_after_another_election(run: &RunTree) -> bool {
         let goal = Goal::Predicate(Predicate::Chosen(Pattern::Any, Pattern::Any));
         let query = Query {
-            budget: Budget::default().with(ActionKind::Elect, Some(1)),
+            budget: Budget::default().with_limit(ActionKind::Elect, Some(1)),
             ..Query::new(run.state(), goal)
         };
         let mut search = BreadthFirstSearch::new(run.state(), query);
@@ -79,9 +79,15 @@ mod tests {
         for misconception in Misconception::ALL {
             let run = misconception.counterexample();
             let setup = run.setup();
-            assert_eq!(setup.config, misconception.config(setup.cluster.acceptors));
+            assert_eq!(
+                setup.config,
+                misconception.protocol_config(setup.cluster.acceptors)
+            );
             assert!((3..=12).contains(&run.steps_ahead()), "{misconception}");
-            assert!(misconception.consequence().len() <= 60, "{misconception}");
+            assert!(
+                misconception.counterexample_summary().len() <= 60,
+                "{misconception}"
+            );
         }
     }
 

@@ -7,7 +7,7 @@
 
 use crate::narration::join_with_and;
 use crate::protocol::{MessageKind, P2aRule, ProcessId, ProtocolConfig};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::rng::Rng;
 
 use super::misconception::Misconception;
@@ -39,13 +39,17 @@ pub(super) struct Draft {
 
 impl Draft {
     /// Returns the answer that a student with `misconception` would give.
-    pub(super) fn answer_under(&self, misconception: Misconception) -> String {
+    pub(super) fn answer_with_misconception(&self, misconception: Misconception) -> String {
         (self.solve)(&mut self.run.clone().with_misconception(misconception))
     }
 
     /// Returns `true` if `misconception` leads to one of the choices other than `correct`.
-    pub(super) fn can_reveal(&self, misconception: Misconception, correct: &str) -> bool {
-        let answer = self.answer_under(misconception);
+    pub(super) fn can_reveal_misconception(
+        &self,
+        misconception: Misconception,
+        correct: &str,
+    ) -> bool {
+        let answer = self.answer_with_misconception(misconception);
         answer != correct && self.choices.contains(&answer)
     }
 
@@ -61,9 +65,9 @@ impl Draft {
 }
 
 /// Returns a random subset of at most `count` items, in their original order.
-pub(super) fn sample<T>(rng: &mut Rng, mut items: Vec<T>, count: usize) -> Vec<T> {
+pub(super) fn random_subset<T>(rng: &mut Rng, mut items: Vec<T>, count: usize) -> Vec<T> {
     while items.len() > count {
-        items.remove(rng.below(items.len()));
+        items.remove(rng.next_below(items.len()));
     }
     items
 }
@@ -73,8 +77,8 @@ pub(super) fn to_strings(texts: &[&str]) -> Vec<String> {
 }
 
 /// Returns the commands chosen in slot 1, worded as in [`CHOSEN_CHOICES`].
-pub(super) fn chosen_text(run: &RunBuilder) -> String {
-    let chosen = run.chosen();
+pub(super) fn format_chosen_commands(run: &RunBuilder) -> String {
+    let chosen = run.chosen_commands();
     if chosen.is_empty() {
         return NONE.to_owned();
     }
@@ -84,11 +88,11 @@ pub(super) fn chosen_text(run: &RunBuilder) -> String {
 /// Explains whether any ballot has a majority. `accepted` is that verb in the required tense.
 pub(super) fn describe_most_voted(run: &RunBuilder, accepted: &str) -> String {
     let majority = run.majority();
-    let Some((pvalue, voters)) = run.most_voted() else {
+    let Some((pvalue, voters)) = run.most_voted_pvalue() else {
         return "No acceptor has accepted anything.".to_owned();
     };
     if voters.len() < majority {
-        let count = pluralize(voters.len(), "vote", "votes");
+        let count = format_count(voters.len(), "vote", "votes");
         return format!("A majority is {majority}, but no ballot has more than {count}.");
     }
     let (voters, command, ballot) = (join_with_and(voters), pvalue.command, pvalue.ballot);

@@ -49,7 +49,7 @@ impl QuestionKind {
     pub const ALL: &[Self] = Self::VARIANTS;
 
     /// Returns the misconceptions that this kind of question is good at revealing.
-    pub const fn detects(self) -> &'static [Misconception] {
+    pub const fn detectable_misconceptions(self) -> &'static [Misconception] {
         use Misconception as M;
         match self {
             Self::AcceptorState => &[
@@ -84,21 +84,25 @@ impl QuestionKind {
     }
 
     /// Makes one attempt at a question of this kind, preferably one that can reveal `target`.
-    pub(super) fn draft(
+    pub(super) fn draft_question(
         self,
         rng: &mut Rng,
         choice_rng: &mut Rng,
         target: Option<Misconception>,
     ) -> Option<Draft> {
         match self {
-            Self::AcceptorState => state_questions::acceptor_state(rng, choice_rng),
-            Self::LeaderProposal => state_questions::leader_proposal(rng, choice_rng, target),
-            Self::ChosenCommand => state_questions::chosen_command(rng),
-            Self::TraceOutcome => trace_questions::trace_outcome(rng),
-            Self::DecidingMessage => state_questions::deciding_message(rng),
-            Self::PossibleProposals => Some(state_questions::possible_proposals(rng, choice_rng)),
-            Self::InvalidLogLine => trace_questions::invalid_log_line(rng, choice_rng),
-            Self::DiskLoss => state_questions::disk_loss(rng),
+            Self::AcceptorState => state_questions::draft_acceptor_state_question(rng, choice_rng),
+            Self::LeaderProposal => {
+                state_questions::draft_leader_proposal_question(rng, choice_rng, target)
+            }
+            Self::ChosenCommand => state_questions::draft_chosen_command_question(rng),
+            Self::TraceOutcome => trace_questions::draft_trace_outcome_question(rng),
+            Self::DecidingMessage => state_questions::draft_deciding_message_question(rng),
+            Self::PossibleProposals => Some(state_questions::draft_possible_proposals_question(
+                rng, choice_rng,
+            )),
+            Self::InvalidLogLine => trace_questions::draft_invalid_line_question(rng, choice_rng),
+            Self::DiskLoss => state_questions::draft_disk_loss_question(rng),
         }
     }
 }

@@ -90,7 +90,7 @@ impl Misconception {
     }
 
     /// Returns a sentence that tells a student how this misconception led to their answer.
-    pub const fn diagnosis(self) -> &'static str {
+    pub const fn wrong_answer_feedback(self) -> &'static str {
         match self {
             Self::PreferOwnProposal => "This answer lets the leader ignore the reported pvalues.",
             Self::PreferLowestBallot => {
@@ -136,7 +136,7 @@ impl Misconception {
     /// Returns the configuration of a cluster that behaves as this misconception expects.
     ///
     /// Misconceptions about how to read the votes leave the protocol unchanged.
-    pub(super) fn config(self, acceptors: u8) -> ProtocolConfig {
+    pub(super) fn protocol_config(self, acceptors: u8) -> ProtocolConfig {
         let with_bug = |bug| ProtocolConfig {
             bugs: [bug].into(),
             ..ProtocolConfig::default()

@@ -39,11 +39,11 @@ struct AnswerRecord {
     question_seed: u64,
     kind: QuestionKind,
     is_in_mock_exam: bool,
-    outcome: Outcome,
+    outcome: AnswerOutcome,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-enum Outcome {
+enum AnswerOutcome {
     /// The answer avoided these misconceptions, which are behind the other choices.
     Correct(BTreeSet<Misconception>),
     /// The answer revealed this misconception, unless it was a mere distractor.
@@ -53,9 +53,9 @@ enum Outcome {
 
 impl AnswerRecord {
     /// Returns whether the answer was correct, or `None` if it doesn't count toward a mock exam.
-    fn mock_exam_result(&self) -> Option<bool> {
-        let counts = self.is_in_mock_exam && self.outcome != Outcome::Skipped;
-        counts.then_some(matches!(self.outcome, Outcome::Correct(_)))
+    fn mock_exam_correctness(&self) -> Option<bool> {
+        let counts = self.is_in_mock_exam && self.outcome != AnswerOutcome::Skipped;
+        counts.then_some(matches!(self.outcome, AnswerOutcome::Correct(_)))
     }
 }
 
@@ -123,11 +123,11 @@ impl PracticeHistory {
         };
         for answer in &self.answers {
             match &answer.outcome {
-                Outcome::Wrong(Some(revealed)) if *revealed == misconception => {
+                AnswerOutcome::Wrong(Some(revealed)) if *revealed == misconception => {
                     mastery.correct_needed = CORRECT_TO_MASTER_AFTER_MISTAKE;
                     mastery.mistakes = mastery.mistakes.saturating_add(1);
                 }
-                Outcome::Correct(avoided) if avoided.contains(&misconception) => {
+                AnswerOutcome::Correct(avoided) if avoided.contains(&misconception) => {
                     mastery.correct_needed = mastery.correct_needed.saturating_sub(1);
                 }
                 _ => {}
@@ -169,7 +169,7 @@ impl PracticeHistory {
 
     /// Returns the number of correct answers if the last answer completed a mock exam.
     pub fn mock_exam_score(&self) -> Option<usize> {
-        let last_counts = self.answers.last()?.mock_exam_result().is_some();
+        let last_counts = self.answers.last()?.mock_exam_correctness().is_some();
         if !last_counts || !self.mock_exam_results().len().is_multiple_of(MOCK_EXAM_LEN) {
             return None;
         }
@@ -180,7 +180,7 @@ impl PracticeHistory {
     fn mock_exam_results(&self) -> Vec<bool> {
         self.answers
             .iter()
-            .filter_map(AnswerRecord::mock_exam_result)
+            .filter_map(AnswerRecord::mock_exam_correctness)
             .collect()
     }
 
@@ -212,11 +212,12 @@ impl PracticeHistory {
             return ExamQuestion::new(&mut rng, kind, None, Difficulty::Hard);
         }
         let topics = self.weakest_topics();
-        let (kind, mut target) = topics[rng.below(topics.len())];
+        let (kind, mut target) = topics[rng.next_below(topics.len())];
         // Summing votes is revealed only when nothing is chosen. Vary the target, so that "none"
         // is not always the answer.
         let other = Misconception::QuorumNeedsAll;
-        if kind == QuestionKind::ChosenCommand && !self.is_mastered(other) && rng.below(2) == 0 {
+        if kind == QuestionKind::ChosenCommand && !self.is_mastered(other) && rng.next_below(2) == 0
+        {
             target = other;
         }
         let difficulty = if self.mastery(target).mistakes > 1 {
@@ -238,7 +239,7 @@ impl PracticeHistory {
             .filter(|kind| !last_kinds.contains(kind))
         {
             topics.extend(
-                kind.detects()
+                kind.detectable_misconceptions()
                     .iter()
                     .map(|&misconception| (kind, misconception)),
             );
@@ -258,20 +259,20 @@ impl PracticeHistory {
                 .choices
                 .iter()
                 .flat_map(|other| &other.misconceptions);
-            Outcome::Correct(avoided.copied().collect())
+            AnswerOutcome::Correct(avoided.copied().collect())
         } else {
             let picked = question.choices.get(choice);
-            Outcome::Wrong(picked.and_then(|picked| picked.misconceptions.first().copied()))
+            AnswerOutcome::Wrong(picked.and_then(|picked| picked.misconceptions.first().copied()))
         };
         self.record(question, outcome);
     }
 
     /// Moves past [`Self::next_question`] without affecting mastery or the mock exam.
     pub fn skip(&mut self, question: &ExamQuestion) {
-        self.record(question, Outcome::Skipped);
+        self.record(question, AnswerOutcome::Skipped);
     }
 
-    fn record(&mut self, question: &ExamQuestion, outcome: Outcome) {
+    fn record(&mut self, question: &ExamQuestion, outcome: AnswerOutcome) {
         self.answers.push(AnswerRecord {
             window_id: self.window_id,
             question_seed: self.next_seed(),

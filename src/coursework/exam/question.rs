@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::narration::{Concept, ViewItem, ViewOptions};
+use crate::narration::{HideableConcept, ViewItem, ViewOptions};
 use crate::protocol::{MessageKind, ProcessId};
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Setup};
@@ -116,10 +116,10 @@ impl ExamQuestion {
         difficulty: Difficulty,
     ) -> Self {
         loop {
-            let candidates = Self::candidates(rng, kind, target, difficulty).into_iter();
+            let candidates = Self::generate_candidates(rng, kind, target, difficulty).into_iter();
             let question = match difficulty {
-                Difficulty::Easy | Difficulty::Any => candidates.min_by_key(Self::fact_count),
-                Difficulty::Hard => candidates.max_by_key(Self::fact_count),
+                Difficulty::Easy | Difficulty::Any => candidates.min_by_key(Self::difficulty_score),
+                Difficulty::Hard => candidates.max_by_key(Self::difficulty_score),
             };
             if let Some(question) = question {
                 return question;
@@ -130,7 +130,7 @@ impl ExamQuestion {
     }
 
     /// Returns up to [`CANDIDATES_TO_RANK`] questions; possibly none.
-    fn candidates(
+    fn generate_candidates(
         rng: &mut Rng,
         kind: QuestionKind,
         target: Option<Misconception>,
@@ -145,7 +145,7 @@ impl ExamQuestion {
             Some(_) => MAX_TARGETED_ATTEMPTS,
             None => MAX_ATTEMPTS,
         };
-        let correct_index = rng.below(CHOICES_PER_QUESTION);
+        let correct_index = rng.next_below(CHOICES_PER_QUESTION);
         let mut choice_rng = Rng::new(rng.next_u64());
         let mut candidates = Vec::new();
         for attempt in 0..max_attempts {
@@ -159,8 +159,13 @@ impl ExamQuestion {
                 choice_rng = Rng::new(rng.next_u64());
                 required_index = required_index.filter(|_| !is_overdue);
             }
-            if let Some(draft) = kind.draft(rng, &mut choice_rng.clone(), target) {
-                candidates.extend(Self::from_draft(kind, draft, required_index, target));
+            if let Some(draft) = kind.draft_question(rng, &mut choice_rng.clone(), target) {
+                candidates.extend(Self::from_draft_if_fair(
+                    kind,
+                    draft,
+                    required_index,
+                    target,
+                ));
             }
         }
         candidates
@@ -168,7 +173,7 @@ impl ExamQuestion {
 
     /// Accepts `draft` if it is fair, reveals `target`, and has its answer at `correct_index`.
     /// `None` for either of those means any.
-    fn from_draft(
+    fn from_draft_if_fair(
         kind: QuestionKind,
         draft: Draft,
         correct_index: Option<usize>,
@@ -182,12 +187,12 @@ impl ExamQuestion {
         {
             return None;
         }
-        if target.is_some_and(|target| !draft.can_reveal(target, &correct))
+        if target.is_some_and(|target| !draft.can_reveal_misconception(target, &correct))
             || draft.answer_if_higher_ballots_are_accepted() != correct
         {
             return None;
         }
-        let choices = annotate_choices(&draft, &correct);
+        let choices = choices_with_misconceptions(&draft, &correct);
         if choices
             .iter()
             .all(|choice| choice.misconceptions.is_empty())
@@ -216,16 +221,16 @@ impl ExamQuestion {
     }
 
     /// Returns the number of lines and pvalues shown, as a measure of difficulty.
-    fn fact_count(&self) -> usize {
+    fn difficulty_score(&self) -> usize {
         self.lines.len() + self.lines.concat().matches('⟨').count()
     }
 }
 
 /// Returns the draft's choices, each with the misconceptions that lead to it.
-fn annotate_choices(draft: &Draft, correct: &str) -> Vec<ExamChoice> {
+fn choices_with_misconceptions(draft: &Draft, correct: &str) -> Vec<ExamChoice> {
     let mut mistakes: BTreeMap<String, Vec<Misconception>> = BTreeMap::new();
     for &misconception in Misconception::ALL {
-        let answer = draft.answer_under(misconception);
+        let answer = draft.answer_with_misconception(misconception);
         if answer != correct {
             mistakes.entry(answer).or_default().push(misconception);
         }
@@ -240,12 +245,15 @@ fn annotate_choices(draft: &Draft, correct: &str) -> Vec<ExamChoice> {
 
 /// Returns a view of only `processes`, and of messages of one kind.
 fn view_showing(processes: &[ProcessId], messages: Option<MessageKind>) -> ViewOptions {
-    let fields = processes.iter().copied().flat_map(ViewItem::fields_of);
+    let fields = processes
+        .iter()
+        .copied()
+        .flat_map(ViewItem::fields_of_process);
     let mut hidden_messages: BTreeSet<_> = MessageKind::ALL.iter().copied().collect();
     hidden_messages.retain(|kind| Some(*kind) != messages);
     ViewOptions {
         visible: fields
-            .chain([ViewItem::Concept(Concept::Ballots)])
+            .chain([ViewItem::Concept(HideableConcept::Ballots)])
             .collect(),
         hidden_messages,
         ..ViewOptions::default()

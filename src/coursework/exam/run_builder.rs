@@ -9,7 +9,7 @@ use crate::protocol::{
     Phase, ProcessId, ProtocolConfig, Slot,
 };
 use crate::sim::rng::Rng;
-use crate::sim::{Action, Envelope, Event, InitialCommand, InitialProposal, Setup, World};
+use crate::sim::{Action, Envelope, Event, InitialProposal, ProposedCommand, Setup, World};
 
 use super::misconception::Misconception;
 
@@ -59,7 +59,7 @@ impl RunBuilder {
                 proposals.push(InitialProposal {
                     leader,
                     slot: Slot(slot),
-                    command: InitialCommand::New(Op::Noop),
+                    command: ProposedCommand::New(Op::Noop),
                 });
             }
         }
@@ -79,7 +79,7 @@ impl RunBuilder {
     /// Makes the rest of the run follow `misconception`.
     pub(super) fn with_misconception(mut self, misconception: Misconception) -> Self {
         self.misconception = Some(misconception);
-        let config = misconception.config(self.setup.cluster.acceptors);
+        let config = misconception.protocol_config(self.setup.cluster.acceptors);
         self.with_config(config)
     }
 
@@ -109,7 +109,7 @@ impl RunBuilder {
 
     /// Performs `delivery` and delivers its reply, first starting elections until the leader has
     /// reached the ballot. Returns the reply, or `None` if the leader never sent the request.
-    pub(super) fn deliver(&mut self, delivery: Delivery) -> Option<Envelope> {
+    pub(super) fn elect_and_deliver(&mut self, delivery: Delivery) -> Option<Envelope> {
         while !self.has_reached_ballot(delivery.ballot) {
             self.apply(Action::StartElection(delivery.ballot.leader))?;
         }
@@ -126,7 +126,7 @@ impl RunBuilder {
     /// Performs `deliveries` in order, skipping those whose request was never sent.
     pub(super) fn deliver_all(&mut self, deliveries: &[Delivery]) {
         for delivery in deliveries {
-            self.deliver(*delivery);
+            self.elect_and_deliver(*delivery);
         }
     }
 
@@ -139,14 +139,14 @@ impl RunBuilder {
     /// Extends the run at random: a prefix of `leaders` start elections in turn, and their requests
     /// are delivered in any order or not at all.
     pub(super) fn random_walk(mut self, rng: &mut Rng, leaders: &[u8]) -> Self {
-        let elections = 2 + rng.below(leaders.len() - 1);
+        let elections = 2 + rng.next_below(leaders.len() - 1);
         let mut leaders = leaders[..elections].iter();
-        let steps = usize::from(self.setup.cluster.acceptors) * (3 + rng.below(4));
+        let steps = usize::from(self.setup.cluster.acceptors) * (3 + rng.next_below(4));
         for _ in 0..steps {
             let mut requests = self.requests_in_flight();
-            requests.retain(|request| self.is_variant_independent(request));
+            requests.retain(|request| self.is_same_in_all_variants(request));
             if let Some(request) = rng.pick(&requests)
-                && rng.below(ELECTION_ONE_IN) > 0
+                && rng.next_below(ELECTION_ONE_IN) > 0
             {
                 self.deliver_with_reply(request);
             } else if let Some(leader) = leaders.next() {
@@ -163,7 +163,7 @@ impl RunBuilder {
         loop {
             let mut requests = self.apply(Action::StartElection(NEW_LEADER))?;
             requests.retain(|request| acceptors.iter().any(|id| request.to == (*id).into()));
-            let is_too_low = |request: &&Envelope| self.compare_promise(request).is_gt();
+            let is_too_low = |request: &&Envelope| self.compare_promise_to_request(request).is_gt();
             if let Some(request) = requests.iter().find(is_too_low) {
                 // The rejection tells the leader which ballot to exceed.
                 self.deliver_with_reply(request)?;
@@ -192,7 +192,7 @@ impl RunBuilder {
         let envelopes = self
             .world
             .network()
-            .distinct()
+            .distinct_messages()
             .map(|(envelope, _)| envelope);
         let of_kind = envelopes.filter(|envelope| envelope.message.kind() == kind);
         of_kind.cloned().collect()
@@ -206,7 +206,7 @@ impl RunBuilder {
     }
 
     /// Compares the receiving acceptor's `ballot_num` with the ballot of `request`.
-    pub(super) fn compare_promise(&self, request: &Envelope) -> Ordering {
+    pub(super) fn compare_promise_to_request(&self, request: &Envelope) -> Ordering {
         let ProcessId::Acceptor(id) = request.to else {
             return Ordering::Equal;
         };
@@ -217,7 +217,7 @@ impl RunBuilder {
     pub(super) fn deliveries(&self) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
         for action in &self.actions {
-            if let Some(envelope) = action.message()
+            if let Some(envelope) = action.envelope()
                 && let ProcessId::Acceptor(to) = envelope.to
                 && let Some(ballot) = envelope.message.ballot()
             {
@@ -229,7 +229,7 @@ impl RunBuilder {
     }
 
     /// Returns the commands in the undelivered `p2a` messages of `leader`'s current ballot.
-    pub(super) fn proposed(&self, leader: LeaderId) -> BTreeMap<Slot, CommandId> {
+    pub(super) fn proposals_in_flight(&self, leader: LeaderId) -> BTreeMap<Slot, CommandId> {
         let ballot = self
             .world
             .leader(leader)
@@ -251,19 +251,19 @@ impl RunBuilder {
         let mut acceptors = cluster.acceptors();
         let mut leaders = cluster.leaders();
         acceptors.all(|id| self.acceptor(id) == other.acceptor(id))
-            && leaders.all(|id| self.proposed(id) == other.proposed(id))
+            && leaders.all(|id| self.proposals_in_flight(id) == other.proposals_in_flight(id))
     }
 
     /// Returns the pvalue with the most votes, and its voters. The higher ballot wins a tie.
-    pub(super) fn most_voted(&self) -> Option<(PValue, Vec<AcceptorId>)> {
-        let votes = self.votes().into_iter();
+    pub(super) fn most_voted_pvalue(&self) -> Option<(PValue, Vec<AcceptorId>)> {
+        let votes = self.voters_by_pvalue().into_iter();
         votes.max_by_key(|(_, voters)| voters.len())
     }
 
     /// Returns the commands that count as chosen under the current misconception. Meaningful only
     /// for runs with a single slot.
-    pub(super) fn chosen(&self) -> BTreeSet<CommandId> {
-        let votes = self.votes();
+    pub(super) fn chosen_commands(&self) -> BTreeSet<CommandId> {
+        let votes = self.voters_by_pvalue();
         if self.misconception == Some(Misconception::LatestVoteWins) {
             let latest = votes.keys().next_back();
             return latest.map(|pvalue| pvalue.command).into_iter().collect();
@@ -302,11 +302,11 @@ impl RunBuilder {
         for promise in run.collect_promises(quorum)? {
             run.apply(Action::Deliver(promise));
         }
-        run.proposed(NEW_LEADER).into_values().next()
+        run.proposals_in_flight(NEW_LEADER).into_values().next()
     }
 
     /// Returns the acceptors that have accepted each pvalue.
-    fn votes(&self) -> BTreeMap<PValue, Vec<AcceptorId>> {
+    fn voters_by_pvalue(&self) -> BTreeMap<PValue, Vec<AcceptorId>> {
         let mut votes = BTreeMap::<_, Vec<_>>::new();
         for id in self.setup.cluster.acceptors() {
             for pvalue in &self.acceptor(id).accepted {
@@ -327,8 +327,8 @@ impl RunBuilder {
     ///
     /// They differ on whether an acceptor accepts a ballot above its promise, and on whether a
     /// scout gives up after a rejection.
-    fn is_variant_independent(&self, request: &Envelope) -> bool {
-        let promise = self.compare_promise(request);
+    fn is_same_in_all_variants(&self, request: &Envelope) -> bool {
+        let promise = self.compare_promise_to_request(request);
         match request.message {
             Message::P1a { ballot } => promise.is_lt() || !self.has_scout(ballot),
             _ => promise.is_ge(),

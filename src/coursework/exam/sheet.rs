@@ -64,7 +64,7 @@ impl ExamSheet {
             text += &format!("\n{number}. **{letter}) {answer}.** {explanation}\n");
             for (choice, letter) in question.choices.iter().zip('a'..) {
                 if let Some(misconception) = choice.misconceptions.first() {
-                    text += &format!("   - {letter}) {}\n", misconception.diagnosis());
+                    text += &format!("   - {letter}) {}\n", misconception.wrong_answer_feedback());
                 }
             }
         }

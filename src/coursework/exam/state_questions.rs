@@ -8,11 +8,13 @@ use crate::protocol::{
     AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, SharedSet,
     Slot,
 };
-use crate::sim::format::ballot_num;
+use crate::sim::format::format_ballot_num;
 use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope};
 
-use super::draft::{CHOSEN_CHOICES, Draft, chosen_text, describe_most_voted, sample, to_strings};
+use super::draft::{
+    CHOSEN_CHOICES, Draft, describe_most_voted, format_chosen_commands, random_subset, to_strings,
+};
 use super::misconception::Misconception;
 use super::run_builder::{ALL_ELECTIONS, EARLIER_ELECTIONS, NEW_LEADER, RunBuilder};
 
@@ -23,7 +25,7 @@ const NO_QUORUM_YET: &str = "none yet";
 const NONE_OF_THEM: &str = "none of them";
 
 /// Pvalues for wrong choices about an acceptor that has accepted nothing.
-const DISTRACTOR_PVALUES: [PValue; 2] = [first_pvalue(0), first_pvalue(1)];
+const DISTRACTOR_PVALUES: [PValue; 2] = [first_ballot_pvalue(0), first_ballot_pvalue(1)];
 
 const fn ballot(seqnum: u32, leader: u8) -> Ballot {
     Ballot {
@@ -33,7 +35,7 @@ const fn ballot(seqnum: u32, leader: u8) -> Ballot {
 }
 
 /// Returns the pvalue of `leader`'s own proposal in its first ballot.
-const fn first_pvalue(leader: u8) -> PValue {
+const fn first_ballot_pvalue(leader: u8) -> PValue {
     PValue {
         ballot: ballot(0, leader),
         slot: Slot(1),
@@ -46,7 +48,7 @@ fn format_acceptor_state(ballot: Option<Ballot>, accepted: &SharedSet<PValue>) -
         .iter()
         .map(|pvalue| format!("{pvalue:#}"))
         .collect();
-    let (ballot, pvalues) = (ballot_num(ballot), pvalues.join(", "));
+    let (ballot, pvalues) = (format_ballot_num(ballot), pvalues.join(", "));
     format!("ballot_num: {ballot:<4} accepted: [{pvalues}]")
 }
 
@@ -55,7 +57,7 @@ fn acceptor_state_text(run: &RunBuilder, id: AcceptorId) -> String {
     format_acceptor_state(acceptor.ballot_num, &acceptor.accepted)
 }
 
-fn acceptor_line(run: &RunBuilder, id: AcceptorId) -> String {
+fn labeled_acceptor_state(run: &RunBuilder, id: AcceptorId) -> String {
     format!("{id}  {}", acceptor_state_text(run, id))
 }
 
@@ -70,7 +72,7 @@ fn draft_showing_acceptors(
     let acceptors = run.acceptor_ids();
     let lines = acceptors
         .iter()
-        .map(|id| acceptor_line(&run, *id))
+        .map(|id| labeled_acceptor_state(&run, *id))
         .collect();
     let mut visible_processes = Vec::new();
     if acceptors.len() <= MAX_DRAWN_ACCEPTORS {
@@ -89,26 +91,26 @@ fn draft_showing_acceptors(
 }
 
 /// Asks for an acceptor's state after it receives one or two messages.
-pub(super) fn acceptor_state(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
+pub(super) fn draft_acceptor_state_question(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
     // The messages carry the lower of two offered ballots, but the acceptor may already have
     // promised the higher one, so neither is the better guess.
-    let offered = sample(
+    let offered = random_subset(
         choice_rng,
         vec![ballot(0, 1), ballot(0, 2), ballot(1, 0)],
         2,
     );
     let (lower, higher) = (Some(offered[0]), Some(offered[1]));
     let run = RunBuilder::new(3, 1).random_walk(rng, &ALL_ELECTIONS);
-    let id = AcceptorId(rng.below(3) as u8);
+    let id = AcceptorId(rng.next_below(3) as u8);
     let acceptor = run.acceptor(id);
     if acceptor.ballot_num > lower && acceptor.ballot_num != higher {
         return None;
     }
     let mut requests = requests_in_flight_to(&run, id, lower);
-    if rng.below(2) == 0 {
+    if rng.next_below(2) == 0 {
         requests.reverse();
     }
-    let requests = sample(rng, requests, 2);
+    let requests = random_subset(rng, requests, 2);
     if requests
         .iter()
         .all(|request| request.message.ballot() != lower)
@@ -125,7 +127,7 @@ pub(super) fn acceptor_state(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draf
         after.deliver_with_reply(request);
     }
     Some(Draft {
-        lines: vec![acceptor_line(&run, id)],
+        lines: vec![labeled_acceptor_state(&run, id)],
         visible_processes: vec![id.into()],
         visible_messages: None,
         text: format!("{id} receives {messages}. What is its state afterward?"),
@@ -184,9 +186,9 @@ fn acceptor_state_choices(
 }
 
 fn explain_acceptor_step(run: &RunBuilder, id: AcceptorId, request: &Envelope) -> String {
-    let ballot = ballot_num(request.message.ballot());
-    let promised = ballot_num(run.acceptor(id).ballot_num);
-    match (&request.message, run.compare_promise(request)) {
+    let ballot = format_ballot_num(request.message.ballot());
+    let promised = format_ballot_num(run.acceptor(id).ballot_num);
+    match (&request.message, run.compare_promise_to_request(request)) {
         (message, Ordering::Greater) => {
             let kind = message.kind();
             format!("{id} rejects the {kind}, since ballot {ballot} is below {promised}.")
@@ -200,7 +202,7 @@ fn explain_acceptor_step(run: &RunBuilder, id: AcceptorId, request: &Envelope) -
 }
 
 /// Asks which commands a leader must send in phase 2, given the promises that it has received.
-pub(super) fn leader_proposal(
+pub(super) fn draft_leader_proposal_question(
     rng: &mut Rng,
     choice_rng: &mut Rng,
     target: Option<Misconception>,
@@ -210,13 +212,13 @@ pub(super) fn leader_proposal(
         None => *choice_rng.pick(&[(3, 1), (5, 1), (3, 2)])?,
     };
     let mut run = RunBuilder::new(acceptors, slots).random_walk(rng, &EARLIER_ELECTIONS);
-    let has_quorum = slots > 1 || rng.below(3) > 0;
+    let has_quorum = slots > 1 || rng.next_below(3) > 0;
     let count = run.majority() - usize::from(!has_quorum);
     let responders = pick_responders(rng, &run, count);
     let promises = run.collect_promises(&responders)?;
     let line = |id: AcceptorId| {
         if responders.contains(&id) {
-            acceptor_line(&run, id)
+            labeled_acceptor_state(&run, id)
         } else {
             format!("{id}  (no reply)")
         }
@@ -236,7 +238,7 @@ pub(super) fn leader_proposal(
             for promise in &promises {
                 run.apply(Action::Deliver(promise.clone()));
             }
-            let proposed = run.proposed(NEW_LEADER);
+            let proposed = run.proposals_in_flight(NEW_LEADER);
             if proposed.is_empty() {
                 return NO_QUORUM_YET.to_owned();
             }
@@ -252,14 +254,14 @@ pub(super) fn leader_proposal(
 fn pick_responders(rng: &mut Rng, run: &RunBuilder, count: usize) -> Vec<AcceptorId> {
     let mut candidates = run.acceptor_ids();
     let has_no_votes = |id: &AcceptorId| run.acceptor(*id).accepted.is_empty();
-    if rng.below(2) == 0 {
+    if rng.next_below(2) == 0 {
         while candidates.len() > count
             && let Some(index) = candidates.iter().position(has_no_votes)
         {
             candidates.remove(index);
         }
     }
-    sample(rng, candidates, count)
+    random_subset(rng, candidates, count)
 }
 
 fn proposal_choices(choice_rng: &mut Rng, slots: u32) -> Option<Vec<String>> {
@@ -294,11 +296,11 @@ fn explain_leader_proposal(run: &RunBuilder, responders: &[AcceptorId], slots: u
 }
 
 /// Asks which command is chosen.
-pub(super) fn chosen_command(rng: &mut Rng) -> Option<Draft> {
+pub(super) fn draft_chosen_command_question(rng: &mut Rng) -> Option<Draft> {
     let run = RunBuilder::new(*rng.pick(&[3, 3, 5])?, 1).random_walk(rng, &ALL_ELECTIONS);
     let explanation = describe_most_voted(&run, "accepted");
     let (text, choices) = ("Which command is chosen?", to_strings(&CHOSEN_CHOICES));
-    let solve = |run: &mut RunBuilder| chosen_text(run);
+    let solve = |run: &mut RunBuilder| format_chosen_commands(run);
     Some(draft_showing_acceptors(
         run,
         text,
@@ -309,19 +311,19 @@ pub(super) fn chosen_command(rng: &mut Rng) -> Option<Draft> {
 }
 
 /// Asks which `p2a` would complete a quorum.
-pub(super) fn deciding_message(rng: &mut Rng) -> Option<Draft> {
+pub(super) fn draft_deciding_message_question(rng: &mut Rng) -> Option<Draft> {
     let run = RunBuilder::new(5, 1).random_walk(rng, &ALL_ELECTIONS);
-    let (pvalue, voters) = run.most_voted()?;
+    let (pvalue, voters) = run.most_voted_pvalue()?;
     if voters.len() + 1 != run.majority() {
         return None;
     }
     // All choices are from the ballot that lacks one vote; an odd one out would be easy to guess.
     let mut requests = run.messages_in_flight(MessageKind::P2a);
     requests.retain(|request| request.message.ballot() == Some(pvalue.ballot));
-    let mut requests = sample(rng, requests, 3);
+    let mut requests = random_subset(rng, requests, 3);
     requests.sort_by_key(describe_message);
     let deciding = quorum_completing_messages(&run, &requests);
-    if deciding.len() > 1 || !run.chosen().is_empty() {
+    if deciding.len() > 1 || !run.chosen_commands().is_empty() {
         return None;
     }
     let explanation = match deciding.first() {
@@ -358,7 +360,7 @@ fn quorum_completing_messages(run: &RunBuilder, requests: &[Envelope]) -> Vec<En
     let completes_quorum = |request: &&Envelope| {
         let mut after = run.clone();
         after.deliver_with_reply(request);
-        !after.chosen().is_subset(&run.chosen())
+        !after.chosen_commands().is_subset(&run.chosen_commands())
     };
     requests.iter().filter(completes_quorum).cloned().collect()
 }
@@ -368,7 +370,7 @@ fn describe_message(envelope: &Envelope) -> String {
 }
 
 /// Asks which commands a new leader might send, depending on which quorum replies.
-pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Draft {
+pub(super) fn draft_possible_proposals_question(rng: &mut Rng, choice_rng: &mut Rng) -> Draft {
     let run = RunBuilder::new(3, 1).random_walk(rng, &EARLIER_ELECTIONS);
     let proposals = run.proposals_by_quorum();
     let commands: BTreeSet<_> = proposals.values().collect();
@@ -384,7 +386,7 @@ pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Draft {
     let text = "All leaders crash and all messages are lost. A new leader, whose own proposal is C, \
                 gets promises from two of the acceptors. Which commands might it send in p2a?";
     let choices = to_strings(&["A", "A or B", "A or C", "B", "B or C"]);
-    let choices = sample(choice_rng, choices, 4);
+    let choices = random_subset(choice_rng, choices, 4);
     let solve = |run: &mut RunBuilder| {
         let commands: BTreeSet<_> = run.proposals_by_quorum().into_values().collect();
         join_with_or(commands)
@@ -393,9 +395,9 @@ pub(super) fn possible_proposals(rng: &mut Rng, choice_rng: &mut Rng) -> Draft {
 }
 
 /// Asks which acceptors would endanger the chosen command by losing their stable storage.
-pub(super) fn disk_loss(rng: &mut Rng) -> Option<Draft> {
+pub(super) fn draft_disk_loss_question(rng: &mut Rng) -> Option<Draft> {
     let run = RunBuilder::new(3, 1).random_walk(rng, &EARLIER_ELECTIONS);
-    let chosen = run.chosen().pop_first()?;
+    let chosen = run.chosen_commands().pop_first()?;
     let mut sentences = Vec::new();
     for id in run.acceptor_ids() {
         if let Some((quorum, command)) = conflict_after_disk_loss(&run, id, chosen) {

@@ -5,11 +5,12 @@ use std::ops::Range;
 use crate::narration::join_with_and;
 use crate::protocol::{CommandId, Message, MessageKind, PValue, ProcessId, SharedSet};
 use crate::sim::Envelope;
-use crate::sim::format::ballot_num;
+use crate::sim::format::format_ballot_num;
 use crate::sim::rng::Rng;
 
 use super::draft::{
-    CHOSEN_CHOICES, Draft, NONE, chosen_text, describe_most_voted, sample, to_strings,
+    CHOSEN_CHOICES, Draft, NONE, describe_most_voted, format_chosen_commands, random_subset,
+    to_strings,
 };
 use super::misconception::Misconception;
 use super::run_builder::{ALL_ELECTIONS, Delivery, RunBuilder};
@@ -34,7 +35,7 @@ const LOGGED_MISCONCEPTIONS: [Misconception; 6] = [
 ];
 
 /// Asks which command is chosen after a sequence of deliveries.
-pub(super) fn trace_outcome(rng: &mut Rng) -> Option<Draft> {
+pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     let start = RunBuilder::new(3, 1);
     let deliveries = start.clone().random_walk(rng, &ALL_ELECTIONS).deliveries();
     // Consecutive deliveries of the same broadcast share a line.
@@ -73,7 +74,7 @@ pub(super) fn trace_outcome(rng: &mut Rng) -> Option<Draft> {
         choices: to_strings(&CHOSEN_CHOICES),
         solve: Box::new(move |run| {
             run.deliver_all(&deliveries);
-            chosen_text(run)
+            format_chosen_commands(run)
         }),
         explanation: explanation.join(" "),
     })
@@ -115,10 +116,10 @@ fn permutations(deliveries: &[Delivery]) -> Vec<Vec<Delivery>> {
 
 /// Explains why the chosen command is not its leader's own proposal, if it isn't.
 fn explain_adopted_proposal(run: &RunBuilder) -> Option<String> {
-    let (pvalue, _) = run.most_voted()?;
+    let (pvalue, _) = run.most_voted_pvalue()?;
     let (leader, command) = (pvalue.ballot.leader, pvalue.command);
     let own = CommandId(leader.0.into());
-    if run.chosen().is_empty() || command == own {
+    if run.chosen_commands().is_empty() || command == own {
         return None;
     }
     Some(format!(
@@ -127,7 +128,7 @@ fn explain_adopted_proposal(run: &RunBuilder) -> Option<String> {
 }
 
 /// Asks for the first line of a log that violates the protocol.
-pub(super) fn invalid_log_line(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
+pub(super) fn draft_invalid_line_question(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
     let start = RunBuilder::new(3, 1);
     let misconception = *rng.pick(&LOGGED_MISCONCEPTIONS)?;
     let mut log = random_log(rng, start.clone().with_misconception(misconception));
@@ -140,10 +141,10 @@ pub(super) fn invalid_log_line(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Dr
         Some(index) => explain_invalid_line(&end, &log[index])? + ".",
         None => "Every line follows the protocol.".to_owned(),
     };
-    let offered = sample(choice_rng, CANDIDATE_LINES.collect(), 3);
+    let offered = random_subset(choice_rng, CANDIDATE_LINES.collect(), 3);
     let mut choices: Vec<_> = offered.into_iter().map(line_label).collect();
     choices.push(NONE.to_owned());
-    let lines = log.iter().filter_map(log_line).zip(1..);
+    let lines = log.iter().filter_map(format_log_line).zip(1..);
     let lines = lines.map(|(line, number)| format!("{number:>2}  {line}"));
     Some(Draft {
         run: start,
@@ -167,12 +168,12 @@ fn random_log(rng: &mut Rng, mut start: RunBuilder) -> Vec<Envelope> {
     for action in actions {
         log.extend(start.apply(action).unwrap_or_default());
     }
-    log.retain(|sent| log_line(sent).is_some());
+    log.retain(|sent| format_log_line(sent).is_some());
     log
 }
 
 /// Returns the log line for a promise, a vote or a `p2a` broadcast. Nothing else is logged.
-fn log_line(sent: &Envelope) -> Option<String> {
+fn format_log_line(sent: &Envelope) -> Option<String> {
     let sender = sent.from;
     match &sent.message {
         Message::P1b {
@@ -224,13 +225,15 @@ fn replay_log_line(run: &mut RunBuilder, line: &Envelope) -> bool {
     let ProcessId::Acceptor(to) = line.from else {
         return false;
     };
-    run.deliver(Delivery { kind, ballot, to }).as_ref() == Some(line)
+    run.elect_and_deliver(Delivery { kind, ballot, to })
+        .as_ref()
+        == Some(line)
 }
 
 /// Explains why a correct process would not have sent `line` at the end of `run`.
 fn explain_invalid_line(run: &RunBuilder, line: &Envelope) -> Option<String> {
     match line.from {
-        ProcessId::Leader(id) => Some(match run.proposed(id).into_values().next() {
+        ProcessId::Leader(id) => Some(match run.proposals_in_flight(id).into_values().next() {
             Some(command) => {
                 format!("{id} must send {command}, the command of the highest pvalue reported")
             }
@@ -239,7 +242,7 @@ fn explain_invalid_line(run: &RunBuilder, line: &Envelope) -> Option<String> {
         ProcessId::Acceptor(id) => {
             let acceptor = run.acceptor(id);
             if acceptor.ballot_num > line.message.request_ballot() {
-                let promised = ballot_num(acceptor.ballot_num);
+                let promised = format_ballot_num(acceptor.ballot_num);
                 return Some(format!(
                     "{id} has already promised the higher ballot {promised}"
                 ));

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::diagnostic::{name, quoted};
+use super::diagnostic::{format_node_name, quote_command};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
@@ -34,7 +34,7 @@ pub(super) struct AcceptorRecord {
 impl AcceptorRecord {
     pub(super) fn new(node: &str) -> Self {
         Self {
-            name: name(node),
+            name: format_node_name(node),
             ballot: None,
             promises: BTreeMap::new(),
             votes: BTreeMap::new(),
@@ -67,14 +67,14 @@ impl AcceptorRecord {
     }
 
     /// Checks and records a promise.
-    pub(super) fn promise(
+    pub(super) fn check_and_record_promise(
         &mut self,
         ballot: LogBallot,
         accepted: &[LogPValue],
         from_slot: LogSlot,
         line: &LogLine,
     ) -> CheckResult {
-        self.raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
+        self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
         self.check_reports_only_own_votes(accepted, line)?;
         self.check_reports_highest_votes(accepted, from_slot, line)?;
         // The leader may have received any of the repeated promises, so keep the widest.
@@ -94,9 +94,13 @@ impl AcceptorRecord {
     }
 
     /// Checks and records a vote. Returns `false` if it repeats an earlier one.
-    pub(super) fn vote(&mut self, pvalue: &LogPValue, line: &LogLine) -> Result<bool, LogError> {
+    pub(super) fn check_and_record_vote(
+        &mut self,
+        pvalue: &LogPValue,
+        line: &LogLine,
+    ) -> Result<bool, LogError> {
         let &LogPValue(ballot, slot, ref command) = pvalue;
-        self.raise_ballot(ballot, LogRule::VoteNotBelowBallot, "votes in", line)?;
+        self.check_and_raise_ballot(ballot, LogRule::VoteNotBelowBallot, "votes in", line)?;
         if self.vote_for(ballot, slot).is_some() {
             return Ok(false);
         }
@@ -112,7 +116,7 @@ impl AcceptorRecord {
     }
 
     /// Makes `ballot` the current ballot. A lower one breaks `rule`.
-    fn raise_ballot(
+    fn check_and_raise_ballot(
         &mut self,
         ballot: LogBallot,
         rule: LogRule,
@@ -125,8 +129,11 @@ impl AcceptorRecord {
                 let message =
                     format!("{name} {verb} ballot {ballot}, below its current ballot {current}");
                 Err(LogError::violation(rule, message)
-                    .at(line.field("ballot"))
-                    .evidence(earlier.field("ballot"), format!("{name} reached {current}")))
+                    .with_span(line.field_span("ballot"))
+                    .with_evidence(
+                        earlier.field_span("ballot"),
+                        format!("{name} reached {current}"),
+                    ))
             }
             Some((current, _)) if ballot == *current => Ok(()),
             _ => {
@@ -144,17 +151,21 @@ impl AcceptorRecord {
             {
                 continue;
             }
-            let (name, command) = (&self.name, quoted(command));
+            let (name, command) = (&self.name, quote_command(command));
             let message = format!(
                 "{name} reports a vote that it never cast: {command} for slot {slot} in \
                  ballot {ballot}"
             );
-            let span = line.field("accepted").children().into_iter().nth(index);
+            let span = line
+                .field_span("accepted")
+                .json_children()
+                .into_iter()
+                .nth(index);
             let mut error = LogError::violation(LogRule::ReportsOnlyOwnVotes, message)
-                .at(span.unwrap_or(line.whole()));
+                .with_span(span.unwrap_or(line.full_span()));
             if let Some(vote) = self.votes_in(*slot).last() {
                 let label = format!("its highest vote in slot {slot}");
-                error = error.evidence(vote.line.field("ballot"), label);
+                error = error.with_evidence(vote.line.field_span("ballot"), label);
             }
             return Err(error);
         }
@@ -180,11 +191,11 @@ impl AcceptorRecord {
         let Some((slot, vote)) = omitted else {
             return Ok(());
         };
-        let (name, command) = (&self.name, quoted(&vote.command));
+        let (name, command) = (&self.name, quote_command(&vote.command));
         let message = format!("{name} does not report its vote for {command} in slot {slot}");
         let label = format!("its highest vote in slot {slot}");
         Err(LogError::violation(LogRule::ReportsHighestVotes, message)
-            .at(line.field("accepted"))
-            .evidence(vote.line.field("ballot"), label))
+            .with_span(line.field_span("accepted"))
+            .with_evidence(vote.line.field_span("ballot"), label))
     }
 }

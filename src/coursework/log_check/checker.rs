@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::acceptor::AcceptorRecord;
 use super::chosen::ChosenCommands;
 use super::cluster::ClusterConfig;
-use super::diagnostic::{NoteKind, name, quoted};
+use super::diagnostic::{NoteKind, format_node_name, quote_command};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{EventKind, LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
 use super::leader::QuorumCheck;
@@ -52,7 +52,7 @@ impl Checker {
         &self.cluster.line
     }
 
-    pub(super) fn chosen_slots(&self) -> usize {
+    pub(super) fn chosen_slot_count(&self) -> usize {
         self.chosen.len()
     }
 
@@ -63,45 +63,45 @@ impl Checker {
     }
 
     /// Checks and records the next event. After an error, the checker must not be used again.
-    pub(super) fn check(&mut self, event: LogEvent, line: &LogLine) -> CheckResult {
+    pub(super) fn check_event(&mut self, event: LogEvent, line: &LogLine) -> CheckResult {
         if let Some(slot) = event.slot() {
             self.cluster.validate_slot(slot, line)?;
         }
         match event {
-            LogEvent::Cluster(_) => Err(self.cluster.redeclared(line)),
+            LogEvent::Cluster(_) => Err(self.cluster.duplicate_cluster_error(line)),
             LogEvent::Promise {
                 node,
                 ballot,
                 accepted,
                 from_slot,
             } => {
-                let acceptor = self.acceptor(&node, EventKind::Promise, line)?;
-                acceptor.promise(ballot, &accepted, from_slot.unwrap_or(0), line)
+                let acceptor = self.acceptor_record_mut(&node, EventKind::Promise, line)?;
+                acceptor.check_and_record_promise(ballot, &accepted, from_slot.unwrap_or(0), line)
             }
             LogEvent::Propose {
                 node,
                 ballot,
                 slot,
                 command,
-            } => self.propose(&node, LogPValue(ballot, slot, command), line),
+            } => self.check_and_record_proposal(&node, LogPValue(ballot, slot, command), line),
             LogEvent::Vote {
                 node,
                 ballot,
                 slot,
                 command,
-            } => self.vote(&node, &LogPValue(ballot, slot, command), line),
+            } => self.check_and_record_vote(&node, &LogPValue(ballot, slot, command), line),
             LogEvent::Decide {
                 node,
                 slot,
                 command,
-            } => self.decide(&node, slot, &command, line),
+            } => self.check_decision(&node, slot, &command, line),
             LogEvent::Apply {
                 node,
                 slot,
                 command,
             } => self
                 .replicas
-                .apply(node, slot, &command, &self.chosen, line),
+                .check_and_record_apply(node, slot, &command, &self.chosen, line),
             LogEvent::Resume { node, slot } => {
                 self.replicas.set_next_slot(node, slot, line);
                 Ok(())
@@ -109,24 +109,29 @@ impl Checker {
         }
     }
 
-    fn acceptor(
+    fn acceptor_record_mut(
         &mut self,
         node: &str,
         kind: EventKind,
         line: &LogLine,
     ) -> Result<&mut AcceptorRecord, LogError> {
         let acceptor = self.acceptors.get_mut(node);
-        acceptor.ok_or_else(|| self.cluster.unknown_acceptor(node, kind, line))
+        acceptor.ok_or_else(|| self.cluster.unknown_acceptor_error(node, kind, line))
     }
 
-    fn propose(&mut self, node: &str, pvalue: LogPValue, line: &LogLine) -> CheckResult {
+    fn check_and_record_proposal(
+        &mut self,
+        node: &str,
+        pvalue: LogPValue,
+        line: &LogLine,
+    ) -> CheckResult {
         let LogPValue(ballot, slot, ref command) = pvalue;
-        self.claim_ballot(node, ballot, line)?;
+        self.check_ballot_owner(node, ballot, line)?;
         if let Some(earlier) = self.proposals.get(&(slot, ballot)) {
-            return check_same_command(node, &pvalue, earlier, line);
+            return check_one_command_per_ballot(node, &pvalue, earlier, line);
         }
         let is_chosen = self.chosen.get(slot) == Some(command);
-        self.quorum_of(self.cluster.phase1_quorum)
+        self.quorum_checker(self.cluster.phase1_quorum)
             .check_proposal(node, &pvalue, is_chosen, line)?;
         let proposal = Proposal {
             command: pvalue.2,
@@ -138,7 +143,7 @@ impl Checker {
     }
 
     /// The log can't tell which of two leaders owns a ballot, so the error names both.
-    fn claim_ballot(&mut self, node: &str, ballot: LogBallot, line: &LogLine) -> CheckResult {
+    fn check_ballot_owner(&mut self, node: &str, ballot: LogBallot, line: &LogLine) -> CheckResult {
         let (leader, first) = self
             .leaders
             .entry(ballot)
@@ -146,21 +151,29 @@ impl Checker {
         if leader == node {
             return Ok(());
         }
-        let (node, leader) = (name(node), name(leader));
+        let (node, leader) = (format_node_name(node), format_node_name(leader));
         let message = format!("{node} and {leader} both propose in ballot {ballot}");
         Err(LogError::violation(LogRule::OneLeaderPerBallot, message)
-            .at(line.field("ballot"))
-            .evidence(first.field("ballot"), format!("{leader} used it first")))
+            .with_span(line.field_span("ballot"))
+            .with_evidence(
+                first.field_span("ballot"),
+                format!("{leader} used it first"),
+            ))
     }
 
-    fn vote(&mut self, node: &str, pvalue: &LogPValue, line: &LogLine) -> CheckResult {
+    fn check_and_record_vote(
+        &mut self,
+        node: &str,
+        pvalue: &LogPValue,
+        line: &LogLine,
+    ) -> CheckResult {
         let &LogPValue(ballot, slot, ref command) = pvalue;
         let is_new = self
-            .acceptor(node, EventKind::Vote, line)?
-            .vote(pvalue, line)?;
+            .acceptor_record_mut(node, EventKind::Vote, line)?
+            .check_and_record_vote(pvalue, line)?;
         let proposal = match self.proposals.get_mut(&(slot, ballot)) {
             Some(proposal) if proposal.command == *command => proposal,
-            other => return Err(not_proposed(node, pvalue, other.as_deref(), line)),
+            other => return Err(unproposed_vote_error(node, pvalue, other.as_deref(), line)),
         };
         proposal.votes += usize::from(is_new);
         if proposal.votes >= self.cluster.phase2_quorum {
@@ -169,17 +182,23 @@ impl Checker {
         Ok(())
     }
 
-    fn decide(&self, node: &str, slot: LogSlot, command: &str, line: &LogLine) -> CheckResult {
+    fn check_decision(
+        &self,
+        node: &str,
+        slot: LogSlot,
+        command: &str,
+        line: &LogLine,
+    ) -> CheckResult {
         if self.chosen.get(slot) == Some(command) {
             return Ok(());
         }
         let error = self
-            .quorum_of(self.cluster.phase2_quorum)
-            .too_few_votes(node, slot, command, line);
-        Err(self.chosen.cite(slot, error))
+            .quorum_checker(self.cluster.phase2_quorum)
+            .too_few_votes_error(node, slot, command, line);
+        Err(self.chosen.add_evidence_to_error(slot, error))
     }
 
-    fn quorum_of(&self, quorum: usize) -> QuorumCheck<'_> {
+    fn quorum_checker(&self, quorum: usize) -> QuorumCheck<'_> {
         QuorumCheck {
             acceptors: &self.acceptors,
             quorum,
@@ -187,7 +206,7 @@ impl Checker {
     }
 }
 
-fn check_same_command(
+fn check_one_command_per_ballot(
     node: &str,
     pvalue: &LogPValue,
     earlier: &Proposal,
@@ -197,30 +216,37 @@ fn check_same_command(
     if earlier.command == *command {
         return Ok(());
     }
-    let (node, first, second) = (name(node), quoted(&earlier.command), quoted(command));
+    let (node, first, second) = (
+        format_node_name(node),
+        quote_command(&earlier.command),
+        quote_command(command),
+    );
     let message =
         format!("{node} proposes both {first} and {second} for slot {slot} in ballot {ballot}");
     Err(LogError::violation(LogRule::OneCommandPerBallot, message)
-        .at(line.field("command"))
-        .evidence(earlier.line.field("command"), "its first proposal"))
+        .with_span(line.field_span("command"))
+        .with_evidence(earlier.line.field_span("command"), "its first proposal"))
 }
 
 /// Returns the error for a vote that differs from the `proposal` for its ballot and slot, if any.
-fn not_proposed(
+fn unproposed_vote_error(
     node: &str,
     pvalue: &LogPValue,
     proposal: Option<&Proposal>,
     line: &LogLine,
 ) -> LogError {
     let LogPValue(ballot, slot, command) = pvalue;
-    let (node, command) = (name(node), quoted(command));
+    let (node, command) = (format_node_name(node), quote_command(command));
     let message = format!(
         "{node} votes for {command}, which was not proposed for slot {slot} in ballot {ballot}"
     );
-    let error = LogError::violation(LogRule::VoteWasProposed, message).at(line.field("command"));
+    let error = LogError::violation(LogRule::VoteWasProposed, message)
+        .with_span(line.field_span("command"));
     match proposal {
-        Some(Proposal { line, .. }) => error.evidence(line.field("command"), "the proposal"),
-        None => error.note(
+        Some(Proposal { line, .. }) => {
+            error.with_evidence(line.field_span("command"), "the proposal")
+        }
+        None => error.with_note(
             NoteKind::Help,
             "log `propose` before sending the p2a, and log `vote` only for a p2a that is accepted",
         ),

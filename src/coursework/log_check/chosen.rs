@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::diagnostic::{NoteKind, quoted};
+use super::diagnostic::{NoteKind, quote_command};
 use super::error::LogError;
 use super::event::{LogSlot, NOOP};
 use super::line::LogLine;
@@ -58,16 +58,16 @@ impl ChosenCommands {
     }
 
     /// Adds to `error` what is chosen for `slot`.
-    pub(super) fn cite(&self, slot: LogSlot, error: LogError) -> LogError {
+    pub(super) fn add_evidence_to_error(&self, slot: LogSlot, error: LogError) -> LogError {
         let Some((command, vote)) = self.by_slot.get(&slot) else {
-            return error.note(
+            return error.with_note(
                 NoteKind::Note,
                 format!("no command has a quorum of votes for slot {slot} yet"),
             );
         };
-        let command = quoted(command);
+        let command = quote_command(command);
         let label = format!("this vote completed the quorum for {command} in slot {slot}");
-        error.evidence(vote.field("command"), label)
+        error.with_evidence(vote.field_span("command"), label)
     }
 
     fn mark_skippable(&mut self, slot: LogSlot) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostic::{NoteKind, name, quoted};
+use super::diagnostic::{NoteKind, format_node_name, quote_command};
 use super::error::{CheckResult, LogError};
 use super::event::{EventKind, LogCluster, LogSlot};
 use super::line::LogLine;
@@ -21,7 +21,7 @@ impl ClusterConfig {
         let mut acceptors = BTreeSet::new();
         for acceptor in &cluster.acceptors {
             if !acceptors.insert(acceptor.clone()) {
-                let message = format!("acceptor {} is listed twice", name(acceptor));
+                let message = format!("acceptor {} is listed twice", format_node_name(acceptor));
                 return Err(invalid_field_error(&line, "acceptors", &message));
             }
         }
@@ -46,36 +46,43 @@ impl ClusterConfig {
         let error = if slot < self.first_slot {
             let message = format!("slot {slot} is below the first slot, {}", self.first_slot);
             let help = r#"if your slots start at 0, add "first_slot": 0 to the `cluster` event"#;
-            LogError::unusable(message).note(NoteKind::Help, help)
+            LogError::unusable(message).with_note(NoteKind::Help, help)
         } else if slot == LogSlot::MAX {
             LogError::unusable(format!("slot {slot} is too large"))
         } else {
             return Ok(());
         };
-        Err(error.at(line.field("slot")).example(EventKind::Cluster))
+        Err(error
+            .with_span(line.field_span("slot"))
+            .with_example_event(EventKind::Cluster))
     }
 
     /// Returns the error for a promise or vote from `node`, which is not an acceptor.
-    pub(super) fn unknown_acceptor(&self, node: &str, kind: EventKind, line: &LogLine) -> LogError {
+    pub(super) fn unknown_acceptor_error(
+        &self,
+        node: &str,
+        kind: EventKind,
+        line: &LogLine,
+    ) -> LogError {
         LogError::unusable(format!(
             "{} logs a {kind}, but is not an acceptor",
-            quoted(node)
+            quote_command(node)
         ))
-        .at(line.field("node"))
-        .evidence(self.line.field("acceptors"), "the acceptors")
-        .example(kind)
+        .with_span(line.field_span("node"))
+        .with_evidence(self.line.field_span("acceptors"), "the acceptors")
+        .with_example_event(kind)
     }
 
     /// Returns the error for another `cluster` event.
-    pub(super) fn redeclared(&self, line: &LogLine) -> LogError {
+    pub(super) fn duplicate_cluster_error(&self, line: &LogLine) -> LogError {
         LogError::unusable("the log has a second `cluster` event")
-            .at(line.field("event"))
-            .evidence(self.line.field("event"), "the first one")
-            .note(
+            .with_span(line.field_span("event"))
+            .with_evidence(self.line.field_span("event"), "the first one")
+            .with_note(
                 NoteKind::Help,
                 "log `cluster` once, and start a new file for each run",
             )
-            .example(EventKind::Cluster)
+            .with_example_event(EventKind::Cluster)
     }
 }
 
@@ -110,6 +117,6 @@ fn validated_quorum_sizes(
 
 fn invalid_field_error(line: &LogLine, field: &str, message: &str) -> LogError {
     LogError::unusable(message)
-        .at(line.field(field))
-        .example(EventKind::Cluster)
+        .with_span(line.field_span(field))
+        .with_example_event(EventKind::Cluster)
 }

@@ -47,7 +47,7 @@ pub struct LogDiagnostic {
 impl LogDiagnostic {
     pub(super) fn new(message: &str, reference: String) -> Self {
         Self {
-            message: abbreviate(message, MAX_MESSAGE_CHARS),
+            message: escape_and_shorten(message, MAX_MESSAGE_CHARS),
             offending: None,
             evidence: Vec::new(),
             notes: Vec::new(),
@@ -55,7 +55,7 @@ impl LogDiagnostic {
         }
     }
 
-    pub(super) fn set_offending(&mut self, span: Span<'_>) {
+    pub(super) fn set_offending_span(&mut self, span: Span<'_>) {
         self.offending = Some(Excerpt::new(span, None));
     }
 
@@ -71,7 +71,8 @@ impl LogDiagnostic {
     }
 
     pub(super) fn add_note(&mut self, kind: NoteKind, text: &str) {
-        self.notes.push((kind, abbreviate(text, MAX_MESSAGE_CHARS)));
+        self.notes
+            .push((kind, escape_and_shorten(text, MAX_MESSAGE_CHARS)));
     }
 
     /// Returns the number of the offending line, counted from 1, or `None` if the log is empty.
@@ -146,28 +147,28 @@ impl Excerpt {
         let Span { line, start, end } = span;
         let parts = [0..start, start..end, end..line.text.len()];
         let [before, highlighted, after] =
-            parts.map(|part| abbreviate(&line.text[part], MAX_EXCERPT_PART_CHARS));
+            parts.map(|part| escape_and_shorten(&line.text[part], MAX_EXCERPT_PART_CHARS));
         Self {
             line_number: line.number,
             highlight: before.len()..before.len() + highlighted.len(),
             text: format!("{before}{highlighted}{after}"),
-            label: label.map(|label| abbreviate(label, MAX_MESSAGE_CHARS)),
+            label: label.map(|label| escape_and_shorten(label, MAX_MESSAGE_CHARS)),
         }
     }
 }
 
 /// Formats a node name for a message.
-pub(super) fn name(node: &str) -> String {
-    abbreviate(node, MAX_VALUE_CHARS)
+pub(super) fn format_node_name(node: &str) -> String {
+    escape_and_shorten(node, MAX_VALUE_CHARS)
 }
 
 /// Formats a command for a message.
-pub(super) fn quoted(command: &str) -> String {
-    format!("\"{}\"", abbreviate(command, MAX_VALUE_CHARS))
+pub(super) fn quote_command(command: &str) -> String {
+    format!("\"{}\"", escape_and_shorten(command, MAX_VALUE_CHARS))
 }
 
 /// Escapes control characters, and cuts out the middle if more than `max_chars` remain.
-fn abbreviate(text: &str, max_chars: usize) -> String {
+fn escape_and_shorten(text: &str, max_chars: usize) -> String {
     let text = escape_unprintable(text);
     let length = text.chars().count();
     if length <= max_chars {

@@ -111,7 +111,7 @@ impl LogError {
     pub(super) fn violation(rule: LogRule, message: impl AsRef<str>) -> Self {
         let lesson = format!("paxoscope lesson {}", rule.lesson_id());
         let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
-        Self::Violation(rule, Box::new(diagnostic)).note(NoteKind::Rule, rule.statement())
+        Self::Violation(rule, Box::new(diagnostic)).with_note(NoteKind::Rule, rule.statement())
     }
 
     pub(super) fn unusable(message: impl AsRef<str>) -> Self {
@@ -120,25 +120,25 @@ impl LogError {
     }
 
     /// Points at the offending part of the offending line.
-    pub(super) fn at(self, span: Span<'_>) -> Self {
-        self.edit(|diagnostic| diagnostic.set_offending(span))
+    pub(super) fn with_span(self, span: Span<'_>) -> Self {
+        self.map_diagnostic(|diagnostic| diagnostic.set_offending_span(span))
     }
 
     /// Quotes an earlier line.
-    pub(super) fn evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
-        self.edit(|diagnostic| diagnostic.add_evidence(span, label.as_ref()))
+    pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
+        self.map_diagnostic(|diagnostic| diagnostic.add_evidence(span, label.as_ref()))
     }
 
-    pub(super) fn note(self, kind: NoteKind, text: impl AsRef<str>) -> Self {
-        self.edit(|diagnostic| diagnostic.add_note(kind, text.as_ref()))
+    pub(super) fn with_note(self, kind: NoteKind, text: impl AsRef<str>) -> Self {
+        self.map_diagnostic(|diagnostic| diagnostic.add_note(kind, text.as_ref()))
     }
 
     /// Shows a valid event of the given kind.
-    pub(super) fn example(self, kind: EventKind) -> Self {
-        self.note(NoteKind::Example, kind.example())
+    pub(super) fn with_example_event(self, kind: EventKind) -> Self {
+        self.with_note(NoteKind::Example, kind.example())
     }
 
-    fn edit(mut self, edit: impl FnOnce(&mut LogDiagnostic)) -> Self {
+    fn map_diagnostic(mut self, edit: impl FnOnce(&mut LogDiagnostic)) -> Self {
         if let Self::Violation(_, diagnostic) | Self::Unusable(diagnostic) = &mut self {
             edit(diagnostic);
         }

@@ -14,7 +14,7 @@ use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
     "can't export this run as a log: it includes a reconfiguration, and the log format \
      assumes a fixed set of acceptors"
 )]
-pub struct HasReconfiguration;
+pub struct UnsupportedReconfiguration;
 
 /// Returns the log of `run` from its start to its current step.
 ///
@@ -23,21 +23,21 @@ pub struct HasReconfiguration;
 /// # Errors
 ///
 /// Fails if a reconfiguration has been requested.
-pub fn export_log(run: &RunTree) -> Result<String, HasReconfiguration> {
+pub fn export_log(run: &RunTree) -> Result<String, UnsupportedReconfiguration> {
     let mut commands = run.world().context().commands.iter();
     if commands.any(|command| matches!(command.op, Op::Reconfigure(_))) {
-        return Err(HasReconfiguration);
+        return Err(UnsupportedReconfiguration);
     }
     let mut steps: Vec<&Step> = run.past_steps().map(|(_, step)| step).collect();
     steps.reverse();
-    let cluster = LogEvent::Cluster(cluster(run.world()));
+    let cluster = LogEvent::Cluster(to_log_cluster(run.world()));
     let events = steps.into_iter().flat_map(step_events);
     let lines = std::iter::once(cluster).chain(events);
     Ok(lines.map(|event| format!("{event}\n")).collect())
 }
 
 /// Describes the cluster, leaving out the fields that have their default values.
-fn cluster(world: &World) -> LogCluster {
+fn to_log_cluster(world: &World) -> LogCluster {
     let context = world.context();
     let acceptors: Vec<String> = world
         .current_acceptors()
@@ -55,10 +55,10 @@ fn cluster(world: &World) -> LogCluster {
 }
 
 fn step_events(step: &Step) -> Vec<LogEvent> {
-    let mut events = resume_events(step);
+    let mut events = replica_restart_events(step);
     events.extend(step.events.iter().filter_map(|event| match event {
-        Event::Sent(envelope) => message_event(envelope),
-        Event::Executed { process, branch } => branch_event(*process, branch),
+        Event::Sent(envelope) => event_for_sent_message(envelope),
+        Event::Executed { process, branch } => event_for_handler_branch(*process, branch),
         Event::Environment(_) => None,
     }));
     // A broadcast is logged once.
@@ -66,7 +66,7 @@ fn step_events(step: &Step) -> Vec<LogEvent> {
     events
 }
 
-fn resume_events(step: &Step) -> Vec<LogEvent> {
+fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
     let (Action::Restart(machine) | Action::Wipe(machine)) = step.action else {
         return Vec::new();
     };
@@ -85,7 +85,7 @@ fn resume_events(step: &Step) -> Vec<LogEvent> {
 }
 
 /// Returns the event that `process` logs when it takes `branch`, if any.
-fn branch_event(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> {
+fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> {
     let node = process.to_string();
     Some(match branch {
         // The p2b alone won't do: a faulty acceptor may accept but reply with another ballot.
@@ -108,7 +108,7 @@ fn branch_event(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> 
 }
 
 /// Returns the event that the sender of `envelope` logs, if any.
-fn message_event(envelope: &Envelope) -> Option<LogEvent> {
+fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
     let node = envelope.from.to_string();
     Some(match &envelope.message {
         Message::P1b {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::acceptor::{AcceptorRecord, Promise, Vote};
-use super::diagnostic::{NoteKind, name, quoted};
+use super::diagnostic::{NoteKind, format_node_name, quote_command};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{EventKind, LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
@@ -15,13 +15,13 @@ pub(super) struct QuorumCheck<'a> {
 }
 
 /// An acceptor's promise, and the highest vote that it reported for one slot.
-struct PromisedVote<'a> {
+struct PromiseReport<'a> {
     name: &'a str,
     promise: &'a Promise,
     vote: Option<&'a Vote>,
 }
 
-impl<'a> PromisedVote<'a> {
+impl<'a> PromiseReport<'a> {
     /// Returns `None` if `acceptor` has not promised `ballot`.
     fn new(acceptor: &'a AcceptorRecord, ballot: LogBallot, slot: LogSlot) -> Option<Self> {
         Some(Self {
@@ -32,15 +32,15 @@ impl<'a> PromisedVote<'a> {
     }
 
     /// Adds to `error` what the promise says about `slot`.
-    fn cite(&self, slot: LogSlot, error: LogError) -> LogError {
+    fn add_evidence_to_error(&self, slot: LogSlot, error: LogError) -> LogError {
         let (name, line) = (self.name, &self.promise.line);
         let Some(vote) = self.vote else {
             let label = format!("{name} reported no vote in slot {slot}");
-            return error.evidence(line.field("accepted"), label);
+            return error.with_evidence(line.field_span("accepted"), label);
         };
-        let (command, ballot) = (quoted(&vote.command), vote.ballot);
+        let (command, ballot) = (quote_command(&vote.command), vote.ballot);
         let label = format!("{name} reported {command} in ballot {ballot}");
-        error.evidence(line.pvalue(ballot, slot), label)
+        error.with_evidence(line.pvalue_span(ballot, slot), label)
     }
 }
 
@@ -59,10 +59,10 @@ impl QuorumCheck<'_> {
         let (covering, truncated): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
-            .filter_map(|acceptor| PromisedVote::new(acceptor, ballot, slot))
+            .filter_map(|acceptor| PromiseReport::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
         if covering.len() < self.quorum {
-            return Err(self.too_few_promises(leader, pvalue, &covering, &truncated, line));
+            return Err(self.too_few_promises_error(leader, pvalue, &covering, &truncated, line));
         }
         if is_chosen {
             return Ok(());
@@ -75,7 +75,7 @@ impl QuorumCheck<'_> {
         &self,
         leader: &str,
         pvalue: &LogPValue,
-        reports: &[PromisedVote<'_>],
+        reports: &[PromiseReport<'_>],
         line: &LogLine,
     ) -> CheckResult {
         let &LogPValue(_, slot, ref command) = pvalue;
@@ -87,53 +87,54 @@ impl QuorumCheck<'_> {
         let conflicting = || votes().filter(|vote| Some(vote.ballot) > supporting);
         let has_quorum = reports.len() - conflicting().count() >= self.quorum;
         let highest = match conflicting().max_by_key(|vote| vote.ballot) {
-            Some(highest) if !has_quorum => quoted(&highest.command),
+            Some(highest) if !has_quorum => quote_command(&highest.command),
             _ => return Ok(()),
         };
-        let (leader, command) = (name(leader), quoted(command));
+        let (leader, command) = (format_node_name(leader), quote_command(command));
         let message = format!(
             "{leader} proposes {command} for slot {slot}, but the highest reported vote \
              is for {highest}"
         );
-        let mut error =
-            LogError::violation(LogRule::HighestReportedCommand, message).at(line.field("command"));
+        let mut error = LogError::violation(LogRule::HighestReportedCommand, message)
+            .with_span(line.field_span("command"));
         for report in reports {
-            error = report.cite(slot, error);
+            error = report.add_evidence_to_error(slot, error);
         }
         Err(error)
     }
 
-    fn too_few_promises(
+    fn too_few_promises_error(
         &self,
         leader: &str,
         pvalue: &LogPValue,
-        covering: &[PromisedVote<'_>],
-        truncated: &[PromisedVote<'_>],
+        covering: &[PromiseReport<'_>],
+        truncated: &[PromiseReport<'_>],
         line: &LogLine,
     ) -> LogError {
         let &LogPValue(ballot, slot, _) = pvalue;
-        let (name, count, quorum) = (name(leader), covering.len(), self.quorum);
+        let (name, count, quorum) = (format_node_name(leader), covering.len(), self.quorum);
         let message = format!(
             "{name} proposes in ballot {ballot} with {count} of the {quorum} promises it needs"
         );
-        let mut error =
-            LogError::violation(LogRule::QuorumOfPromises, message).at(line.field("ballot"));
-        for PromisedVote { name, promise, .. } in covering {
-            error = error.evidence(promise.line.field("node"), format!("{name} promised"));
+        let mut error = LogError::violation(LogRule::QuorumOfPromises, message)
+            .with_span(line.field_span("ballot"));
+        for PromiseReport { name, promise, .. } in covering {
+            error =
+                error.with_evidence(promise.line.field_span("node"), format!("{name} promised"));
         }
-        for PromisedVote { promise, .. } in truncated {
+        for PromiseReport { promise, .. } in truncated {
             let label = format!("does not count for slot {slot}");
-            error = error.evidence(promise.line.field("from_slot"), label);
+            error = error.with_evidence(promise.line.field_span("from_slot"), label);
         }
         let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(is_missing) {
-            return unlogged_local_message(error, &name, EventKind::Promise);
+            return add_unlogged_self_reply_hint(error, &name, EventKind::Promise);
         }
         error
     }
 
     /// Returns the error for a decision on a `command` that is not chosen for `slot`.
-    pub(super) fn too_few_votes(
+    pub(super) fn too_few_votes_error(
         &self,
         leader: &str,
         slot: LogSlot,
@@ -152,28 +153,28 @@ impl QuorumCheck<'_> {
             .max_by_key(|votes| votes.len())
             .map_or(&[][..], Vec::as_slice);
         let (count, quorum) = (best.len(), self.quorum);
-        let (decider, command) = (name(leader), quoted(command));
+        let (decider, command) = (format_node_name(leader), quote_command(command));
         let message = format!(
             "{decider} decides {command} for slot {slot} with {count} of the {quorum} \
              votes it needs in one ballot"
         );
-        let mut error =
-            LogError::violation(LogRule::QuorumOfVotes, message).at(line.field("command"));
+        let mut error = LogError::violation(LogRule::QuorumOfVotes, message)
+            .with_span(line.field_span("command"));
         for (node, vote) in by_ballot.values().rev().flatten() {
-            let label = format!("{} voted in ballot {}", name(node), vote.ballot);
-            error = error.evidence(vote.line.field("ballot"), label);
+            let label = format!("{} voted in ballot {}", format_node_name(node), vote.ballot);
+            error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
         let has_voted = best.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
-            return unlogged_local_message(error, &decider, EventKind::Vote);
+            return add_unlogged_self_reply_hint(error, &decider, EventKind::Vote);
         }
         error
     }
 }
 
 /// Adds a hint for servers that count themselves toward a quorum without sending a message.
-fn unlogged_local_message(error: LogError, server: &str, kind: EventKind) -> LogError {
-    error.note(
+fn add_unlogged_self_reply_hint(error: LogError, server: &str, kind: EventKind) -> LogError {
+    error.with_note(
         NoteKind::Help,
         format!(
             "{server} is also an acceptor; if it counts its own {kind}, it must log that {kind} too"

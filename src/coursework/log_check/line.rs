@@ -34,13 +34,13 @@ impl LogLine {
         }
     }
 
-    pub(super) fn whole(&self) -> Span<'_> {
+    pub(super) fn full_span(&self) -> Span<'_> {
         self.span(0..self.text.len())
     }
 
     /// Returns the name and the value of each field.
-    pub(super) fn fields(&self) -> Vec<(String, Span<'_>)> {
-        let children = self.whole().children();
+    pub(super) fn field_spans(&self) -> Vec<(String, Span<'_>)> {
+        let children = self.full_span().json_children();
         let pairs = children.chunks_exact(2);
         pairs
             .filter_map(|pair| Some((pair[0].parse()?, pair[1])))
@@ -48,20 +48,20 @@ impl LogLine {
     }
 
     /// Returns the value of field `name`, or the whole line if there is none.
-    pub(super) fn field(&self, name: &str) -> Span<'_> {
-        let field = self.fields().into_iter().find(|(key, _)| key == name);
-        field.map_or(self.whole(), |(_, value)| value)
+    pub(super) fn field_span(&self, name: &str) -> Span<'_> {
+        let field = self.field_spans().into_iter().find(|(key, _)| key == name);
+        field.map_or(self.full_span(), |(_, value)| value)
     }
 
     /// Returns the pvalue that this promise reports for `ballot` and `slot`, or the whole
     /// `accepted` list if there is none.
-    pub(super) fn pvalue(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
-        let accepted = self.field("accepted");
+    pub(super) fn pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
+        let accepted = self.field_span("accepted");
         let is_match = |span: &Span<'_>| {
             span.parse()
                 .is_some_and(|LogPValue(b, s, _)| (b, s) == (ballot, slot))
         };
-        let pvalue = accepted.children().into_iter().find(is_match);
+        let pvalue = accepted.json_children().into_iter().find(is_match);
         pvalue.unwrap_or(accepted)
     }
 }
@@ -76,7 +76,7 @@ impl Span<'_> {
     }
 
     /// Returns an array's elements, or an object's keys and values in turn.
-    pub(super) fn children(self) -> Vec<Self> {
+    pub(super) fn json_children(self) -> Vec<Self> {
         let mut children = Vec::new();
         let mut rest = self.text().get(1..).unwrap_or_default();
         loop {

@@ -39,7 +39,7 @@ use std::io::BufRead;
 pub use diagnostic::LogDiagnostic;
 pub use error::{LogError, LogRule};
 pub use event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
-pub use export::{HasReconfiguration, export_log};
+pub use export::{UnsupportedReconfiguration, export_log};
 pub use summary::LogSummary;
 
 use checker::Checker;
@@ -62,7 +62,7 @@ pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     // A skipped event can hide a violation or fake one, so every outcome mentions it.
     match (outcome, reader.skipped_event_warning()) {
         (Ok(summary), warning) => Ok(LogSummary { warning, ..summary }),
-        (Err(error), Some(warning)) => Err(error.note(NoteKind::Warning, warning)),
+        (Err(error), Some(warning)) => Err(error.with_note(NoteKind::Warning, warning)),
         (Err(error), None) => Err(error),
     }
 }
@@ -72,25 +72,33 @@ fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, Lo
         Some((LogEvent::Cluster(cluster), line)) => Checker::new(&cluster, line)?,
         Some((_, line)) => {
             let error = LogError::unusable("the first event must be `cluster`");
-            return Err(error.at(line.field("event")).example(EventKind::Cluster));
+            return Err(error
+                .with_span(line.field_span("event"))
+                .with_example_event(EventKind::Cluster));
         }
-        None => return Err(no_events("the log has no events").example(EventKind::Cluster)),
+        None => {
+            return Err(
+                no_events_error("the log has no events").with_example_event(EventKind::Cluster)
+            );
+        }
     };
     let mut summary = LogSummary::default();
     while let Some((event, line)) = reader.next_event()? {
-        summary.count(&event);
-        checker.check(event, &line)?;
+        summary.count_event(&event);
+        checker.check_event(event, &line)?;
     }
     if summary.events == 0 {
         let line = checker.cluster_line();
-        let error = no_events("the log has no events after `cluster`");
-        return Err(error.at(line.whole()).example(EventKind::Promise));
+        let error = no_events_error("the log has no events after `cluster`");
+        return Err(error
+            .with_span(line.full_span())
+            .with_example_event(EventKind::Promise));
     }
-    summary.chosen_slots = checker.chosen_slots();
+    summary.chosen_slots = checker.chosen_slot_count();
     summary.first_open_slot = checker.first_open_slot();
     Ok(summary)
 }
 
-fn no_events(message: &str) -> LogError {
-    LogError::unusable(message).note(NoteKind::Note, "only lines that start with `{` are read")
+fn no_events_error(message: &str) -> LogError {
+    LogError::unusable(message).with_note(NoteKind::Note, "only lines that start with `{` are read")
 }

@@ -45,7 +45,7 @@ impl<R: BufRead> EventReader<R> {
                 // Parsing the bytes rejects invalid UTF-8, which could make two commands equal.
                 return match serde_json::from_slice(bytes) {
                     Ok(event) => Ok(Some((event, line))),
-                    Err(error) => Err(explain(&line, &error)),
+                    Err(error) => Err(unparsable_line_error(&line, &error)),
                 };
             }
             if text.contains('{') && text.contains("\"event\"") {
@@ -71,54 +71,55 @@ impl<R: BufRead> EventReader<R> {
         if length == MAX_LINE_BYTES {
             let (number, mebibytes) = (self.line_number, MAX_LINE_BYTES >> 20);
             let message = format!("line {number} is longer than {mebibytes} MiB");
-            return Err(LogError::unusable(message).example(EventKind::Vote));
+            return Err(LogError::unusable(message).with_example_event(EventKind::Vote));
         }
         Ok(length > 0)
     }
 }
 
 /// Explains why `line` is not an event.
-fn explain(line: &LogLine, error: &serde_json::Error) -> LogError {
-    let kind = line.field("event").parse().unwrap_or(EventKind::Vote);
+fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {
+    let kind = line.field_span("event").parse().unwrap_or(EventKind::Vote);
     // Serde stops at the first problem, so a data error can hide a syntax error further on.
     let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
-        Err(syntax_error) => invalid_json(line, &syntax_error),
-        Ok(_) if !error.is_data() => invalid_json(line, error),
-        Ok(_) => invalid_event(line, error),
+        Err(syntax_error) => invalid_json_error(line, &syntax_error),
+        Ok(_) if !error.is_data() => invalid_json_error(line, error),
+        Ok(_) => invalid_event_error(line, error),
     };
-    explanation.example(kind)
+    explanation.with_example_event(kind)
 }
 
-fn invalid_json(line: &LogLine, error: &serde_json::Error) -> LogError {
+fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     let characters = line.text.char_indices();
     let offending = characters
         .take_while(|(start, _)| *start < error.column())
         .last();
-    let span = offending.map_or(line.whole(), |(start, character)| {
+    let span = offending.map_or(line.full_span(), |(start, character)| {
         line.span(start..start + character.len_utf8())
     });
     let explanation =
-        LogError::unusable(format!("invalid JSON: {}", without_position(error))).at(span);
+        LogError::unusable(format!("invalid JSON: {}", message_without_position(error)))
+            .with_span(span);
     if error.is_eof() {
         let help = "write each event on one line; if the program was killed while writing this \
                     line, delete it";
-        return explanation.note(NoteKind::Help, help);
+        return explanation.with_note(NoteKind::Help, help);
     }
     explanation
 }
 
-fn invalid_event(line: &LogLine, error: &serde_json::Error) -> LogError {
-    for (name, value) in line.fields() {
-        if let Some(expected) = expected_type(&name, value) {
-            return LogError::unusable(format!("`{name}` must be {expected}")).at(value);
+fn invalid_event_error(line: &LogLine, error: &serde_json::Error) -> LogError {
+    for (name, value) in line.field_spans() {
+        if let Some(expected) = expected_type_if_mismatched(&name, value) {
+            return LogError::unusable(format!("`{name}` must be {expected}")).with_span(value);
         }
     }
-    let message = without_position(error).replacen("unknown variant", "unknown event", 1);
-    LogError::unusable(message).at(line.whole())
+    let message = message_without_position(error).replacen("unknown variant", "unknown event", 1);
+    LogError::unusable(message).with_span(line.full_span())
 }
 
 /// Describes the type of field `name`, if `value` does not have it.
-fn expected_type(name: &str, value: Span<'_>) -> Option<&'static str> {
+fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static str> {
     let (is_valid, expected) = match name {
         "event" | "node" | "command" => (value.parse::<String>().is_some(), "a string"),
         "ballot" => (value.parse::<LogBallot>().is_some(), "a pair of integers"),
@@ -136,7 +137,7 @@ fn expected_type(name: &str, value: Span<'_>) -> Option<&'static str> {
 }
 
 /// Drops serde's position, which counts lines from the start of the event, not of the log.
-fn without_position(error: &serde_json::Error) -> String {
+fn message_without_position(error: &serde_json::Error) -> String {
     let position = format!(" at line {} column {}", error.line(), error.column());
     error.to_string().trim_end_matches(&position).to_owned()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::chosen::ChosenCommands;
-use super::diagnostic::{NoteKind, name, quoted};
+use super::diagnostic::{NoteKind, format_node_name, quote_command};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::LogSlot;
 use super::line::LogLine;
@@ -28,7 +28,7 @@ impl ReplicaRecords {
     }
 
     /// Checks and records that `node` applies `command` in `slot`.
-    pub(super) fn apply(
+    pub(super) fn check_and_record_apply(
         &mut self,
         node: String,
         slot: LogSlot,
@@ -36,7 +36,7 @@ impl ReplicaRecords {
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        check_chosen(&node, slot, command, chosen, line)?;
+        check_applied_is_chosen(&node, slot, command, chosen, line)?;
         self.check_in_order(&node, slot, chosen, line)?;
         check_not_duplicate(&node, slot, command, chosen, line)?;
         self.set_next_slot(node, slot + 1, line);
@@ -56,15 +56,16 @@ impl ReplicaRecords {
         if (next..=unskippable).contains(&slot) {
             return Ok(());
         }
-        let name = name(node);
-        let violation =
-            |message| LogError::violation(LogRule::ApplyInOrder, message).at(line.field("slot"));
+        let name = format_node_name(node);
+        let violation = |message| {
+            LogError::violation(LogRule::ApplyInOrder, message).with_span(line.field_span("slot"))
+        };
         let mut error = if slot < next {
             violation(format!(
                 "{name} applies slot {slot}, but its next slot is {next}"
             ))
         } else {
-            chosen.cite(
+            chosen.add_evidence_to_error(
                 unskippable,
                 violation(format!(
                     "{name} applies slot {slot} before slot {unskippable}"
@@ -72,16 +73,19 @@ impl ReplicaRecords {
             )
         };
         if let Some((_, earlier)) = position {
-            error = error.evidence(earlier.field("slot"), format!("{name}'s previous event"));
+            error = error.with_evidence(
+                earlier.field_span("slot"),
+                format!("{name}'s previous event"),
+            );
         }
-        Err(error.note(
+        Err(error.with_note(
             NoteKind::Help,
             format!("if {name} restarted or installed a snapshot, log a `resume` event"),
         ))
     }
 }
 
-fn check_chosen(
+fn check_applied_is_chosen(
     node: &str,
     slot: LogSlot,
     command: &str,
@@ -91,10 +95,11 @@ fn check_chosen(
     if chosen.get(slot) == Some(command) {
         return Ok(());
     }
-    let (name, command) = (name(node), quoted(command));
+    let (name, command) = (format_node_name(node), quote_command(command));
     let message = format!("{name} applies {command}, which is not chosen for slot {slot}");
-    let error = LogError::violation(LogRule::ApplyChosen, message).at(line.field("command"));
-    Err(chosen.cite(slot, error))
+    let error =
+        LogError::violation(LogRule::ApplyChosen, message).with_span(line.field_span("command"));
+    Err(chosen.add_evidence_to_error(slot, error))
 }
 
 fn check_not_duplicate(
@@ -110,13 +115,13 @@ fn check_not_duplicate(
     else {
         return Ok(());
     };
-    let (name, command) = (name(node), quoted(command));
+    let (name, command) = (format_node_name(node), quote_command(command));
     let message =
         format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
     let help = "if these are two different requests, include the client and a sequence number \
                 in each command";
     let error = LogError::violation(LogRule::ApplyOnce, message)
-        .at(line.field("command"))
-        .note(NoteKind::Help, help);
-    Err(chosen.cite(lowest, error))
+        .with_span(line.field_span("command"))
+        .with_note(NoteKind::Help, help);
+    Err(chosen.add_evidence_to_error(lowest, error))
 }

@@ -28,7 +28,7 @@ pub struct LogSummary {
 }
 
 impl LogSummary {
-    pub(super) fn count(&mut self, event: &LogEvent) {
+    pub(super) fn count_event(&mut self, event: &LogEvent) {
         self.events += 1;
         match event {
             LogEvent::Promise { .. } => self.promises += 1,

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::protocol::{AcceptorId, Ballot, CommandId, PValue};
 
-use super::execute::{Delivery, Pick, TestFailure};
+use super::execute::{ChooseResult, Delivery, TestFailure};
 use super::program::{AcceptorReply, AcceptorRequest, CallTrace};
 
 /// A call to the student's code, with its actual and expected results.
@@ -29,7 +29,7 @@ pub struct CallComparison {
 
 /// The promises and votes that one acceptor has made, according to its replies.
 #[derive(Debug, Default)]
-pub(super) struct Commitments {
+pub(super) struct AcceptorHistory {
     /// The request with the highest ballot that it granted, and the step at which it did.
     highest: Option<(AcceptorRequest, u32)>,
     /// Its votes, each with the step at which it was first cast.
@@ -38,9 +38,9 @@ pub(super) struct Commitments {
     requests: BTreeMap<u32, AcceptorRequest>,
 }
 
-impl Commitments {
+impl AcceptorHistory {
     /// Compares `delivery` with the paper's acceptor, and records what it commits to.
-    pub(super) fn compare(
+    pub(super) fn compare_and_record(
         &mut self,
         delivery: &Delivery,
         step: u32,
@@ -48,12 +48,12 @@ impl Commitments {
     ) -> CallComparison {
         let request = delivery.request;
         let mistake = match failure {
-            TestFailure::Disagreement(..) => self.safety_mistake(delivery),
+            TestFailure::Disagreement(..) => self.describe_safety_mistake(delivery),
             TestFailure::NotAdopted(ballot) => {
-                needless_refusal(delivery, AcceptorRequest::P1a(ballot))
+                describe_needless_refusal(delivery, AcceptorRequest::P1a(ballot))
             }
             TestFailure::NotChosen(pvalue) => {
-                needless_refusal(delivery, AcceptorRequest::P2a(pvalue))
+                describe_needless_refusal(delivery, AcceptorRequest::P2a(pvalue))
             }
         };
         let accepts_higher = matches!(request, AcceptorRequest::P2a(_))
@@ -62,14 +62,14 @@ impl Commitments {
         let comparison = CallComparison {
             call: python_call(request),
             returned: python_reply(request, delivery.reply.as_ref()),
-            expected: python_reply(request, Some(&self.paper_reply(request))),
+            expected: python_reply(request, Some(&self.expected_reply(request))),
             remark: accepts_higher.then_some("accepting is also safe if it raises the promise"),
             trace: delivery.trace.clone(),
             mistake,
         };
         self.requests.insert(step, request);
         if delivery.is_granted() {
-            self.record(request, step);
+            self.record_granted_request(request, step);
         }
         comparison
     }
@@ -78,7 +78,7 @@ impl Commitments {
         self.highest.map(|(request, _)| request.ballot())
     }
 
-    fn record(&mut self, granted: AcceptorRequest, step: u32) {
+    fn record_granted_request(&mut self, granted: AcceptorRequest, step: u32) {
         if Some(granted.ballot()) > self.promised() {
             self.highest = Some((granted, step));
         }
@@ -87,7 +87,7 @@ impl Commitments {
         }
     }
 
-    fn paper_reply(&self, request: AcceptorRequest) -> AcceptorReply {
+    fn expected_reply(&self, request: AcceptorRequest) -> AcceptorReply {
         match request {
             AcceptorRequest::P1a(ballot) => AcceptorReply {
                 ballot_num: self.promised().max(Some(ballot)),
@@ -100,18 +100,18 @@ impl Commitments {
         }
     }
 
-    fn safety_mistake(&self, delivery: &Delivery) -> Option<String> {
+    fn describe_safety_mistake(&self, delivery: &Delivery) -> Option<String> {
         let reply = delivery.reply.as_ref().filter(|_| delivery.is_granted())?;
         let id = delivery.acceptor;
-        let broken_promise = self.broken_promise(id, delivery.request);
+        let broken_promise = self.describe_broken_promise(id, delivery.request);
         if broken_promise.is_some() || !delivery.reaches_scout {
             return broken_promise;
         }
-        self.invented_vote(id, &reply.accepted)
-            .or_else(|| self.missing_vote(id, &reply.accepted))
+        self.describe_invented_vote(id, &reply.accepted)
+            .or_else(|| self.describe_missing_vote(id, &reply.accepted))
     }
 
-    fn broken_promise(&self, id: AcceptorId, granted: AcceptorRequest) -> Option<String> {
+    fn describe_broken_promise(&self, id: AcceptorId, granted: AcceptorRequest) -> Option<String> {
         let (earlier, step) = self.highest?;
         let (lower, higher) = (granted.ballot(), earlier.ballot());
         if lower >= higher {
@@ -133,7 +133,7 @@ impl Commitments {
         })
     }
 
-    fn invented_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
+    fn describe_invented_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
         let invented = reported
             .iter()
             .find(|vote| !self.votes.contains_key(vote))?;
@@ -142,7 +142,7 @@ impl Commitments {
     }
 
     /// Only the highest ballot of each slot matters to a leader (PMMC §4.1).
-    fn missing_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
+    fn describe_missing_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
         let mut highest_by_slot = BTreeMap::new();
         for (&vote, &step) in &self.votes {
             highest_by_slot.insert(vote.slot, (vote, step));
@@ -171,7 +171,7 @@ impl Commitments {
 
 /// Describes the mistake if `delivery` rejects `blocked`, a request that the paper's acceptor
 /// always grants.
-fn needless_refusal(delivery: &Delivery, blocked: AcceptorRequest) -> Option<String> {
+fn describe_needless_refusal(delivery: &Delivery, blocked: AcceptorRequest) -> Option<String> {
     if delivery.request != blocked || delivery.is_granted() {
         return None;
     }
@@ -189,8 +189,8 @@ fn needless_refusal(delivery: &Delivery, blocked: AcceptorRequest) -> Option<Str
 }
 
 /// Compares a call of `choose` with the paper's `pmax`.
-pub(super) fn compare_pick(pick: &Pick) -> CallComparison {
-    let highest = pick.call.highest();
+pub(super) fn compare_choose_with_pmax(pick: &ChooseResult) -> CallComparison {
+    let highest = pick.call.highest_pvalue();
     let PValue {
         ballot,
         command,

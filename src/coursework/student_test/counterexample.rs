@@ -7,9 +7,9 @@ use crate::syntax::escape_unprintable;
 use crate::timeline::RunTree;
 
 use super::compare::{CallComparison, describe_vote};
-use super::execute::{Execution, TestFailure};
+use super::execute::{ExecutedSchedule, TestFailure};
 use super::program::StudentRole;
-use super::replay::{StepNote, replay};
+use super::replay::{StepNote, replay_in_simulator};
 
 /// A short run in which a student's code fails. Steps are numbered from 1.
 #[derive(Clone, Debug)]
@@ -67,11 +67,11 @@ impl fmt::Display for ReportLine {
 }
 
 impl StudentCounterexample {
-    pub(super) fn new(role: StudentRole, failing: &Execution) -> Self {
+    pub(super) fn new(role: StudentRole, failing: &ExecutedSchedule) -> Self {
         let failure = failing
             .failure
             .expect("only a failing run is a counterexample");
-        let (run, notes) = replay(role, failing, failure);
+        let (run, notes) = replay_in_simulator(role, failing, failure);
         Self {
             role,
             failure,
@@ -139,18 +139,22 @@ impl StudentCounterexample {
 
     /// Returns the steps in which the student's code returns a wrong value, in order.
     pub fn mistake_steps(&self) -> impl Iterator<Item = u32> {
-        let has_mistake = |step: &u32| self.calls(*step).iter().any(|call| call.mistake.is_some());
+        let has_mistake = |step: &u32| {
+            self.calls_in_step(*step)
+                .iter()
+                .any(|call| call.mistake.is_some())
+        };
         (1..=self.step_count()).filter(has_mistake)
     }
 
     /// Returns the calls of the student's code during `step`.
-    pub fn calls(&self, step: u32) -> &[CallComparison] {
-        self.note(step).map_or(&[], |note| &note.calls)
+    pub fn calls_in_step(&self, step: u32) -> &[CallComparison] {
+        self.step_note(step).map_or(&[], |note| &note.calls)
     }
 
     /// Returns the report for `step`, comparing actual and expected behavior. Step 0 has no lines.
     pub fn report_lines(&self, step: u32) -> Vec<ReportLine> {
-        let Some(note) = self.note(step) else {
+        let Some(note) = self.step_note(step) else {
             return Vec::new();
         };
         let mut lines = vec![ReportLine {
@@ -167,7 +171,7 @@ impl StudentCounterexample {
         self.role == StudentRole::Acceptor && matches!(process, ProcessId::Acceptor(_))
     }
 
-    fn note(&self, step: u32) -> Option<&StepNote> {
+    fn step_note(&self, step: u32) -> Option<&StepNote> {
         self.notes.get(step.checked_sub(1)? as usize)
     }
 }

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue, Slot};
 
 use super::program::{
-    AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, Paper, ProgramError,
-    StudentProgram, StudentRole, Traced, Tracing,
+    AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
+    ReferenceProgram, StudentProgram, StudentRole, TraceMode, Traced,
 };
 use super::schedule::{Event, EventKind, Schedule};
 
@@ -33,7 +33,7 @@ impl TestFailure {
 
 /// The result of running a schedule.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Execution {
+pub(super) struct ExecutedSchedule {
     /// The events that were executed. Execution stops early if agreement is violated.
     pub(super) schedule: Schedule,
     /// One entry for each event of `schedule`.
@@ -62,7 +62,7 @@ pub(super) struct Delivery {
     /// Whether the reply is a promise that a scout received.
     pub(super) reaches_scout: bool,
     /// The calls of `choose`, if this promise completed a majority.
-    pub(super) picks: Vec<Pick>,
+    pub(super) choose_results: Vec<ChooseResult>,
 }
 
 impl Delivery {
@@ -75,27 +75,27 @@ impl Delivery {
 
 /// A call to `choose`, with its return value.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Pick {
+pub(super) struct ChooseResult {
     pub(super) call: ChooseCall,
     pub(super) command: CommandId,
     pub(super) trace: CallTrace,
 }
 
 /// The program under test and its role. The paper's implementation plays the other role.
-pub(super) struct Subject<'a> {
+pub(super) struct ProgramUnderTest<'a> {
     pub(super) program: &'a mut dyn StudentProgram,
     pub(super) role: StudentRole,
 }
 
-impl Subject<'_> {
+impl ProgramUnderTest<'_> {
     /// Runs each of `schedules` on new acceptor objects.
-    pub(super) fn execute(
+    pub(super) fn run_schedules(
         &mut self,
         schedules: &[Schedule],
-        tracing: Tracing,
-    ) -> Result<Vec<Execution>, ProgramError> {
+        tracing: TraceMode,
+    ) -> Result<Vec<ExecutedSchedule>, ProgramError> {
         self.program.reset(tracing);
-        let mut paper = Paper::default();
+        let mut paper = ReferenceProgram::default();
         let (acceptors, leader): (&mut dyn StudentProgram, &mut dyn StudentProgram) =
             match self.role {
                 StudentRole::Acceptor => (self.program, &mut paper),
@@ -105,22 +105,32 @@ impl Subject<'_> {
         let mut runs = Vec::new();
         let mut objects = 0;
         for schedule in schedules {
-            runs.push(Run::new(schedule, objects));
+            runs.push(ScheduleRunner::new(schedule, objects));
             objects += usize::from(schedule.acceptors);
         }
         while runs.iter().any(|run| !run.remaining.is_empty()) {
-            let calls: Vec<_> = runs.iter().flat_map(Run::acceptor_calls).collect();
+            let calls: Vec<_> = runs
+                .iter()
+                .flat_map(ScheduleRunner::acceptor_calls)
+                .collect();
             let mut replies = acceptors.call_acceptors(&calls)?.into_iter();
             for run in &mut runs {
-                run.advance(&mut replies);
+                run.apply_acceptor_replies(&mut replies);
             }
-            let calls: Vec<_> = runs.iter().flat_map(Run::choose_calls).cloned().collect();
+            let calls: Vec<_> = runs
+                .iter()
+                .flat_map(ScheduleRunner::choose_calls)
+                .cloned()
+                .collect();
             let mut commands = leader.call_choose(&calls)?.into_iter();
             for run in &mut runs {
-                run.finish_adoption(&mut commands);
+                run.apply_choose_results(&mut commands);
             }
         }
-        Ok(runs.into_iter().map(Run::finish).collect())
+        Ok(runs
+            .into_iter()
+            .map(ScheduleRunner::into_executed_schedule)
+            .collect())
     }
 }
 
@@ -144,7 +154,7 @@ struct Adoption {
     calls: Vec<ChooseCall>,
 }
 
-struct Run<'a> {
+struct ScheduleRunner<'a> {
     schedule: &'a Schedule,
     remaining: &'a [Event],
     /// The object id of acceptor 0.
@@ -161,7 +171,7 @@ struct Run<'a> {
     failure: Option<TestFailure>,
 }
 
-impl<'a> Run<'a> {
+impl<'a> ScheduleRunner<'a> {
     fn new(schedule: &'a Schedule, first_object: usize) -> Self {
         Self {
             schedule,
@@ -180,7 +190,7 @@ impl<'a> Run<'a> {
 
     /// Returns the next events whose calls are known in advance. They end with the p1a messages
     /// of one ballot, since the replies to those determine the p2a messages that follow.
-    fn segment(&self) -> &'a [Event] {
+    fn next_event_batch(&self) -> &'a [Event] {
         let same_segment = |event: &Event, next: &Event| {
             !event.is_p1a() || next.is_p1a() && next.ballot == event.ballot
         };
@@ -189,7 +199,7 @@ impl<'a> Run<'a> {
     }
 
     /// Returns the message that `event` delivers, or `None` if there is no such message.
-    fn message(&self, event: &Event) -> Option<(AcceptorId, AcceptorRequest)> {
+    fn request_for_event(&self, event: &Event) -> Option<(AcceptorId, AcceptorRequest)> {
         let ballot = event.ballot;
         match event.kind {
             EventKind::Elect { .. } => None,
@@ -207,19 +217,22 @@ impl<'a> Run<'a> {
     }
 
     fn acceptor_calls(&self) -> impl Iterator<Item = AcceptorCall> {
-        self.segment().iter().filter_map(|event| {
-            let (acceptor, request) = self.message(event)?;
+        self.next_event_batch().iter().filter_map(|event| {
+            let (acceptor, request) = self.request_for_event(event)?;
             let object = self.first_object + usize::from(acceptor);
             Some(AcceptorCall { object, request })
         })
     }
 
     /// Applies the current segment, taking one of `replies` for each of its calls.
-    fn advance(&mut self, replies: &mut impl Iterator<Item = Traced<Option<AcceptorReply>>>) {
-        let segment = self.segment();
+    fn apply_acceptor_replies(
+        &mut self,
+        replies: &mut impl Iterator<Item = Traced<Option<AcceptorReply>>>,
+    ) {
+        let segment = self.next_event_batch();
         self.remaining = &self.remaining[segment.len()..];
         for event in segment {
-            let delivery = self.message(event).map(|(acceptor, request)| {
+            let delivery = self.request_for_event(event).map(|(acceptor, request)| {
                 let (reply, trace) = replies.next().expect("one result per call");
                 Delivery {
                     acceptor,
@@ -227,7 +240,7 @@ impl<'a> Run<'a> {
                     reply,
                     trace,
                     reaches_scout: false,
-                    picks: Vec::new(),
+                    choose_results: Vec::new(),
                 }
             });
             // After a failure the replies are still taken, because those of other runs come next.
@@ -248,7 +261,7 @@ impl<'a> Run<'a> {
         {
             self.elect(event.ballot, *restart, proposals)
         } else if let Some(delivery) = delivery {
-            self.deliver(&event.kind, delivery)
+            self.handle_acceptor_reply(&event.kind, delivery)
         } else {
             return;
         };
@@ -276,11 +289,13 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn deliver(&mut self, kind: &EventKind, mut delivery: Delivery) -> Outcome {
+    fn handle_acceptor_reply(&mut self, kind: &EventKind, mut delivery: Delivery) -> Outcome {
         let reply_lost = matches!(kind, EventKind::P1a { reply_lost, .. } if *reply_lost);
         if delivery.is_granted() && !reply_lost {
             match delivery.request {
-                AcceptorRequest::P1a(_) => delivery.reaches_scout = self.count_promise(&delivery),
+                AcceptorRequest::P1a(_) => {
+                    delivery.reaches_scout = self.deliver_promise_to_scout(&delivery)
+                }
                 AcceptorRequest::P2a(pvalue) => self.count_vote(pvalue, delivery.acceptor),
             }
         }
@@ -288,7 +303,7 @@ impl<'a> Run<'a> {
     }
 
     /// Passes a promise to its scout. Returns `false` if that scout is no longer running.
-    fn count_promise(&mut self, promise: &Delivery) -> bool {
+    fn deliver_promise_to_scout(&mut self, promise: &Delivery) -> bool {
         let ballot = promise.request.ballot();
         let leader = self.leaders.entry(ballot.leader).or_default();
         let Some(mut scout) = leader.scout.take_if(|scout| scout.ballot == ballot) else {
@@ -323,15 +338,15 @@ impl<'a> Run<'a> {
 
     /// Sends the p2a messages of a newly adopted ballot, taking one of `commands` for each of its
     /// calls of `choose`.
-    fn finish_adoption(&mut self, commands: &mut impl Iterator<Item = Traced<CommandId>>) {
+    fn apply_choose_results(&mut self, commands: &mut impl Iterator<Item = Traced<CommandId>>) {
         let Some(adoption) = self.adoption.take() else {
             return;
         };
         let leader = self.leaders.entry(adoption.ballot.leader).or_default();
         for (call, (command, trace)) in adoption.calls.into_iter().zip(commands) {
-            leader.proposals.insert(call.highest().slot, command);
+            leader.proposals.insert(call.highest_pvalue().slot, command);
             if let Outcome::Delivery(delivery) = &mut self.outcomes[adoption.outcome] {
-                delivery.picks.push(Pick {
+                delivery.choose_results.push(ChooseResult {
                     call,
                     command,
                     trace,
@@ -358,7 +373,7 @@ impl<'a> Run<'a> {
         self.votes.range(voters).count() >= self.schedule.majority()
     }
 
-    fn check_progress(&self) -> Option<TestFailure> {
+    fn find_progress_failure(&self) -> Option<TestFailure> {
         let (ballot, slots) = self.schedule.uncontested_ballot()?;
         let Some(proposals) = self.proposed.get(&ballot) else {
             return Some(TestFailure::NotAdopted(ballot));
@@ -372,9 +387,9 @@ impl<'a> Run<'a> {
         stuck.map(TestFailure::NotChosen)
     }
 
-    fn finish(self) -> Execution {
-        Execution {
-            failure: self.failure.or_else(|| self.check_progress()),
+    fn into_executed_schedule(self) -> ExecutedSchedule {
+        ExecutedSchedule {
+            failure: self.failure.or_else(|| self.find_progress_failure()),
             schedule: Schedule {
                 events: self.events,
                 ..*self.schedule

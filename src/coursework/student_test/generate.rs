@@ -19,7 +19,7 @@ const LATENCY_TICKS: usize = 15;
 /// Slot numbers that collide in a fixed-size table, or sort differently as strings.
 const DISTANT_SLOTS: [u32; 14] = [2, 3, 4, 5, 6, 9, 10, 11, 17, 33, 65, 101, 257, 1025];
 
-/// The acceptor that is singled out unless quorums are [`Quorums::Uniform`].
+/// The acceptor that is singled out unless quorums are [`QuorumStrategy::Uniform`].
 const PIVOT: AcceptorId = AcceptorId(0);
 
 /// The strategy for picking a run's quorums.
@@ -28,7 +28,7 @@ const PIVOT: AcceptorId = AcceptorId(0);
 /// majorities, which rarely happens by chance. So the last contested election may use the pivot
 /// plus the *low* acceptors, and the elections around it the pivot plus the *high* ones.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Quorums {
+enum QuorumStrategy {
     /// Every quorum is random. This covers whatever the other two don't anticipate.
     Uniform,
     /// The pivot takes no part in phase 1, so it collects votes for different commands that no
@@ -40,9 +40,9 @@ enum Quorums {
 }
 
 /// The parameters of one run. Probabilities are in percent.
-struct Profile {
+struct ScheduleParameters {
     acceptors: u8,
-    quorums: Quorums,
+    quorums: QuorumStrategy,
     leaders: &'static [u8],
     slots: Vec<Slot>,
     elections: usize,
@@ -65,9 +65,9 @@ struct Profile {
     p2a_majority: usize,
 }
 
-impl Profile {
-    fn draw(rng: &mut Rng) -> Self {
-        let slots: Vec<u32> = match rng.below(20) {
+impl ScheduleParameters {
+    fn random(rng: &mut Rng) -> Self {
+        let slots: Vec<u32> = match rng.next_below(20) {
             0..10 => vec![1],
             10..16 => (1..=one_of(rng, &[2, 2, 2, 3, 3, 4])).collect(),
             16..19 => vec![1, one_of(rng, &DISTANT_SLOTS)],
@@ -81,7 +81,11 @@ impl Profile {
         let (two, three, four): (&[u8], &[u8], &[u8]) = (&[0, 1], &[0, 1, 2], &[0, 1, 2, 3]);
         let quorums = one_of(
             rng,
-            &[Quorums::Uniform, Quorums::HiddenVotes, Quorums::LateVotes],
+            &[
+                QuorumStrategy::Uniform,
+                QuorumStrategy::HiddenVotes,
+                QuorumStrategy::LateVotes,
+            ],
         );
         Self {
             acceptors: one_of(rng, &[3, 3, 3, 3, 3, 5]),
@@ -99,7 +103,7 @@ impl Profile {
             extra_p1a: one_of(rng, &[0, 50, 100, 100]),
             p1a_delay: one_of(rng, &[0, 0, 0, 25]),
             p2a_delay: one_of(rng, &[0, 0, 30, 60]),
-            p2a_majority: if quorums == Quorums::HiddenVotes {
+            p2a_majority: if quorums == QuorumStrategy::HiddenVotes {
                 one_of(rng, &[0, 0, 30])
             } else {
                 one_of(rng, &[20, 50, 80])
@@ -111,7 +115,7 @@ impl Profile {
 /// Returns a random schedule that ends with an uncontested election. That election exposes both
 /// acceptors that block progress and chosen commands that have been forgotten.
 pub(super) fn random_schedule(rng: &mut Rng) -> Schedule {
-    let profile = Profile::draw(rng);
+    let profile = ScheduleParameters::random(rng);
     let mut generator = Generator {
         rng,
         profile,
@@ -119,10 +123,10 @@ pub(super) fn random_schedule(rng: &mut Rng) -> Schedule {
         events: Vec::new(),
     };
     for index in 0..generator.profile.elections {
-        generator.contested_election(index * ELECTION_TICKS);
+        generator.add_contested_election(index * ELECTION_TICKS);
     }
     generator.events.sort_by_key(|(tick, _)| *tick);
-    generator.uncontested_election();
+    generator.add_uncontested_election();
     Schedule {
         acceptors: generator.profile.acceptors,
         events: generator
@@ -135,93 +139,99 @@ pub(super) fn random_schedule(rng: &mut Rng) -> Schedule {
 
 struct Generator<'a> {
     rng: &'a mut Rng,
-    profile: Profile,
+    profile: ScheduleParameters,
     ballots: Vec<Ballot>,
     /// The events so far, each with the tick at which it happens.
     events: Vec<(usize, Event)>,
 }
 
 impl Generator<'_> {
-    fn contested_election(&mut self, start: usize) {
+    fn add_contested_election(&mut self, start: usize) {
         let ballot = self.next_ballot();
-        let restart = self.chance(self.profile.restart);
-        let proposals = self.proposals();
-        let election = self.election(restart, proposals);
+        let restart = self.percent_chance(self.profile.restart);
+        let proposals = self.random_proposals();
+        let election = self.election_event_kind(restart, proposals);
         self.push(start, ballot, election);
 
         // A bare majority hears the p1a in time: the less quorums overlap, the more each
         // acceptor's reply matters.
-        let acceptors = self.phase1_order();
+        let acceptors = self.pick_p1a_receiver_order();
         let (quorum, others) = acceptors.split_at(self.majority());
         let mut adopted_at = start;
         for &acceptor in quorum {
-            let tick = self.arrival(start, self.profile.p1a_delay);
-            adopted_at = adopted_at.max(self.deliver_p1a(tick, ballot, acceptor));
+            let tick = self.random_arrival_tick(start, self.profile.p1a_delay);
+            adopted_at = adopted_at.max(self.add_p1a_delivery(tick, ballot, acceptor));
         }
         for &acceptor in others {
-            if self.chance(self.profile.extra_p1a) {
-                let tick = self.arrival(adopted_at, self.profile.p1a_delay);
-                self.deliver_p1a(tick, ballot, acceptor);
+            if self.percent_chance(self.profile.extra_p1a) {
+                let tick = self.random_arrival_tick(adopted_at, self.profile.p1a_delay);
+                self.add_p1a_delivery(tick, ballot, acceptor);
             }
         }
 
         let sent_at = adopted_at + LATENCY_TICKS;
         for slot in self.profile.slots.clone() {
             for acceptor in self.p2a_receivers(quorum) {
-                self.deliver_p2a(sent_at, ballot, acceptor, slot);
+                self.add_p2a_delivery(sent_at, ballot, acceptor, slot);
             }
         }
     }
 
     /// Returns all acceptors, starting with the majority that takes part in phase 1.
-    fn phase1_order(&mut self) -> Vec<AcceptorId> {
+    fn pick_p1a_receiver_order(&mut self) -> Vec<AcceptorId> {
         match self.profile.quorums {
-            Quorums::Uniform => self.shuffled_acceptors(),
-            Quorums::HiddenVotes => {
+            QuorumStrategy::Uniform => self.shuffled_acceptors(),
+            QuorumStrategy::HiddenVotes => {
                 let mut acceptors = self.shuffled_acceptors();
                 acceptors.sort_by_key(|acceptor| *acceptor == PIVOT);
                 acceptors
             }
-            Quorums::LateVotes if self.is_final_election() => self.pivot_then_low(),
-            Quorums::LateVotes => self.pivot_then_high(),
+            QuorumStrategy::LateVotes if self.is_final_election() => self.acceptors_ascending(),
+            QuorumStrategy::LateVotes => self.a0_then_others_descending(),
         }
     }
 
     /// Delivers a p2a, and possibly a duplicate.
-    fn deliver_p2a(&mut self, sent_at: usize, ballot: Ballot, acceptor: AcceptorId, slot: Slot) {
+    fn add_p2a_delivery(
+        &mut self,
+        sent_at: usize,
+        ballot: Ballot,
+        acceptor: AcceptorId,
+        slot: Slot,
+    ) {
         let kind = EventKind::P2a { acceptor, slot };
-        let is_held = self.profile.quorums == Quorums::LateVotes
+        let is_held = self.profile.quorums == QuorumStrategy::LateVotes
             && acceptor == PIVOT
             && !self.is_final_election()
-            && self.chance(75);
-        let mut tick = self.arrival(sent_at, self.profile.p2a_delay);
+            && self.percent_chance(75);
+        let mut tick = self.random_arrival_tick(sent_at, self.profile.p2a_delay);
         if is_held {
-            tick = self.after_all_elections(tick);
+            tick = self.tick_after_all_elections(tick);
         }
         self.push(tick, ballot, kind.clone());
-        if self.chance(self.profile.duplicate) {
-            let tick = self.duplicate_arrival(tick);
+        if self.percent_chance(self.profile.duplicate) {
+            let tick = self.duplicate_arrival_tick(tick);
             self.push(tick, ballot, kind);
         }
     }
 
     /// Delivers a p1a at `tick`, and possibly a duplicate. Returns the tick of the first reply that
     /// reaches the scout.
-    fn deliver_p1a(&mut self, tick: usize, ballot: Ballot, acceptor: AcceptorId) -> usize {
+    fn add_p1a_delivery(&mut self, tick: usize, ballot: Ballot, acceptor: AcceptorId) -> usize {
         let p1a = |reply_lost| EventKind::P1a {
             acceptor,
             reply_lost,
         };
-        let is_duplicated = self.chance(self.profile.duplicate);
-        let first_reply_lost = is_duplicated && self.chance(50);
+        let is_duplicated = self.percent_chance(self.profile.duplicate);
+        let first_reply_lost = is_duplicated && self.percent_chance(50);
         self.push(tick, ballot, p1a(first_reply_lost));
         if !is_duplicated {
             return tick;
         }
         let again = if first_reply_lost {
-            self.arrival(tick, 0)
+            self.random_arrival_tick(tick, 0)
         } else {
-            self.duplicate_arrival(tick)
+            self.duplicate_arrival_tick(tick)
         };
         self.push(again, ballot, p1a(false));
         if first_reply_lost { again } else { tick }
@@ -230,17 +240,17 @@ impl Generator<'_> {
     /// Picks a bare majority or a minority. The last contested election always gets a majority,
     /// so that there is a chosen command to contradict.
     fn p2a_receivers(&mut self, quorum: &[AcceptorId]) -> Vec<AcceptorId> {
-        let count = if self.is_final_election() || self.chance(self.profile.p2a_majority) {
+        let count = if self.is_final_election() || self.percent_chance(self.profile.p2a_majority) {
             self.majority()
         } else {
-            1 + self.rng.below(self.majority() - 1)
+            1 + self.rng.next_below(self.majority() - 1)
         };
         let mut receivers = match self.profile.quorums {
-            Quorums::LateVotes => return quorum.to_vec(),
-            Quorums::HiddenVotes => self.pivot_then_low(),
-            Quorums::Uniform => self.shuffled_acceptors(),
+            QuorumStrategy::LateVotes => return quorum.to_vec(),
+            QuorumStrategy::HiddenVotes => self.acceptors_ascending(),
+            QuorumStrategy::Uniform => self.shuffled_acceptors(),
         };
-        if self.profile.quorums == Quorums::Uniform && self.chance(50) {
+        if self.profile.quorums == QuorumStrategy::Uniform && self.percent_chance(50) {
             receivers.retain(|acceptor| quorum.contains(acceptor));
         }
         receivers.truncate(count);
@@ -248,26 +258,28 @@ impl Generator<'_> {
     }
 
     /// Appends an election in a new round, with no message lost between it and a majority.
-    fn uncontested_election(&mut self) {
+    fn add_uncontested_election(&mut self) {
         let ballot = Ballot {
-            seqnum: self.highest_round() + self.round_gap(),
+            seqnum: self.highest_round() + self.random_round_gap(),
             leader: self.any_leader(),
         };
         // A command that no other leader has proposed conflicts with whatever is chosen.
-        let mut proposals = self.proposals();
-        if self.chance(70) {
+        let mut proposals = self.random_proposals();
+        if self.percent_chance(70) {
             let unused = CommandId(self.profile.commands);
             for command in proposals.values_mut() {
                 *command = unused;
             }
         }
         let mut quorum = match self.profile.quorums {
-            Quorums::Uniform => self.shuffled_acceptors(),
-            Quorums::HiddenVotes | Quorums::LateVotes => self.pivot_then_high(),
+            QuorumStrategy::Uniform => self.shuffled_acceptors(),
+            QuorumStrategy::HiddenVotes | QuorumStrategy::LateVotes => {
+                self.a0_then_others_descending()
+            }
         };
         quorum.truncate(self.majority());
 
-        let mut kinds = vec![self.election(true, proposals)];
+        let mut kinds = vec![self.election_event_kind(true, proposals)];
         kinds.extend(quorum.iter().map(|&acceptor| EventKind::P1a {
             acceptor,
             reply_lost: false,
@@ -281,21 +293,25 @@ impl Generator<'_> {
         }
     }
 
-    fn proposals(&mut self) -> BTreeMap<Slot, CommandId> {
+    fn random_proposals(&mut self) -> BTreeMap<Slot, CommandId> {
         let mut proposals = BTreeMap::new();
         for slot in self.profile.slots.clone() {
-            if self.chance(self.profile.proposal) {
+            if self.percent_chance(self.profile.proposal) {
                 proposals.insert(slot, self.any_command());
             }
         }
         proposals
     }
 
-    fn election(&mut self, restart: bool, proposals: BTreeMap<Slot, CommandId>) -> EventKind {
+    fn election_event_kind(
+        &mut self,
+        restart: bool,
+        proposals: BTreeMap<Slot, CommandId>,
+    ) -> EventKind {
         EventKind::Elect {
             restart,
             proposals,
-            report_order: self.rng.below(1000),
+            report_order: self.rng.next_below(1000),
         }
     }
 
@@ -306,10 +322,15 @@ impl Generator<'_> {
         let seqnum = previous.map_or(self.profile.first_round, |ballot| ballot.seqnum + 1);
         let mut ballot = Ballot { seqnum, leader };
         if let Some(&highest) = self.ballots.iter().max()
-            && !self.chance(self.profile.stale_ballot)
+            && !self.percent_chance(self.profile.stale_ballot)
         {
-            let shares_round = leader > highest.leader && self.chance(70);
-            ballot.seqnum = highest.seqnum + if shares_round { 0 } else { self.round_gap() };
+            let shares_round = leader > highest.leader && self.percent_chance(70);
+            ballot.seqnum = highest.seqnum
+                + if shares_round {
+                    0
+                } else {
+                    self.random_round_gap()
+                };
         }
         self.ballots.push(ballot);
         ballot
@@ -317,24 +338,24 @@ impl Generator<'_> {
 
     /// Returns the tick at which a message arrives. With a probability of `delay` percent, it is
     /// overtaken by up to two elections.
-    fn arrival(&mut self, sent_at: usize, delay: usize) -> usize {
-        let max_ticks = if self.chance(delay) {
+    fn random_arrival_tick(&mut self, sent_at: usize, delay: usize) -> usize {
+        let max_ticks = if self.percent_chance(delay) {
             3 * ELECTION_TICKS
         } else {
             LATENCY_TICKS
         };
-        sent_at + 1 + self.rng.below(max_ticks)
+        sent_at + 1 + self.rng.next_below(max_ticks)
     }
 
-    fn duplicate_arrival(&mut self, first_arrival: usize) -> usize {
-        if self.chance(40) {
-            return self.after_all_elections(first_arrival);
+    fn duplicate_arrival_tick(&mut self, first_arrival: usize) -> usize {
+        if self.percent_chance(40) {
+            return self.tick_after_all_elections(first_arrival);
         }
-        self.arrival(first_arrival, 50)
+        self.random_arrival_tick(first_arrival, 50)
     }
 
     /// Postpones `tick` past the last contested election, keeping postponed messages in order.
-    fn after_all_elections(&self, tick: usize) -> usize {
+    fn tick_after_all_elections(&self, tick: usize) -> usize {
         tick + (self.profile.elections + 3) * ELECTION_TICKS
     }
 
@@ -350,8 +371,8 @@ impl Generator<'_> {
         self.ballots.iter().max().map_or(0, |ballot| ballot.seqnum)
     }
 
-    fn round_gap(&mut self) -> u32 {
-        1 + self.rng.below(self.profile.max_round_gap) as u32
+    fn random_round_gap(&mut self) -> u32 {
+        1 + self.rng.next_below(self.profile.max_round_gap) as u32
     }
 
     fn majority(&self) -> usize {
@@ -363,36 +384,36 @@ impl Generator<'_> {
     }
 
     fn any_command(&mut self) -> CommandId {
-        CommandId(self.rng.below(self.profile.commands.into()) as u16)
+        CommandId(self.rng.next_below(self.profile.commands.into()) as u16)
     }
 
-    fn pivot_then_low(&self) -> Vec<AcceptorId> {
+    fn acceptors_ascending(&self) -> Vec<AcceptorId> {
         (0..self.profile.acceptors).map(AcceptorId).collect()
     }
 
-    fn pivot_then_high(&self) -> Vec<AcceptorId> {
-        let mut acceptors = self.pivot_then_low();
+    fn a0_then_others_descending(&self) -> Vec<AcceptorId> {
+        let mut acceptors = self.acceptors_ascending();
         acceptors[1..].reverse();
         acceptors
     }
 
     fn shuffled_acceptors(&mut self) -> Vec<AcceptorId> {
-        let mut acceptors = self.pivot_then_low();
+        let mut acceptors = self.acceptors_ascending();
         shuffle(self.rng, &mut acceptors);
         acceptors
     }
 
-    fn chance(&mut self, percent: usize) -> bool {
-        self.rng.below(100) < percent
+    fn percent_chance(&mut self, percent: usize) -> bool {
+        self.rng.next_below(100) < percent
     }
 }
 
 fn one_of<T: Copy>(rng: &mut Rng, values: &[T]) -> T {
-    values[rng.below(values.len())]
+    values[rng.next_below(values.len())]
 }
 
 fn shuffle<T>(rng: &mut Rng, values: &mut [T]) {
     for last in (1..values.len()).rev() {
-        values.swap(last, rng.below(last + 1));
+        values.swap(last, rng.next_below(last + 1));
     }
 }

@@ -23,11 +23,11 @@ pub use counterexample::{ReportLine, ReportLineKind, StudentCounterexample};
 pub use execute::TestFailure;
 pub use program::{
     AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
-    StudentProgram, StudentRole, Traced, Tracing,
+    StudentProgram, StudentRole, TraceMode, Traced,
 };
-pub use status::{TestPass, TestProgress, TestStatus, TestVerdict};
+pub use status::{PassSummary, TestProgress, TestStatus, TestVerdict};
 
-use execute::Subject;
+use execute::ProgramUnderTest;
 use search::{find_failure, refuses_silently};
 
 /// Default number of runs per role.
@@ -59,7 +59,7 @@ pub fn test_program(
     }
     let total = plan.runs;
     for &role in &plan.roles {
-        let mut subject = Subject { program, role };
+        let mut subject = ProgramUnderTest { program, role };
         let mut report = |tried| on_progress(TestProgress { role, tried, total });
         if let Some(failing) = find_failure(&mut subject, plan.seed, total, &mut report)? {
             let counterexample = StudentCounterexample::new(role, &failing);
@@ -67,7 +67,7 @@ pub fn test_program(
         }
     }
     let has_acceptor = plan.roles.contains(&StudentRole::Acceptor);
-    Ok(TestVerdict::Passed(TestPass {
+    Ok(TestVerdict::Passed(PassSummary {
         roles: plan.roles.clone(),
         runs: plan.runs,
         seed: plan.seed,

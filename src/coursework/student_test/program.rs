@@ -67,7 +67,7 @@ pub struct ChooseCall {
 
 impl ChooseCall {
     /// Returns the reported pvalue with the highest ballot: the paper's `pmax` for this slot.
-    pub(super) fn highest(&self) -> PValue {
+    pub(super) fn highest_pvalue(&self) -> PValue {
         let highest = self.accepted.iter().max();
         *highest.expect("choose is called only for slots with a reported pvalue")
     }
@@ -84,7 +84,7 @@ pub struct CallTrace {
 
 /// Whether a program records a [`CallTrace`] for each call, which is slow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Tracing {
+pub enum TraceMode {
     /// Traces may be left empty.
     Off,
     /// Traces are recorded, to be shown with a counterexample.
@@ -100,7 +100,7 @@ pub type Traced<T> = (T, CallTrace);
 /// method makes its calls in order and returns exactly one result per call.
 pub trait StudentProgram {
     /// Discards all acceptor objects. `tracing` applies until the next reset.
-    fn reset(&mut self, tracing: Tracing);
+    fn reset(&mut self, tracing: TraceMode);
 
     /// Calls `p1a` and `p2a`. A result of `None` means that the acceptor sends no reply.
     ///
@@ -162,12 +162,12 @@ pub enum ProgramError {
 /// The reference implementation: the paper's acceptor (Fig. 4) and `pmax`. It plays the role that
 /// is not under test.
 #[derive(Debug, Default)]
-pub(super) struct Paper {
+pub(super) struct ReferenceProgram {
     acceptors: BTreeMap<usize, (Option<Ballot>, BTreeSet<PValue>)>,
 }
 
-impl Paper {
-    fn reply(&mut self, call: AcceptorCall) -> AcceptorReply {
+impl ReferenceProgram {
+    fn handle_acceptor_call(&mut self, call: AcceptorCall) -> AcceptorReply {
         let (ballot_num, accepted) = self.acceptors.entry(call.object).or_default();
         let mut reported = Vec::new();
         match call.request {
@@ -187,8 +187,8 @@ impl Paper {
     }
 }
 
-impl StudentProgram for Paper {
-    fn reset(&mut self, _tracing: Tracing) {
+impl StudentProgram for ReferenceProgram {
+    fn reset(&mut self, _tracing: TraceMode) {
         self.acceptors.clear();
     }
 
@@ -196,7 +196,8 @@ impl StudentProgram for Paper {
         &mut self,
         calls: &[AcceptorCall],
     ) -> Result<Vec<Traced<Option<AcceptorReply>>>, ProgramError> {
-        let reply = |call: &AcceptorCall| (Some(self.reply(*call)), CallTrace::default());
+        let reply =
+            |call: &AcceptorCall| (Some(self.handle_acceptor_call(*call)), CallTrace::default());
         Ok(calls.iter().map(reply).collect())
     }
 
@@ -204,7 +205,7 @@ impl StudentProgram for Paper {
         &mut self,
         calls: &[ChooseCall],
     ) -> Result<Vec<Traced<CommandId>>, ProgramError> {
-        let choose = |call: &ChooseCall| (call.highest().command, CallTrace::default());
+        let choose = |call: &ChooseCall| (call.highest_pvalue().command, CallTrace::default());
         Ok(calls.iter().map(choose).collect())
     }
 }

@@ -6,11 +6,11 @@ use crate::protocol::{
     Acceptor, AcceptorId, Ballot, Cluster, Command, CommandId, Leader, LeaderId, Message, Op,
     PValue, Slot,
 };
-use crate::sim::{Action, Envelope, Setup, State, Step, Substitution};
+use crate::sim::{Action, Envelope, ProcessOverride, Setup, State, Step};
 use crate::timeline::RunTree;
 
-use super::compare::{CallComparison, Commitments, compare_pick, describe_vote};
-use super::execute::{Delivery, Execution, Outcome, TestFailure};
+use super::compare::{AcceptorHistory, CallComparison, compare_choose_with_pmax, describe_vote};
+use super::execute::{Delivery, ExecutedSchedule, Outcome, TestFailure};
 use super::program::{AcceptorRequest, StudentRole};
 
 /// The description of one step of the simulator.
@@ -22,17 +22,17 @@ pub(super) struct StepNote {
 }
 
 /// Returns `execution` as a run of the simulator, and a note for each of its steps.
-pub(super) fn replay(
+pub(super) fn replay_in_simulator(
     role: StudentRole,
-    execution: &Execution,
+    execution: &ExecutedSchedule,
     failure: TestFailure,
 ) -> (RunTree, Vec<StepNote>) {
-    let setup = setup(execution);
-    let mut replay = Replay {
+    let setup = simulator_setup(execution);
+    let mut replay = CounterexampleReplay {
         role,
         failure,
         state: start_state(&setup, execution),
-        commitments: BTreeMap::new(),
+        acceptor_histories: BTreeMap::new(),
         steps: Vec::new(),
         notes: Vec::new(),
     };
@@ -52,7 +52,7 @@ pub(super) fn replay(
     (run, replay.notes)
 }
 
-fn setup(execution: &Execution) -> Setup {
+fn simulator_setup(execution: &ExecutedSchedule) -> Setup {
     let leaders = execution
         .schedule
         .ballots()
@@ -70,7 +70,7 @@ fn setup(execution: &Execution) -> Setup {
 }
 
 /// Returns the state before step 1, with every proposed command in the command table.
-fn start_state(setup: &Setup, execution: &Execution) -> State {
+fn start_state(setup: &Setup, execution: &ExecutedSchedule) -> State {
     let proposed = execution
         .outcomes
         .iter()
@@ -89,33 +89,33 @@ fn start_state(setup: &Setup, execution: &Execution) -> State {
     state
 }
 
-struct Replay {
+struct CounterexampleReplay {
     role: StudentRole,
     failure: TestFailure,
     state: State,
-    commitments: BTreeMap<AcceptorId, Commitments>,
+    acceptor_histories: BTreeMap<AcceptorId, AcceptorHistory>,
     steps: Vec<Step>,
     notes: Vec<StepNote>,
 }
 
-impl Replay {
+impl CounterexampleReplay {
     fn elect(&mut self, ballot: Ballot, restarted: bool, proposals: &BTreeMap<Slot, CommandId>) {
         let id = ballot.leader;
         if restarted {
-            self.step(Action::Restart(id.into()), None);
-            self.note(
+            self.apply_action(Action::Restart(id.into()), None);
+            self.add_step_note(
                 format!("{id} restarts and forgets its proposals."),
                 Vec::new(),
             );
         }
-        let mut leader = self.leader(id);
+        let mut leader = self.cloned_leader(id);
         leader.proposals = proposals
             .iter()
             .map(|(slot, command)| (*slot, *command))
             .collect();
-        self.step(
+        self.apply_action(
             Action::StartElectionWith(ballot),
-            Some(Substitution::Leader(leader)),
+            Some(ProcessOverride::Leader(leader)),
         );
         let intention = if proposals.is_empty() {
             "It has nothing to propose.".to_owned()
@@ -125,7 +125,7 @@ impl Replay {
                 describe_proposals(proposals.iter())
             )
         };
-        self.note(
+        self.add_step_note(
             format!("{id} starts ballot {ballot}. {intention}"),
             Vec::new(),
         );
@@ -151,24 +151,28 @@ impl Replay {
             Outcome::Election { .. } => false,
         };
         if later.iter().any(is_repeat) {
-            self.step(Action::Duplicate(envelope.clone()), None);
-            self.note(
+            self.apply_action(Action::Duplicate(envelope.clone()), None);
+            self.add_step_note(
                 format!("The network duplicates {leader}'s {kind} to {id}."),
                 Vec::new(),
             );
         }
 
         let is_student = self.role == StudentRole::Acceptor;
-        let substitution = is_student.then(|| self.recorded_acceptor(delivery));
+        let substitution = is_student.then(|| self.acceptor_substitution(delivery));
         let was_chosen = self.is_chosen(request);
-        self.step(Action::Deliver(envelope), substitution);
+        self.apply_action(Action::Deliver(envelope), substitution);
         let mut calls = Vec::new();
         if is_student {
-            let commitments = self.commitments.entry(id).or_default();
-            calls.push(commitments.compare(delivery, self.steps.len() as u32, self.failure));
+            let commitments = self.acceptor_histories.entry(id).or_default();
+            calls.push(commitments.compare_and_record(
+                delivery,
+                self.steps.len() as u32,
+                self.failure,
+            ));
         }
         let becomes_chosen = !was_chosen && self.is_chosen(request);
-        self.note(describe_delivery(delivery, becomes_chosen), calls);
+        self.add_step_note(describe_delivery(delivery, becomes_chosen), calls);
 
         if delivery.reaches_scout {
             self.deliver_promise(delivery);
@@ -176,11 +180,11 @@ impl Replay {
     }
 
     /// Returns the acceptor's recorded reply, and a state that shows what it last returned.
-    fn recorded_acceptor(&self, delivery: &Delivery) -> Substitution {
+    fn acceptor_substitution(&self, delivery: &Delivery) -> ProcessOverride {
         let process = self.state.world.acceptor(delivery.acceptor);
         let mut state = Acceptor::clone(&process.expect("the cluster has this acceptor").state);
         let Some(reply) = &delivery.reply else {
-            return Substitution::Acceptor { state, reply: None };
+            return ProcessOverride::Acceptor { state, reply: None };
         };
         let ballot_num = reply.ballot_num;
         state.ballot_num = ballot_num;
@@ -196,31 +200,41 @@ impl Replay {
             }
             AcceptorRequest::P2a(to) => Message::P2b { ballot_num, to },
         });
-        Substitution::Acceptor { state, reply }
+        ProcessOverride::Acceptor { state, reply }
     }
 
     /// Delivers the p1b that the previous step sent.
     fn deliver_promise(&mut self, delivery: &Delivery) {
-        let promise = self.steps.last().and_then(|step| step.sent().next());
+        let promise = self
+            .steps
+            .last()
+            .and_then(|step| step.sent_messages().next());
         let promise = promise.expect("the acceptor has just replied").clone();
         let ballot = delivery.request.ballot();
         let is_student = self.role == StudentRole::Leader;
-        let picks = if is_student { &delivery.picks[..] } else { &[] };
+        let picks = if is_student {
+            &delivery.choose_results[..]
+        } else {
+            &[]
+        };
 
         // `pmax` takes the pvalue with the highest ballot, so a pick in the scout's own ballot wins.
-        let mut leader = self.leader(ballot.leader);
+        let mut leader = self.cloned_leader(ballot.leader);
         let scout = leader
             .scouts
             .get_mut(&ballot)
             .expect("the scout is running");
         scout.pvalues.extend(picks.iter().map(|pick| PValue {
-            slot: pick.call.highest().slot,
+            slot: pick.call.highest_pvalue().slot,
             ballot,
             command: pick.command,
         }));
-        self.step(Action::Deliver(promise), Some(Substitution::Leader(leader)));
+        self.apply_action(
+            Action::Deliver(promise),
+            Some(ProcessOverride::Leader(leader)),
+        );
 
-        let leader = self.leader(ballot.leader);
+        let leader = self.cloned_leader(ballot.leader);
         let received = format!("{} receives {}'s promise", leader.id, delivery.acceptor);
         let event = if leader.active {
             let proposals = describe_proposals(leader.proposals.iter());
@@ -228,10 +242,10 @@ impl Replay {
         } else {
             format!("{received}.")
         };
-        self.note(event, picks.iter().map(compare_pick).collect());
+        self.add_step_note(event, picks.iter().map(compare_choose_with_pmax).collect());
     }
 
-    fn leader(&self, id: LeaderId) -> Leader {
+    fn cloned_leader(&self, id: LeaderId) -> Leader {
         let process = self.state.world.leader(id);
         Leader::clone(&process.expect("the cluster has this leader").state)
     }
@@ -240,9 +254,9 @@ impl Replay {
         matches!(request, AcceptorRequest::P2a(pvalue) if self.state.history().is_chosen(&pvalue))
     }
 
-    fn step(&mut self, action: Action, substitution: Option<Substitution>) {
+    fn apply_action(&mut self, action: Action, substitution: Option<ProcessOverride>) {
         let step = match substitution {
-            Some(substitution) => self.state.step_with(action, substitution),
+            Some(substitution) => self.state.step_with_override(action, substitution),
             None => self.state.step(action),
         };
         let step = step.expect("the simulator allows whatever the tester's model does");
@@ -250,7 +264,7 @@ impl Replay {
         self.steps.push(step);
     }
 
-    fn note(&mut self, event: String, calls: Vec<CallComparison>) {
+    fn add_step_note(&mut self, event: String, calls: Vec<CallComparison>) {
         self.notes.push(StepNote { event, calls });
     }
 }

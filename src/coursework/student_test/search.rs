@@ -5,9 +5,9 @@ use std::slice;
 use crate::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
 use crate::sim::rng::Rng;
 
-use super::execute::{Execution, Subject};
+use super::execute::{ExecutedSchedule, ProgramUnderTest};
 use super::generate::random_schedule;
-use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram, Tracing};
+use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram, TraceMode};
 use super::schedule::Schedule;
 use super::shrink::{Complexity, shrink};
 
@@ -22,11 +22,11 @@ const SHRUNK_FAILURES: usize = 3;
 /// Tries `runs` random schedules, and calls `on_progress` with the number tried so far. Returns a
 /// shrunk and traced failure, if there is one.
 pub(super) fn find_failure(
-    subject: &mut Subject<'_>,
+    subject: &mut ProgramUnderTest<'_>,
     seed: u64,
     runs: usize,
     on_progress: &mut dyn FnMut(usize),
-) -> Result<Option<Execution>, ProgramError> {
+) -> Result<Option<ExecutedSchedule>, ProgramError> {
     let mut rng = Rng::new(seed);
     let mut tried = 0;
     while tried < runs {
@@ -34,14 +34,14 @@ pub(super) fn find_failure(
             .clamp(MIN_BATCH_SIZE, MAX_BATCH_SIZE)
             .min(runs - tried);
         let schedules = random_schedules(&mut rng, size);
-        let mut executions = subject.execute(&schedules, Tracing::Off)?;
-        if tried == 0 && subject.execute(&schedules, Tracing::Off)? != executions {
+        let mut executions = subject.run_schedules(&schedules, TraceMode::Off)?;
+        if tried == 0 && subject.run_schedules(&schedules, TraceMode::Off)? != executions {
             return Err(ProgramError::Nondeterministic);
         }
         executions.retain(|execution| execution.failure.is_some());
         if let Some(mut failing) = executions.pop() {
             // Running out of time now only makes the counterexample longer.
-            return match simplify(subject, &mut rng, &mut failing, executions) {
+            return match find_simplest_failure(subject, &mut rng, &mut failing, executions) {
                 Ok(()) | Err(ProgramError::TimeLimit(_)) => Ok(Some(failing)),
                 Err(error) => Err(error),
             };
@@ -57,21 +57,21 @@ fn random_schedules(rng: &mut Rng, count: usize) -> Vec<Schedule> {
 }
 
 /// Replaces `best` with the simplest failure that can be found, run again with tracing on.
-fn simplify(
-    subject: &mut Subject<'_>,
+fn find_simplest_failure(
+    subject: &mut ProgramUnderTest<'_>,
     rng: &mut Rng,
-    best: &mut Execution,
-    mut failures: Vec<Execution>,
+    best: &mut ExecutedSchedule,
+    mut failures: Vec<ExecutedSchedule>,
 ) -> Result<(), ProgramError> {
     // A violation of agreement is the more serious failure, so it wins even if it is longer.
-    let rank = |run: &Execution| {
+    let rank = |run: &ExecutedSchedule| {
         let is_unsafe = run
             .failure
             .is_some_and(|failure| failure.violates_agreement());
-        (!is_unsafe, Complexity::of(run))
+        (!is_unsafe, Complexity::measure(run))
     };
     failures.push(best.clone());
-    failures.extend(subject.execute(&random_schedules(rng, EXTRA_RUNS), Tracing::Off)?);
+    failures.extend(subject.run_schedules(&random_schedules(rng, EXTRA_RUNS), TraceMode::Off)?);
     failures.retain(|execution| execution.failure.is_some());
     failures.sort_by_cached_key(rank);
     for mut failing in failures.into_iter().take(SHRUNK_FAILURES) {
@@ -82,7 +82,7 @@ fn simplify(
         result?;
     }
 
-    let mut traced = subject.execute(slice::from_ref(&best.schedule), Tracing::On)?;
+    let mut traced = subject.run_schedules(slice::from_ref(&best.schedule), TraceMode::On)?;
     *best = traced
         .pop()
         .filter(|traced| traced.failure == best.failure)
@@ -107,7 +107,7 @@ pub(super) fn refuses_silently(program: &mut dyn StudentProgram) -> Result<bool,
         AcceptorRequest::P1a(lower),
         AcceptorRequest::P2a(pvalue),
     ];
-    program.reset(Tracing::Off);
+    program.reset(TraceMode::Off);
     let calls = requests.map(|request| AcceptorCall { object: 0, request });
     let replies = program.call_acceptors(&calls)?;
     Ok(replies.iter().any(|(reply, _)| reply.is_none()))

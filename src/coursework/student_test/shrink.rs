@@ -5,8 +5,8 @@ use std::mem::discriminant;
 
 use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, Slot};
 
-use super::execute::{Execution, Outcome, Subject};
-use super::program::{ProgramError, Tracing};
+use super::execute::{ExecutedSchedule, Outcome, ProgramUnderTest};
+use super::program::{ProgramError, TraceMode};
 use super::schedule::{Event, EventKind, Schedule};
 
 /// Number of candidates that are run in one batch.
@@ -14,13 +14,13 @@ const BATCH_SIZE: usize = 24;
 
 /// The shrinking passes, most aggressive first. Each returns simpler variants of a schedule.
 const PASSES: [fn(&Schedule) -> Vec<Schedule>; 7] = [
-    without_a_slot,
-    without_an_election,
-    without_two_acceptors,
-    without_a_delivery,
-    with_a_simpler_election,
-    with_smaller_numbers,
-    with_an_event_moved,
+    candidates_with_fewer_slots,
+    candidates_with_fewer_elections,
+    candidates_with_fewer_acceptors,
+    candidates_with_fewer_deliveries,
+    candidates_with_simpler_election,
+    candidates_with_smaller_numbers,
+    candidates_with_events_moved,
 ];
 
 /// A measure of how hard a run is to read. Fields are compared in order.
@@ -35,7 +35,7 @@ pub(super) struct Complexity {
 }
 
 impl Complexity {
-    pub(super) fn of(execution: &Execution) -> Self {
+    pub(super) fn measure(execution: &ExecutedSchedule) -> Self {
         let events = &execution.schedule.events;
         let switches = |pair: &&[Event]| pair[0].ballot != pair[1].ballot;
         let mut complexity = Self {
@@ -66,34 +66,35 @@ impl Complexity {
 /// Simplifies `failing` for as long as it still fails in the same way. After an error, `failing`
 /// is the simplest run found so far.
 pub(super) fn shrink(
-    subject: &mut Subject<'_>,
-    failing: &mut Execution,
+    subject: &mut ProgramUnderTest<'_>,
+    failing: &mut ExecutedSchedule,
 ) -> Result<(), ProgramError> {
     loop {
-        let before = Complexity::of(failing);
+        let before = Complexity::measure(failing);
         for pass in PASSES {
             while let Some(simpler) = find_simpler(subject, failing, pass(&failing.schedule))? {
                 *failing = simpler;
             }
         }
-        if Complexity::of(failing) == before {
+        if Complexity::measure(failing) == before {
             return Ok(());
         }
     }
 }
 
 fn find_simpler(
-    subject: &mut Subject<'_>,
-    failing: &Execution,
+    subject: &mut ProgramUnderTest<'_>,
+    failing: &ExecutedSchedule,
     mut candidates: Vec<Schedule>,
-) -> Result<Option<Execution>, ProgramError> {
+) -> Result<Option<ExecutedSchedule>, ProgramError> {
     candidates.retain(|candidate| *candidate != failing.schedule && candidate.is_valid());
-    let kind = |execution: &Execution| execution.failure.as_ref().map(discriminant);
-    let complexity = Complexity::of(failing);
+    let kind = |execution: &ExecutedSchedule| execution.failure.as_ref().map(discriminant);
+    let complexity = Complexity::measure(failing);
     for batch in candidates.chunks(BATCH_SIZE) {
-        let mut executions = subject.execute(batch, Tracing::Off)?;
-        executions.retain(|run| kind(run) == kind(failing) && Complexity::of(run) < complexity);
-        if let Some(simplest) = executions.into_iter().min_by_key(Complexity::of) {
+        let mut executions = subject.run_schedules(batch, TraceMode::Off)?;
+        executions
+            .retain(|run| kind(run) == kind(failing) && Complexity::measure(run) < complexity);
+        if let Some(simplest) = executions.into_iter().min_by_key(Complexity::measure) {
             return Ok(Some(simplest));
         }
     }
@@ -101,15 +102,15 @@ fn find_simpler(
 }
 
 /// Returns a copy of `schedule` with `edit` applied to its event list.
-fn edited(schedule: &Schedule, edit: impl FnOnce(&mut Vec<Event>)) -> Schedule {
+fn with_edited_event_list(schedule: &Schedule, edit: impl FnOnce(&mut Vec<Event>)) -> Schedule {
     let mut schedule = schedule.clone();
     edit(&mut schedule.events);
     schedule
 }
 
 /// Returns a copy of `schedule` with `edit` applied to each event.
-fn mapped(schedule: &Schedule, mut edit: impl FnMut(&mut Event)) -> Schedule {
-    edited(schedule, |events| {
+fn map_events(schedule: &Schedule, mut edit: impl FnMut(&mut Event)) -> Schedule {
+    with_edited_event_list(schedule, |events| {
         for event in events {
             edit(event);
         }
@@ -117,7 +118,7 @@ fn mapped(schedule: &Schedule, mut edit: impl FnMut(&mut Event)) -> Schedule {
 }
 
 /// Returns every proposal as the index of its election, its slot and its command.
-fn proposals(schedule: &Schedule) -> Vec<(usize, Slot, CommandId)> {
+fn all_proposals(schedule: &Schedule) -> Vec<(usize, Slot, CommandId)> {
     let mut all = Vec::new();
     for (index, event) in schedule.events.iter().enumerate() {
         if let EventKind::Elect { proposals, .. } = &event.kind {
@@ -131,31 +132,35 @@ fn proposals(schedule: &Schedule) -> Vec<(usize, Slot, CommandId)> {
     all
 }
 
-fn slots(schedule: &Schedule) -> BTreeSet<Slot> {
-    let proposals = proposals(schedule).into_iter();
+fn proposed_slots(schedule: &Schedule) -> BTreeSet<Slot> {
+    let proposals = all_proposals(schedule).into_iter();
     proposals.map(|(_, slot, _)| slot).collect()
 }
 
 /// A p2a for a slot without proposals is never sent, so removing the proposals is enough.
-fn without_a_slot(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_with_fewer_slots(schedule: &Schedule) -> Vec<Schedule> {
     let keeping = |keep: &dyn Fn(Slot) -> bool| {
-        mapped(schedule, |event| {
+        map_events(schedule, |event| {
             if let EventKind::Elect { proposals, .. } = &mut event.kind {
                 proposals.retain(|slot, _| keep(*slot));
             }
         })
     };
     let variants = |slot| [keeping(&|kept| kept == slot), keeping(&|kept| kept != slot)];
-    slots(schedule).into_iter().flat_map(variants).collect()
+    proposed_slots(schedule)
+        .into_iter()
+        .flat_map(variants)
+        .collect()
 }
 
-fn without_an_election(schedule: &Schedule) -> Vec<Schedule> {
-    let without = |ballot| edited(schedule, |events| events.retain(|e| e.ballot != ballot));
+fn candidates_with_fewer_elections(schedule: &Schedule) -> Vec<Schedule> {
+    let without =
+        |ballot| with_edited_event_list(schedule, |events| events.retain(|e| e.ballot != ballot));
     schedule.ballots().map(without).collect()
 }
 
 /// Reduces five acceptors to three, in every possible way.
-fn without_two_acceptors(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_with_fewer_acceptors(schedule: &Schedule) -> Vec<Schedule> {
     if schedule.acceptors <= 3 {
         return Vec::new();
     }
@@ -165,9 +170,9 @@ fn without_two_acceptors(schedule: &Schedule) -> Vec<Schedule> {
 }
 
 fn without_acceptor(schedule: &Schedule, removed: u8) -> Schedule {
-    let mut smaller = edited(schedule, |events| {
+    let mut smaller = with_edited_event_list(schedule, |events| {
         events.retain(|event| event.acceptor() != Some(AcceptorId(removed)));
-        for acceptor in events.iter_mut().filter_map(receiver) {
+        for acceptor in events.iter_mut().filter_map(receiving_acceptor_mut) {
             acceptor.0 -= u8::from(acceptor.0 > removed);
         }
     });
@@ -175,7 +180,7 @@ fn without_acceptor(schedule: &Schedule, removed: u8) -> Schedule {
     smaller
 }
 
-fn receiver(event: &mut Event) -> Option<&mut AcceptorId> {
+fn receiving_acceptor_mut(event: &mut Event) -> Option<&mut AcceptorId> {
     match &mut event.kind {
         EventKind::Elect { .. } => None,
         EventKind::P1a { acceptor, .. } | EventKind::P2a { acceptor, .. } => Some(acceptor),
@@ -183,13 +188,15 @@ fn receiver(event: &mut Event) -> Option<&mut AcceptorId> {
 }
 
 /// Removes one delivery, or drops the reply to one p1a.
-fn without_a_delivery(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_with_fewer_deliveries(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
     for (index, event) in schedule.events.iter().enumerate().rev() {
         if !event.is_election() {
-            candidates.push(edited(schedule, |events| drop(events.remove(index))));
+            candidates.push(with_edited_event_list(schedule, |events| {
+                drop(events.remove(index))
+            }));
         }
-        candidates.push(edited(schedule, |events| {
+        candidates.push(with_edited_event_list(schedule, |events| {
             if let EventKind::P1a { reply_lost, .. } = &mut events[index].kind {
                 *reply_lost = true;
             }
@@ -199,51 +206,57 @@ fn without_a_delivery(schedule: &Schedule) -> Vec<Schedule> {
 }
 
 /// Removes a restart or a proposal, or reassigns a ballot to another leader.
-fn with_a_simpler_election(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_with_simpler_election(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
-    for (index, slot, _) in proposals(schedule) {
-        candidates.push(edited(schedule, |events| {
+    for (index, slot, _) in all_proposals(schedule) {
+        candidates.push(with_edited_event_list(schedule, |events| {
             if let EventKind::Elect { proposals, .. } = &mut events[index].kind {
                 proposals.remove(&slot);
             }
         }));
     }
     for ballot in schedule.ballots() {
-        candidates.push(mapped(schedule, |event| match &mut event.kind {
+        candidates.push(map_events(schedule, |event| match &mut event.kind {
             EventKind::Elect { restart, .. } if event.ballot == ballot => *restart = false,
             _ => {}
         }));
         for leader in (0..3).map(LeaderId) {
             let new = Ballot { leader, ..ballot };
-            candidates.push(with_ballots(schedule, |old| {
-                if old == ballot { new } else { old }
-            }));
+            candidates.push(map_ballots(
+                schedule,
+                |old| {
+                    if old == ballot { new } else { old }
+                },
+            ));
         }
     }
     candidates
 }
 
-fn with_ballots(schedule: &Schedule, replace: impl Fn(Ballot) -> Ballot) -> Schedule {
-    mapped(schedule, |event| event.ballot = replace(event.ballot))
+fn map_ballots(schedule: &Schedule, replace: impl Fn(Ballot) -> Ballot) -> Schedule {
+    map_events(schedule, |event| event.ballot = replace(event.ballot))
 }
 
 /// Closes gaps between rounds, leaders, slots and commands.
-fn with_smaller_numbers(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_with_smaller_numbers(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
     let rounds = schedule.ballots().map(|ballot| ballot.seqnum).collect();
-    for lower in gap_closers(0, &rounds) {
-        candidates.push(mapped(schedule, |event| {
+    for lower in gap_closing_renumberings(0, &rounds) {
+        candidates.push(map_events(schedule, |event| {
             event.ballot.seqnum = lower(event.ballot.seqnum);
         }));
     }
     let leaders = schedule.ballots().map(|ballot| ballot.leader.0.into());
-    for lower in gap_closers(0, &leaders.collect()) {
-        candidates.push(mapped(schedule, |event| {
+    for lower in gap_closing_renumberings(0, &leaders.collect()) {
+        candidates.push(map_events(schedule, |event| {
             event.ballot.leader.0 = lower(event.ballot.leader.0.into()) as u8;
         }));
     }
-    for lower in gap_closers(1, &slots(schedule).iter().map(|slot| slot.0).collect()) {
-        candidates.push(mapped(schedule, |event| match &mut event.kind {
+    for lower in gap_closing_renumberings(
+        1,
+        &proposed_slots(schedule).iter().map(|slot| slot.0).collect(),
+    ) {
+        candidates.push(map_events(schedule, |event| match &mut event.kind {
             EventKind::Elect { proposals, .. } => {
                 let lowered =
                     |(slot, command): (&Slot, &CommandId)| (Slot(lower(slot.0)), *command);
@@ -253,11 +266,11 @@ fn with_smaller_numbers(schedule: &Schedule) -> Vec<Schedule> {
             EventKind::P1a { .. } => {}
         }));
     }
-    let commands = proposals(schedule)
+    let commands = all_proposals(schedule)
         .into_iter()
         .map(|(.., command)| command.0.into());
-    for lower in gap_closers(0, &commands.collect()) {
-        candidates.push(mapped(schedule, |event| {
+    for lower in gap_closing_renumberings(0, &commands.collect()) {
+        candidates.push(map_events(schedule, |event| {
             if let EventKind::Elect { proposals, .. } = &mut event.kind {
                 for command in proposals.values_mut() {
                     command.0 = lower(command.0.into()) as u16;
@@ -269,7 +282,7 @@ fn with_smaller_numbers(schedule: &Schedule) -> Vec<Schedule> {
 }
 
 /// Returns order-preserving renumberings of `used`. Each closes or halves one gap above `min`.
-fn gap_closers(min: u32, used: &BTreeSet<u32>) -> Vec<impl Fn(u32) -> u32 + use<>> {
+fn gap_closing_renumberings(min: u32, used: &BTreeSet<u32>) -> Vec<impl Fn(u32) -> u32 + use<>> {
     let mut closers = Vec::new();
     let mut first_free = min;
     for &number in used {
@@ -283,7 +296,7 @@ fn gap_closers(min: u32, used: &BTreeSet<u32>) -> Vec<impl Fn(u32) -> u32 + use<
 }
 
 /// Moves a group of consecutive events next to the previous or next event of the same ballot.
-fn with_an_event_moved(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_with_events_moved(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
     let mut start = 0;
     for group in schedule.events.chunk_by(|a, b| a.ballot == b.ballot) {
@@ -291,11 +304,11 @@ fn with_an_event_moved(schedule: &Schedule) -> Vec<Schedule> {
         let same_ballot = |event: &Event| event.ballot == group[0].ballot;
         if let Some(previous) = schedule.events[..start].iter().rposition(same_ballot) {
             let move_up = |events: &mut Vec<_>| events[previous + 1..end].rotate_right(group.len());
-            candidates.push(edited(schedule, move_up));
+            candidates.push(with_edited_event_list(schedule, move_up));
         }
         if let Some(gap) = schedule.events[end..].iter().position(same_ballot) {
             let move_down = |events: &mut Vec<_>| events[start..end + gap].rotate_left(group.len());
-            candidates.push(edited(schedule, move_down));
+            candidates.push(with_edited_event_list(schedule, move_down));
         }
         start = end;
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::syntax::escape_unprintable;
 
 use super::counterexample::StudentCounterexample;
@@ -30,7 +30,7 @@ impl From<Result<TestVerdict, ProgramError>> for TestStatus {
 #[derive(Clone, Debug)]
 pub enum TestVerdict {
     /// No run failed.
-    Passed(TestPass),
+    Passed(PassSummary),
     /// A run violated agreement or made no progress.
     Failed(Box<StudentCounterexample>),
 }
@@ -49,14 +49,14 @@ pub struct TestProgress {
 impl fmt::Display for TestProgress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let percent = self.tried * 100 / self.total.max(1);
-        let runs = pluralize(self.total, "run", "runs");
+        let runs = format_count(self.total, "run", "runs");
         write!(f, "Testing your {}: {percent}% of {runs}", self.role)
     }
 }
 
 /// A summary of the tests that a program passed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct TestPass {
+pub struct PassSummary {
     /// The roles that were tested.
     pub roles: BTreeSet<StudentRole>,
     /// Number of runs per role.
@@ -95,9 +95,9 @@ impl TestStatus {
     }
 }
 
-impl TestPass {
+impl PassSummary {
     /// Returns a suggestion for what the student could do next.
-    pub fn next_step(&self) -> &'static str {
+    pub fn next_exercise_hint(&self) -> &'static str {
         if self.roles.contains(&StudentRole::Leader) {
             "Next, see what else a full implementation needs: `paxoscope lesson pseudocode-tour`."
         } else {
@@ -106,7 +106,7 @@ impl TestPass {
     }
 
     fn headline(&self) -> String {
-        let runs = pluralize(self.runs, "random run", "random runs");
+        let runs = format_count(self.runs, "random run", "random runs");
         match self.roles.first() {
             Some(role) if self.roles.len() == 1 => format!("Your {role} passed {runs}."),
             _ => format!("Your acceptor and your leader each passed {runs}."),
@@ -131,7 +131,7 @@ impl TestPass {
     }
 }
 
-impl fmt::Display for TestPass {
+impl fmt::Display for PassSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}\n{}", self.headline(), self.details().join("\n"))
     }

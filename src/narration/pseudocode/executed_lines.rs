@@ -8,7 +8,7 @@ use crate::sim::{Action, Step};
 
 use super::listing::{CodeLine, Listing};
 use super::listings::{CLIENT_TIMER, ELECTION_TIMEOUT, LEADER_TIMER, LISTINGS, REPLICA_TIMER};
-use super::trace::{Annotation, Execution, Tracer};
+use super::trace::{BlockExecution, BranchTracer, ValueAnnotation};
 
 /// A loop over slots is annotated for this many iterations. An election may have thousands.
 const MAX_ITERATIONS: usize = 8;
@@ -19,18 +19,18 @@ pub struct ExecutedLine {
     /// The line as it reads in the protocol variant in use.
     pub text: &'static str,
     /// Distinct values that the line compared or assigned. In a loop, only the first few are kept.
-    pub annotations: Vec<Annotation>,
+    pub annotations: Vec<ValueAnnotation>,
 }
 
 /// Returns the lines that `step` executed: those of the timer that fired, if any, and then those of
 /// each listing, in the order in which the listings ran.
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    let tracer = Tracer { view, step };
-    let trace: Vec<Execution> = match step.action {
+    let tracer = BranchTracer { view, step };
+    let trace: Vec<BlockExecution> = match step.action {
         // The listing of a resend timer says it all.
         Action::Resend(_) => Vec::new(),
-        _ => first_iterations(step)
-            .flat_map(|branch| tracer.trace(branch))
+        _ => branches_to_annotate(step)
+            .flat_map(|branch| tracer.trace_branch(branch))
             .collect(),
     };
     let first_execution = |line: &CodeLine| {
@@ -41,7 +41,7 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let mut listings = LISTINGS;
     listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
     let handler_lines = listings.into_iter().flat_map(|listing| listing.lines);
-    let timer_lines = timer_listing(step)
+    let timer_lines = fired_timer_listing(step)
         .into_iter()
         .flat_map(|timer| timer.lines);
     timer_lines
@@ -54,16 +54,16 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
 }
 
 /// Returns the branches that ran in `step`, at most [`MAX_ITERATIONS`] of each kind.
-fn first_iterations(step: &Step) -> impl Iterator<Item = HandlerBranch> {
+fn branches_to_annotate(step: &Step) -> impl Iterator<Item = HandlerBranch> {
     let mut counts = BTreeMap::new();
-    step.branches().copied().filter(move |branch| {
+    step.handler_branches().copied().filter(move |branch| {
         let count = counts.entry(branch.id()).or_insert(0);
         *count += 1;
         *count <= MAX_ITERATIONS
     })
 }
 
-fn distinct_annotations(line: &CodeLine, trace: &[Execution]) -> Vec<Annotation> {
+fn distinct_annotations(line: &CodeLine, trace: &[BlockExecution]) -> Vec<ValueAnnotation> {
     let executions = trace
         .iter()
         .filter(|execution| line.block == Some(execution.block));
@@ -76,7 +76,7 @@ fn distinct_annotations(line: &CodeLine, trace: &[Execution]) -> Vec<Annotation>
     annotations
 }
 
-fn timer_listing(step: &Step) -> Option<&'static Listing> {
+fn fired_timer_listing(step: &Step) -> Option<&'static Listing> {
     let process = match &step.action {
         Action::Timeout(_) => return Some(&ELECTION_TIMEOUT),
         Action::Resend(process) => *process,
@@ -129,7 +129,7 @@ mod tests {
     fn only_conditional_lines_are_annotated_with_yes_or_no() {
         let mut state = State::new(&Setup::default()).unwrap();
         for number in 0..2_000 {
-            let enabled = state.world.enabled();
+            let enabled = state.world.enabled_actions();
             let Some(action) = enabled.get(number * 7_919 % enabled.len().max(1)) else {
                 break;
             };

@@ -16,15 +16,15 @@ pub struct Listing {
 pub struct CodeLine {
     pub(super) text: &'static str,
     /// The text that replaces `text` in some protocol variants.
-    pub(super) variant: Option<(ConfigTest, &'static str)>,
+    pub(super) variant: Option<(ConfigPredicate, &'static str)>,
     /// `None` for a line that no message handler executes.
-    pub(super) block: Option<Block>,
+    pub(super) block: Option<CodeBlock>,
     /// The id of a lesson and the title of its page that shows why the line is needed. `None`
     /// means the same page as for the previous line.
     pub lesson_page: Option<(&'static str, &'static str)>,
 }
 
-type ConfigTest = fn(&ProtocolConfig) -> bool;
+type ConfigPredicate = fn(&ProtocolConfig) -> bool;
 
 impl CodeLine {
     /// Returns the text of the line in the protocol variant that `config` selects.
@@ -35,19 +35,27 @@ impl CodeLine {
         }
     }
 
-    pub(super) const fn explained_in(mut self, lesson: &'static str, page: &'static str) -> Self {
+    pub(super) const fn with_lesson_page(
+        mut self,
+        lesson: &'static str,
+        page: &'static str,
+    ) -> Self {
         self.lesson_page = Some((lesson, page));
         self
     }
 
-    pub(super) const fn with_variant(mut self, applies: ConfigTest, text: &'static str) -> Self {
+    pub(super) const fn with_variant_text(
+        mut self,
+        applies: ConfigPredicate,
+        text: &'static str,
+    ) -> Self {
         self.variant = Some((applies, text));
         self
     }
 }
 
 /// Returns a line that belongs to no block.
-pub(super) const fn line(text: &'static str) -> CodeLine {
+pub(super) const fn untraced_line(text: &'static str) -> CodeLine {
     CodeLine {
         text,
         variant: None,
@@ -57,10 +65,10 @@ pub(super) const fn line(text: &'static str) -> CodeLine {
 }
 
 /// Returns a line that is executed whenever `block` is.
-pub(super) const fn traced(block: Block, text: &'static str) -> CodeLine {
+pub(super) const fn traced_line(block: CodeBlock, text: &'static str) -> CodeLine {
     CodeLine {
         block: Some(block),
-        ..line(text)
+        ..untraced_line(text)
     }
 }
 
@@ -75,7 +83,7 @@ pub(super) fn caches_results(config: &ProtocolConfig) -> bool {
 /// Lines of a handler that are always executed together.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[cfg_attr(test, derive(strum::VariantArray))]
-pub(super) enum Block {
+pub(super) enum CodeBlock {
     // Acceptor
     OnP1a,
     P1aCheck,

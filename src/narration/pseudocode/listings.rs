@@ -2,7 +2,9 @@
 
 use crate::protocol::{OnLowerP2b, OnPreempted};
 
-use super::listing::{Block, Listing, caches_results, line, p2a_adopts_higher_ballots, traced};
+use super::listing::{
+    CodeBlock, Listing, caches_results, p2a_adopts_higher_ballots, traced_line, untraced_line,
+};
 
 /// Id of the lesson that demonstrates the common bugs.
 const BUGS_LESSON: &str = "common-bugs";
@@ -29,99 +31,108 @@ pub static LISTINGS: [&Listing; 15] = [
 static ACCEPTOR: Listing = Listing {
     title: Some("Acceptor (we add `to b` and the slot in p2b)"),
     lines: &[
-        traced(Block::OnP1a, "on p1a(b):").explained_in("acceptors", "p1a: adopting a ballot"),
-        traced(Block::P1aCheck, "  if b > ballot_num: ballot_num := b")
-            .explained_in("acceptors", "p1a with a lower ballot"),
-        traced(Block::OnP1a, "  send p1b(ballot_num, accepted, to b)")
-            .explained_in("preemption", "Try to get B chosen"),
-        traced(Block::OnP2a, "on p2a(b, s, c):")
-            .explained_in("acceptors", "p2a: accepting a pvalue"),
-        traced(
-            Block::P2aCheck,
+        traced_line(CodeBlock::OnP1a, "on p1a(b):")
+            .with_lesson_page("acceptors", "p1a: adopting a ballot"),
+        traced_line(CodeBlock::P1aCheck, "  if b > ballot_num: ballot_num := b")
+            .with_lesson_page("acceptors", "p1a with a lower ballot"),
+        traced_line(CodeBlock::OnP1a, "  send p1b(ballot_num, accepted, to b)")
+            .with_lesson_page("preemption", "Try to get B chosen"),
+        traced_line(CodeBlock::OnP2a, "on p2a(b, s, c):")
+            .with_lesson_page("acceptors", "p2a: accepting a pvalue"),
+        traced_line(
+            CodeBlock::P2aCheck,
             "  if b = ballot_num: accepted += (b, s, c)",
         )
-        .with_variant(
+        .with_variant_text(
             p2a_adopts_higher_ballots,
             "  if b >= ballot_num: adopt b; accepted += (b, s, c)",
         )
-        .explained_in("acceptors", "p2a with a lower ballot"),
-        traced(Block::OnP2a, "  send p2b(ballot_num, s, to b)")
-            .explained_in("proposals", "A commander is preempted"),
+        .with_lesson_page("acceptors", "p2a with a lower ballot"),
+        traced_line(CodeBlock::OnP2a, "  send p2b(ballot_num, s, to b)")
+            .with_lesson_page("proposals", "A commander is preempted"),
     ],
 };
 
 static LEADER: Listing = Listing {
     title: Some("Leader (the paper describes ping and pong in prose)"),
     lines: &[
-        traced(Block::StartElection, "to start an election:")
-            .explained_in("leader-election", "The scout"),
-        traced(
-            Block::NextBallot,
+        traced_line(CodeBlock::StartElection, "to start an election:")
+            .with_lesson_page("leader-election", "The scout"),
+        traced_line(
+            CodeBlock::NextBallot,
             "  active := false; ballot_num := next higher ballot",
         )
-        .explained_in("leader-election", "The next ballot"),
-        traced(
-            Block::StartElection,
+        .with_lesson_page("leader-election", "The next ballot"),
+        traced_line(
+            CodeBlock::StartElection,
             "  start scout: send p1a(ballot_num) to all",
         )
-        .explained_in("leader-election", "The scout"),
-        traced(Block::OnPropose, "on propose(s, c):").explained_in("proposals", "The commander"),
-        traced(Block::SlotFreeCheck, "  if s not in proposals:")
-            .explained_in("proposals", "A second proposal for the slot"),
-        traced(Block::RecordProposal, "    proposals[s] := c")
-            .explained_in("proposals", "The commander"),
-        traced(
-            Block::ActiveCheck,
+        .with_lesson_page("leader-election", "The scout"),
+        traced_line(CodeBlock::OnPropose, "on propose(s, c):")
+            .with_lesson_page("proposals", "The commander"),
+        traced_line(CodeBlock::SlotFreeCheck, "  if s not in proposals:")
+            .with_lesson_page("proposals", "A second proposal for the slot"),
+        traced_line(CodeBlock::RecordProposal, "    proposals[s] := c")
+            .with_lesson_page("proposals", "The commander"),
+        traced_line(
+            CodeBlock::ActiveCheck,
             "    if active: start commander(ballot_num, s, c)",
         )
-        .explained_in("roles", "A proposal reaches a passive leader"),
-        traced(Block::OnAdopted, "on adopted(b, pvalues):")
-            .explained_in("leader-election", "The scout"),
-        traced(Block::AdoptedCheck, "  if b = ballot_num:"),
-        traced(Block::Pmax, "    proposals := proposals <| pmax(pvalues)")
-            .explained_in("preemption", "Conflicting pvalues"),
-        traced(Block::Activate, "    start a commander for every proposal")
-            .explained_in("preemption", "The pmax rule"),
-        traced(Block::Activate, "    active := true")
-            .explained_in("leader-election", "Make both leaders active"),
-        traced(Block::OnPreempted, "on preempted(b):")
-            .explained_in("proposals", "A commander is preempted"),
-        traced(Block::PreemptedCheck, "  if b > ballot_num:"),
-        traced(Block::Deactivate, "    active := false"),
-        traced(
-            Block::MonitorRival,
+        .with_lesson_page("roles", "A proposal reaches a passive leader"),
+        traced_line(CodeBlock::OnAdopted, "on adopted(b, pvalues):")
+            .with_lesson_page("leader-election", "The scout"),
+        traced_line(CodeBlock::AdoptedCheck, "  if b = ballot_num:"),
+        traced_line(
+            CodeBlock::Pmax,
+            "    proposals := proposals <| pmax(pvalues)",
+        )
+        .with_lesson_page("preemption", "Conflicting pvalues"),
+        traced_line(
+            CodeBlock::Activate,
+            "    start a commander for every proposal",
+        )
+        .with_lesson_page("preemption", "The pmax rule"),
+        traced_line(CodeBlock::Activate, "    active := true")
+            .with_lesson_page("leader-election", "Make both leaders active"),
+        traced_line(CodeBlock::OnPreempted, "on preempted(b):")
+            .with_lesson_page("proposals", "A commander is preempted"),
+        traced_line(CodeBlock::PreemptedCheck, "  if b > ballot_num:"),
+        traced_line(CodeBlock::Deactivate, "    active := false"),
+        traced_line(
+            CodeBlock::MonitorRival,
             "    rival := b; ping it until it times out",
         )
-        .with_variant(
+        .with_variant_text(
             |config| config.on_preempted == OnPreempted::Rescout,
             "    start an election at once",
         )
-        .explained_in("dueling-leaders", "Wait and ping"),
-        traced(Block::OnPing, "on ping(b):").explained_in("dueling-leaders", "Wait and ping"),
-        traced(Block::SendPong, "  unless idle: reply with pong(b)"),
+        .with_lesson_page("dueling-leaders", "Wait and ping"),
+        traced_line(CodeBlock::OnPing, "on ping(b):")
+            .with_lesson_page("dueling-leaders", "Wait and ping"),
+        traced_line(CodeBlock::SendPong, "  unless idle: reply with pong(b)"),
     ],
 };
 
 static SCOUT: Listing = Listing {
     title: Some("Scout"),
     lines: &[
-        traced(Block::OnP1b, "on p1b(b', r, to b) from a:")
-            .explained_in("leader-election", "The scout"),
-        traced(Block::PromiseCheck, "  if b' = b:")
-            .explained_in(BUGS_LESSON, "Make L0 propose A after B is chosen"),
-        traced(Block::CountPromise, "    pvalues += r; waitfor -= a")
-            .explained_in("preemption", "Try to get B chosen"),
-        traced(Block::PromiseQuorumCheck, "    if |waitfor| < n/2:")
-            .explained_in("leader-election", "Quorum intersection"),
-        traced(
-            Block::SendAdopted,
+        traced_line(CodeBlock::OnP1b, "on p1b(b', r, to b) from a:")
+            .with_lesson_page("leader-election", "The scout"),
+        traced_line(CodeBlock::PromiseCheck, "  if b' = b:")
+            .with_lesson_page(BUGS_LESSON, "Make L0 propose A after B is chosen"),
+        traced_line(CodeBlock::CountPromise, "    pvalues += r; waitfor -= a")
+            .with_lesson_page("preemption", "Try to get B chosen"),
+        traced_line(CodeBlock::PromiseQuorumCheck, "    if |waitfor| < n/2:")
+            .with_lesson_page("leader-election", "Quorum intersection"),
+        traced_line(
+            CodeBlock::SendAdopted,
             "      send adopted(b, pvalues) to leader; exit",
         )
-        .explained_in("leader-election", "The scout"),
-        traced(Block::HigherP1bCheck, "  else if b' > b:")
-            .explained_in("leader-election", "A rejection arrives first"),
-        traced(
-            Block::PreemptScout,
+        .with_lesson_page("leader-election", "The scout"),
+        traced_line(CodeBlock::HigherP1bCheck, "  else if b' > b:")
+            .with_lesson_page("leader-election", "A rejection arrives first"),
+        traced_line(
+            CodeBlock::PreemptScout,
             "    send preempted(b') to leader; exit",
         ),
     ],
@@ -131,97 +142,112 @@ static SCOUT: Listing = Listing {
 static COMMANDER: Listing = Listing {
     title: Some("Commander (we add the last line)"),
     lines: &[
-        traced(
-            Block::StartCommander,
+        traced_line(
+            CodeBlock::StartCommander,
             "commander(b, s, c): send p2a(b, s, c) to all",
         )
-        .explained_in("proposals", "The commander"),
-        traced(Block::OnP2b, "on p2b(b', s, to b) from a:"),
-        traced(Block::VoteCheck, "  if b' = b:")
-            .explained_in(BUGS_LESSON, "Get a rejection counted as a vote"),
-        traced(Block::CountVote, "    waitfor -= a")
-            .explained_in(BUGS_LESSON, "Get A decided with only one vote"),
-        traced(Block::VoteQuorumCheck, "    if |waitfor| < n/2:")
-            .explained_in(BUGS_LESSON, "Get both A and B decided"),
-        traced(
-            Block::SendDecision,
+        .with_lesson_page("proposals", "The commander"),
+        traced_line(CodeBlock::OnP2b, "on p2b(b', s, to b) from a:"),
+        traced_line(CodeBlock::VoteCheck, "  if b' = b:")
+            .with_lesson_page(BUGS_LESSON, "Get a rejection counted as a vote"),
+        traced_line(CodeBlock::CountVote, "    waitfor -= a")
+            .with_lesson_page(BUGS_LESSON, "Get A decided with only one vote"),
+        traced_line(CodeBlock::VoteQuorumCheck, "    if |waitfor| < n/2:")
+            .with_lesson_page(BUGS_LESSON, "Get both A and B decided"),
+        traced_line(
+            CodeBlock::SendDecision,
             "      send decision(s, c) to all replicas; exit",
         )
-        .explained_in("proposals", "Accepted, chosen, decided"),
-        traced(Block::HigherP2bCheck, "  else if b' > b:")
-            .explained_in("proposals", "A commander is preempted"),
-        traced(
-            Block::PreemptCommander,
+        .with_lesson_page("proposals", "Accepted, chosen, decided"),
+        traced_line(CodeBlock::HigherP2bCheck, "  else if b' > b:")
+            .with_lesson_page("proposals", "A commander is preempted"),
+        traced_line(
+            CodeBlock::PreemptCommander,
             "    send preempted(b') to leader; exit",
         ),
-        traced(Block::LowerP2b, "  else: ignore it (the paper exits here)")
-            .with_variant(
-                |config| config.lower_p2b == OnLowerP2b::Exit,
-                "  else: send preempted(b') to leader; exit",
-            )
-            .explained_in(BUGS_LESSON, "Get A chosen but not decided"),
+        traced_line(
+            CodeBlock::LowerP2b,
+            "  else: ignore it (the paper exits here)",
+        )
+        .with_variant_text(
+            |config| config.lower_p2b == OnLowerP2b::Exit,
+            "  else: send preempted(b') to leader; exit",
+        )
+        .with_lesson_page(BUGS_LESSON, "Get A chosen but not decided"),
     ],
 };
 
 static REPLICA: Listing = Listing {
     title: Some("Replica (we add learn and cached responses)"),
     lines: &[
-        traced(Block::OnRequest, "on request(c):").explained_in("roles", "Request and propose"),
-        traced(Block::RequestCheck, "  if c not in requests: requests += c").with_variant(
+        traced_line(CodeBlock::OnRequest, "on request(c):")
+            .with_lesson_page("roles", "Request and propose"),
+        traced_line(
+            CodeBlock::RequestCheck,
+            "  if c not in requests: requests += c",
+        )
+        .with_variant_text(
             caches_results,
             "  if c was performed: resend its response; return",
         ),
-        traced(Block::QueueRequest, "  propose()").with_variant(
+        traced_line(CodeBlock::QueueRequest, "  propose()").with_variant_text(
             caches_results,
             "  if c not in requests: requests += c; propose()",
         ),
-        traced(Block::OnDecision, "on decision(s, c):")
-            .explained_in("log-gaps", "Decisions out of order"),
-        traced(
-            Block::DecisionCheck,
+        traced_line(CodeBlock::OnDecision, "on decision(s, c):")
+            .with_lesson_page("log-gaps", "Decisions out of order"),
+        traced_line(
+            CodeBlock::DecisionCheck,
             "  if s not in decisions: decisions[s] := c",
         ),
-        traced(Block::PerformLoop, "  while slot_out in decisions:"),
-        traced(
-            Block::DisplacedCheck,
+        traced_line(CodeBlock::PerformLoop, "  while slot_out in decisions:"),
+        traced_line(
+            CodeBlock::DisplacedCheck,
             "    if proposals[slot_out] is another command:",
         )
-        .explained_in("proposals", "Get B chosen in four deliveries"),
-        traced(Block::Requeue, "      requests += that command")
-            .explained_in(BUGS_LESSON, "Make the replicas lose command B"),
-        traced(Block::Perform, "    perform(decisions[slot_out])")
-            .explained_in("log-gaps", "Why R0 must wait"),
-        traced(Block::OnDecision, "  propose()"),
-        traced(Block::Perform, "perform(c):"),
-        traced(Block::DuplicateCheck, "  if an earlier slot has c: skip it")
-            .explained_in(BUGS_LESSON, "Get A performed twice"),
-        traced(
-            Block::Apply,
+        .with_lesson_page("proposals", "Get B chosen in four deliveries"),
+        traced_line(CodeBlock::Requeue, "      requests += that command")
+            .with_lesson_page(BUGS_LESSON, "Make the replicas lose command B"),
+        traced_line(CodeBlock::Perform, "    perform(decisions[slot_out])")
+            .with_lesson_page("log-gaps", "Why R0 must wait"),
+        traced_line(CodeBlock::OnDecision, "  propose()"),
+        traced_line(CodeBlock::Perform, "perform(c):"),
+        traced_line(
+            CodeBlock::DuplicateCheck,
+            "  if an earlier slot has c: skip it",
+        )
+        .with_lesson_page(BUGS_LESSON, "Get A performed twice"),
+        traced_line(
+            CodeBlock::Apply,
             "  else: result[c] := apply(c); send it to client",
         )
-        .explained_in("roles", "Decision and response"),
-        traced(Block::Perform, "  slot_out += 1"),
-        traced(Block::Propose, "propose():").explained_in("log-gaps", "Replicas assign slots"),
-        traced(
-            Block::WindowCheck,
+        .with_lesson_page("roles", "Decision and response"),
+        traced_line(CodeBlock::Perform, "  slot_out += 1"),
+        traced_line(CodeBlock::Propose, "propose():")
+            .with_lesson_page("log-gaps", "Replicas assign slots"),
+        traced_line(
+            CodeBlock::WindowCheck,
             "  while requests and slot_in < slot_out + WINDOW:",
         )
-        .explained_in("log-gaps", "The window"),
-        traced(Block::UndecidedCheck, "    if slot_in not in decisions:"),
-        traced(
-            Block::AssignSlot,
+        .with_lesson_page("log-gaps", "The window"),
+        traced_line(
+            CodeBlock::UndecidedCheck,
+            "    if slot_in not in decisions:",
+        ),
+        traced_line(
+            CodeBlock::AssignSlot,
             "      proposals[slot_in] := pop(requests)",
         ),
-        traced(
-            Block::SendProposal,
+        traced_line(
+            CodeBlock::SendProposal,
             "      send propose(slot_in, c) to all leaders",
         ),
-        traced(Block::SendProposal, "    slot_in += 1"),
-        traced(
-            Block::OnLearn,
+        traced_line(CodeBlock::SendProposal, "    slot_in += 1"),
+        traced_line(
+            CodeBlock::OnLearn,
             "on learn(s): if s in decisions: reply with decision",
         )
-        .explained_in("log-gaps", "Fill the gap in R0's log"),
+        .with_lesson_page("log-gaps", "Fill the gap in R0's log"),
     ],
 };
 
@@ -229,17 +255,19 @@ static REPLICA: Listing = Listing {
 static DEFINITIONS: Listing = Listing {
     title: Some("Initial state and notation"),
     lines: &[
-        line("acceptor: ballot_num = none, accepted = {}")
-            .explained_in("acceptors", "An acceptor's state"),
-        line("leader: ballot_num = (0, leader id)").explained_in("leader-election", "Ballots"),
-        line("scout(b), commander(b, s, c): waitfor = acceptors")
-            .explained_in("pseudocode-tour", "Why waitfor is a set"),
-        line("replica: slot_in = slot_out = 1").explained_in("log-gaps", "Replicas assign slots"),
-        line("pmax(r): per slot, the highest ballot's command")
-            .explained_in("preemption", "The pmax rule"),
-        line("x <| y: all of y, and x for slots that y lacks"),
-        line("to b: only b's scout or commander gets this reply")
-            .explained_in(BUGS_LESSON, "Get a stale p2b counted as a vote"),
+        untraced_line("acceptor: ballot_num = none, accepted = {}")
+            .with_lesson_page("acceptors", "An acceptor's state"),
+        untraced_line("leader: ballot_num = (0, leader id)")
+            .with_lesson_page("leader-election", "Ballots"),
+        untraced_line("scout(b), commander(b, s, c): waitfor = acceptors")
+            .with_lesson_page("pseudocode-tour", "Why waitfor is a set"),
+        untraced_line("replica: slot_in = slot_out = 1")
+            .with_lesson_page("log-gaps", "Replicas assign slots"),
+        untraced_line("pmax(r): per slot, the highest ballot's command")
+            .with_lesson_page("preemption", "The pmax rule"),
+        untraced_line("x <| y: all of y, and x for slots that y lacks"),
+        untraced_line("to b: only b's scout or commander gets this reply")
+            .with_lesson_page(BUGS_LESSON, "Get a stale p2b counted as a vote"),
     ],
 };
 
@@ -247,14 +275,14 @@ static DEFINITIONS: Listing = Listing {
 static STABLE_STORAGE: Listing = Listing {
     title: Some("Stable storage (the paper leaves the details open)"),
     lines: &[
-        line("acceptor, before it replies:")
-            .explained_in("stable-storage", "Reply first, write later?"),
-        line("  write ballot_num and accepted to disk"),
-        line("leader, before it sends p1a:")
-            .explained_in("stable-storage", "A leader forgets its ballot"),
-        line("  write ballot_num to disk"),
-        line("leader, after a restart:"),
-        line("  use a ballot higher than the one on disk"),
+        untraced_line("acceptor, before it replies:")
+            .with_lesson_page("stable-storage", "Reply first, write later?"),
+        untraced_line("  write ballot_num and accepted to disk"),
+        untraced_line("leader, before it sends p1a:")
+            .with_lesson_page("stable-storage", "A leader forgets its ballot"),
+        untraced_line("  write ballot_num to disk"),
+        untraced_line("leader, after a restart:"),
+        untraced_line("  use a ballot higher than the one on disk"),
     ],
 };
 
@@ -262,11 +290,11 @@ static STABLE_STORAGE: Listing = Listing {
 pub(super) static CLIENT_TIMER: Listing = Listing {
     title: Some("Client timer (not in the paper)"),
     lines: &[
-        line("client, when its timer fires:")
-            .explained_in("lost-message", "Clients retransmit too"),
-        line("  for c without a response: resend request(c)"),
-        line("replica, on request(c) that it has performed:"),
-        line("  resend result[c] to the client").with_variant(
+        untraced_line("client, when its timer fires:")
+            .with_lesson_page("lost-message", "Clients retransmit too"),
+        untraced_line("  for c without a response: resend request(c)"),
+        untraced_line("replica, on request(c) that it has performed:"),
+        untraced_line("  resend result[c] to the client").with_variant_text(
             |config| !caches_results(config),
             "  propose it again, as the paper does",
         ),
@@ -277,12 +305,12 @@ pub(super) static CLIENT_TIMER: Listing = Listing {
 pub(super) static REPLICA_TIMER: Listing = Listing {
     title: Some("Replica timer (not in the paper)"),
     lines: &[
-        line("replica, when its timer fires:")
-            .explained_in("lost-message", "Get R1 to learn the decision"),
-        line("  for s in proposals, not in decisions:"),
-        line("    send propose(s, proposals[s]) to all leaders"),
-        line("  known := max(slot_in, last decision)"),
-        line("  for s < known, not in decisions: send learn(s)"),
+        untraced_line("replica, when its timer fires:")
+            .with_lesson_page("lost-message", "Get R1 to learn the decision"),
+        untraced_line("  for s in proposals, not in decisions:"),
+        untraced_line("    send propose(s, proposals[s]) to all leaders"),
+        untraced_line("  known := max(slot_in, last decision)"),
+        untraced_line("  for s < known, not in decisions: send learn(s)"),
     ],
 };
 
@@ -290,11 +318,11 @@ pub(super) static REPLICA_TIMER: Listing = Listing {
 pub(super) static LEADER_TIMER: Listing = Listing {
     title: Some("Leader timer (not in the paper)"),
     lines: &[
-        line("leader, when its timer fires:")
-            .explained_in("lost-message", "Get R0 to learn the decision"),
-        line("  each scout: resend p1a to all in waitfor"),
-        line("  each commander: resend p2a to all in waitfor"),
-        line("    (a p2b with a lower ballot doesn't end it)").with_variant(
+        untraced_line("leader, when its timer fires:")
+            .with_lesson_page("lost-message", "Get R0 to learn the decision"),
+        untraced_line("  each scout: resend p1a to all in waitfor"),
+        untraced_line("  each commander: resend p2a to all in waitfor"),
+        untraced_line("    (a p2b with a lower ballot doesn't end it)").with_variant_text(
             |config| config.lower_p2b == OnLowerP2b::Exit,
             "    (in the paper, any rejection ends it)",
         ),
@@ -305,9 +333,9 @@ pub(super) static LEADER_TIMER: Listing = Listing {
 static STALL_RECOVERY: Listing = Listing {
     title: Some("Recovery from a stalled slot (not in the paper)"),
     lines: &[
-        line("active leader, if replicas keep proposing a slot:")
-            .explained_in("lost-message", "A rejection with a lower ballot"),
-        line("  start an election, and increase the timeout"),
+        untraced_line("active leader, if replicas keep proposing a slot:")
+            .with_lesson_page("lost-message", "A rejection with a lower ballot"),
+        untraced_line("  start an election, and increase the timeout"),
     ],
 };
 
@@ -315,11 +343,11 @@ static STALL_RECOVERY: Listing = Listing {
 pub(super) static ELECTION_TIMEOUT: Listing = Listing {
     title: Some("Failure detection (the paper describes it in prose)"),
     lines: &[
-        line("leader, while neither active nor scouting:")
-            .explained_in("dueling-leaders", "Crashed or slow?"),
-        line("  ping the rival, or all other leaders if none"),
-        line("  if no pong before the timeout: start an election"),
-        line("  with back-off, each preemption extends the timeout"),
+        untraced_line("leader, while neither active nor scouting:")
+            .with_lesson_page("dueling-leaders", "Crashed or slow?"),
+        untraced_line("  ping the rival, or all other leaders if none"),
+        untraced_line("  if no pong before the timeout: start an election"),
+        untraced_line("  with back-off, each preemption extends the timeout"),
     ],
 };
 
@@ -327,11 +355,11 @@ pub(super) static ELECTION_TIMEOUT: Listing = Listing {
 static CLIENT: Listing = Listing {
     title: None,
     lines: &[
-        traced(Block::Submit, "to submit c:"),
-        traced(Block::Submit, "  send request(c) to all replicas"),
-        traced(Block::OnResponse, "on response(c, result):"),
-        traced(
-            Block::FirstResponseCheck,
+        traced_line(CodeBlock::Submit, "to submit c:"),
+        traced_line(CodeBlock::Submit, "  send request(c) to all replicas"),
+        traced_line(CodeBlock::OnResponse, "on response(c, result):"),
+        traced_line(
+            CodeBlock::FirstResponseCheck,
             "  if c not in responses: responses[c] := result",
         ),
     ],
@@ -340,8 +368,8 @@ static CLIENT: Listing = Listing {
 /// State reduction (paper, section 4.1). It appears only in execution traces.
 static STATE_REDUCTION: Listing = Listing {
     title: None,
-    lines: &[traced(
-        Block::DiscardPValues,
+    lines: &[traced_line(
+        CodeBlock::DiscardPValues,
         "state reduction: discard slot s's other pvalues",
     )],
 };
@@ -350,24 +378,24 @@ static STATE_REDUCTION: Listing = Listing {
 static RECONFIGURATION: Listing = Listing {
     title: None,
     lines: &[
-        traced(
-            Block::OnReconfiguration,
+        traced_line(
+            CodeBlock::OnReconfiguration,
             "if c is a reconfiguration, decided in slot s:",
         ),
-        traced(
-            Block::NewConfiguration,
+        traced_line(
+            CodeBlock::NewConfiguration,
             "  from slot s + WINDOW: acceptors := c's acceptors",
         ),
-        traced(
-            Block::UnadoptedCheck,
+        traced_line(
+            CodeBlock::UnadoptedCheck,
             "if a configuration has not adopted ballot_num:",
         ),
-        traced(
-            Block::ScoutConfiguration,
+        traced_line(
+            CodeBlock::ScoutConfiguration,
             "  start scout: send p1a(ballot_num) to its members",
         ),
-        traced(
-            Block::DeferProposal,
+        traced_line(
+            CodeBlock::DeferProposal,
             "  start no commander for its slots until it adopts",
         ),
     ],
@@ -381,7 +409,7 @@ mod tests {
 
     #[test]
     fn every_block_is_in_exactly_one_listing() {
-        for &block in Block::VARIANTS {
+        for &block in CodeBlock::VARIANTS {
             let has_block =
                 |listing: &&Listing| listing.lines.iter().any(|line| line.block == Some(block));
             assert_eq!(

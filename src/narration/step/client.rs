@@ -1,49 +1,60 @@
 //! Narration of a client's steps: submitting a command and receiving its response.
 
-use crate::narration::phrases::Phrases;
+use crate::narration::phrases::PhraseFormatter;
 use crate::protocol::{ClientId, CommandId, HandlerBranch, Message};
 use crate::sim::{Action, Step};
 
-use super::Description;
+use super::StepDescription;
 
-pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ClientId) -> Description {
-    match step.branches().next().copied() {
-        Some(HandlerBranch::ClientRequest { command }) => submits(phrases, step, id, command),
+pub(super) fn describe_client_step(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    id: ClientId,
+) -> StepDescription {
+    match step.handler_branches().next().copied() {
+        Some(HandlerBranch::ClientRequest { command }) => {
+            describe_submission(phrases, step, id, command)
+        }
         Some(HandlerBranch::ClientResponse { command, first }) if first => {
-            receives_response(phrases, step, id, command)
+            describe_response(phrases, step, id, command)
         }
         Some(HandlerBranch::ClientResponse { command, .. }) => {
-            let name = phrases.command(command);
-            Description {
-                text: phrases.worded(
+            let name = phrases.command_name(command);
+            StepDescription {
+                text: phrases.notation_or_words(
                     format!("{id} ignores a duplicate response to {name}."),
                     format!("{id} ignores the answer because it already has one for {name}."),
                 ),
                 summary: format!("{id} ignores a duplicate"),
             }
         }
-        _ => Description::ignored(id),
+        _ => StepDescription::for_ignored_message(id),
     }
 }
 
-fn submits(phrases: Phrases<'_>, step: &Step, id: ClientId, command: CommandId) -> Description {
-    let name = phrases.command(command);
-    let replicas = phrases.processes(step.after.world.cluster().replicas(), "the replicas");
-    let sends = if phrases.is_person(command) {
+fn describe_submission(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    id: ClientId,
+    command: CommandId,
+) -> StepDescription {
+    let name = phrases.command_name(command);
+    let replicas = phrases.process_list(step.after.world.cluster().replicas(), "the replicas");
+    let sends = if phrases.is_story_character(command) {
         format!("{name} sends a request to {replicas}")
     } else {
         format!("{id} sends command {name} to {replicas}")
     };
     match &step.action {
-        Action::Request(_, op) => Description {
-            text: phrases.worded(
+        Action::Request(_, op) => StepDescription {
+            text: phrases.notation_or_words(
                 format!("{id} submits command {name}: {op}."),
                 format!("{sends}."),
             ),
             summary: format!("{id} submits {name}"),
         },
-        _ => Description {
-            text: phrases.worded(
+        _ => StepDescription {
+            text: phrases.notation_or_words(
                 format!("{id} resubmits command {name}."),
                 format!("{sends} again."),
             ),
@@ -52,21 +63,21 @@ fn submits(phrases: Phrases<'_>, step: &Step, id: ClientId, command: CommandId) 
     }
 }
 
-fn receives_response(
-    phrases: Phrases<'_>,
+fn describe_response(
+    phrases: PhraseFormatter<'_>,
     step: &Step,
     id: ClientId,
     command: CommandId,
-) -> Description {
-    let message = step.action.message().map(|envelope| &envelope.message);
+) -> StepDescription {
+    let message = step.action.envelope().map(|envelope| &envelope.message);
     let Some(Message::Response { result, .. }) = message else {
         unreachable!("a client gets its result only from a response");
     };
-    let name = phrases.command(command);
-    Description {
-        text: phrases.worded(
+    let name = phrases.command_name(command);
+    StepDescription {
+        text: phrases.notation_or_words(
             format!("{id} receives the response to {name}: {result}."),
-            if phrases.is_person(command) {
+            if phrases.is_story_character(command) {
                 format!("{name} gets the answer.")
             } else {
                 format!("{id} gets the answer to {name}: {result}.")

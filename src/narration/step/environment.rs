@@ -3,63 +3,71 @@
 use std::collections::BTreeSet;
 
 use crate::narration::actions::action_label;
-use crate::narration::hints::too_few_acceptors;
-use crate::narration::messages::quoted_label;
-use crate::narration::phrases::{Phrases, join_with_and, subject_and_verb};
-use crate::narration::visibility::Concept;
+use crate::narration::hints::too_few_acceptors_hint;
+use crate::narration::messages::label_for_sentence;
+use crate::narration::phrases::{PhraseFormatter, join_with_and, machines_with_is_or_are};
+use crate::narration::visibility::HideableConcept;
 use crate::protocol::{OptionChange, ProcessId, SetChange, StableField};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{Envelope, Machine, Partition, Step, World};
 
-use super::{Description, fit_line, fit_summary};
+use super::{StepDescription, first_fitting_narration, first_fitting_summary};
 
 /// Describes a step whose label says all there is to say.
-pub(super) fn labeled(phrases: Phrases<'_>, step: &Step, summary: String) -> Description {
-    let text = label(phrases, step) + ".";
-    Description { text, summary }
+pub(super) fn describe_with_action_label(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    summary: String,
+) -> StepDescription {
+    let text = step_action_label(phrases, step) + ".";
+    StepDescription { text, summary }
 }
 
 /// Returns the action's label, which is already in the view's wording.
-fn label(phrases: Phrases<'_>, step: &Step) -> String {
+fn step_action_label(phrases: PhraseFormatter<'_>, step: &Step) -> String {
     action_label(phrases.view, &step.before.world, &step.action)
 }
 
-pub(super) fn message_fault(
-    phrases: Phrases<'_>,
+pub(super) fn describe_message_fault(
+    phrases: PhraseFormatter<'_>,
     step: &Step,
     envelope: &Envelope,
     verb: &str,
-) -> Description {
+) -> StepDescription {
     let Envelope { from, to, message } = envelope;
     let kind = message.kind();
-    let summary = fit_summary([
+    let summary = first_fitting_summary([
         format!("{kind} from {from} to {to} is {verb}"),
         format!("{kind} to {to} is {verb}"),
     ]);
-    labeled(phrases, step, summary)
+    describe_with_action_label(phrases, step, summary)
 }
 
-pub(super) fn partition(phrases: Phrases<'_>, step: &Step, partition: &Partition) -> Description {
+pub(super) fn describe_partition(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    partition: &Partition,
+) -> StepDescription {
     let listing = format!("Partition: {partition}");
     let unspecific = "The network is partitioned".to_owned();
     let summary = match &partition.groups_by_size()[..] {
         [larger, smaller] => {
-            let cut_off = format!("{} cut off", subject_and_verb(smaller));
+            let cut_off = format!("{} cut off", machines_with_is_or_are(smaller));
             let in_full = format!("{cut_off} from {}", join_with_and(larger));
-            let is_split = splits_cluster(&step.after.world, partition);
-            fit_summary([
+            let is_split = partition_covers_cluster(&step.after.world, partition);
+            first_fitting_summary([
                 in_full,
                 if is_split { cut_off } else { listing },
                 unspecific,
             ])
         }
-        _ => fit_summary([listing, unspecific]),
+        _ => first_fitting_summary([listing, unspecific]),
     };
-    labeled(phrases, step, summary)
+    describe_with_action_label(phrases, step, summary)
 }
 
 /// Returns `true` if every process but the clients is on a side of `partition`.
-fn splits_cluster(world: &World, partition: &Partition) -> bool {
+fn partition_covers_cluster(world: &World, partition: &Partition) -> bool {
     let machines = partition.machines();
     world.cluster().processes().all(|process| {
         matches!(process, ProcessId::Client(_))
@@ -72,55 +80,70 @@ fn hosts_acceptor(machine: Machine) -> bool {
     processes.any(|process| matches!(process, ProcessId::Acceptor(_)))
 }
 
-pub(super) fn option_change(
-    phrases: Phrases<'_>,
+pub(super) fn describe_option_change(
+    phrases: PhraseFormatter<'_>,
     step: &Step,
     change: OptionChange,
-) -> Description {
+) -> StepDescription {
     match change {
         OptionChange::Bugs(SetChange::Add(bug)) => {
-            let description = labeled(phrases, step, format!("Inject bug {bug}"));
+            let description =
+                describe_with_action_label(phrases, step, format!("Inject bug {bug}"));
             if bug.volatile_fields().is_empty() {
                 return description;
             }
-            description.and("Try it.")
+            description.with_sentence("Try it.")
         }
         OptionChange::Bugs(SetChange::Remove(bug)) => {
-            labeled(phrases, step, format!("Remove bug {bug}"))
+            describe_with_action_label(phrases, step, format!("Remove bug {bug}"))
         }
-        _ => labeled(phrases, step, format!("Set {change}")),
+        _ => describe_with_action_label(phrases, step, format!("Set {change}")),
     }
 }
 
-pub(super) fn crash(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
-    let description = labeled(phrases, step, format!("{machine} crashes"));
-    match too_few_acceptors(&step.after.world) {
-        Some(hint) if hosts_acceptor(machine) && phrases.view.shows(Concept::Chosen) => {
-            description.and(&hint)
+pub(super) fn describe_crash(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    machine: Machine,
+) -> StepDescription {
+    let description = describe_with_action_label(phrases, step, format!("{machine} crashes"));
+    match too_few_acceptors_hint(&step.after.world) {
+        Some(hint)
+            if hosts_acceptor(machine) && phrases.view.shows_concept(HideableConcept::Chosen) =>
+        {
+            description.with_sentence(&hint)
         }
         _ => description,
     }
 }
 
-pub(super) fn restart(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
-    let outcome = match step.started_election() {
+pub(super) fn describe_restart(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    machine: Machine,
+) -> StepDescription {
+    let outcome = match step.started_election_ballot() {
         Some(ballot) => format!(
             ". {} starts an election{}",
             ballot.leader,
-            phrases.with_ballot(ballot)
+            phrases.with_ballot_suffix(ballot)
         ),
-        None => recovery(phrases, step, machine),
+        None => recovered_state_clause(phrases, step, machine),
     };
-    Description {
-        text: format!("{}{outcome}.", label(phrases, step)),
+    StepDescription {
+        text: format!("{}{outcome}.", step_action_label(phrases, step)),
         summary: format!("{machine} restarts"),
     }
 }
 
-pub(super) fn wipe(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Description {
-    let label = label(phrases, step);
-    Description {
-        text: phrases.worded(
+pub(super) fn describe_disk_wipe(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    machine: Machine,
+) -> StepDescription {
+    let label = step_action_label(phrases, step);
+    StepDescription {
+        text: phrases.notation_or_words(
             format!("{label} and restarts with no ballot_num and no pvalues."),
             format!("{label} and comes back without its promises and votes."),
         ),
@@ -131,11 +154,11 @@ pub(super) fn wipe(phrases: Phrases<'_>, step: &Step, machine: Machine) -> Descr
 /// Returns the clause that says how much of its durable state a restarted machine recovers.
 ///
 /// It is empty if the machine has no disk, or if the learner is meant to find out what is missing.
-fn recovery(phrases: Phrases<'_>, step: &Step, machine: Machine) -> String {
+fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Machine) -> String {
     let context = step.after.world.context();
     let fields = machine.processes().flat_map(durable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
-        fields.partition(|field| context.config.is_stable(**field));
+        fields.partition(|field| context.config.survives_crash(**field));
     // "A0 crashes and restarts" already has its "and".
     let and = if step.before.world.is_machine_up(machine) {
         ". It"
@@ -145,20 +168,20 @@ fn recovery(phrases: Phrases<'_>, step: &Step, machine: Machine) -> String {
     match machine {
         Machine::Process(ProcessId::Client(_)) => String::new(),
         Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => phrases
-            .worded(" with an empty disk", " without its disk")
+            .notation_or_words(" with an empty disk", " without its disk")
             .to_owned(),
         _ if phrases.view.conceals_bug(context) => String::new(),
         _ if !lost.is_empty() => phrases
-            .worded(
+            .notation_or_words(
                 ", but has lost state that was not on disk",
                 ", but has forgotten what it didn't save",
             )
             .to_owned(),
-        Machine::Process(ProcessId::Leader(_)) => phrases.worded(
+        Machine::Process(ProcessId::Leader(_)) => phrases.notation_or_words(
             format!("{and} recovers its ballot_num from disk"),
             String::new(),
         ),
-        _ => phrases.worded(
+        _ => phrases.notation_or_words(
             format!("{and} recovers its state from disk"),
             " with everything it saved on disk".to_owned(),
         ),
@@ -183,30 +206,37 @@ const fn durable_fields(process: ProcessId) -> &'static [StableField] {
     }
 }
 
-pub(super) fn resend(phrases: Phrases<'_>, step: &Step, process: ProcessId) -> Description {
-    let Some(first) = step.sent().next() else {
-        return Description {
-            text: phrases.worded(
+pub(super) fn describe_resend(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    process: ProcessId,
+) -> StepDescription {
+    let Some(first) = step.sent_messages().next() else {
+        return StepDescription {
+            text: phrases.notation_or_words(
                 format!("{process} has nothing to resend."),
                 format!("{process} has nothing to send again."),
             ),
             summary: format!("{process} has nothing to resend"),
         };
     };
-    let count = pluralize(step.sent().count(), "message", "messages");
+    let count = format_count(step.sent_messages().count(), "message", "messages");
     let summary = format!("{process} resends {count}");
     let counted = format!("{process} times out and resends {count}.");
-    if step.sent().any(|other| other.message != first.message) {
-        return Description {
+    if step
+        .sent_messages()
+        .any(|other| other.message != first.message)
+    {
+        return StepDescription {
             text: counted,
             summary,
         };
     }
-    let receivers: BTreeSet<ProcessId> = step.sent().map(|envelope| envelope.to).collect();
-    let group = pluralize(receivers.len(), "node", "nodes");
-    let receivers = phrases.processes(receivers, &group);
-    let label = quoted_label(phrases, &first.message);
+    let receivers: BTreeSet<ProcessId> = step.sent_messages().map(|envelope| envelope.to).collect();
+    let group = format_count(receivers.len(), "node", "nodes");
+    let receivers = phrases.process_list(receivers, &group);
+    let label = label_for_sentence(phrases, &first.message);
     let named = format!("{process} resends {label} to {receivers}.");
-    let text = fit_line([named, counted]);
-    Description { text, summary }
+    let text = first_fitting_narration([named, counted]);
+    StepDescription { text, summary }
 }

@@ -5,163 +5,182 @@ mod adoption;
 use std::collections::BTreeSet;
 
 use crate::narration::phrases::{
-    Phrases, ReportedVotes, count_more, monitored_leaders, spell_count, spell_number,
+    PhraseFormatter, ReportedVotes, format_n_more, monitored_leader_names, spell_count_with_noun,
+    spell_number,
 };
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
-    ProcessId, Slot, Tally,
+    ProcessId, QuorumProgress, Slot,
 };
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 use crate::sim::{AcceptorSet, Action, Step, World};
 
-use super::{Description, because, fit_line, fit_summary};
+use super::{
+    StepDescription, first_fitting_narration, first_fitting_summary, join_effect_and_cause,
+};
 
-pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: LeaderId) -> Description {
-    let leader = LeaderStep {
+pub(super) fn describe_leader_step(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    id: LeaderId,
+) -> StepDescription {
+    let leader = LeaderStepNarrator {
         phrases,
         step,
         id,
-        before: state_in(&step.before.world, id),
-        after: state_in(&step.after.world, id),
+        before: leader_state_in(&step.before.world, id),
+        after: leader_state_in(&step.after.world, id),
     };
     // A scout's or commander's reply can change the leader in the same step. That comes first.
-    for branch in step.branches() {
+    for branch in step.handler_branches() {
         match *branch {
-            HandlerBranch::Adopted { ballot } => return leader.becomes_active(ballot),
-            HandlerBranch::Preempted { by: Some(by), .. } if leader.changes_standing() => {
-                return leader.is_preempted(by);
+            HandlerBranch::Adopted { ballot } => return leader.describe_becoming_active(ballot),
+            HandlerBranch::Preempted { by: Some(by), .. } if leader.preemption_changed_leader() => {
+                return leader.describe_preemption(by);
             }
             _ => {}
         }
     }
-    match step.branches().next() {
-        Some(branch) => leader.runs(*branch),
-        None => Description::ignored(id),
+    match step.handler_branches().next() {
+        Some(branch) => leader.describe_handler_branch(*branch),
+        None => StepDescription::for_ignored_message(id),
     }
 }
 
-fn state_in(world: &World, id: LeaderId) -> &Leader {
+fn leader_state_in(world: &World, id: LeaderId) -> &Leader {
     let process = world.leader(id);
     &process.expect("the leader that took the step exists").state
 }
 
 #[derive(Clone, Copy)]
-struct LeaderStep<'a> {
-    phrases: Phrases<'a>,
+struct LeaderStepNarrator<'a> {
+    phrases: PhraseFormatter<'a>,
     step: &'a Step,
     id: LeaderId,
     before: &'a Leader,
     after: &'a Leader,
 }
 
-impl<'a> LeaderStep<'a> {
-    fn runs(self, branch: HandlerBranch) -> Description {
+impl<'a> LeaderStepNarrator<'a> {
+    fn describe_handler_branch(self, branch: HandlerBranch) -> StepDescription {
         match branch {
-            HandlerBranch::SpawnScout { ballot } => self.starts_election(ballot),
-            HandlerBranch::ProposeNew { slot, command, .. } => self.takes_proposal(slot, command),
+            HandlerBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
+            HandlerBranch::ProposeNew { slot, command, .. } => {
+                self.describe_new_proposal(slot, command)
+            }
             HandlerBranch::ProposeSlotTaken {
                 slot,
                 command,
                 kept,
-            } => self.keeps_proposal(slot, command, kept),
+            } => self.describe_slot_already_taken(slot, command, kept),
             HandlerBranch::P1bCounted { ballot, .. }
             | HandlerBranch::P1bPreempted { ballot, .. }
                 if ballot != self.before.ballot_num =>
             {
-                self.ignores_reply(&format!("it has moved on from ballot {ballot}"))
+                self.describe_ignored_reply(&format!("it has moved on from ballot {ballot}"))
             }
             HandlerBranch::P1bCounted {
                 ballot,
                 from,
                 count,
                 ..
-            } => self.counts_promise(ballot, from, count),
+            } => self.describe_counted_promise(ballot, from, count),
             HandlerBranch::P2bCounted {
                 pvalue,
                 from,
                 count,
                 ..
-            } => self.counts_vote(pvalue, from, count),
+            } => self.describe_counted_vote(pvalue, from, count),
             HandlerBranch::P1bPreempted {
                 ballot,
                 from,
                 by: Some(by),
-            } => self.scout_exits(ballot, from, by),
+            } => self.describe_scout_exit(ballot, from, by),
             HandlerBranch::P2bPreempted {
                 pvalue,
                 from,
                 by: Some(by),
-            } => self.abandons(pvalue, &self.has_moved_on(from, by, pvalue.ballot)),
+            } => self.describe_commander_exit(
+                pvalue,
+                &self.higher_ballot_clause(from, by, pvalue.ballot),
+            ),
             HandlerBranch::P2bLower {
                 pvalue,
                 from,
                 exits,
                 ..
-            } => self.sees_lower_ballot(pvalue, from, exits),
+            } => self.describe_lower_ballot_p2b(pvalue, from, exits),
             HandlerBranch::P1bWithoutScout { ballot, .. } => {
-                self.ignores_reply(&format!("its scout for ballot {ballot} has exited"))
+                self.describe_ignored_reply(&format!("its scout for ballot {ballot} has exited"))
             }
             HandlerBranch::P2bWithoutCommander { pvalue, .. } => {
-                let triple = self.phrases.pvalue(pvalue);
-                self.ignores_reply(&format!("its commander for {triple} has exited"))
+                let triple = self.phrases.pvalue_notation(pvalue);
+                self.describe_ignored_reply(&format!("its commander for {triple} has exited"))
             }
             HandlerBranch::AdoptedStale { ballot_num, .. }
             | HandlerBranch::PreemptedStale { ballot_num, .. } => {
-                self.ignores_reply(&format!("its ballot_num is {ballot_num}"))
+                self.describe_ignored_reply(&format!("its ballot_num is {ballot_num}"))
             }
-            HandlerBranch::Preempted { .. } => self.ignores_reply("it is already preempted"),
-            _ => self.monitors_rival(branch),
+            HandlerBranch::Preempted { .. } => {
+                self.describe_ignored_reply("it is already preempted")
+            }
+            _ => self.describe_ping_or_pong(branch),
         }
     }
 
-    fn message(self) -> Option<&'a Message> {
-        self.step.action.message().map(|envelope| &envelope.message)
+    fn delivered_message(self) -> Option<&'a Message> {
+        self.step
+            .action
+            .envelope()
+            .map(|envelope| &envelope.message)
     }
 
     /// Returns `false` if a preemption tells the leader nothing new.
-    fn changes_standing(self) -> bool {
+    fn preemption_changed_leader(self) -> bool {
         self.before.active != self.after.active
             || self.before.preempted_by != self.after.preempted_by
             || self.before.ballot_num != self.after.ballot_num
     }
 
     /// Names the acceptors to which the leader sends a message in this step.
-    fn acceptors(self) -> String {
-        let recipients = self.step.sent().map(|envelope| envelope.to);
+    fn recipient_acceptor_names(self) -> String {
+        let recipients = self.step.sent_messages().map(|envelope| envelope.to);
         let acceptors = recipients.filter(|to| matches!(to, ProcessId::Acceptor(_)));
         let acceptors: BTreeSet<ProcessId> = acceptors.collect();
-        self.phrases.processes(acceptors, "the acceptors")
+        self.phrases.process_list(acceptors, "the acceptors")
     }
 
     /// Returns `all acceptors`, or names them if the cluster also has others.
-    fn all_acceptors(self) -> String {
+    fn all_acceptors_phrase(self) -> String {
         if self.step.after.world.cluster().is_reconfigurable() {
-            return self.acceptors();
+            return self.recipient_acceptor_names();
         }
         "all acceptors".to_owned()
     }
 
-    fn ignores_reply(self, reason: &str) -> Description {
+    fn describe_ignored_reply(self, reason: &str) -> StepDescription {
         let id = self.id;
-        let kind = self.message().map_or("reply", |reply| reply.kind().name());
-        Description {
-            text: self.phrases.worded(
-                because(&format!("{id} ignores the {kind}"), reason),
+        let kind = self
+            .delivered_message()
+            .map_or("reply", |reply| reply.kind().name());
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                join_effect_and_cause(&format!("{id} ignores the {kind}"), reason),
                 format!("{id} ignores the answer because it no longer needs it."),
             ),
             summary: format!("{id} ignores a stale {kind}"),
         }
     }
 
-    fn starts_election(self, ballot: Ballot) -> Description {
+    fn describe_election_start(self, ballot: Ballot) -> StepDescription {
         let Self { phrases, id, .. } = self;
         if let Action::Timeout(_) = self.step.action {
-            let rival = monitored_leaders(&self.step.before.world, id);
-            let with_ballot = phrases.with_ballot(ballot);
+            let rival = monitored_leader_names(&self.step.before.world, id);
+            let with_ballot = phrases.with_ballot_suffix(ballot);
             let starts = format!("starts an election with ballot {ballot}");
-            return Description {
-                text: phrases.worded(
-                    fit_line([
+            return StepDescription {
+                text: phrases.notation_or_words(
+                    first_fitting_narration([
                         format!("{id} times out waiting for {rival} and {starts}."),
                         format!("{id} times out and {starts}."),
                     ]),
@@ -175,60 +194,68 @@ impl<'a> LeaderStep<'a> {
         } else {
             "for a promise".to_owned()
         };
-        Description {
-            text: phrases.worded(
+        StepDescription {
+            text: phrases.notation_or_words(
                 format!(
                     "{id} starts an election by sending p1a({ballot}) to {}.",
-                    self.all_acceptors()
+                    self.all_acceptors_phrase()
                 ),
                 format!(
                     "{id} starts an election and asks {} {request}.",
-                    self.acceptors()
+                    self.recipient_acceptor_names()
                 ),
             ),
             summary: format!("{id} starts an election with {ballot}"),
         }
     }
 
-    fn takes_proposal(self, slot: Slot, command: CommandId) -> Description {
+    fn describe_new_proposal(self, slot: Slot, command: CommandId) -> StepDescription {
         let Self { phrases, id, .. } = self;
-        let name = phrases.command(command);
-        let proposal = phrases.proposal(slot, command);
+        let name = phrases.command_name(command);
+        let proposal = phrases.proposal_phrase(slot, command);
         if !self.before.active {
-            return Description {
-text: phrases.worded(format!(
+            return StepDescription {
+text: phrases.notation_or_words(format!(
                     "{id} is passive, so it just records the proposal of {name} for slot {slot}."
                 ), format!("{id} isn't leading yet, so it just makes a note of {proposal}.")),
                 summary: format!("{id} records {name} for slot {slot}"),
             };
         }
         let ballot = self.after.ballot_num;
-        let pvalue = phrases.pvalue(PValue {
+        let pvalue = phrases.pvalue_notation(PValue {
             slot,
             ballot,
             command,
         });
-        Description {
-            text: phrases.worded(
+        StepDescription {
+            text: phrases.notation_or_words(
                 format!(
                     "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
-                    self.all_acceptors()
+                    self.all_acceptors_phrase()
                 ),
-                format!("{id} asks {} to accept {proposal}.", self.acceptors()),
+                format!(
+                    "{id} asks {} to accept {proposal}.",
+                    self.recipient_acceptor_names()
+                ),
             ),
             summary: format!("{id} starts phase 2 for slot {slot}"),
         }
     }
 
-    fn keeps_proposal(self, slot: Slot, command: CommandId, kept: CommandId) -> Description {
+    fn describe_slot_already_taken(
+        self,
+        slot: Slot,
+        command: CommandId,
+        kept: CommandId,
+    ) -> StepDescription {
         let id = self.id;
-        let [name, kept_name] = [command, kept].map(|command| self.phrases.command(command));
+        let [name, kept_name] = [command, kept].map(|command| self.phrases.command_name(command));
         let sentence = if command == kept {
             format!("{id} already has {name} for slot {slot}.")
         } else {
             format!("{id} ignores {name} because it already has {kept_name} for slot {slot}.")
         };
-        Description {
+        StepDescription {
             text: sentence,
             summary: format!("{id} keeps {kept_name} for slot {slot}"),
         }
@@ -236,7 +263,11 @@ text: phrases.worded(format!(
 
     /// Returns the number of replies counted so far, and the verb for it: a bug can make a leader
     /// count more than the acceptors in `actual` have given.
-    fn counted(self, tally: Tally, actual: AcceptorSet) -> (usize, &'static str) {
+    fn reply_count_and_verb(
+        self,
+        tally: QuorumProgress,
+        actual: AcceptorSet,
+    ) -> (usize, &'static str) {
         let acceptors = usize::from(self.step.after.world.cluster().acceptors);
         let counted = acceptors.saturating_sub(tally.waitfor_len.into());
         let verb = if counted > actual.count() {
@@ -247,27 +278,35 @@ text: phrases.worded(format!(
         (counted, verb)
     }
 
-    fn already_counted(self, from: AcceptorId, noun: &str) -> Description {
+    fn describe_duplicate_reply(self, from: AcceptorId, noun: &str) -> StepDescription {
         let id = self.id;
         let sentence = format!("{id} has already counted this {noun} from {from}.");
-        Description {
+        StepDescription {
             text: sentence,
             summary: format!("{id} has already counted {from}"),
         }
     }
 
-    fn counts_promise(self, ballot: Ballot, from: AcceptorId, tally: Tally) -> Description {
+    fn describe_counted_promise(
+        self,
+        ballot: Ballot,
+        from: AcceptorId,
+        tally: QuorumProgress,
+    ) -> StepDescription {
         let Self { phrases, id, .. } = self;
         if !tally.is_new {
-            return self.already_counted(from, "promise");
+            return self.describe_duplicate_reply(from, "promise");
         }
-        let (counted, has) = self.counted(tally, self.step.after.history().promises(ballot));
+        let (counted, has) = self.reply_count_and_verb(
+            tally,
+            self.step.after.history().acceptors_that_promised(ballot),
+        );
         let missing = usize::from(tally.still_needed);
-        let promises = spell_count(counted, "promise");
+        let promises = spell_count_with_noun(counted, "promise");
         if missing == 0 {
             // Only with stepped local delivery: the leader has yet to hear from its scout.
-            return Description {
-                text: phrases.worded(
+            return StepDescription {
+                text: phrases.notation_or_words(
                     format!("{id} {has} {promises}, so its scout sends adopted({ballot})."),
                     format!("{id} {has} {promises}, which is enough."),
                 ),
@@ -276,58 +315,68 @@ text: phrases.worded(format!(
         }
         let more = spell_number(missing);
         let progress = format!("{id} {has} {promises} and needs {more} more.");
-        let summary = format!("{id} needs {}", count_more(missing, "promise"));
+        let summary = format!("{id} needs {}", format_n_more(missing, "promise"));
         let reported = self
-            .message()
-            .map_or(ReportedVotes::None, ReportedVotes::in_message);
-        let (Some(pvalues), Some(votes)) = (reported.notation(phrases), reported.plain(phrases))
-        else {
-            return Description {
-                text: phrases.worded(
+            .delivered_message()
+            .map_or(ReportedVotes::None, ReportedVotes::from_p1b);
+        let (Some(pvalues), Some(votes)) = (
+            reported.format_notation(phrases),
+            reported.format_plain_english(phrases),
+        ) else {
+            return StepDescription {
+                text: phrases.notation_or_words(
                     format!("{id} {has} {promises} for ballot {ballot} and needs {more} more."),
                     progress,
                 ),
                 summary,
             };
         };
-        let count = pluralize(reported.count(), "pvalue", "pvalues");
+        let count = format_count(reported.count(), "pvalue", "pvalues");
         let with_report = |report| format!("{progress} {from} reports {report}.");
-        Description {
-            text: phrases.worded(
-                fit_line([pvalues, count].map(with_report)),
+        StepDescription {
+            text: phrases.notation_or_words(
+                first_fitting_narration([pvalues, count].map(with_report)),
                 with_report(votes),
             ),
             summary,
         }
     }
 
-    fn counts_vote(self, pvalue: PValue, from: AcceptorId, tally: Tally) -> Description {
+    fn describe_counted_vote(
+        self,
+        pvalue: PValue,
+        from: AcceptorId,
+        tally: QuorumProgress,
+    ) -> StepDescription {
         let Self {
             phrases, step, id, ..
         } = self;
         if !tally.is_new {
-            return self.already_counted(from, "vote");
+            return self.describe_duplicate_reply(from, "vote");
         }
-        let (counted, has) = self.counted(tally, step.after.history().voters(&pvalue));
+        let (counted, has) = self.reply_count_and_verb(tally, step.after.history().voters(&pvalue));
         let missing = usize::from(tally.still_needed);
         let slot = pvalue.slot;
-        let name = phrases.command(pvalue.command);
-        let triple = phrases.pvalue(pvalue);
-        let votes = spell_count(counted, "vote");
+        let name = phrases.command_name(pvalue.command);
+        let triple = phrases.pvalue_notation(pvalue);
+        let votes = spell_count_with_noun(counted, "vote");
         if missing > 0 {
-            let (proposal, more) = (self.commanded(pvalue), spell_number(missing));
-            let needs = format!("{id} needs {}", count_more(missing, "vote"));
-            return Description {
-                text: phrases.worded(
+            let (proposal, more) = (
+                self.commander_proposal_phrase(pvalue),
+                spell_number(missing),
+            );
+            let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
+            return StepDescription {
+                text: phrases.notation_or_words(
                     format!("{id} {has} {votes} for {triple} and needs {more} more."),
                     format!("{id} {has} {votes} for {proposal} and needs {more} more."),
                 ),
-                summary: fit_summary([format!("{needs} for {name}"), needs]),
+                summary: first_fitting_summary([format!("{needs} for {name}"), needs]),
             };
         }
-        let replicas = phrases.processes(step.after.world.cluster().replicas(), "the replicas");
-        Description {
-            text: phrases.worded(
+        let replicas = phrases.process_list(step.after.world.cluster().replicas(), "the replicas");
+        StepDescription {
+            text: phrases.notation_or_words(
                 format!("{id} {has} {votes} for {triple} and sends decision({slot}, {name})."),
                 format!("{id} {has} {votes} and tells {replicas} that {name} gets slot {slot}."),
             ),
@@ -336,68 +385,77 @@ text: phrases.worded(format!(
     }
 
     /// Returns `Bob for slot 2`, with the ballot if the leader has since moved to another one.
-    fn commanded(self, pvalue: PValue) -> String {
-        let proposal = self.phrases.proposal(pvalue.slot, pvalue.command);
+    fn commander_proposal_phrase(self, pvalue: PValue) -> String {
+        let proposal = self.phrases.proposal_phrase(pvalue.slot, pvalue.command);
         if pvalue.ballot == self.before.ballot_num {
             return proposal;
         }
-        proposal + &self.phrases.in_ballot(pvalue.ballot)
+        proposal + &self.phrases.in_ballot_suffix(pvalue.ballot)
     }
 
-    fn sees_lower_ballot(self, pvalue: PValue, from: AcceptorId, exits: bool) -> Description {
+    fn describe_lower_ballot_p2b(
+        self,
+        pvalue: PValue,
+        from: AcceptorId,
+        exits: bool,
+    ) -> StepDescription {
         let id = self.id;
-        let cause = self.phrases.worded(
+        let cause = self.phrases.notation_or_words(
             format!("{from} had not adopted ballot {}", pvalue.ballot),
             format!("{from} had not promised yet"),
         );
         if exits {
-            return self.abandons(pvalue, &cause);
+            return self.describe_commander_exit(pvalue, &cause);
         }
-        let reply = self.phrases.worded("p2b", "refusal");
-        Description {
+        let reply = self.phrases.notation_or_words("p2b", "refusal");
+        StepDescription {
             text: format!("{id} ignores the {reply} because {cause}."),
             summary: format!("{id} ignores a rejection"),
         }
     }
 
     /// Returns the reason why `acceptor`, which is at ballot `by`, rejects `ballot`.
-    fn has_moved_on(self, acceptor: AcceptorId, by: Ballot, ballot: Ballot) -> String {
-        self.phrases.worded(
+    fn higher_ballot_clause(self, acceptor: AcceptorId, by: Ballot, ballot: Ballot) -> String {
+        self.phrases.notation_or_words(
             format!("{acceptor} has adopted {by}"),
-            format!("{acceptor} {}", self.phrases.has_promised(by, ballot)),
+            format!(
+                "{acceptor} {}",
+                self.phrases.has_promised_clause(by, ballot)
+            ),
         )
     }
 
-    fn abandons(self, pvalue: PValue, cause: &str) -> Description {
+    fn describe_commander_exit(self, pvalue: PValue, cause: &str) -> StepDescription {
         let Self { phrases, id, .. } = self;
-        let triple = phrases.pvalue(pvalue);
+        let triple = phrases.pvalue_notation(pvalue);
         let proposals = [
-            self.commanded(pvalue),
-            phrases.proposal(pvalue.slot, pvalue.command),
+            self.commander_proposal_phrase(pvalue),
+            phrases.proposal_phrase(pvalue.slot, pvalue.command),
         ];
-        let gives_up = |proposal| because(&format!("{id} gives up on {proposal}"), cause);
-        Description {
-            text: phrases.worded(
-                because(&format!("{id} stops its commander for {triple}"), cause),
-                fit_line(proposals.map(gives_up)),
+        let gives_up =
+            |proposal| join_effect_and_cause(&format!("{id} gives up on {proposal}"), cause);
+        StepDescription {
+            text: phrases.notation_or_words(
+                join_effect_and_cause(&format!("{id} stops its commander for {triple}"), cause),
+                first_fitting_narration(proposals.map(gives_up)),
             ),
             summary: format!("{id} abandons {triple}"),
         }
     }
 
-    fn scout_exits(self, ballot: Ballot, from: AcceptorId, by: Ballot) -> Description {
+    fn describe_scout_exit(self, ballot: Ballot, from: AcceptorId, by: Ballot) -> StepDescription {
         let id = self.id;
-        let effect = self.phrases.worded(
+        let effect = self.phrases.notation_or_words(
             format!("{id} stops its scout for ballot {ballot}"),
             format!("{id} abandons an election"),
         );
-        Description {
-            text: because(&effect, &self.has_moved_on(from, by, ballot)),
+        StepDescription {
+            text: join_effect_and_cause(&effect, &self.higher_ballot_clause(from, by, ballot)),
             summary: format!("{id} abandons ballot {ballot}"),
         }
     }
 
-    fn is_preempted(self, by: Ballot) -> Description {
+    fn describe_preemption(self, by: Ballot) -> StepDescription {
         let Self {
             phrases, step, id, ..
         } = self;
@@ -408,65 +466,65 @@ text: phrases.worded(format!(
         } else {
             "hears of a newer election"
         };
-        let witness = match step.action.message() {
+        let witness = match step.action.envelope() {
             Some(reply) if reply.from != reply.to => reply.from.to_string(),
             _ => "an acceptor".to_owned(),
         };
-        let has_promised = phrases.has_promised(by, self.before.ballot_num);
+        let has_promised = phrases.has_promised_clause(by, self.before.ballot_num);
         let effect = format!("{id} {stops}");
-        let description = Description {
-            text: phrases.worded(
+        let description = StepDescription {
+            text: phrases.notation_or_words(
                 format!("{id} is preempted by ballot {by}."),
-                because(&effect, &format!("{witness} {has_promised}")),
+                join_effect_and_cause(&effect, &format!("{witness} {has_promised}")),
             ),
             summary: format!("{id} is preempted by ballot {by}"),
         };
-        match step.started_election() {
+        match step.started_election_ballot() {
             Some(ballot) if !phrases.view.hidden_messages.contains(&MessageKind::P1a) => {
                 let in_notation = format!("It starts an election with ballot {ballot}.");
-                description.and(phrases.worded(&in_notation, "It runs again."))
+                description.with_sentence(phrases.notation_or_words(&in_notation, "It runs again."))
             }
             _ => description,
         }
     }
 
-    fn is_monitoring(self, ballot: Ballot) -> bool {
+    fn is_monitoring_ballot(self, ballot: Ballot) -> bool {
         let context = self.step.before.world.context();
         self.before.monitored_ballots(context).contains(&ballot)
     }
 
     /// Describes the failure detector's pings and pongs (paper, section 3).
-    fn monitors_rival(self, branch: HandlerBranch) -> Description {
+    fn describe_ping_or_pong(self, branch: HandlerBranch) -> StepDescription {
         let id = self.id;
         match branch {
             HandlerBranch::PingSent { .. } => {
-                let rival = monitored_leaders(&self.step.before.world, id);
-                Description {
-                    text: self.phrases.worded(
+                let rival = monitored_leader_names(&self.step.before.world, id);
+                StepDescription {
+                    text: self.phrases.notation_or_words(
                         format!("{id} pings {rival}."),
                         format!("{id} checks on {rival}: \"are you still there?\""),
                     ),
                     summary: format!("{id} pings {rival}"),
                 }
             }
-            HandlerBranch::PingIgnored { .. } => Description {
-                text: self.phrases.worded(
+            HandlerBranch::PingIgnored { .. } => StepDescription {
+                text: self.phrases.notation_or_words(
                     format!("{id} ignores the ping because it is neither active nor scouting."),
                     format!("{id} doesn't answer because it isn't trying to lead."),
                 ),
                 summary: format!("{id} ignores a ping"),
             },
-            HandlerBranch::PingAnswered { .. } => Description {
-                text: self.phrases.worded(
+            HandlerBranch::PingAnswered { .. } => StepDescription {
+                text: self.phrases.notation_or_words(
                     format!("{id} answers the ping with a pong."),
                     format!("{id} answers that it is still there."),
                 ),
                 summary: format!("{id} answers a ping"),
             },
-            HandlerBranch::PongReceived { ballot, .. } if self.is_monitoring(ballot) => {
+            HandlerBranch::PongReceived { ballot, .. } if self.is_monitoring_ballot(ballot) => {
                 let rival = ballot.leader;
-                Description {
-                    text: self.phrases.worded(
+                StepDescription {
+                    text: self.phrases.notation_or_words(
                         format!("{id} receives a pong from {rival} and keeps waiting."),
                         format!("{id} hears that {rival} is still there and keeps waiting."),
                     ),
@@ -474,9 +532,9 @@ text: phrases.worded(format!(
                 }
             }
             HandlerBranch::PongReceived { ballot, .. } => {
-                self.ignores_reply(&format!("it is not waiting on ballot {ballot}"))
+                self.describe_ignored_reply(&format!("it is not waiting on ballot {ballot}"))
             }
-            _ => Description::ignored(id),
+            _ => StepDescription::for_ignored_message(id),
         }
     }
 }

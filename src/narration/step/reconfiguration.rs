@@ -1,58 +1,68 @@
 //! Narration of the steps in which a replica installs a configuration or a leader learns of one.
 
-use crate::narration::phrases::Phrases;
+use crate::narration::phrases::PhraseFormatter;
 use crate::protocol::{Ballot, CommandId, Configuration, HandlerBranch, ProcessId, Slot};
 use crate::sim::Step;
 
-use super::Description;
+use super::StepDescription;
 
 /// Describes `step` if a reconfiguration is the most important thing about it.
-pub(super) fn describe(phrases: Phrases<'_>, step: &Step) -> Option<Description> {
+pub(super) fn describe_reconfiguration_step(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+) -> Option<StepDescription> {
     if !step.after.world.cluster().is_reconfigurable() {
         return None;
     }
-    let id = step.action.message()?.to;
-    let narrator = ReconfigurationStep { phrases, step, id };
+    let id = step.action.envelope()?.to;
+    let narrator = ReconfigurationStepNarrator { phrases, step, id };
     let is_adopted = step
-        .branches()
+        .handler_branches()
         .any(|branch| matches!(branch, HandlerBranch::Adopted { .. }));
     let begins_with_commander = matches!(
-        step.branches().next(),
+        step.handler_branches().next(),
         Some(HandlerBranch::SpawnCommander { .. })
     );
-    step.branches().find_map(|branch| match *branch {
-        HandlerBranch::Reconfigure { configuration } => narrator.installs(configuration),
+    step.handler_branches().find_map(|branch| match *branch {
+        HandlerBranch::Reconfigure { configuration } => {
+            narrator.describe_installed_configuration(configuration)
+        }
         HandlerBranch::ScoutConfiguration {
             ballot,
             configuration,
-        } if is_adopted => Some(narrator.scouts_next(ballot, configuration)),
+        } if is_adopted => Some(narrator.describe_scout_after_adoption(ballot, configuration)),
         HandlerBranch::ScoutConfiguration {
             ballot,
             configuration,
-        } => Some(narrator.scouts(ballot, configuration)),
-        HandlerBranch::ProposalDeferred { slot, command } => Some(narrator.defers(slot, command)),
+        } => Some(narrator.describe_new_configuration_scout(ballot, configuration)),
+        HandlerBranch::ProposalDeferred { slot, command } => {
+            Some(narrator.describe_deferred_proposal(slot, command))
+        }
         HandlerBranch::SpawnCommander { pvalue } if begins_with_commander => {
-            Some(narrator.resumes(pvalue.slot))
+            Some(narrator.describe_resumed_proposal(pvalue.slot))
         }
         _ => None,
     })
 }
 
 #[derive(Clone, Copy)]
-struct ReconfigurationStep<'a> {
-    phrases: Phrases<'a>,
+struct ReconfigurationStepNarrator<'a> {
+    phrases: PhraseFormatter<'a>,
     step: &'a Step,
     id: ProcessId,
 }
 
-impl ReconfigurationStep<'_> {
+impl ReconfigurationStepNarrator<'_> {
     /// Returns `A0, A1 and A3`, or `group` if there are too many to list.
-    fn members(self, configuration: Configuration, group: &str) -> String {
+    fn acceptor_names(self, configuration: Configuration, group: &str) -> String {
         let members = self.step.after.world.context().acceptors_of(configuration);
-        self.phrases.processes(members, group)
+        self.phrases.process_list(members, group)
     }
 
-    fn installs(self, configuration: Configuration) -> Option<Description> {
+    fn describe_installed_configuration(
+        self,
+        configuration: Configuration,
+    ) -> Option<StepDescription> {
         let Configuration::Installed {
             first_slot,
             command,
@@ -61,21 +71,25 @@ impl ReconfigurationStep<'_> {
             return None;
         };
         let id = self.id;
-        let name = self.phrases.command(command);
-        let members = self.members(configuration, "the new acceptors");
-        Some(Description {
-text: self.phrases.worded(format!(
+        let name = self.phrases.command_name(command);
+        let members = self.acceptor_names(configuration, "the new acceptors");
+        Some(StepDescription {
+text: self.phrases.notation_or_words(format!(
                 "{id} performs reconfiguration {name}: {members} take over at slot {first_slot}."
             ), format!("{id} performs {name}, so {members} take over at slot {first_slot}.")),
             summary: format!("{id} reconfigures at slot {first_slot}"),
         })
     }
 
-    fn scouts(self, ballot: Ballot, configuration: Configuration) -> Description {
+    fn describe_new_configuration_scout(
+        self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> StepDescription {
         let id = self.id;
-        let members = self.members(configuration, "its acceptors");
-        Description {
-            text: self.phrases.worded(
+        let members = self.acceptor_names(configuration, "its acceptors");
+        StepDescription {
+            text: self.phrases.notation_or_words(
                 format!("{id} learns of a new configuration and sends p1a({ballot}) to {members}."),
                 format!("{id} hears of new acceptors and asks {members} for a promise."),
             ),
@@ -83,11 +97,15 @@ text: self.phrases.worded(format!(
         }
     }
 
-    fn scouts_next(self, ballot: Ballot, configuration: Configuration) -> Description {
+    fn describe_scout_after_adoption(
+        self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> StepDescription {
         let id = self.id;
-        let members = self.members(configuration, "their acceptors");
-        Description {
-            text: self.phrases.worded(
+        let members = self.acceptor_names(configuration, "their acceptors");
+        StepDescription {
+            text: self.phrases.notation_or_words(
                 format!(
                     "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
                 ),
@@ -97,11 +115,11 @@ text: self.phrases.worded(format!(
         }
     }
 
-    fn defers(self, slot: Slot, command: CommandId) -> Description {
+    fn describe_deferred_proposal(self, slot: Slot, command: CommandId) -> StepDescription {
         let id = self.id;
-        let name = self.phrases.command(command);
-        Description {
-            text: self.phrases.worded(
+        let name = self.phrases.command_name(command);
+        StepDescription {
+            text: self.phrases.notation_or_words(
                 format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
                 format!("{id} keeps {name} until the acceptors of slot {slot} have promised."),
             ),
@@ -109,10 +127,10 @@ text: self.phrases.worded(format!(
         }
     }
 
-    fn resumes(self, slot: Slot) -> Description {
+    fn describe_resumed_proposal(self, slot: Slot) -> StepDescription {
         let id = self.id;
-        Description {
-            text: self.phrases.worded(
+        StepDescription {
+            text: self.phrases.notation_or_words(
                 format!("{id} learns the configuration of slot {slot} and starts phase 2 for it."),
                 format!("{id} learns which acceptors decide slot {slot} and asks them to vote."),
             ),

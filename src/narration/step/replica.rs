@@ -1,26 +1,32 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
-use crate::narration::phrases::Phrases;
-use crate::narration::view_options::Framing;
+use crate::narration::phrases::PhraseFormatter;
+use crate::narration::view_options::StoryFraming;
 use crate::protocol::{CommandId, HandlerBranch, ReplicaId, Slot};
 use crate::sim::Step;
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 
-use super::{Description, because, fit_line, fit_summary};
+use super::{
+    StepDescription, first_fitting_narration, first_fitting_summary, join_effect_and_cause,
+};
 
-pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Description {
-    let replica = ReplicaStep::new(phrases, step, id);
-    match step.branches().next().copied() {
+pub(super) fn describe_replica_step(
+    phrases: PhraseFormatter<'_>,
+    step: &Step,
+    id: ReplicaId,
+) -> StepDescription {
+    let replica = ReplicaStepNarrator::new(phrases, step, id);
+    match step.handler_branches().next().copied() {
         Some(HandlerBranch::RequestQueued { .. } | HandlerBranch::RequestAlreadyQueued { .. })
             if !replica.proposed.is_empty() =>
         {
-            replica.proposes()
+            replica.describe_proposals()
         }
-        Some(HandlerBranch::RequestQueued { command }) => replica.queues(command),
+        Some(HandlerBranch::RequestQueued { command }) => replica.describe_queued_request(command),
         Some(HandlerBranch::RequestAlreadyQueued { command }) => {
-            let name = phrases.command(command);
-            Description {
-                text: phrases.worded(
+            let name = phrases.command_name(command);
+            StepDescription {
+                text: phrases.notation_or_words(
                     format!("{id} ignores the request because {name} is already queued."),
                     format!("{id} ignores the request because {name} is already waiting."),
                 ),
@@ -28,9 +34,9 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
             }
         }
         Some(HandlerBranch::RequestAlreadyPerformed { command }) => {
-            let name = phrases.command(command);
-            Description {
-                text: phrases.worded(
+            let name = phrases.command_name(command);
+            StepDescription {
+                text: phrases.notation_or_words(
                     format!("{id} has already performed {name} and resends the response."),
                     format!("{id} has already dealt with {name} and answers again."),
                 ),
@@ -38,20 +44,20 @@ pub(super) fn describe(phrases: Phrases<'_>, step: &Step, id: ReplicaId) -> Desc
             }
         }
         Some(HandlerBranch::DecisionNew { slot, command }) => {
-            replica.with_proposals(replica.learns(slot, command))
+            replica.append_new_proposals(replica.describe_new_decision(slot, command))
         }
         Some(HandlerBranch::DecisionKnown {
             slot,
             command,
             known,
-        }) => replica.with_proposals(replica.already_knows(slot, command, known)),
-        Some(HandlerBranch::Learn { slot, known }) => replica.answers_learn(slot, known),
-        _ => Description::ignored(id),
+        }) => replica.append_new_proposals(replica.describe_known_decision(slot, command, known)),
+        Some(HandlerBranch::Learn { slot, known }) => replica.describe_reply_to_learn(slot, known),
+        _ => StepDescription::for_ignored_message(id),
     }
 }
 
-struct ReplicaStep<'a> {
-    phrases: Phrases<'a>,
+struct ReplicaStepNarrator<'a> {
+    phrases: PhraseFormatter<'a>,
     step: &'a Step,
     id: ReplicaId,
     proposed: Vec<(Slot, CommandId)>,
@@ -60,11 +66,11 @@ struct ReplicaStep<'a> {
     slot_out: Slot,
 }
 
-impl<'a> ReplicaStep<'a> {
-    fn new(phrases: Phrases<'a>, step: &'a Step, id: ReplicaId) -> Self {
+impl<'a> ReplicaStepNarrator<'a> {
+    fn new(phrases: PhraseFormatter<'a>, step: &'a Step, id: ReplicaId) -> Self {
         let mut proposed = Vec::new();
         let mut performed = Vec::new();
-        for branch in step.branches() {
+        for branch in step.handler_branches() {
             match *branch {
                 HandlerBranch::ReplicaPropose { slot, command } => proposed.push((slot, command)),
                 HandlerBranch::Perform { slot, command } => performed.push((slot, command)),
@@ -84,19 +90,19 @@ impl<'a> ReplicaStep<'a> {
     }
 
     /// Returns `A for slot 1`, naming the slot even in the story, or `A and B for slots 1 and 2`.
-    fn proposals(&self) -> String {
+    fn proposal_list(&self) -> String {
         match self.proposed[..] {
-            [(slot, command)] => format!("{} for slot {slot}", self.phrases.command(command)),
-            _ => self.phrases.proposals(&self.proposed),
+            [(slot, command)] => format!("{} for slot {slot}", self.phrases.command_name(command)),
+            _ => self.phrases.proposal_list(&self.proposed),
         }
     }
 
-    fn proposes(&self) -> Description {
+    fn describe_proposals(&self) -> StepDescription {
         let Self { phrases, id, .. } = *self;
-        let proposals = self.proposals();
+        let proposals = self.proposal_list();
         let plain = match self.proposed[..] {
-            [(slot, command), ..] if phrases.view.framing == Framing::TicketOffices => {
-                let (seat, buyer) = (phrases.first_slot, phrases.command(command));
+            [(slot, command), ..] if phrases.view.framing == StoryFraming::TicketOffices => {
+                let (seat, buyer) = (phrases.first_slot, phrases.command_name(command));
                 if slot == seat {
                     format!("{id} sells seat {seat} to {buyer}.")
                 } else {
@@ -105,27 +111,27 @@ impl<'a> ReplicaStep<'a> {
             }
             [(slot, command)] => {
                 let leaders = self.step.after.world.cluster().leaders();
-                let leaders = phrases.processes(leaders, "the leaders");
-                let name = phrases.command(command);
+                let leaders = phrases.process_list(leaders, "the leaders");
+                let name = phrases.command_name(command);
                 format!("{id} asks {leaders} to put {name} in slot {slot}.")
             }
             _ => format!("{id} suggests {proposals}."),
         };
-        let count = pluralize(self.proposed.len(), "command", "commands");
-        Description {
-            text: phrases.worded(format!("{id} proposes {proposals}."), plain),
-            summary: fit_summary([
+        let count = format_count(self.proposed.len(), "command", "commands");
+        StepDescription {
+            text: phrases.notation_or_words(format!("{id} proposes {proposals}."), plain),
+            summary: first_fitting_summary([
                 format!("{id} proposes {proposals}"),
                 format!("{id} proposes {count}"),
             ]),
         }
     }
 
-    fn queues(&self, command: CommandId) -> Description {
+    fn describe_queued_request(&self, command: CommandId) -> StepDescription {
         let Self { id, slot_out, .. } = *self;
-        let name = self.phrases.command(command);
-        Description {
-text: self.phrases.worded(format!(
+        let name = self.phrases.command_name(command);
+        StepDescription {
+text: self.phrases.notation_or_words(format!(
                 "{id} queues {name}: its window is full until it learns the decision for slot {slot_out}."
             ), format!(
                 "{id} holds on to {name} because it is still waiting for slot {slot_out}."
@@ -134,81 +140,93 @@ text: self.phrases.worded(format!(
         }
     }
 
-    fn learns(&self, slot: Slot, command: CommandId) -> Description {
+    fn describe_new_decision(&self, slot: Slot, command: CommandId) -> StepDescription {
         let Self { id, slot_out, .. } = *self;
-        let name = self.phrases.command(command);
+        let name = self.phrases.command_name(command);
         let learns = format!("{id} learns that {name} is decided for slot {slot}");
         let hears = format!("{id} learns that {name} gets slot {slot}");
         if slot_out <= slot {
-            return Description {
-                text: self.phrases.worded(
+            return StepDescription {
+                text: self.phrases.notation_or_words(
                     format!("{learns}, but must perform slot {slot_out} first."),
                     format!("{hears}, but must wait for slot {slot_out}."),
                 ),
                 summary: format!("{id} learns that {name} gets slot {slot}"),
             };
         }
-        if let Some(earlier) = self.duplicate_of(slot) {
+        if let Some(earlier) = self.earlier_slot_of_duplicate(slot) {
             let skips = format!("{id} skips slot {slot}");
-            return self.with_performed(Description {
-                text: self.phrases.worded(
-                    because(&skips, &format!("it performed {name} in slot {earlier}")),
-                    because(&skips, &format!("{name} already has slot {earlier}")),
+            return self.append_performed_commands(StepDescription {
+                text: self.phrases.notation_or_words(
+                    join_effect_and_cause(
+                        &skips,
+                        &format!("it performed {name} in slot {earlier}"),
+                    ),
+                    join_effect_and_cause(&skips, &format!("{name} already has slot {earlier}")),
                 ),
                 summary: format!("{id} skips a duplicate of {name}"),
             });
         }
-        let performs = self.performs();
+        let performs = self.performed_commands_clause();
         let short = format!("{id} {performs}.");
         let text = if self.proposed.is_empty() {
             let learns = self
                 .phrases
-                .worded(format!("{id} learns the decision for slot {slot}"), hears);
-            fit_line([format!("{learns} and {performs}."), short])
+                .notation_or_words(format!("{id} learns the decision for slot {slot}"), hears);
+            first_fitting_narration([format!("{learns} and {performs}."), short])
         } else {
             // Leaves room for a sentence about the new proposals.
             short
         };
-        let summary = format!("{id} performs {}", self.performed_names());
-        Description { text, summary }
+        let summary = format!("{id} performs {}", self.performed_command_names());
+        StepDescription { text, summary }
     }
 
     /// Returns the earlier slot with the same command, if the replica skipped `slot`.
-    fn duplicate_of(&self, skipped: Slot) -> Option<Slot> {
-        self.step.branches().find_map(|branch| match *branch {
-            HandlerBranch::SkipDuplicate { slot, earlier, .. } if slot == skipped => Some(earlier),
-            _ => None,
-        })
+    fn earlier_slot_of_duplicate(&self, skipped: Slot) -> Option<Slot> {
+        self.step
+            .handler_branches()
+            .find_map(|branch| match *branch {
+                HandlerBranch::SkipDuplicate { slot, earlier, .. } if slot == skipped => {
+                    Some(earlier)
+                }
+                _ => None,
+            })
     }
 
-    fn already_knows(&self, slot: Slot, command: CommandId, known: CommandId) -> Description {
+    fn describe_known_decision(
+        &self,
+        slot: Slot,
+        command: CommandId,
+        known: CommandId,
+    ) -> StepDescription {
         let id = self.id;
-        let [name, known_name] = [command, known].map(|command| self.phrases.command(command));
+        let [name, known_name] = [command, known].map(|command| self.phrases.command_name(command));
         let sentence = if command == known {
             format!("{id} already knows that {name} gets slot {slot}.")
         } else {
             format!("{id} keeps {known_name} in slot {slot} and discards a decision for {name}.")
         };
-        self.with_performed(Description {
+        self.append_performed_commands(StepDescription {
             text: sentence,
             summary: format!("{id} gets a second decision"),
         })
     }
 
-    fn answers_learn(&self, slot: Slot, known: Option<CommandId>) -> Description {
+    fn describe_reply_to_learn(&self, slot: Slot, known: Option<CommandId>) -> StepDescription {
         let id = self.id;
         let Some(command) = known else {
-            return Description {
-                text: self.phrases.worded(
+            return StepDescription {
+                text: self.phrases.notation_or_words(
                     format!("{id} has no decision for slot {slot} and does not reply."),
                     format!("{id} can't answer because it doesn't know about slot {slot} either."),
                 ),
                 summary: format!("{id} has no decision to send"),
             };
         };
-        let name = self.phrases.command(command);
-        Description {
-            text: self.phrases.worded(
+        let name = self.phrases.command_name(command);
+        StepDescription {
+            text: self.phrases.notation_or_words(
                 format!("{id} replies with decision({slot}, {name})."),
                 format!("{id} answers that {name} gets slot {slot}."),
             ),
@@ -217,41 +235,41 @@ text: self.phrases.worded(format!(
     }
 
     /// Returns `A` or `A, then B`.
-    fn performed_names(&self) -> String {
+    fn performed_command_names(&self) -> String {
         let commands = self.performed.iter().map(|(_, command)| *command);
         match self.performed[..] {
             [(_, first), (_, second)] => [first, second]
-                .map(|command| self.phrases.command(command))
+                .map(|command| self.phrases.command_name(command))
                 .join(", then "),
-            _ => self.phrases.commands(commands),
+            _ => self.phrases.command_list(commands),
         }
     }
 
     /// Returns `performs A, then B`. In the story, a replica serves people.
-    fn performs(&self) -> String {
+    fn performed_commands_clause(&self) -> String {
         let are_people = self
             .performed
             .iter()
-            .all(|(_, command)| self.phrases.is_person(*command));
+            .all(|(_, command)| self.phrases.is_story_character(*command));
         let verb = self
             .phrases
-            .worded("performs", if are_people { "serves" } else { "performs" });
-        format!("{verb} {}", self.performed_names())
+            .notation_or_words("performs", if are_people { "serves" } else { "performs" });
+        format!("{verb} {}", self.performed_command_names())
     }
 
-    fn with_performed(&self, description: Description) -> Description {
+    fn append_performed_commands(&self, description: StepDescription) -> StepDescription {
         if self.performed.is_empty() {
             return description;
         }
-        description.and(&format!("It {}.", self.performs()))
+        description.with_sentence(&format!("It {}.", self.performed_commands_clause()))
     }
 
     /// Adds the proposals that a decision triggers, by displacing them or by opening the window.
-    fn with_proposals(&self, description: Description) -> Description {
+    fn append_new_proposals(&self, description: StepDescription) -> StepDescription {
         if self.proposed.is_empty() {
             return description;
         }
-        let proposes = self.phrases.worded("proposes", "suggests");
-        description.and(&format!("It also {proposes} {}.", self.proposals()))
+        let proposes = self.phrases.notation_or_words("proposes", "suggests");
+        description.with_sentence(&format!("It also {proposes} {}.", self.proposal_list()))
     }
 }

@@ -8,11 +8,11 @@ use crate::protocol::{Acceptor, Client, Leader, ProcessId, Replica};
 
 use super::{ProcessRef, World};
 
-pub use value::{Field, FieldValue};
+pub use value::{FieldValue, NamedField};
 
 /// Returns the variables of `process` in a fixed order, starting with `up`. The result is empty if
 /// the process doesn't exist.
-pub fn process_fields(world: &World, process: ProcessId) -> Vec<Field> {
+pub fn process_fields(world: &World, process: ProcessId) -> Vec<NamedField> {
     let role_fields = match world.process(process) {
         None => return Vec::new(),
         Some(ProcessRef::Client(process)) => client_fields(&process.state),
@@ -25,14 +25,14 @@ pub fn process_fields(world: &World, process: ProcessId) -> Vec<Field> {
     fields
 }
 
-fn acceptor_fields(state: &Acceptor) -> Vec<Field> {
+fn acceptor_fields(state: &Acceptor) -> Vec<NamedField> {
     vec![
         ("ballot_num", state.ballot_num.into()),
-        ("accepted", FieldValue::list(state.accepted.iter())),
+        ("accepted", FieldValue::from_items(state.accepted.iter())),
     ]
 }
 
-fn leader_fields(state: &Leader) -> Vec<Field> {
+fn leader_fields(state: &Leader) -> Vec<NamedField> {
     let mut scouts = Vec::new();
     for (ballot, scout) in &state.scouts {
         scouts.push(FieldValue::Thread {
@@ -59,25 +59,28 @@ fn leader_fields(state: &Leader) -> Vec<Field> {
             "rival",
             state.preempted_by.map_or(FieldValue::None, Into::into),
         ),
-        ("proposals", FieldValue::by_slot(&state.proposals)),
-        ("scouts", FieldValue::list(scouts)),
-        ("commanders", FieldValue::list(commanders)),
+        ("proposals", FieldValue::from_slot_map(&state.proposals)),
+        ("scouts", FieldValue::from_items(scouts)),
+        ("commanders", FieldValue::from_items(commanders)),
     ]
 }
 
-fn replica_fields(state: &Replica) -> Vec<Field> {
+fn replica_fields(state: &Replica) -> Vec<NamedField> {
     vec![
         ("slot_in", state.slot_in.into()),
         ("slot_out", state.slot_out.into()),
-        ("requests", FieldValue::list(state.requests.iter().copied())),
-        ("proposals", FieldValue::by_slot(&state.proposals)),
-        ("decisions", FieldValue::by_slot(&state.decisions)),
-        ("log", FieldValue::list(state.log.iter().copied())),
+        (
+            "requests",
+            FieldValue::from_items(state.requests.iter().copied()),
+        ),
+        ("proposals", FieldValue::from_slot_map(&state.proposals)),
+        ("decisions", FieldValue::from_slot_map(&state.decisions)),
+        ("log", FieldValue::from_items(state.log.iter().copied())),
         ("app", FieldValue::Map(state.app.clone())),
     ]
 }
 
-fn client_fields(state: &Client) -> Vec<Field> {
+fn client_fields(state: &Client) -> Vec<NamedField> {
     let responses = state.responses.iter().map(|(command, result)| {
         FieldValue::Tuple(vec![
             ("command", (*command).into()),
@@ -85,8 +88,11 @@ fn client_fields(state: &Client) -> Vec<Field> {
         ])
     });
     vec![
-        ("pending", FieldValue::list(state.pending.iter().copied())),
-        ("responses", FieldValue::list(responses)),
+        (
+            "pending",
+            FieldValue::from_items(state.pending.iter().copied()),
+        ),
+        ("responses", FieldValue::from_items(responses)),
     ]
 }
 

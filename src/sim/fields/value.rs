@@ -3,11 +3,11 @@
 use std::fmt;
 
 use crate::protocol::{
-    AcceptorId, AppState, Ballot, BallotNum, CommandId, PValue, SharedMap, Slot,
+    AcceptorId, Ballot, BallotNum, CommandId, KeyValueStore, PValue, SharedMap, Slot,
 };
 
 /// A variable's name, as in the paper, and its value.
-pub type Field = (&'static str, FieldValue);
+pub type NamedField = (&'static str, FieldValue);
 
 /// The value of a process variable.
 ///
@@ -27,15 +27,15 @@ pub enum FieldValue {
     /// Any other scalar, already formatted.
     Text(String),
     /// Named components, such as those of a pvalue.
-    Tuple(Vec<Field>),
+    Tuple(Vec<NamedField>),
     /// The elements of a sequence or a set.
     List(Vec<Self>),
     /// The contents of the key-value store.
-    Map(AppState),
+    Map(KeyValueStore),
     /// A scout or a commander.
     Thread {
         /// The scout's ballot, or the components of the commander's pvalue.
-        asked: Vec<Field>,
+        asked: Vec<NamedField>,
         /// The acceptors that have not replied.
         waitfor: Vec<AcceptorId>,
     },
@@ -43,13 +43,13 @@ pub enum FieldValue {
 
 impl FieldValue {
     /// Creates a list of `items`.
-    pub fn list<T: Into<Self>>(items: impl IntoIterator<Item = T>) -> Self {
+    pub fn from_items<T: Into<Self>>(items: impl IntoIterator<Item = T>) -> Self {
         Self::List(items.into_iter().map(Into::into).collect())
     }
 
     /// Creates a list of `(slot, command)` tuples.
-    pub fn by_slot(entries: &SharedMap<Slot, CommandId>) -> Self {
-        Self::list(entries.iter().map(|(&slot, &command)| {
+    pub fn from_slot_map(entries: &SharedMap<Slot, CommandId>) -> Self {
+        Self::from_items(entries.iter().map(|(&slot, &command)| {
             Self::Tuple(vec![("slot", slot.into()), ("command", command.into())])
         }))
     }
@@ -118,7 +118,7 @@ impl fmt::Display for FieldValue {
     }
 }
 
-fn write_tuple(f: &mut fmt::Formatter<'_>, fields: &[Field]) -> fmt::Result {
+fn write_tuple(f: &mut fmt::Formatter<'_>, fields: &[NamedField]) -> fmt::Result {
     let (open, close) = if f.alternate() {
         ("⟨", "⟩")
     } else {

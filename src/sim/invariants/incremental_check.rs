@@ -9,11 +9,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, Context, HandlerBranch, Leader, Message, Phase, ProcessId, Replica,
+    Acceptor, AcceptorId, HandlerBranch, Leader, Message, Phase, ProcessId, ProtocolContext,
+    Replica,
 };
 use crate::sim::Event;
 
-use super::state_check::{InvariantCheck, Scope, Violations, perform_decisions};
+use super::state_check::{InvariantCheck, InvariantScope, Violations, perform_decisions};
 
 /// A step, as far as the invariants can see it.
 pub(super) struct Transition<'a> {
@@ -24,44 +25,51 @@ pub(super) struct Transition<'a> {
 
 impl Transition<'_> {
     /// Returns the scopes whose violations may differ from `violations`, those before the step.
-    pub(super) fn scopes_to_recheck(&self, violations: &Violations) -> BTreeSet<Scope> {
+    pub(super) fn scopes_to_recheck(&self, violations: &Violations) -> BTreeSet<InvariantScope> {
         let mut scopes = BTreeSet::new();
-        if self.may_break_any_scope() {
-            scopes.extend(self.after.scopes());
+        if self.needs_full_recheck() {
+            scopes.extend(self.after.all_scopes());
         }
-        if self.may_break_any_scope() || self.may_repair_any_scope() {
-            scopes.extend(violations.scopes());
+        if self.needs_full_recheck() || self.may_end_violations() {
+            scopes.extend(violations.violated_scopes());
         }
         let slots = self.after.history.slots_changed_since(self.before.history);
-        let assigned = self.after.history.slots_assigned_since(self.before.history);
-        scopes.extend(slots.chain(assigned).map(Scope::Slot));
-        self.select_replicas(violations, &mut scopes);
-        self.select_leaders(violations, &mut scopes);
-        self.select_acceptors(violations, &mut scopes);
+        let assigned = self
+            .after
+            .history
+            .slots_configured_since(self.before.history);
+        scopes.extend(slots.chain(assigned).map(InvariantScope::Slot));
+        self.select_replicas_to_recheck(violations, &mut scopes);
+        self.select_leaders_to_recheck(violations, &mut scopes);
+        self.select_acceptors_to_recheck(violations, &mut scopes);
         scopes
     }
 
     /// These changes are rare, and they need a faulty acceptor or an option change.
-    fn may_break_any_scope(&self) -> bool {
-        let parameters = |ctx: &Context| {
+    fn needs_full_recheck(&self) -> bool {
+        let parameters = |ctx: &ProtocolContext| {
             let quorums = [Phase::One, Phase::Two].map(|phase| ctx.quorum_size(phase));
             (quorums, ctx.config.first_slot)
         };
         parameters(self.before.world.context()) != parameters(self.after.world.context())
             || self
-                .acceptors()
+                .acceptors_before_and_after()
                 .any(|(_, old, new)| new.ballot_num < old.ballot_num)
     }
 
     /// A higher `ballot_num` can end a violation of D9 in any slot, and a new command one of D3.
-    fn may_repair_any_scope(&self) -> bool {
+    fn may_end_violations(&self) -> bool {
         self.before.world.context().commands.len() != self.after.world.context().commands.len()
             || self
-                .acceptors()
+                .acceptors_before_and_after()
                 .any(|(_, old, new)| new.ballot_num > old.ballot_num)
     }
 
-    fn select_replicas(&self, violations: &Violations, scopes: &mut BTreeSet<Scope>) {
+    fn select_replicas_to_recheck(
+        &self,
+        violations: &Violations,
+        scopes: &mut BTreeSet<InvariantScope>,
+    ) {
         for (old, new) in self
             .before
             .world
@@ -74,19 +82,23 @@ impl Transition<'_> {
                 continue;
             }
             let slots = new.decisions.keys_changed_since(&old.decisions);
-            scopes.extend(slots.copied().map(Scope::Slot));
-            let scope = Scope::Replica(new.id);
+            scopes.extend(slots.copied().map(InvariantScope::Slot));
+            let scope = InvariantScope::Replica(new.id);
             if violations.has_any_in(scope)
-                || !advances_correctly(old, new, self.after.world.context())
+                || !replica_advances_correctly(old, new, self.after.world.context())
             {
                 scopes.insert(scope);
             }
         }
     }
 
-    fn select_leaders(&self, violations: &Violations, scopes: &mut BTreeSet<Scope>) {
+    fn select_leaders_to_recheck(
+        &self,
+        violations: &Violations,
+        scopes: &mut BTreeSet<InvariantScope>,
+    ) {
         // With a bug, the new scout may reuse the ballot of any leader (D7).
-        let mut branches = self.events.iter().filter_map(Event::branch);
+        let mut branches = self.events.iter().filter_map(Event::handler_branch);
         let has_new_scout =
             branches.any(|branch| matches!(branch, HandlerBranch::SpawnScout { .. }));
         for (old, new) in self
@@ -96,19 +108,23 @@ impl Transition<'_> {
             .iter()
             .zip(self.after.world.leaders())
         {
-            let scope = Scope::Leader(new.state.id);
+            let scope = InvariantScope::Leader(new.state.id);
             if has_new_scout
                 || violations.has_any_in(scope)
-                || !stays_in_ballot(&old.state, &new.state)
+                || !leader_stays_in_ballot(&old.state, &new.state)
             {
                 scopes.insert(scope);
             }
         }
     }
 
-    fn select_acceptors(&self, violations: &Violations, scopes: &mut BTreeSet<Scope>) {
-        for (id, old, new) in self.acceptors() {
-            let scope = Scope::Acceptor(id);
+    fn select_acceptors_to_recheck(
+        &self,
+        violations: &Violations,
+        scopes: &mut BTreeSet<InvariantScope>,
+    ) {
+        for (id, old, new) in self.acceptors_before_and_after() {
+            let scope = InvariantScope::Acceptor(id);
             if violations.has_any_in(scope)
                 || !self.has_only_safe_vote_changes(id, old, new)
                 || !self.sends_only_truthful_p2bs(id)
@@ -123,7 +139,7 @@ impl Transition<'_> {
     fn has_only_safe_vote_changes(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
         let mut votes = self.after.history.new_votes_of(id, self.before.history);
         let mut removed = old.accepted.difference(&new.accepted);
-        removed.all(|vote| self.after.remembers(new, vote))
+        removed.all(|vote| self.after.acceptor_remembers_vote(new, vote))
             && votes.all(|vote| new.accepted.contains(vote) && Some(vote.ballot) >= new.ballot_num)
     }
 
@@ -132,14 +148,19 @@ impl Transition<'_> {
         self.events.iter().all(|event| match event {
             Event::Sent(envelope) if envelope.from == ProcessId::Acceptor(id) => {
                 matches!(envelope.message, Message::P2b { .. })
-                    && self.after.false_vote(id, &envelope.message).is_none()
+                    && self
+                        .after
+                        .describe_untruthful_p2b(id, &envelope.message)
+                        .is_none()
             }
             _ => true,
         })
     }
 
     /// Returns each acceptor's id and its state before and after the step.
-    fn acceptors(&self) -> impl Iterator<Item = (AcceptorId, &Acceptor, &Acceptor)> {
+    fn acceptors_before_and_after(
+        &self,
+    ) -> impl Iterator<Item = (AcceptorId, &Acceptor, &Acceptor)> {
         let states = self
             .before
             .world
@@ -154,7 +175,7 @@ impl Transition<'_> {
 
 /// Returns `true` if `new` is `old` after performing zero or more further decided slots, in which
 /// case R2 and R3 still hold.
-fn advances_correctly(old: &Replica, new: &Replica, ctx: &Context) -> bool {
+fn replica_advances_correctly(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> bool {
     let mut changed_slots = new.decisions.keys_changed_since(&old.decisions);
     if new.slot_out < old.slot_out || changed_slots.any(|slot| *slot < old.slot_out) {
         return false;
@@ -170,7 +191,7 @@ fn advances_correctly(old: &Replica, new: &Replica, ctx: &Context) -> bool {
 
 /// Returns `true` if the leader kept its ballot, status and configurations and started no thread
 /// above that ballot, in which case D6 to D8 still hold.
-fn stays_in_ballot(old: &Leader, new: &Leader) -> bool {
+fn leader_stays_in_ballot(old: &Leader, new: &Leader) -> bool {
     let scouts = new.scouts.keys_changed_since(&old.scouts).copied();
     let commanders = new.commanders.keys_changed_since(&old.commanders);
     let mut ballots = scouts.chain(commanders.map(|pvalue| pvalue.ballot));

@@ -107,7 +107,7 @@ impl fmt::Display for Invariant {
 #[expect(missing_docs, reason = "the comment on each variant covers its fields")]
 pub enum Violation {
     /// Agreement itself is violated.
-    Conflict(Conflict),
+    Conflict(CommandConflict),
     /// A replica has no decision for a slot below its `slot_out`.
     MissingDecision { replica: ReplicaId, slot: Slot },
     /// A replica's state is not the result of performing its decisions in order.
@@ -245,7 +245,7 @@ impl Violation {
 
 /// Two different commands in one slot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Conflict {
+pub struct CommandConflict {
     /// The slot.
     pub slot: Slot,
     /// The commands.
@@ -254,7 +254,7 @@ pub struct Conflict {
     pub kind: ConflictKind,
 }
 
-/// The sense in which both commands of a [`Conflict`] hold its slot.
+/// The sense in which both commands of a [`CommandConflict`] hold its slot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConflictKind {
     /// A quorum accepted each command.
@@ -265,7 +265,7 @@ pub enum ConflictKind {
     Learned([ReplicaId; 2]),
 }
 
-impl Conflict {
+impl CommandConflict {
     /// Returns the invariant that is violated.
     pub const fn invariant(self) -> Invariant {
         match self.kind {

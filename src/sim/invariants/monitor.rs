@@ -6,7 +6,7 @@ use crate::protocol::{HandlerBranch, PValue};
 use crate::sim::{Action, Event, History, World};
 
 use super::incremental_check::Transition;
-use super::state_check::{InvariantCheck, Scope, Violations};
+use super::state_check::{InvariantCheck, InvariantScope, Violations};
 use super::step_check::check_step;
 use super::{Invariant, Violation};
 
@@ -17,11 +17,11 @@ pub struct Monitor {
     /// The violations of state invariants in the current state.
     state_violations: Violations,
     /// Those of `state_violations` that began with the last step.
-    newly_violated: BTreeSet<(Invariant, Scope)>,
+    newly_violated: BTreeSet<(Invariant, InvariantScope)>,
     /// The violations of step invariants by the last step.
     step_violations: Vec<Violation>,
-    ever_violated: BTreeSet<Invariant>,
-    newly_chosen: Option<PValue>,
+    ever_violated_invariants: BTreeSet<Invariant>,
+    newly_chosen_pvalue: Option<PValue>,
     has_deviated: bool,
 }
 
@@ -35,11 +35,11 @@ impl Monitor {
             state_violations: Violations::default(),
             newly_violated: BTreeSet::new(),
             step_violations: Vec::new(),
-            ever_violated: BTreeSet::new(),
-            newly_chosen: None,
+            ever_violated_invariants: BTreeSet::new(),
+            newly_chosen_pvalue: None,
             has_deviated: false,
         };
-        monitor.check_all(world);
+        monitor.recheck_all_invariants(world);
         monitor
     }
 
@@ -49,8 +49,8 @@ impl Monitor {
     }
 
     /// Returns the vote of the last step if it made its command chosen for the first time.
-    pub fn newly_chosen(&self) -> Option<PValue> {
-        self.newly_chosen
+    pub fn newly_chosen_pvalue(&self) -> Option<PValue> {
+        self.newly_chosen_pvalue
     }
 
     /// Returns `true` if any step so far differs from the one that correct Paxos would have taken.
@@ -60,14 +60,14 @@ impl Monitor {
     }
 
     /// Returns the invariants that have been violated at any point of the run so far.
-    pub fn ever_violated(&self) -> &BTreeSet<Invariant> {
-        &self.ever_violated
+    pub fn ever_violated_invariants(&self) -> &BTreeSet<Invariant> {
+        &self.ever_violated_invariants
     }
 
     /// Returns one violation for each invariant that the current state or the last step violates,
     /// in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> Vec<Violation> {
-        self.merge_step_violations(self.state_violations.first_of_each())
+        self.merge_step_violations(self.state_violations.first_per_invariant())
     }
 
     /// Like [`Self::violations`], but only for those that began with the last step.
@@ -84,7 +84,7 @@ impl Monitor {
     }
 
     /// Records a step, and checks the invariants that it may have affected.
-    pub(crate) fn observe(
+    pub(crate) fn record_and_check_step(
         &mut self,
         before: &World,
         action: &Action,
@@ -95,13 +95,13 @@ impl Monitor {
 
         let old_history = self.history.clone();
         self.history.record_events(events);
-        self.newly_chosen = events.iter().find_map(accepted_pvalue).filter(|vote| {
+        self.newly_chosen_pvalue = events.iter().find_map(accepted_pvalue).filter(|vote| {
             self.history.is_command_chosen(*vote) && !old_history.is_command_chosen(*vote)
         });
 
         self.step_violations = check_step(before, after, events);
         let violated = self.step_violations.iter().map(Violation::invariant);
-        self.ever_violated.extend(violated);
+        self.ever_violated_invariants.extend(violated);
 
         self.newly_violated.clear();
         let transition = Transition {
@@ -113,7 +113,7 @@ impl Monitor {
         self.check_scopes(after, scopes);
     }
 
-    /// Records that the run has left correct Paxos in a way that [`Self::observe`] can't detect.
+    /// Records that the run has left correct Paxos in a way that [`Self::record_and_check_step`] can't detect.
     pub(crate) fn record_deviation(&mut self) {
         self.has_deviated = true;
     }
@@ -122,23 +122,23 @@ impl Monitor {
     ///
     /// A step rechecks only what it could have affected, so this should find nothing new. The
     /// tests use it to verify that.
-    pub fn check_all(&mut self, world: &World) {
-        let mut scopes = InvariantCheck::new(world, &self.history).scopes();
-        scopes.extend(self.state_violations.scopes());
+    pub fn recheck_all_invariants(&mut self, world: &World) {
+        let mut scopes = InvariantCheck::new(world, &self.history).all_scopes();
+        scopes.extend(self.state_violations.violated_scopes());
         self.check_scopes(world, scopes);
     }
 
-    fn check_scopes(&mut self, world: &World, scopes: BTreeSet<Scope>) {
+    fn check_scopes(&mut self, world: &World, scopes: BTreeSet<InvariantScope>) {
         let check = InvariantCheck::new(world, &self.history);
         for scope in scopes {
             let found = check.check_scope(scope);
             for invariant in found.iter().map(Violation::invariant) {
                 if self.state_violations.get(invariant, scope).is_none() {
                     self.newly_violated.insert((invariant, scope));
-                    self.ever_violated.insert(invariant);
+                    self.ever_violated_invariants.insert(invariant);
                 }
             }
-            self.state_violations.set(scope, found);
+            self.state_violations.record_check_result(scope, found);
         }
     }
 
@@ -156,7 +156,7 @@ impl Monitor {
 }
 
 fn accepted_pvalue(event: &Event) -> Option<PValue> {
-    match event.branch()? {
+    match event.handler_branch()? {
         HandlerBranch::P2aAccept { pvalue, .. } => Some(*pvalue),
         _ => None,
     }

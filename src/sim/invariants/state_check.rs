@@ -1,22 +1,22 @@
 //! Checks the invariants that constrain a single state.
 //!
-//! Each invariant is a method that returns `None` if it holds in one [`Scope`], and otherwise a
+//! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and otherwise a
 //! [`Violation`]. If you add one, or make one depend on more of the state, make sure
 //! that [`super::incremental_check`] selects its scope whenever a step could affect it.
 
 use std::collections::BTreeSet;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, AppState, Ballot, CommandId, Configuration, Context, LeaderId, Message,
-    PValue, Phase, ReplicaId, SharedMap, SharedSet, Slot,
+    Acceptor, AcceptorId, Ballot, CommandId, Configuration, KeyValueStore, LeaderId, Message,
+    PValue, Phase, ProtocolContext, ReplicaId, SharedMap, SharedSet, Slot,
 };
 use crate::sim::{History, World};
 
-use super::{Conflict, ConflictKind, Invariant, Violation};
+use super::{CommandConflict, ConflictKind, Invariant, Violation};
 
 /// The process or slot for which an invariant is checked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Scope {
+pub(super) enum InvariantScope {
     Replica(ReplicaId),
     Leader(LeaderId),
     Acceptor(AcceptorId),
@@ -25,15 +25,15 @@ pub(super) enum Scope {
 
 /// The violations in one state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Violations(SharedMap<Invariant, SharedMap<Scope, Violation>>);
+pub(super) struct Violations(SharedMap<Invariant, SharedMap<InvariantScope, Violation>>);
 
 impl Violations {
-    pub(super) fn get(&self, invariant: Invariant, scope: Scope) -> Option<&Violation> {
+    pub(super) fn get(&self, invariant: Invariant, scope: InvariantScope) -> Option<&Violation> {
         self.0.get(&invariant)?.get(&scope)
     }
 
     /// Replaces the violations in `scope` with `found`.
-    pub(super) fn set(&mut self, scope: Scope, found: Vec<Violation>) {
+    pub(super) fn record_check_result(&mut self, scope: InvariantScope, found: Vec<Violation>) {
         let violated = self
             .0
             .iter()
@@ -48,16 +48,16 @@ impl Violations {
         }
     }
 
-    pub(super) fn has_any_in(&self, scope: Scope) -> bool {
+    pub(super) fn has_any_in(&self, scope: InvariantScope) -> bool {
         self.0.values().any(|scopes| scopes.contains_key(&scope))
     }
 
-    pub(super) fn scopes(&self) -> impl Iterator<Item = Scope> {
+    pub(super) fn violated_scopes(&self) -> impl Iterator<Item = InvariantScope> {
         self.0.values().flat_map(|scopes| scopes.keys().copied())
     }
 
     /// Returns the violation of each invariant in its first scope.
-    pub(super) fn first_of_each(&self) -> impl Iterator<Item = &Violation> {
+    pub(super) fn first_per_invariant(&self) -> impl Iterator<Item = &Violation> {
         self.0.values().filter_map(|scopes| scopes.values().next())
     }
 }
@@ -65,9 +65,10 @@ impl Violations {
 /// Returns `true` if R1 or D2 is violated in any slot.
 pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
     let check = InvariantCheck::new(world, history);
-    check.slots().into_iter().any(|slot| {
-        let chosen = check.chosen(slot);
-        check.one_command_chosen(slot, &chosen).is_some() || check.same_decisions(slot).is_some()
+    check.slots_to_check().into_iter().any(|slot| {
+        let chosen = check.chosen_commands(slot);
+        check.check_one_command_chosen(slot, &chosen).is_some()
+            || check.check_same_decisions(slot).is_some()
     })
 }
 
@@ -84,76 +85,83 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// Returns every scope in which an invariant could be violated.
-    pub(super) fn scopes(&self) -> BTreeSet<Scope> {
+    pub(super) fn all_scopes(&self) -> BTreeSet<InvariantScope> {
         let cluster = self.world.cluster();
-        let mut scopes: BTreeSet<_> = self.slots().into_iter().map(Scope::Slot).collect();
-        scopes.extend(cluster.replicas().map(Scope::Replica));
-        scopes.extend(cluster.leaders().map(Scope::Leader));
-        scopes.extend(cluster.acceptors().map(Scope::Acceptor));
+        let mut scopes: BTreeSet<_> = self
+            .slots_to_check()
+            .into_iter()
+            .map(InvariantScope::Slot)
+            .collect();
+        scopes.extend(cluster.replicas().map(InvariantScope::Replica));
+        scopes.extend(cluster.leaders().map(InvariantScope::Leader));
+        scopes.extend(cluster.acceptors().map(InvariantScope::Acceptor));
         scopes
     }
 
     /// Returns the violations in `scope`, at most one per invariant.
-    pub(super) fn check_scope(&self, scope: Scope) -> Vec<Violation> {
+    pub(super) fn check_scope(&self, scope: InvariantScope) -> Vec<Violation> {
         let results = match scope {
-            Scope::Replica(id) => vec![self.no_gaps(id), self.performed_in_order(id)],
-            Scope::Leader(id) => vec![
-                self.leader_has_majority(id),
-                self.ballots_used_once(id),
-                self.no_ballot_ahead(id),
+            InvariantScope::Replica(id) => vec![
+                self.check_no_decision_gaps(id),
+                self.check_performed_in_order(id),
             ],
-            Scope::Acceptor(id) => vec![
-                self.accepted_is_kept(id),
-                self.promise_reports_votes(id),
-                self.reported_votes_are_real(id),
+            InvariantScope::Leader(id) => vec![
+                self.check_leader_has_majority(id),
+                self.check_ballots_used_once(id),
+                self.check_no_ballot_ahead_of_leader(id),
             ],
-            Scope::Slot(slot) => {
-                let chosen = &self.chosen(slot);
+            InvariantScope::Acceptor(id) => vec![
+                self.check_accepted_is_kept(id),
+                self.check_promise_reports_votes(id),
+                self.check_reported_votes_are_real(id),
+            ],
+            InvariantScope::Slot(slot) => {
+                let chosen = &self.chosen_commands(slot);
                 vec![
-                    self.same_decisions(slot),
-                    self.one_per_ballot(slot),
-                    self.stays_chosen(slot, chosen),
-                    self.one_commander(slot),
-                    self.leaders_keep_chosen(slot, chosen),
-                    self.decided_is_chosen(slot, chosen),
-                    self.one_command_chosen(slot, chosen),
-                    self.was_requested(slot),
-                    self.proposals_are_safe(slot),
-                    self.one_configuration(slot),
+                    self.check_same_decisions(slot),
+                    self.check_one_command_per_ballot(slot),
+                    self.check_chosen_stays_chosen(slot, chosen),
+                    self.check_one_commander_per_ballot(slot),
+                    self.check_leaders_keep_chosen(slot, chosen),
+                    self.check_decided_is_chosen(slot, chosen),
+                    self.check_one_command_chosen(slot, chosen),
+                    self.check_decided_was_requested(slot),
+                    self.check_proposals_are_safe(slot),
+                    self.check_one_configuration_per_slot(slot),
                 ]
             }
         };
         results.into_iter().flatten().collect()
     }
 
-    fn chosen(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
-        self.history.chosen(slot).collect()
+    fn chosen_commands(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
+        self.history.chosen_commands(slot).collect()
     }
 
     /// Returns the slots that appear in the history or in a replica's decisions.
-    fn slots(&self) -> BTreeSet<Slot> {
-        let mut slots: BTreeSet<Slot> = self.history.slots().collect();
+    fn slots_to_check(&self) -> BTreeSet<Slot> {
+        let mut slots: BTreeSet<Slot> = self.history.used_slots().collect();
         for replica in self.world.replicas() {
             slots.extend(replica.state.decisions.keys());
         }
         slots
     }
 
-    fn same_decisions(&self, slot: Slot) -> Option<Violation> {
+    fn check_same_decisions(&self, slot: Slot) -> Option<Violation> {
         let mut decisions =
             self.world.replicas().iter().filter_map(|replica| {
                 Some((replica.state.id, *replica.state.decisions.get(&slot)?))
             });
         let (first, known) = decisions.next()?;
         let (second, other) = decisions.find(|(_, command)| *command != known)?;
-        Some(Violation::Conflict(Conflict {
+        Some(Violation::Conflict(CommandConflict {
             slot,
             commands: [known, other],
             kind: ConflictKind::Learned([first, second]),
         }))
     }
 
-    fn no_gaps(&self, id: ReplicaId) -> Option<Violation> {
+    fn check_no_decision_gaps(&self, id: ReplicaId) -> Option<Violation> {
         let replica = &self.world.replica(id)?.state;
         let slot_out = replica.slot_out;
         let mut slot = self.world.context().config.first_slot;
@@ -166,14 +174,18 @@ impl<'a> InvariantCheck<'a> {
         None
     }
 
-    fn performed_in_order(&self, id: ReplicaId) -> Option<Violation> {
+    fn check_performed_in_order(&self, id: ReplicaId) -> Option<Violation> {
         let replica = &self.world.replica(id)?.state;
         let decided = replica
             .decisions
             .range(..replica.slot_out)
             .map(|(_, command)| *command);
-        let (app, log) =
-            perform_decisions(self.world.context(), AppState::new(), Vec::new(), decided);
+        let (app, log) = perform_decisions(
+            self.world.context(),
+            KeyValueStore::new(),
+            Vec::new(),
+            decided,
+        );
         if replica.app == app && replica.log == log {
             return None;
         }
@@ -184,10 +196,10 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    fn accepted_is_kept(&self, id: AcceptorId) -> Option<Violation> {
+    fn check_accepted_is_kept(&self, id: AcceptorId) -> Option<Violation> {
         let acceptor = &self.world.acceptor(id)?.state;
         let mut votes = self.history.votes_of(id);
-        let lost = votes.find(|vote| !self.remembers(acceptor, vote))?;
+        let lost = votes.find(|vote| !self.acceptor_remembers_vote(acceptor, vote))?;
         Some(Violation::LostVote {
             acceptor: id,
             vote: *lost,
@@ -195,19 +207,24 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
-    pub(super) fn remembers(&self, acceptor: &Acceptor, vote: &PValue) -> bool {
+    pub(super) fn acceptor_remembers_vote(&self, acceptor: &Acceptor, vote: &PValue) -> bool {
         acceptor.accepted.contains(vote)
-            || (self.history.has_discarded_pvalues() && covers(&acceptor.accepted, vote))
+            || (self.history.has_discarded_pvalues()
+                && contains_or_supersedes_vote(&acceptor.accepted, vote))
     }
 
-    fn one_per_ballot(&self, slot: Slot) -> Option<Violation> {
+    fn check_one_command_per_ballot(&self, slot: Slot) -> Option<Violation> {
         let votes = self.history.votes_in_slot(slot).map(|(vote, _)| vote);
         Some(Violation::TwoVotesInBallot(first_pair_with_same_ballot(
             votes,
         )?))
     }
 
-    fn stays_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
+    fn check_chosen_stays_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
         for (chosen, ballot) in chosen {
             for (vote, voters) in self.history.votes_in_slot(slot) {
                 if vote.ballot > *ballot && vote.command != *chosen {
@@ -222,7 +239,7 @@ impl<'a> InvariantCheck<'a> {
         None
     }
 
-    fn one_commander(&self, slot: Slot) -> Option<Violation> {
+    fn check_one_commander_per_ballot(&self, slot: Slot) -> Option<Violation> {
         for (pvalue, count) in self.history.commanders_in_slot(slot) {
             if count > 1 {
                 return Some(Violation::RepeatedCommander(*pvalue));
@@ -237,7 +254,11 @@ impl<'a> InvariantCheck<'a> {
         ))
     }
 
-    fn leaders_keep_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
+    fn check_leaders_keep_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
         for (chosen, ballot) in chosen {
             for (started, _) in self.history.commanders_in_slot(slot) {
                 if started.ballot > *ballot && started.command != *chosen {
@@ -251,40 +272,48 @@ impl<'a> InvariantCheck<'a> {
         None
     }
 
-    fn decided_is_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
-        let mut decided = self.history.decided(slot);
+    fn check_decided_is_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
+        let mut decided = self.history.decided_commands(slot);
         let command = decided.find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
         Some(Violation::DecidedButNotChosen { slot, command })
     }
 
-    fn one_command_chosen(&self, slot: Slot, chosen: &[(CommandId, Ballot)]) -> Option<Violation> {
-        let mut decided = self.history.decided(slot);
+    fn check_one_command_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
+        let mut decided = self.history.decided_commands(slot);
         let (commands, kind) = match *chosen {
             [(first, _), (second, _), ..] => ([first, second], ConflictKind::Chosen),
             _ => ([decided.next()?, decided.next()?], ConflictKind::Decided),
         };
-        Some(Violation::Conflict(Conflict {
+        Some(Violation::Conflict(CommandConflict {
             slot,
             commands,
             kind,
         }))
     }
 
-    fn was_requested(&self, slot: Slot) -> Option<Violation> {
+    fn check_decided_was_requested(&self, slot: Slot) -> Option<Violation> {
         let context = self.world.context();
-        let mut decided = self.history.decided(slot);
+        let mut decided = self.history.decided_commands(slot);
         let command = decided.find(|command| context.command(*command).is_none())?;
         Some(Violation::DecidedButNotRequested { slot, command })
     }
 
-    fn promise_reports_votes(&self, id: AcceptorId) -> Option<Violation> {
+    fn check_promise_reports_votes(&self, id: AcceptorId) -> Option<Violation> {
         let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.false_promise(id, &envelope.message))
+        sent.find_map(|(envelope, _)| self.describe_untruthful_p1b(id, &envelope.message))
     }
 
     /// Returns the violation if `message` is a `p1b` that contradicts the acceptor's state or
     /// votes.
-    fn false_promise(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
+    fn describe_untruthful_p1b(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
         let Message::P1b {
             ballot_num: promised,
             accepted: reported,
@@ -307,17 +336,23 @@ impl<'a> InvariantCheck<'a> {
             return Some(Violation::InventedReport { acceptor, pvalue });
         }
         let mut votes = self.history.votes_of(id);
-        let vote = *votes.find(|vote| Some(vote.ballot) < promised && !covers(reported, vote))?;
+        let vote = *votes.find(|vote| {
+            Some(vote.ballot) < promised && !contains_or_supersedes_vote(reported, vote)
+        })?;
         Some(Violation::UnreportedVote { acceptor, vote })
     }
 
-    fn reported_votes_are_real(&self, id: AcceptorId) -> Option<Violation> {
+    fn check_reported_votes_are_real(&self, id: AcceptorId) -> Option<Violation> {
         let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.false_vote(id, &envelope.message))
+        sent.find_map(|(envelope, _)| self.describe_untruthful_p2b(id, &envelope.message))
     }
 
     /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
-    pub(super) fn false_vote(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
+    pub(super) fn describe_untruthful_p2b(
+        &self,
+        id: AcceptorId,
+        message: &Message,
+    ) -> Option<Violation> {
         let Message::P2b { ballot_num, to } = message else {
             return None;
         };
@@ -330,7 +365,7 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    fn leader_has_majority(&self, id: LeaderId) -> Option<Violation> {
+    fn check_leader_has_majority(&self, id: LeaderId) -> Option<Violation> {
         let leader = &self.world.leader(id)?.state;
         let ballot = leader.ballot_num;
         let quorum_size = self.world.context().quorum_size(Phase::One);
@@ -358,15 +393,15 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    fn ballots_used_once(&self, id: LeaderId) -> Option<Violation> {
+    fn check_ballots_used_once(&self, id: LeaderId) -> Option<Violation> {
         let ballot = self.world.leader(id)?.state.ballot_num;
         if ballot.leader != id {
             return Some(Violation::ForeignBallot { leader: id, ballot });
         }
-        (self.history.scouts(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
+        (self.history.scout_count(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
     }
 
-    fn no_ballot_ahead(&self, id: LeaderId) -> Option<Violation> {
+    fn check_no_ballot_ahead_of_leader(&self, id: LeaderId) -> Option<Violation> {
         let leader = &self.world.leader(id)?.state;
         let current = leader.ballot_num;
         let scouts = leader.scouts.keys().copied();
@@ -379,7 +414,7 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    fn proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
+    fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
         for (lower, _) in self.history.commanders_in_slot(slot) {
             for (higher, _) in self.history.commanders_in_slot(slot) {
                 if higher.ballot > lower.ballot
@@ -408,7 +443,7 @@ impl<'a> InvariantCheck<'a> {
         possible_voters.count() >= context.quorum_size(Phase::Two)
     }
 
-    fn one_configuration(&self, slot: Slot) -> Option<Violation> {
+    fn check_one_configuration_per_slot(&self, slot: Slot) -> Option<Violation> {
         let mut configurations = self.history.configurations_of(slot);
         let configurations = [configurations.next()?, configurations.next()?];
         Some(Violation::TwoConfigurations {
@@ -437,11 +472,11 @@ fn first_pair_with_same_ballot<'a>(
 /// Returns `app` and `log` after performing each of the `decided` commands that is not yet in
 /// `log`.
 pub(super) fn perform_decisions(
-    ctx: &Context,
-    mut app: AppState,
+    ctx: &ProtocolContext,
+    mut app: KeyValueStore,
     mut log: Vec<CommandId>,
     decided: impl IntoIterator<Item = CommandId>,
-) -> (AppState, Vec<CommandId>) {
+) -> (KeyValueStore, Vec<CommandId>) {
     for id in decided {
         if log.contains(&id) {
             continue;
@@ -456,8 +491,10 @@ pub(super) fn perform_decisions(
 
 /// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
 /// high.
-fn covers(reported: &SharedSet<PValue>, vote: &PValue) -> bool {
+fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> bool {
     // Pvalues are sorted by slot, then by ballot.
-    let highest = reported.range(PValue::range_of(vote.slot)).next_back();
+    let highest = reported
+        .range(PValue::range_for_slot(vote.slot))
+        .next_back();
     reported.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
 }

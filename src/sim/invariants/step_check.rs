@@ -1,6 +1,6 @@
 //! Checks the invariants that constrain a step rather than a state: R4, R5, A1, A2 and part of D7.
 
-use crate::protocol::{Context, HandlerBranch, ProcessId, Replica, Slot, StableField};
+use crate::protocol::{HandlerBranch, ProcessId, ProtocolContext, Replica, Slot, StableField};
 use crate::sim::{Event, World};
 
 use super::Violation;
@@ -9,8 +9,12 @@ use super::Violation;
 pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec<Violation> {
     let mut violations = Vec::new();
     for (old, new) in before.replicas().iter().zip(after.replicas()) {
-        violations.extend(slot_out_grows(&old.state, &new.state, after.context()));
-        violations.extend(within_window(&old.state, &new.state, after.context()));
+        violations.extend(check_slot_out_grows(
+            &old.state,
+            &new.state,
+            after.context(),
+        ));
+        violations.extend(check_within_window(&old.state, &new.state, after.context()));
     }
     for (old, new) in before.leaders().iter().zip(after.leaders()) {
         let (leader, from, to) = (new.state.id, old.state.ballot_num, new.state.ballot_num);
@@ -28,14 +32,14 @@ pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec
     violations.extend(
         events
             .iter()
-            .filter_map(|event| accepts_only_promised(event, after)),
+            .filter_map(|event| check_accepts_only_promised(event, after)),
     );
     violations
 }
 
-fn slot_out_grows(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violation> {
+fn check_slot_out_grows(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> Option<Violation> {
     // A replica without stable storage may start over: it learns the decisions again.
-    if new.slot_out >= old.slot_out || !ctx.config.is_stable(StableField::ReplicaSlotOut) {
+    if new.slot_out >= old.slot_out || !ctx.config.survives_crash(StableField::ReplicaSlotOut) {
         return None;
     }
     Some(Violation::SlotOutDecreased {
@@ -45,7 +49,7 @@ fn slot_out_grows(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violati
     })
 }
 
-fn within_window(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violation> {
+fn check_within_window(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> Option<Violation> {
     let Replica {
         id,
         slot_in,
@@ -63,7 +67,7 @@ fn within_window(old: &Replica, new: &Replica, ctx: &Context) -> Option<Violatio
     })
 }
 
-fn accepts_only_promised(event: &Event, after: &World) -> Option<Violation> {
+fn check_accepts_only_promised(event: &Event, after: &World) -> Option<Violation> {
     let Event::Executed {
         process: ProcessId::Acceptor(id),
         branch: HandlerBranch::P2aAccept { pvalue, .. },

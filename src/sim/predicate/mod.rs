@@ -77,11 +77,11 @@ predicates! {
     }
     /// A quorum has accepted the command for the slot in one ballot, now or earlier.
     Chosen(slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        History(history) => was_chosen(history, slot, command),
+        History(history) => is_matching_command_chosen(history, slot, command),
     }
     /// The replica has learned this decision for the slot.
     Decided(replica: Pattern<ReplicaId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(_, Replica(found)) => replica.matches(&found.state.id) && has_entry(&found.state.decisions, slot, command),
+        Process(_, Replica(found)) => replica.matches(&found.state.id) && has_matching_slot_entry(&found.state.decisions, slot, command),
     }
     /// A client has received a response to the command.
     Answered(command: Pattern<CommandId>) {
@@ -98,8 +98,8 @@ predicates! {
     }
     /// The leader or replica has this proposal for the slot.
     Proposal(leader_or_replica: Pattern<ProcessId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(id, Leader(found)) => leader_or_replica.matches(&id) && has_entry(&found.state.proposals, slot, command),
-        Process(id, Replica(found)) => leader_or_replica.matches(&id) && has_entry(&found.state.proposals, slot, command),
+        Process(id, Leader(found)) => leader_or_replica.matches(&id) && has_matching_slot_entry(&found.state.proposals, slot, command),
+        Process(id, Replica(found)) => leader_or_replica.matches(&id) && has_matching_slot_entry(&found.state.proposals, slot, command),
     }
     /// The leader or acceptor has this `ballot_num`. An acceptor starts with "0".
     BallotNum(leader_or_acceptor: Pattern<ProcessId>, ballot_num: Pattern<BallotNum>) {
@@ -140,7 +140,7 @@ predicates! {
     Sent(message: Pattern<MessageKind>, times: CountBound) {
         History(history) => {
             let kinds = MessageKind::ALL.iter().filter(|kind| message.matches(kind));
-            times.matches(kinds.map(|kind| history.sent(*kind)).sum())
+            times.matches(kinds.map(|kind| history.sent_count(*kind)).sum())
         },
     }
     /// The process or server is up.
@@ -158,7 +158,7 @@ predicates! {
     Not(predicate: Box<Predicate>) {}
 }
 
-fn has_entry(
+fn has_matching_slot_entry(
     slots: &SharedMap<Slot, CommandId>,
     slot: &Pattern<Slot>,
     command: &Pattern<CommandId>,
@@ -167,9 +167,13 @@ fn has_entry(
     slots.any(|(known, decided)| slot.matches(known) && command.matches(decided))
 }
 
-fn was_chosen(history: &History, slot: &Pattern<Slot>, command: &Pattern<CommandId>) -> bool {
-    for known in history.slots() {
-        let mut chosen = history.chosen(known);
+fn is_matching_command_chosen(
+    history: &History,
+    slot: &Pattern<Slot>,
+    command: &Pattern<CommandId>,
+) -> bool {
+    for known in history.used_slots() {
+        let mut chosen = history.chosen_commands(known);
         if slot.matches(&known) && chosen.any(|(chosen, _)| command.matches(&chosen)) {
             return true;
         }
@@ -223,7 +227,7 @@ fn state_parts<'a>(world: &'a World, history: &'a History) -> impl Iterator<Item
         .map(|(id, process)| StatePart::Process(id, process));
     let messages = world
         .network()
-        .distinct()
+        .distinct_messages()
         .map(|(envelope, _)| StatePart::Message(envelope));
     processes
         .chain(messages)

@@ -42,7 +42,7 @@ pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, C
     let leader = world.leader(target).map(|node| &node.state);
     let leader = leader.filter(|leader| leader.active || leader.is_scouting());
     let ballot = leader.ok_or(CannotPreempt::NotLeading(target))?.ballot_num;
-    let takeover = Takeover {
+    let takeover = LeaderTakeover {
         target,
         ballot,
         rival: pick_rival(world, target, ballot)?,
@@ -79,26 +79,27 @@ fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderI
 }
 
 /// The goal of a plan: `rival` replaces `target`, which leads with `ballot`.
-struct Takeover {
+struct LeaderTakeover {
     target: LeaderId,
     ballot: Ballot,
     rival: LeaderId,
 }
 
-impl Takeover {
+impl LeaderTakeover {
     /// Returns the next step toward the goal, or `None` once it is reached.
     fn next_action(&self, world: &World) -> Option<Action> {
         let rival = world.leader_state(self.rival);
         if rival.active && rival.ballot_num > self.ballot {
-            return self.next_rejection_step(world);
+            return self.next_action_preempting_target(world);
         }
-        let step = local_delivery(world, self.rival).or_else(|| self.next_scout_step(world));
-        Some(step.unwrap_or_else(|| self.election(rival)))
+        let step = find_local_delivery_action(world, self.rival)
+            .or_else(|| self.next_rival_scout_action(world));
+        Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
     }
 
     /// Returns the rival's next election. If it is far behind and no acceptor can tell it so, it
     /// skips to the target's round instead of counting up to it.
-    fn election(&self, rival: &Leader) -> Action {
+    fn rival_election_action(&self, rival: &Leader) -> Action {
         let seqnum = self.ballot.seqnum.min(MAX_ROUND);
         let is_unopposed = rival.is_scouting() && rival.preempted_by.is_none();
         if is_unopposed && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
@@ -109,7 +110,7 @@ impl Takeover {
     }
 
     /// Advances the rival's scout, or returns `None` if the rival needs a new election.
-    fn next_scout_step(&self, world: &World) -> Option<Action> {
+    fn next_rival_scout_action(&self, world: &World) -> Option<Action> {
         let rival = world.leader_state(self.rival);
         let ballot = rival.ballot_num;
         // A preempted leader ignores its adoption if another configuration has adopted it before.
@@ -123,7 +124,10 @@ impl Takeover {
         let acceptor = if ballot > self.ballot && replies + willing.len() >= quorum {
             // Acceptors that the target waits for come first, so that one of them can reject it.
             // Then come those that its next command would go to.
-            let is_awaited = |acceptor| self.request_to(world, acceptor).is_some();
+            let is_awaited = |acceptor| {
+                self.target_request_awaiting_reply(world, acceptor)
+                    .is_some()
+            };
             let members = world.current_acceptors();
             willing
                 .into_iter()
@@ -134,12 +138,14 @@ impl Takeover {
             higher.into_iter().rev().max_by_key(ballot_num)?
         };
         let request = Message::P1a { ballot };
-        Some(next_exchange_step(world, self.rival, acceptor, &request))
+        Some(next_round_trip_action(
+            world, self.rival, acceptor, &request,
+        ))
     }
 
     /// Advances the rejection of the target, or returns `None` if it is preempted or cannot be.
-    fn next_rejection_step(&self, world: &World) -> Option<Action> {
-        if let Some(delivery) = local_delivery(world, self.target) {
+    fn next_action_preempting_target(&self, world: &World) -> Option<Action> {
+        if let Some(delivery) = find_local_delivery_action(world, self.target) {
             return Some(delivery);
         }
         let target = world.leader_state(self.target);
@@ -150,8 +156,13 @@ impl Takeover {
         let steps = acceptors
             .filter(|&acceptor| world.promised_ballot(acceptor) > Some(self.ballot))
             .filter_map(|acceptor| {
-                let request = self.request_to(world, acceptor)?;
-                Some(next_exchange_step(world, self.target, acceptor, &request))
+                let request = self.target_request_awaiting_reply(world, acceptor)?;
+                Some(next_round_trip_action(
+                    world,
+                    self.target,
+                    acceptor,
+                    &request,
+                ))
             });
         // A reply comes before a request, and a request in flight before a retransmission.
         steps.min_by_key(|step| match step {
@@ -162,7 +173,11 @@ impl Takeover {
     }
 
     /// Returns a request for which the target awaits a reply from `acceptor`, if it can reach it.
-    fn request_to(&self, world: &World, acceptor: AcceptorId) -> Option<Message> {
+    fn target_request_awaiting_reply(
+        &self,
+        world: &World,
+        acceptor: AcceptorId,
+    ) -> Option<Message> {
         if !world.can_reach(self.target, acceptor) {
             return None;
         }
@@ -185,7 +200,7 @@ fn unanswered_request(leader: &Leader, acceptor: AcceptorId) -> Option<Message> 
 /// Returns the next step that gets `leader` a current reply from `acceptor` to `request`.
 ///
 /// A reply that was sent before the acceptor's latest promise is left in flight.
-fn next_exchange_step(
+fn next_round_trip_action(
     world: &World,
     leader: LeaderId,
     acceptor: AcceptorId,
@@ -202,23 +217,23 @@ fn next_exchange_step(
         _ => false,
     };
     let (leader, acceptor) = (leader.into(), acceptor.into());
-    delivery(world, acceptor, leader, is_reply)
-        .or_else(|| delivery(world, leader, acceptor, |message| message == request))
+    find_delivery_action(world, acceptor, leader, is_reply)
+        .or_else(|| find_delivery_action(world, leader, acceptor, |message| message == request))
         .unwrap_or(Action::Resend(leader))
 }
 
 /// Returns the delivery of an `adopted` or `preempted` message that waits inside `leader`.
-fn local_delivery(world: &World, leader: LeaderId) -> Option<Action> {
-    delivery(world, leader.into(), leader.into(), Message::is_local)
+fn find_local_delivery_action(world: &World, leader: LeaderId) -> Option<Action> {
+    find_delivery_action(world, leader.into(), leader.into(), Message::is_local)
 }
 
-fn delivery(
+fn find_delivery_action(
     world: &World,
     from: ProcessId,
     to: ProcessId,
     matches: impl Fn(&Message) -> bool,
 ) -> Option<Action> {
-    let mut sent = world.network().on_link(from, to);
+    let mut sent = world.network().messages_on_link(from, to);
     let (envelope, _) = sent.find(|(envelope, _)| matches(&envelope.message))?;
     Some(Action::Deliver(envelope.clone()))
 }

@@ -8,7 +8,7 @@ use crate::protocol::{
 };
 use crate::sim::{Action, World};
 
-use super::workload::{Workload, clients_in_turn, command_to_retry, next_op};
+use super::workload::{WorkloadMode, clients_round_robin, command_to_retry, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
 ///
@@ -16,7 +16,7 @@ use super::workload::{Workload, clients_in_turn, command_to_retry, next_op};
 /// reach a quorum, or if there is nothing left to do.
 pub(crate) fn recovery_action(
     world: &World,
-    workload: Workload,
+    workload: WorkloadMode,
     pinger: Option<LeaderId>,
 ) -> Option<Action> {
     let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
@@ -24,9 +24,9 @@ pub(crate) fn recovery_action(
     let is_served = |client| {
         leaders
             .iter()
-            .any(|&leader| can_serve(world, leader, client))
+            .any(|&leader| can_leader_serve_client(world, leader, client))
     };
-    let mut clients = clients_in_turn(world)
+    let mut clients = clients_round_robin(world)
         .filter(|&client| is_served(client))
         .peekable();
     let next_client = clients.peek().copied();
@@ -35,23 +35,23 @@ pub(crate) fn recovery_action(
         .min();
 
     if let Some((command, client)) = waiting {
-        leaders.retain(|&leader| can_serve(world, leader, client));
+        leaders.retain(|&leader| can_leader_serve_client(world, leader, client));
         let Some(leader) = current_leader(world, &leaders) else {
-            return election_step(world, &leaders, pinger);
+            return next_election_action(world, &leaders, pinger);
         };
-        return leader_retry(world, leader)
-            .or_else(|| command_retry(world, leader, client, command));
+        return leader_retry_action(world, leader)
+            .or_else(|| command_retry_action(world, leader, client, command));
     }
     let repair = match current_leader(world, &leaders) {
-        Some(leader) => leader_retry(world, leader),
+        Some(leader) => leader_retry_action(world, leader),
         None if is_before_first_election(world) => None,
-        None => election_step(world, &leaders, pinger),
+        None => next_election_action(world, &leaders, pinger),
     };
     repair
-        .or_else(|| catch_up(world))
+        .or_else(|| replica_catch_up_action(world))
         .or_else(|| match workload {
-            Workload::Continuous => Some(Action::Request(next_client?, next_op(world))),
-            Workload::Manual => None,
+            WorkloadMode::Continuous => Some(Action::Request(next_client?, next_op(world))),
+            WorkloadMode::Manual => None,
         })
 }
 
@@ -59,11 +59,13 @@ pub(crate) fn can_complete_both_phases(world: &World, leader: LeaderId) -> bool 
     world.can_reach_quorum(leader, Phase::One) && world.can_reach_quorum(leader, Phase::Two)
 }
 
-fn can_serve(world: &World, leader: LeaderId, client: ClientId) -> bool {
-    replicas_between(world, client, leader).next().is_some()
+fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
+    replicas_linking_client_to_leader(world, client, leader)
+        .next()
+        .is_some()
 }
 
-fn replicas_between(
+fn replicas_linking_client_to_leader(
     world: &World,
     client: ClientId,
     leader: LeaderId,
@@ -90,7 +92,7 @@ pub(crate) fn is_before_first_election(world: &World) -> bool {
 ///
 /// The first election needs no failure detector. Nor does one that the failure detector would
 /// never start, because the monitored leader answers pings although it is cut off from a quorum.
-fn election_step(
+fn next_election_action(
     world: &World,
     candidates: &[LeaderId],
     pinger: Option<LeaderId>,
@@ -106,7 +108,11 @@ fn election_step(
     let peers = world.cluster().leaders();
     let ping = peers
         .filter(|&peer| world.can_reach(candidate, peer))
-        .flat_map(|peer| world.network().on_link(candidate.into(), peer.into()))
+        .flat_map(|peer| {
+            world
+                .network()
+                .messages_on_link(candidate.into(), peer.into())
+        })
         .find(|(envelope, _)| matches!(envelope.message, Message::Ping { .. }));
     Some(match ping {
         Some((envelope, _)) => Action::Deliver(envelope.clone()),
@@ -124,7 +130,7 @@ fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
 
 /// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
 /// Those of a retired configuration may never do so.
-pub(crate) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
+pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
     let ballot = leader.ballot_num;
     let resend = Action::Resend(leader.id.into());
     if let Some(scout) = leader.scouts.get(&ballot)
@@ -151,18 +157,20 @@ pub(crate) fn leader_retry(world: &World, leader: &Leader) -> Option<Action> {
 /// Returns `true` if the configuration of `slot` has adopted `leader`'s ballot, and a quorum of its
 /// acceptors is reachable.
 fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
-    let configuration = leader.configurations.ready_for(world.context(), slot);
+    let configuration = leader
+        .configurations
+        .adopted_for_slot(world.context(), slot);
     configuration.is_some_and(|members| world.can_reach_quorum_of(leader.id, members, Phase::Two))
 }
 
 /// Returns the retry that moves `command` forward while `leader` has nothing to do.
-fn command_retry(
+fn command_retry_action(
     world: &World,
     leader: &Leader,
     client: ClientId,
     command: CommandId,
 ) -> Option<Action> {
-    let replica = replicas_between(world, client, leader.id)
+    let replica = replicas_linking_client_to_leader(world, client, leader.id)
         .map(|replica| world.replica_state(replica))
         .max_by_key(|replica| replica.slot_out)?;
     let is_proposing = replica.proposals.contains_key(&replica.slot_out);
@@ -210,7 +218,7 @@ pub(crate) fn awaits_decision(replica: &Replica) -> bool {
 }
 
 /// Makes a replica that missed a decision ask its peers for it.
-fn catch_up(world: &World) -> Option<Action> {
+fn replica_catch_up_action(world: &World) -> Option<Action> {
     let replicas = world.cluster().replicas();
     replicas
         .map(|replica| world.replica_state(replica))

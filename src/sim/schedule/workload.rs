@@ -5,7 +5,7 @@ use crate::sim::{ClientRequest, World};
 
 /// Whether a schedule makes clients submit new commands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Workload {
+pub enum WorkloadMode {
     /// A client submits the next command whenever none is waiting.
     Continuous,
     /// Only the caller submits commands.
@@ -15,13 +15,13 @@ pub enum Workload {
 /// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
 /// the clients in turn. Crashed clients are skipped; `None` means that no client is up.
 pub fn next_request(world: &World) -> Option<ClientRequest> {
-    let client = clients_in_turn(world).find(|&client| world.is_up(client.into()))?;
+    let client = clients_round_robin(world).find(|&client| world.is_up(client.into()))?;
     let op = next_op(world);
     Some(ClientRequest { client, op })
 }
 
 /// Returns all clients, starting with the one whose turn it is.
-pub(crate) fn clients_in_turn(world: &World) -> impl Iterator<Item = ClientId> + use<> {
+pub(crate) fn clients_round_robin(world: &World) -> impl Iterator<Item = ClientId> + use<> {
     let count = world.clients().len();
     let submitted = world.context().commands.len();
     (0..count).map(move |offset| ClientId(((submitted + offset) % count) as u8))

@@ -52,8 +52,8 @@ impl ArrivalQueue {
         let (delay, is_lost) = if envelope.is_local(world.cluster()) {
             (Duration::ZERO, false)
         } else {
-            let is_lost = self.rng.below(100) < usize::from(settings.loss_percent);
-            (self.draw_delay(envelope, settings), is_lost)
+            let is_lost = self.rng.next_below(100) < usize::from(settings.loss_percent);
+            (self.sample_delay(envelope, settings), is_lost)
         };
         let envelope = envelope.clone();
         let arrival = Arc::new(Arrival { envelope, is_lost });
@@ -61,9 +61,9 @@ impl ArrivalQueue {
         self.sent += 1;
     }
 
-    fn draw_delay(&mut self, envelope: &Envelope, settings: &TimingSettings) -> Duration {
+    fn sample_delay(&mut self, envelope: &Envelope, settings: &TimingSettings) -> Duration {
         let spread = 2 * settings.jitter.as_millis() as usize;
-        let extra = Duration::from_millis(self.rng.below(spread + 1) as u64);
+        let extra = Duration::from_millis(self.rng.next_below(spread + 1) as u64);
         let delay = (settings.delay.saturating_sub(settings.jitter) + extra).max(MIN_DELAY);
         let is_endpoint = |node: &Machine| node.hosts(envelope.from) || node.hosts(envelope.to);
         if settings.slow.iter().any(is_endpoint) {
@@ -74,7 +74,7 @@ impl ArrivalQueue {
 
     /// Removes the earliest copy of `envelope`. In a scheduled step, that is the first entry.
     pub(super) fn remove(&mut self, envelope: &Envelope) {
-        if let Some(key) = self.earliest_key(envelope) {
+        if let Some(key) = self.key_of_earliest_copy(envelope) {
             self.queue.remove(&key);
         }
     }
@@ -88,21 +88,21 @@ impl ArrivalQueue {
         }
     }
 
-    pub(super) fn time_of(&self, envelope: &Envelope) -> Option<Duration> {
-        self.earliest_key(envelope).map(|(time, _)| time)
+    pub(super) fn arrival_time(&self, envelope: &Envelope) -> Option<Duration> {
+        self.key_of_earliest_copy(envelope).map(|(time, _)| time)
     }
 
-    fn earliest_key(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
+    fn key_of_earliest_copy(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
         let mut entries = self.queue.iter();
         let (key, _) = entries.find(|(_, arrival)| arrival.envelope == *envelope)?;
         Some(*key)
     }
 
     /// Returns the next arrival. A message to a crashed node or over a cut link is dropped.
-    pub(super) fn next(&self, world: &World) -> Option<(Duration, Action)> {
+    pub(super) fn next_arrival(&self, world: &World) -> Option<(Duration, Action)> {
         let ((time, _), arrival) = self.queue.get_min()?;
         let envelope = arrival.envelope.clone();
-        if arrival.is_lost || world.can_deliver(&envelope).is_err() {
+        if arrival.is_lost || world.check_deliverable(&envelope).is_err() {
             return Some((*time, Action::Drop(envelope)));
         }
         Some((*time, Action::Deliver(envelope)))

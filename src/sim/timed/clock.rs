@@ -7,14 +7,14 @@ use imbl::OrdSet;
 
 use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::schedule::recovery::is_before_first_election;
-use crate::sim::schedule::workload::{clients_in_turn, next_op};
+use crate::sim::schedule::workload::{clients_round_robin, next_op};
 use crate::sim::{Action, Envelope, Event, Machine, World};
 
 use super::arrival_queue::ArrivalQueue;
 use super::failure_detector::{FailureDetector, FailureDetectors};
 use super::metrics::Metrics;
-use super::retransmission::{Retransmissions, retry_action};
-use super::settings::{InvalidTiming, TimingSettings, whole_millis};
+use super::retransmission::{RetransmissionTimers, retry_action};
+use super::settings::{InvalidTiming, TimingSettings, truncate_to_millis};
 
 /// The virtual time, timers and metrics that belong to one state of a run.
 ///
@@ -28,7 +28,7 @@ pub struct Clock {
     starting: OrdSet<LeaderId>,
     arrivals: ArrivalQueue,
     detectors: FailureDetectors,
-    retransmissions: Retransmissions,
+    retransmissions: RetransmissionTimers,
     metrics: Metrics,
 }
 
@@ -46,7 +46,7 @@ impl Clock {
             starting: OrdSet::new(),
             arrivals: ArrivalQueue::new(settings.seed),
             detectors: FailureDetectors::default(),
-            retransmissions: Retransmissions::default(),
+            retransmissions: RetransmissionTimers::default(),
             metrics: Metrics::default(),
             settings: Arc::new(settings),
         };
@@ -83,7 +83,9 @@ impl Clock {
             clock.metrics.restart(self.now);
             for leader in world.cluster().leaders() {
                 clock.detectors.reset(leader);
-                clock.detectors.sync(leader, self.now, world);
+                clock
+                    .detectors
+                    .sync_with_leader_state(leader, self.now, world);
             }
         }
         clock.settings = Arc::new(settings);
@@ -108,7 +110,7 @@ impl Clock {
     /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if
     /// it is not in flight.
     pub fn arrival_time(&self, envelope: &Envelope) -> Option<Duration> {
-        self.arrivals.time_of(envelope)
+        self.arrivals.arrival_time(envelope)
     }
 
     /// Returns the failure detector of `leader`, or `None` if it is leading or has crashed.
@@ -117,7 +119,7 @@ impl Clock {
     }
 
     /// Returns the current timeout of `leader`. Only AIMD makes it differ from the base timeout.
-    pub fn timeout_of(&self, leader: LeaderId) -> Duration {
+    pub fn leader_timeout(&self, leader: LeaderId) -> Duration {
         self.detectors.timeout_of(leader, &self.settings)
     }
 
@@ -129,13 +131,13 @@ impl Clock {
         if let Some(action) = self.immediate_action(world) {
             return Some((self.now, action));
         }
-        let arrival = self.arrivals.next(world);
-        let detection = self.detectors.next(world, &self.settings);
+        let arrival = self.arrivals.next_arrival(world);
+        let detection = self.detectors.next_ping_or_timeout(world, &self.settings);
         let events = arrival.into_iter().chain(detection);
         let event = events.min_by_key(|(time, _)| self.now.max(*time));
         let retry = self
             .retransmissions
-            .next(self.settings.retransmission_interval())
+            .next_expiry(self.settings.retransmission_interval())
             .filter(|(due, _)| event.as_ref().is_none_or(|(time, _)| due < time))
             .map(|(due, process)| (due, retry_action(world, process)));
         let (time, action) = retry.or(event)?;
@@ -148,19 +150,19 @@ impl Clock {
             return Some(Action::StartElection(leader));
         }
         let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
-        let client = clients_in_turn(world).find(|&client| is_ready(client.into()))?;
+        let client = clients_round_robin(world).find(|&client| is_ready(client.into()))?;
         Some(Action::Request(client, next_op(world)))
     }
 
     /// Returns the time at which a step requested for `time` takes place: rounded down to whole
     /// milliseconds, and never in the past.
-    pub fn step_time(&self, time: Duration) -> Duration {
-        self.now.max(whole_millis(time))
+    pub fn effective_step_time(&self, time: Duration) -> Duration {
+        self.now.max(truncate_to_millis(time))
     }
 
     /// Advances to `time` and records a step in which `action` caused `events` and led to `world`.
     pub fn observe(&mut self, time: Duration, action: &Action, events: &[Event], world: &World) {
-        self.now = self.step_time(time);
+        self.now = self.effective_step_time(time);
         self.metrics.observe(self.now, action, events, world);
         self.observe_action(action, world);
         for event in events {
@@ -211,11 +213,13 @@ impl Clock {
     }
 
     fn sync_timers(&mut self, process: ProcessId, world: &World) {
-        self.retransmissions.sync(process, self.now, world);
+        self.retransmissions
+            .sync_with_process_state(process, self.now, world);
         let ProcessId::Leader(leader) = process else {
             return;
         };
-        self.detectors.sync(leader, self.now, world);
+        self.detectors
+            .sync_with_leader_state(leader, self.now, world);
         if !world.is_up(process) || world.leader_state(leader).has_scouted {
             self.starting.remove(&leader);
         }

@@ -36,7 +36,7 @@ impl FailureDetector {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Watch {
+struct RivalPingState {
     rival: Option<Ballot>,
     unanswered_pings: u32,
     /// The time of the last pong, or the time monitoring began if there has been none.
@@ -48,7 +48,7 @@ struct Watch {
 #[derive(Clone, Debug, Default)]
 pub(super) struct FailureDetectors {
     /// Has an entry for each leader that is up and not leading.
-    watches: OrdMap<LeaderId, Watch>,
+    watches: OrdMap<LeaderId, RivalPingState>,
     /// The timeouts that AIMD has changed.
     timeouts: OrdMap<LeaderId, Duration>,
     /// A new leader repeats phase 2 for all slots up to here, which does not count as progress.
@@ -82,7 +82,7 @@ impl FailureDetectors {
     }
 
     /// Returns the earliest ping or timeout.
-    pub(super) fn next(
+    pub(super) fn next_ping_or_timeout(
         &self,
         world: &World,
         settings: &TimingSettings,
@@ -106,7 +106,12 @@ impl FailureDetectors {
     }
 
     /// Starts, retargets or stops the failure detector of `leader` to match its state.
-    pub(super) fn sync(&mut self, leader: LeaderId, now: Duration, world: &World) {
+    pub(super) fn sync_with_leader_state(
+        &mut self,
+        leader: LeaderId,
+        now: Duration,
+        world: &World,
+    ) {
         let state = world.leader_state(leader);
         let watched = self.watches.get(&leader).map(|watch| watch.rival);
         if !world.is_up(leader.into()) || state.is_leading() {
@@ -114,7 +119,7 @@ impl FailureDetectors {
                 self.watches.remove(&leader);
             }
         } else if watched != Some(state.preempted_by) {
-            let watch = Watch {
+            let watch = RivalPingState {
                 rival: state.preempted_by,
                 unanswered_pings: 0,
                 last_heard: now,
@@ -137,7 +142,7 @@ impl FailureDetectors {
         }
     }
 
-    /// Records a protocol branch that `leader` executed. Call this before [`Self::sync`].
+    /// Records a protocol branch that `leader` executed. Call this before [`Self::sync_with_leader_state`].
     pub(super) fn observe_branch(
         &mut self,
         leader: LeaderId,

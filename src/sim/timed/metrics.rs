@@ -12,7 +12,7 @@ const SMOOTHING: Duration = Duration::from_millis(500);
 
 /// An event to mark on the time axis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TimeMark {
+pub enum TimeAxisMark {
     /// A leader spawned a scout for this ballot.
     Election(Ballot),
     /// A node crashed.
@@ -31,28 +31,28 @@ pub enum TimeMark {
 /// accept any time at or after the last step, so a screen can animate between steps.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Metrics {
-    started: Duration,
+    start_time: Duration,
     /// The submission time of each command that is not yet complete.
     submitted: OrdMap<CommandId, Duration>,
     /// Cumulative number of completed commands, keyed by completion time.
     completed: OrdMap<Duration, u32>,
     /// Latency histogram: the number of commands with each latency.
     latencies: OrdMap<Duration, u32>,
-    longest_gap: Duration,
+    longest_response_gap: Duration,
     messages: u64,
     elections: u32,
     /// Keyed by time, then by the order of occurrence.
-    marks: OrdMap<(Duration, usize), TimeMark>,
+    recent_marks: OrdMap<(Duration, usize), TimeAxisMark>,
 }
 
 impl Metrics {
     /// Returns the time at which measuring began.
-    pub fn started(&self) -> Duration {
-        self.started
+    pub fn start_time(&self) -> Duration {
+        self.start_time
     }
 
     /// Returns the number of completed commands.
-    pub fn command_count(&self) -> u32 {
+    pub fn completed_command_count(&self) -> u32 {
         self.completed.get_max().map_or(0, |(_, total)| *total)
     }
 
@@ -75,19 +75,20 @@ impl Metrics {
     ///
     /// Pings, pongs and messages within a machine are not counted.
     pub fn messages_per_command(&self) -> Option<f64> {
-        let commands = self.command_count();
+        let commands = self.completed_command_count();
         (commands > 0).then(|| self.messages as f64 / f64::from(commands))
     }
 
     /// Returns the time since the last command completed, or since measuring began if none has.
     pub fn time_since_last_response(&self, now: Duration) -> Duration {
         let last = self.completed.get_max().map(|(time, _)| *time);
-        now.saturating_sub(last.unwrap_or(self.started))
+        now.saturating_sub(last.unwrap_or(self.start_time))
     }
 
     /// Returns the longest time between two completions, or since the last one if that is longer.
-    pub fn longest_gap(&self, now: Duration) -> Duration {
-        self.longest_gap.max(self.time_since_last_response(now))
+    pub fn longest_response_gap(&self, now: Duration) -> Duration {
+        self.longest_response_gap
+            .max(self.time_since_last_response(now))
     }
 
     /// Returns `true` if no command has completed for more than twice the median latency.
@@ -108,34 +109,34 @@ impl Metrics {
     ///
     /// The rate is averaged over at least 0.5 s and holds from one completion to the next. It drops
     /// to zero when the next one is overdue by half the median latency.
-    pub fn throughput(&self, now: Duration, span: Duration, samples: usize) -> Vec<f64> {
+    pub fn throughput_samples(&self, now: Duration, span: Duration, samples: usize) -> Vec<f64> {
         let hold = SMOOTHING.max(self.median_latency().unwrap_or_default() * 3 / 2);
         let ages = (0..samples as u32)
             .rev()
             .map(|age| span * age / samples as u32);
-        let rates = ages.map(|age| self.rate_at(now.checked_sub(age)?, hold));
+        let rates = ages.map(|age| self.throughput_at(now.checked_sub(age)?, hold));
         rates.map(Option::unwrap_or_default).collect()
     }
 
-    fn rate_at(&self, time: Duration, hold: Duration) -> Option<f64> {
+    fn throughput_at(&self, time: Duration, hold: Duration) -> Option<f64> {
         let (&end, &total) = self.completed.get_prev(&time)?;
         if time > end + hold {
             return None;
         }
         let earlier = self.completed.get_prev(&end.saturating_sub(SMOOTHING));
-        let (start, before) = earlier.map_or((self.started, 0), |(&time, &total)| (time, total));
+        let (start, before) = earlier.map_or((self.start_time, 0), |(&time, &total)| (time, total));
         let interval = SMOOTHING.max(end.saturating_sub(start));
         Some(f64::from(total - before) / interval.as_secs_f64())
     }
 
     /// Returns the faults and elections in the `span` that ends at `now`, oldest first.
-    pub fn marks(
+    pub fn recent_marks(
         &self,
         now: Duration,
         span: Duration,
-    ) -> impl DoubleEndedIterator<Item = (Duration, TimeMark)> {
+    ) -> impl DoubleEndedIterator<Item = (Duration, TimeAxisMark)> {
         let marks = self
-            .marks
+            .recent_marks
             .range((now.saturating_sub(span), 0)..=(now, usize::MAX));
         marks.map(|(&(time, _), &mark)| (time, mark))
     }
@@ -146,7 +147,7 @@ impl Metrics {
     /// Discards the measurements so far. Commands in progress keep their submission times.
     pub(super) fn restart(&mut self, now: Duration) {
         *self = Self {
-            started: now,
+            start_time: now,
             submitted: self.submitted.clone(),
             ..Self::default()
         };
@@ -160,17 +161,19 @@ impl Metrics {
         world: &World,
     ) {
         match *action {
-            Action::Crash(machine) => self.mark(now, TimeMark::Crash(machine)),
+            Action::Crash(machine) => self.record_mark(now, TimeAxisMark::Crash(machine)),
             Action::Restart(machine) | Action::Wipe(machine) => {
-                self.mark(now, TimeMark::Restart(machine));
+                self.record_mark(now, TimeAxisMark::Restart(machine));
             }
-            Action::Partition(_) => self.mark(now, TimeMark::Partition),
-            Action::Heal => self.mark(now, TimeMark::Heal),
+            Action::Partition(_) => self.record_mark(now, TimeAxisMark::Partition),
+            Action::Heal => self.record_mark(now, TimeAxisMark::Heal),
             _ => {}
         }
         for event in events {
             match event {
-                Event::Sent(envelope) if is_counted(envelope, world) => self.messages += 1,
+                Event::Sent(envelope) if counts_toward_message_total(envelope, world) => {
+                    self.messages += 1
+                }
                 Event::Executed { branch, .. } => self.observe_branch(now, action, branch),
                 _ => {}
             }
@@ -188,7 +191,7 @@ impl Metrics {
             } => self.record_completion(now, command),
             HandlerBranch::SpawnScout { ballot } => {
                 self.elections += 1;
-                self.mark(now, TimeMark::Election(ballot));
+                self.record_mark(now, TimeAxisMark::Election(ballot));
             }
             _ => {}
         }
@@ -199,18 +202,20 @@ impl Metrics {
             self.submitted.remove(&command);
             *self.latencies.entry(latency).or_default() += 1;
         }
-        if self.command_count() > 0 {
-            self.longest_gap = self.longest_gap(now);
+        if self.completed_command_count() > 0 {
+            self.longest_response_gap = self.longest_response_gap(now);
         }
-        self.completed.insert(now, self.command_count() + 1);
+        self.completed
+            .insert(now, self.completed_command_count() + 1);
     }
 
-    fn mark(&mut self, now: Duration, mark: TimeMark) {
-        self.marks.insert((now, self.marks.len()), mark);
+    fn record_mark(&mut self, now: Duration, mark: TimeAxisMark) {
+        self.recent_marks
+            .insert((now, self.recent_marks.len()), mark);
     }
 }
 
-fn is_counted(envelope: &Envelope, world: &World) -> bool {
+fn counts_toward_message_total(envelope: &Envelope, world: &World) -> bool {
     let is_heartbeat = matches!(
         envelope.message,
         Message::Ping { .. } | Message::Pong { .. }

@@ -14,6 +14,6 @@ mod simulation;
 
 pub use clock::Clock;
 pub use failure_detector::FailureDetector;
-pub use metrics::{Metrics, TimeMark};
+pub use metrics::{Metrics, TimeAxisMark};
 pub use settings::{BackOff, InvalidTiming, TimingSettings};
 pub use simulation::Simulation;

@@ -8,14 +8,15 @@ use crate::protocol::{
     Ballot, ClientId, CommandId, LeaderId, Message, PValue, ProcessId, ReplicaId, Slot,
 };
 use crate::sim::schedule::recovery::{
-    awaits_decision, can_complete_both_phases, current_leader, is_decision_lost, leader_retry,
+    awaits_decision, can_complete_both_phases, current_leader, is_decision_lost,
+    leader_retry_action,
 };
 use crate::sim::schedule::workload::{command_to_retry, next_op};
 use crate::sim::{Action, World};
 
 /// The oldest reply that a process is waiting for. Its timer restarts when this changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Awaited {
+enum AwaitedReply {
     Response(CommandId),
     Decision(Slot),
     Promises(Ballot),
@@ -24,23 +25,28 @@ enum Awaited {
 
 /// A timer for each process that is waiting for a reply.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Retransmissions {
-    waiting_since: OrdMap<ProcessId, (Duration, Awaited)>,
+pub(super) struct RetransmissionTimers {
+    waiting_since: OrdMap<ProcessId, (Duration, AwaitedReply)>,
 }
 
-impl Retransmissions {
+impl RetransmissionTimers {
     pub(super) fn is_waiting(&self, process: ProcessId) -> bool {
         self.waiting_since.contains_key(&process)
     }
 
-    /// Cancels the timer of `process`. The next [`Self::sync`] restarts it if it is still needed.
+    /// Cancels the timer of `process`. The next [`Self::sync_with_process_state`] restarts it if it is still needed.
     pub(super) fn reset(&mut self, process: ProcessId) {
         self.waiting_since.remove(&process);
     }
 
     /// Starts, restarts or cancels the timer of `process` to match its state.
-    pub(super) fn sync(&mut self, process: ProcessId, now: Duration, world: &World) {
-        let awaited = awaited_by(world, process);
+    pub(super) fn sync_with_process_state(
+        &mut self,
+        process: ProcessId,
+        now: Duration,
+        world: &World,
+    ) {
+        let awaited = reply_awaited_by(world, process);
         if awaited
             == self
                 .waiting_since
@@ -56,7 +62,7 @@ impl Retransmissions {
     }
 
     /// Returns the process that has waited longest, and the time at which its timer fires.
-    pub(super) fn next(&self, interval: Duration) -> Option<(Duration, ProcessId)> {
+    pub(super) fn next_expiry(&self, interval: Duration) -> Option<(Duration, ProcessId)> {
         let timers = self.waiting_since.iter();
         timers
             .map(|(&process, &(since, _))| (since + interval, process))
@@ -64,13 +70,13 @@ impl Retransmissions {
     }
 }
 
-fn awaited_by(world: &World, process: ProcessId) -> Option<Awaited> {
+fn reply_awaited_by(world: &World, process: ProcessId) -> Option<AwaitedReply> {
     match process {
-        ProcessId::Client(client) => awaited_command(world, client).map(Awaited::Response),
+        ProcessId::Client(client) => awaited_command(world, client).map(AwaitedReply::Response),
         ProcessId::Replica(replica) => {
             let replica = world.replica_state(replica);
             let is_waiting = world.is_up(process) && awaits_decision(replica);
-            is_waiting.then_some(Awaited::Decision(replica.slot_out))
+            is_waiting.then_some(AwaitedReply::Decision(replica.slot_out))
         }
         ProcessId::Leader(leader) => {
             let leader = world.leader_state(leader);
@@ -78,11 +84,11 @@ fn awaited_by(world: &World, process: ProcessId) -> Option<Awaited> {
                 return None;
             }
             if leader.is_scouting() {
-                return Some(Awaited::Promises(leader.ballot_num));
+                return Some(AwaitedReply::Promises(leader.ballot_num));
             }
             let mut pvalues = leader.commanders.keys().copied();
             let oldest = pvalues.find(|pvalue| pvalue.ballot == leader.ballot_num);
-            oldest.map(Awaited::Votes)
+            oldest.map(AwaitedReply::Votes)
         }
         ProcessId::Acceptor(_) => None,
     }
@@ -110,22 +116,24 @@ pub(super) fn retry_action(world: &World, process: ProcessId) -> Action {
             None => Action::Request(client, next_op(world)),
         }),
         ProcessId::Replica(replica) => {
-            leader_of_lost_decision(world, replica).map(Action::StartElection)
+            leader_needing_reelection(world, replica).map(Action::StartElection)
         }
         ProcessId::Leader(leader) if can_complete_both_phases(world, leader) => {
-            leader_retry(world, world.leader_state(leader))
+            leader_retry_action(world, world.leader_state(leader))
         }
         _ => None,
     };
     retry.unwrap_or(Action::Resend(process))
 }
 
-fn leader_of_lost_decision(world: &World, replica: ReplicaId) -> Option<LeaderId> {
+fn leader_needing_reelection(world: &World, replica: ReplicaId) -> Option<LeaderId> {
     let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
     leaders.retain(|&id| world.can_reach(replica, id) && can_complete_both_phases(world, id));
     let leader = current_leader(world, &leaders)?;
     let replica = world.replica_state(replica);
-    let mut sent = world.network().on_link(leader.id.into(), replica.id.into());
+    let mut sent = world
+        .network()
+        .messages_on_link(leader.id.into(), replica.id.into());
     let is_on_its_way = sent.any(|(envelope, _)| {
         matches!(envelope.message, Message::Decision { slot, .. } if slot == replica.slot_out)
     });

@@ -118,19 +118,19 @@ impl TimingSettings {
     /// Returns [`InvalidTiming`] for the first setting that is out of range.
     pub fn validate(&self) -> Result<(), InvalidTiming> {
         let Self { delay, jitter, .. } = *self;
-        if !is_millis_in(delay, 1..=MAX_MILLIS) {
+        if !is_whole_millis_in_range(delay, 1..=MAX_MILLIS) {
             return Err(InvalidTiming::Delay(delay));
         }
-        if !is_millis_in(jitter, 0..=delay.as_millis()) {
+        if !is_whole_millis_in_range(jitter, 0..=delay.as_millis()) {
             return Err(InvalidTiming::Jitter { jitter, delay });
         }
         if self.loss_percent > 100 {
             return Err(InvalidTiming::Loss(self.loss_percent));
         }
-        if !is_millis_in(self.ping_interval, 1..=MAX_MILLIS) {
+        if !is_whole_millis_in_range(self.ping_interval, 1..=MAX_MILLIS) {
             return Err(InvalidTiming::PingInterval(self.ping_interval));
         }
-        if !is_millis_in(self.timeout, 1..=MAX_MILLIS) {
+        if !is_whole_millis_in_range(self.timeout, 1..=MAX_MILLIS) {
             return Err(InvalidTiming::Timeout(self.timeout));
         }
         Ok(())
@@ -142,11 +142,11 @@ impl TimingSettings {
     }
 }
 
-fn is_millis_in(duration: Duration, range: RangeInclusive<u128>) -> bool {
-    duration == whole_millis(duration) && range.contains(&duration.as_millis())
+fn is_whole_millis_in_range(duration: Duration, range: RangeInclusive<u128>) -> bool {
+    duration == truncate_to_millis(duration) && range.contains(&duration.as_millis())
 }
 
 /// Rounds down to the resolution of the clock.
-pub(super) fn whole_millis(duration: Duration) -> Duration {
+pub(super) fn truncate_to_millis(duration: Duration) -> Duration {
     Duration::new(duration.as_secs(), duration.subsec_millis() * 1_000_000)
 }

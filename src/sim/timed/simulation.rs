@@ -63,7 +63,7 @@ impl Simulation {
     }
 
     /// Returns the action that is due next and its time, unless that is after `end`.
-    pub fn next_until(&self, end: Duration) -> Option<(Duration, Action)> {
+    pub fn next_action_due_by(&self, end: Duration) -> Option<(Duration, Action)> {
         let next = self.clock.next_action(&self.state.world);
         next.filter(|(time, _)| *time <= end)
     }
@@ -85,7 +85,7 @@ impl Simulation {
     ///
     /// Returns [`NotEnabled::TooManyCommands`] if the run has used up its command ids.
     pub fn run_until(&mut self, end: Duration) -> Result<(), NotEnabled> {
-        while let Some((time, action)) = self.next_until(end) {
+        while let Some((time, action)) = self.next_action_due_by(end) {
             self.apply_at(time, &action)?;
         }
         Ok(())

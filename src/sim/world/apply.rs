@@ -22,27 +22,27 @@ impl World {
     /// Returns [`NotEnabled`] if `action` can't be applied. The world is then unchanged.
     pub fn apply(&mut self, action: &Action) -> ApplyResult {
         match action {
-            Action::Request(client, op) => self.request(*client, op),
+            Action::Request(client, op) => self.submit_new_command(*client, op),
             Action::RetryRequest(client, command) => self.send_request(*client, *command),
             Action::StartElection(leader) => self.start_election(*leader),
-            Action::StartElectionWith(ballot) => self.start_election_with(*ballot),
-            Action::Propose(proposal) => self.propose(proposal),
+            Action::StartElectionWith(ballot) => self.start_election_with_ballot(*ballot),
+            Action::Propose(proposal) => self.propose_directly(proposal),
             Action::Deliver(envelope) => self.deliver(envelope),
             Action::Drop(envelope) => self.drop_message(envelope),
             Action::Duplicate(envelope) => self.duplicate(envelope),
             Action::Crash(machine) => self.crash(*machine),
             Action::Restart(machine) => self.restart(*machine),
-            Action::Wipe(machine) => self.wipe(*machine),
+            Action::Wipe(machine) => self.wipe_disk_and_restart(*machine),
             Action::Partition(partition) => self.set_partition(partition),
             Action::Heal => self.heal(),
             Action::Resend(process) => self.resend(*process),
-            Action::Ping(leader) => self.ping(*leader),
-            Action::Timeout(leader) => self.timeout(*leader),
+            Action::Ping(leader) => self.ping_monitored_leaders(*leader),
+            Action::Timeout(leader) => self.start_election_on_timeout(*leader),
             Action::SetOption(change) => self.set_option(*change),
         }
     }
 
-    fn request(&mut self, client: ClientId, op: &Op) -> ApplyResult {
+    fn submit_new_command(&mut self, client: ClientId, op: &Op) -> ApplyResult {
         self.require_up(client.into())?;
         self.require_valid_new_command(op)?;
         if let Some(next) = self.next_workload_request()
@@ -59,7 +59,7 @@ impl World {
     }
 
     pub(super) fn require_valid_new_command(&self, op: &Op) -> Result<(), NotEnabled> {
-        self.check_op(op)?;
+        self.check_reconfiguration_op(op)?;
         if self.context.commands.len() >= MAX_COMMANDS {
             return Err(NotEnabled::TooManyCommands(MAX_COMMANDS));
         }
@@ -84,17 +84,17 @@ impl World {
         Ok(self.run_handler(leader.into(), &ProcessInput::StartElection))
     }
 
-    fn ping(&mut self, leader: LeaderId) -> ApplyResult {
-        self.require_rival(leader)?;
+    fn ping_monitored_leaders(&mut self, leader: LeaderId) -> ApplyResult {
+        self.require_monitored_leader(leader)?;
         Ok(self.run_handler(leader.into(), &ProcessInput::Ping))
     }
 
-    fn timeout(&mut self, leader: LeaderId) -> ApplyResult {
-        self.require_rival(leader)?;
+    fn start_election_on_timeout(&mut self, leader: LeaderId) -> ApplyResult {
+        self.require_monitored_leader(leader)?;
         Ok(self.run_handler(leader.into(), &ProcessInput::StartElection))
     }
 
-    fn require_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
+    fn require_monitored_leader(&self, leader: LeaderId) -> Result<(), NotEnabled> {
         self.require_up(leader.into())?;
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
         if monitored.is_empty() {
@@ -104,7 +104,7 @@ impl World {
     }
 
     fn deliver(&mut self, envelope: &Envelope) -> ApplyResult {
-        self.can_deliver(envelope)?;
+        self.check_deliverable(envelope)?;
         self.network.remove_one(envelope);
         let input = ProcessInput::Receive {
             from: envelope.from,
@@ -118,7 +118,7 @@ impl World {
     /// # Errors
     ///
     /// Fails if the message is not in flight, its receiver is down, or its link is cut.
-    pub fn can_deliver(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
+    pub fn check_deliverable(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
         if !self.network.contains(envelope) {
             return Err(NotEnabled::NotInFlight(Box::new(envelope.clone())));
         }
@@ -135,13 +135,13 @@ impl World {
     }
 
     fn drop_message(&mut self, envelope: &Envelope) -> ApplyResult {
-        self.can_drop(envelope)?;
+        self.check_droppable(envelope)?;
         self.network.remove_one(envelope);
         Ok(vec![Event::Environment(EnvironmentEvent::Drop)])
     }
 
     fn duplicate(&mut self, envelope: &Envelope) -> ApplyResult {
-        self.can_drop(envelope)?;
+        self.check_droppable(envelope)?;
         self.network.add(envelope.clone());
         Ok(vec![Event::Environment(EnvironmentEvent::Duplicate)])
     }
@@ -151,7 +151,7 @@ impl World {
     /// # Errors
     ///
     /// Fails if the message is not in flight, or stays within one machine.
-    pub fn can_drop(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
+    pub fn check_droppable(&self, envelope: &Envelope) -> Result<(), NotEnabled> {
         if !self.network.contains(envelope) {
             return Err(NotEnabled::NotInFlight(Box::new(envelope.clone())));
         }
@@ -165,7 +165,7 @@ impl World {
     }
 
     fn crash(&mut self, machine: Machine) -> ApplyResult {
-        self.require_machine(machine)?;
+        self.require_whole_machine(machine)?;
         if !self.is_machine_up(machine) {
             return Err(NotEnabled::AlreadyDown(machine));
         }
@@ -173,12 +173,12 @@ impl World {
     }
 
     fn restart(&mut self, machine: Machine) -> ApplyResult {
-        self.require_machine(machine)?;
+        self.require_whole_machine(machine)?;
         Ok(self.crash_or_restart(machine, &ProcessInput::Restart))
     }
 
-    fn wipe(&mut self, machine: Machine) -> ApplyResult {
-        self.require_machine(machine)?;
+    fn wipe_disk_and_restart(&mut self, machine: Machine) -> ApplyResult {
+        self.require_whole_machine(machine)?;
         let acceptor = machine
             .acceptor()
             .ok_or(NotEnabled::NotAnAcceptor(machine))?;
@@ -200,7 +200,7 @@ impl World {
 
     fn set_partition(&mut self, partition: &Partition) -> ApplyResult {
         for machine in partition.machines() {
-            self.require_machine(machine)?;
+            self.require_whole_machine(machine)?;
         }
         self.partition = Some(partition.clone());
         Ok(vec![Event::Environment(EnvironmentEvent::Partition)])
@@ -248,14 +248,14 @@ impl World {
             ProcessId::Leader(_) => self.leaders[index].handle(ctx, process, input),
             ProcessId::Acceptor(_) => self.acceptors[index].handle(ctx, process, input),
         };
-        for envelope in events.iter().filter_map(Event::sent) {
+        for envelope in events.iter().filter_map(Event::sent_message) {
             self.network.add(envelope.clone());
         }
         events
     }
 
     /// Checks that `machine` exists and is not just one process of a server.
-    fn require_machine(&self, machine: Machine) -> Result<(), NotEnabled> {
+    fn require_whole_machine(&self, machine: Machine) -> Result<(), NotEnabled> {
         self.check_exists(machine)?;
         if let Machine::Process(process) = machine
             && let Machine::Server(server) = Machine::hosting(process, self.cluster())

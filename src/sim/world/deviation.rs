@@ -18,7 +18,10 @@ impl World {
         let Ok(correct_events) = correct.apply(&action.with_disk_intact()) else {
             return false;
         };
-        let (correct, actual) = (correct.without_reports(), after.clone().without_reports());
+        let (correct, actual) = (
+            correct.without_scout_reports(),
+            after.clone().without_scout_reports(),
+        );
         correct_events != events || !correct.processes().eq(actual.processes())
     }
 
@@ -36,7 +39,7 @@ impl World {
     }
 
     /// Clears the scouts' `reports`. Only a bug fills them in, but that alone changes nothing.
-    fn without_reports(mut self) -> Self {
+    fn without_scout_reports(mut self) -> Self {
         for leader in &mut self.leaders {
             let scouts = &mut leader.state_mut().scouts;
             for (ballot, mut scout) in scouts.clone() {

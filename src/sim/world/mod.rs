@@ -3,29 +3,29 @@
 mod apply;
 mod connectivity;
 mod deviation;
-mod directed;
-mod enabled;
+mod direct_actions;
+mod enabled_actions;
+mod message_relevance;
 mod not_enabled;
 mod reconfiguration;
-mod relevance;
 
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, Client, ClientId, Cluster, Command, CommandId, Context, Leader, LeaderId,
-    LeaderStart, ProcessId, Replica, ReplicaId,
+    Acceptor, AcceptorId, Client, ClientId, Cluster, Command, CommandId, Leader, LeaderId,
+    LeaderStart, ProcessId, ProtocolContext, Replica, ReplicaId,
 };
 
 use super::process::ProcessInput;
 use super::setup::{
-    ClientRequest, InitialCommand, InitialProposal, Setup, SetupError, check_cluster, check_config,
+    ClientRequest, InitialProposal, ProposedCommand, Setup, SetupError, check_cluster, check_config,
 };
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
-pub(super) use directed::MAX_ROUND;
+pub(super) use direct_actions::MAX_ROUND;
+pub use message_relevance::MessageRelevance;
 pub use not_enabled::NotEnabled;
 pub use reconfiguration::AcceptorStatus;
-pub use relevance::Relevance;
 
 /// The state of every process and of the network. Cloning is cheap.
 ///
@@ -33,7 +33,7 @@ pub use relevance::Relevance;
 /// is in [`History`](super::History).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct World {
-    pub(crate) context: Arc<Context>,
+    pub(crate) context: Arc<ProtocolContext>,
     pub(crate) clients: Vec<Process<Client>>,
     pub(crate) replicas: Vec<Process<Replica>>,
     pub(crate) leaders: Vec<Process<Leader>>,
@@ -55,7 +55,7 @@ impl World {
     pub fn new(setup: &Setup) -> Result<Self, SetupError> {
         check_cluster(setup.cluster)?;
         check_config(setup.cluster, &setup.config)?;
-        let context = Context {
+        let context = ProtocolContext {
             cluster: setup.cluster,
             config: setup.config.clone(),
             commands: imbl::Vector::new(),
@@ -89,7 +89,7 @@ impl World {
         };
         for request in &setup.workload {
             world.check_exists(request.client)?;
-            world.check_op(&request.op)?;
+            world.check_reconfiguration_op(&request.op)?;
         }
         for proposal in &setup.proposals {
             world.add_initial_proposal(proposal)?;
@@ -117,16 +117,16 @@ impl World {
             });
         }
         let command = match command {
-            InitialCommand::New(op) => {
-                self.check_op(op)?;
+            ProposedCommand::New(op) => {
+                self.check_reconfiguration_op(op)?;
                 let client = self.context.cluster.clients().next();
                 self.add_command(Command {
                     client,
                     op: op.clone(),
                 })
             }
-            InitialCommand::Existing(id) if self.context.command(*id).is_some() => *id,
-            InitialCommand::Existing(id) => return Err(SetupError::UnknownCommand(*id)),
+            ProposedCommand::Existing(id) if self.context.command(*id).is_some() => *id,
+            ProposedCommand::Existing(id) => return Err(SetupError::UnknownCommand(*id)),
         };
         let proposals = &mut self.leaders[usize::from(*leader)].state_mut().proposals;
         if proposals.insert(*slot, command).is_some() {
@@ -159,7 +159,7 @@ impl World {
     }
 
     /// Returns the cluster size, the options and the commands requested so far.
-    pub fn context(&self) -> &Context {
+    pub fn context(&self) -> &ProtocolContext {
         &self.context
     }
 

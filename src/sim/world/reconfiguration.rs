@@ -95,7 +95,7 @@ impl World {
     }
 
     /// Checks that `op`, if it is a reconfiguration, names a possible configuration.
-    pub(super) fn check_op(&self, op: &Op) -> Result<(), InvalidReconfiguration> {
+    pub(super) fn check_reconfiguration_op(&self, op: &Op) -> Result<(), InvalidReconfiguration> {
         let Op::Reconfigure(acceptors) = op else {
             return Ok(());
         };

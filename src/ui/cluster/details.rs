@@ -1,6 +1,6 @@
 //! The lines of a box that follow its fields.
 
-use crate::app::{Countdown, RunViewModel};
+use crate::app::{ElectionCountdown, RunViewModel};
 use crate::protocol::ProcessId;
 use crate::ui::text::format_seconds;
 
@@ -9,7 +9,7 @@ const MAX_KEY_VALUE_PAIRS: usize = 12;
 const GAUGE_WIDTH: usize = 8;
 
 /// Returns the state of `process` that the slides leave out, the most useful line first.
-pub(super) fn detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
+pub(super) fn replica_detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
     let replica = match process {
         ProcessId::Replica(id) if model.view.shows_everything() => model.world().replica(id),
         _ => None,
@@ -34,26 +34,26 @@ pub(super) fn detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<
 }
 
 /// Returns what `process` is waiting for, the most important line first.
-pub(super) fn status_lines(
+pub(super) fn process_status_lines(
     model: &RunViewModel<'_>,
     process: ProcessId,
     width: u16,
 ) -> Vec<String> {
     let mut lines = Vec::new();
     if let ProcessId::Leader(leader) = process
-        && let Some(countdown) = model.countdown(leader)
+        && let Some(countdown) = model.election_countdown(leader)
     {
-        lines.extend(countdown_lines(&countdown));
+        lines.extend(election_countdown_lines(&countdown));
     }
-    lines.extend(model.status(process, width.into()));
+    lines.extend(model.process_status_lines(process, width.into()));
     lines
 }
 
-fn countdown_lines(
-    Countdown {
+fn election_countdown_lines(
+    ElectionCountdown {
         detector,
         time_left,
-    }: &Countdown,
+    }: &ElectionCountdown,
 ) -> [String; 2] {
     let fraction_left = time_left.div_duration_f64(detector.timeout).min(1.0);
     let filled = (fraction_left * GAUGE_WIDTH as f64).ceil() as usize;

@@ -5,8 +5,8 @@ use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::narration::VisibleField;
-use crate::ui::highlight::highlight;
-use crate::ui::text::{columns, first_fitting, truncate};
+use crate::ui::highlight::highlight_notation;
+use crate::ui::text::{display_width, first_fitting_text, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Formats `name: value` in at most `max_rows` lines of `width` columns.
@@ -21,7 +21,7 @@ pub(super) fn field_lines(
 ) -> Vec<Line<'static>> {
     let name = field.field.name();
     if !field.field.is_scalar() {
-        return list_lines(model, &format!("{name}: "), field, width, max_rows);
+        return list_field_lines(model, &format!("{name}: "), field, width, max_rows);
     }
     let (value, is_new) = field.values.first().cloned().unwrap_or_default();
     // In a narrow box, the name gives way to the value.
@@ -32,29 +32,29 @@ pub(super) fn field_lines(
         format!("{short_name}: {value}"),
         value,
     ];
-    let text = first_fitting(texts, width);
-    vec![highlight(model, &text, emphasis(is_new))]
+    let text = first_fitting_text(texts, width);
+    vec![highlight_notation(model, &text, bold_if_new(is_new))]
 }
 
 /// Returns the value of `field`, without its name, in one line of `width` columns.
-pub(super) fn value_line(
+pub(super) fn field_value_line(
     model: &RunViewModel<'_>,
     field: &VisibleField,
     width: u16,
 ) -> Line<'static> {
     if field.field.is_scalar() {
         let (value, is_new) = field.values.first().cloned().unwrap_or_default();
-        return highlight(model, &truncate(&value, width), emphasis(is_new));
+        return highlight_notation(model, &truncate(&value, width), bold_if_new(is_new));
     }
-    list_lines(model, "", field, width, 1).swap_remove(0)
+    list_field_lines(model, "", field, width, 1).swap_remove(0)
 }
 
-const fn emphasis(is_new: bool) -> Style {
+const fn bold_if_new(is_new: bool) -> Style {
     if is_new { BOLD } else { PLAIN }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Spacing {
+enum CommaSpacing {
     /// `⟨0.1, 1, A⟩`, as on the slides.
     Normal,
     /// `⟨0.1,1,A⟩`.
@@ -63,7 +63,7 @@ enum Spacing {
 
 /// How the number of omitted entries is written.
 #[derive(Clone, Copy)]
-enum OmittedCount {
+enum OmittedCountFormat {
     /// `+3 older`.
     Explained,
     /// `+3`.
@@ -71,13 +71,13 @@ enum OmittedCount {
 }
 
 /// The ways to write a list, from the most readable to the shortest.
-const LIST_FORMATS: [(Spacing, OmittedCount); 3] = [
-    (Spacing::Normal, OmittedCount::Explained),
-    (Spacing::Compact, OmittedCount::Explained),
-    (Spacing::Compact, OmittedCount::Bare),
+const LIST_FORMATS: [(CommaSpacing, OmittedCountFormat); 3] = [
+    (CommaSpacing::Normal, OmittedCountFormat::Explained),
+    (CommaSpacing::Compact, OmittedCountFormat::Explained),
+    (CommaSpacing::Compact, OmittedCountFormat::Bare),
 ];
 
-fn list_lines(
+fn list_field_lines(
     model: &RunViewModel<'_>,
     label: &str,
     field: &VisibleField,
@@ -105,8 +105,8 @@ fn fit_newest_entries(
     let max_skipped = field.values.len().saturating_sub(1);
     for skipped in min_skipped..=max_skipped {
         for (spacing, count) in LIST_FORMATS {
-            let entries = entries(model, field, skipped, spacing, count);
-            let lines = pack(label, entries, spacing, width);
+            let entries = styled_list_entries(model, field, skipped, spacing, count);
+            let lines = wrap_list_entries(label, entries, spacing, width);
             let fits = lines.iter().all(|line| line.width() <= width.into());
             if fits && lines.len() <= max_rows.into() {
                 return Some(lines);
@@ -121,7 +121,7 @@ fn fit_newest_entries(
 fn max_fitting_entries(field: &VisibleField, room: usize) -> usize {
     let mut used = 0;
     for (count, (value, _)) in field.values.iter().rev().enumerate() {
-        used += usize::from(columns(&compact(value))) + ",".len();
+        used += usize::from(display_width(&remove_spaces_after_commas(value))) + ",".len();
         if used > room {
             return count;
         }
@@ -129,41 +129,43 @@ fn max_fitting_entries(field: &VisibleField, room: usize) -> usize {
     field.values.len()
 }
 
-fn compact(value: &str) -> String {
+fn remove_spaces_after_commas(value: &str) -> String {
     value.replace(", ", ",")
 }
 
 /// Returns the entries of a list, with the oldest `skipped` replaced by a count.
-fn entries(
+fn styled_list_entries(
     model: &RunViewModel<'_>,
     field: &VisibleField,
     skipped: usize,
-    spacing: Spacing,
-    omitted_count: OmittedCount,
+    spacing: CommaSpacing,
+    omitted_count: OmittedCountFormat,
 ) -> Vec<Line<'static>> {
     let mut entries = Vec::new();
     match (field.omitted + skipped, omitted_count) {
         (0, _) => {}
-        (count, OmittedCount::Explained) => {
+        (count, OmittedCountFormat::Explained) => {
             entries.push(Span::styled(format!("+{count} older"), DIM).into());
         }
-        (count, OmittedCount::Bare) => entries.push(Span::styled(format!("+{count}"), DIM).into()),
+        (count, OmittedCountFormat::Bare) => {
+            entries.push(Span::styled(format!("+{count}"), DIM).into())
+        }
     }
     for (value, is_new) in &field.values[skipped..] {
         let text = match spacing {
-            Spacing::Normal => value.clone(),
-            Spacing::Compact => compact(value),
+            CommaSpacing::Normal => value.clone(),
+            CommaSpacing::Compact => remove_spaces_after_commas(value),
         };
-        entries.push(highlight(model, &text, emphasis(*is_new)));
+        entries.push(highlight_notation(model, &text, bold_if_new(*is_new)));
     }
     entries
 }
 
 /// Fills lines with `label[entry, entry, …]`, aligning continuation lines if there is room.
-fn pack(
+fn wrap_list_entries(
     label: &str,
     entries: Vec<Line<'static>>,
-    spacing: Spacing,
+    spacing: CommaSpacing,
     width: u16,
 ) -> Vec<Line<'static>> {
     let opening = format!("{label}[");
@@ -171,9 +173,9 @@ fn pack(
         return vec![Line::from(opening + "]")];
     }
     let widest = entries.iter().map(Line::width).max().unwrap_or(0) as u16 + 1;
-    let can_align = columns(&opening) + widest <= width || spacing == Spacing::Normal;
+    let can_align = display_width(&opening) + widest <= width || spacing == CommaSpacing::Normal;
     let indent = " ".repeat(if can_align {
-        columns(&opening).into()
+        display_width(&opening).into()
     } else {
         1
     });
@@ -181,7 +183,7 @@ fn pack(
     let mut lines = Vec::new();
     let mut line = Line::from(opening);
     for (index, entry) in entries.into_iter().enumerate() {
-        let gap = usize::from(index > 0 && spacing == Spacing::Normal);
+        let gap = usize::from(index > 0 && spacing == CommaSpacing::Normal);
         let overflows = line.width() + gap + entry.width() + 1 > width.into();
         if overflows && (index > 0 || !can_align) {
             lines.push(std::mem::replace(&mut line, Line::from(indent.clone())));

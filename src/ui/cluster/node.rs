@@ -11,12 +11,12 @@ use crate::app::{NodeBadge, PromptTargets, RunViewModel};
 use crate::narration::{ProcessField, VisibleField};
 use crate::protocol::ProcessId;
 use crate::sim::Machine;
-use crate::sim::format::pluralize;
-use crate::ui::highlight::highlight;
-use crate::ui::text::{columns, draw_lines, first_fitting, pad_to, truncate};
+use crate::sim::format::format_count;
+use crate::ui::highlight::highlight_notation;
+use crate::ui::text::{display_width, draw_lines, first_fitting_text, pad_to_width, truncate};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
-use super::details::{detail_lines, status_lines};
+use super::details::{process_status_lines, replica_detail_lines};
 use super::fields::field_lines;
 
 /// Minimum box width for padding inside the border.
@@ -44,7 +44,7 @@ pub(super) struct NodeBox<'a> {
 
 /// The text of a box.
 #[derive(Default)]
-struct Contents {
+struct NodeBoxText {
     lines: Vec<Line<'static>>,
     /// Overflow text, which is drawn on the bottom border.
     footer: Option<String>,
@@ -52,10 +52,10 @@ struct Contents {
 
 impl Widget for NodeBox<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
-        let badge = self.model.badge(self.process);
-        let (border_set, border_style) = self.border(badge);
+        let badge = self.model.status_badge(self.process);
+        let (border_set, border_style) = self.border_set_and_style(badge);
         let padding = Padding::horizontal(u16::from(area.width >= MIN_PADDED_WIDTH));
-        let [name, state] = self.titles(badge, area.width - 2);
+        let [name, state] = self.border_titles(badge, area.width - 2);
         // Where the titles overlap, the last one is on top.
         let mut block = Block::bordered()
             .border_set(border_set)
@@ -69,9 +69,10 @@ impl Widget for NodeBox<'_> {
             _ => self.running_contents(inner),
         };
         if let Some(footer) = contents.footer {
-            let footer = format!(" {} ", shorten_status(&footer, area.width - 4));
-            block =
-                block.title_bottom(highlight(self.model, &footer, Style::reset()).right_aligned());
+            let footer = format!(" {} ", drop_leading_words_to_fit(&footer, area.width - 4));
+            block = block.title_bottom(
+                highlight_notation(self.model, &footer, Style::reset()).right_aligned(),
+            );
         }
         block.render(area, buf);
         draw_lines(contents.lines, inner, buf);
@@ -82,26 +83,26 @@ impl Widget for NodeBox<'_> {
 }
 
 impl NodeBox<'_> {
-    fn border(&self, badge: Option<NodeBadge>) -> (border::Set<'static>, Style) {
+    fn border_set_and_style(&self, badge: Option<NodeBadge>) -> (border::Set<'static>, Style) {
         match badge {
             Some(NodeBadge::Crashed) => (DASHED, FAULT),
-            Some(NodeBadge::Active) => (border::THICK, name_style(self.process)),
-            Some(NodeBadge::Scouting) => (border::ROUNDED, name_style(self.process)),
+            Some(NodeBadge::Active) => (border::THICK, process_name_style(self.process)),
+            Some(NodeBadge::Scouting) => (border::ROUNDED, process_name_style(self.process)),
             _ if self.model.just_acted(self.process) => (border::ROUNDED, PLAIN),
             _ => (border::ROUNDED, DIM),
         }
     }
 
     /// Returns the left and right titles for a top border of `width` columns.
-    fn titles(&self, badge: Option<NodeBadge>, width: u16) -> [Line<'static>; 2] {
-        let name = name_span(self.model, self.process);
+    fn border_titles(&self, badge: Option<NodeBadge>, width: u16) -> [Line<'static>; 2] {
+        let name = process_name_span(self.model, self.process);
         let mut right = Line::default().style(Style::reset());
         if let Some(badge) = badge {
             right.push_span(" ");
             right.push_span(badge_span(badge, self.process));
         }
         let room = usize::from(width).saturating_sub(name.width() + right.width() + 2);
-        if let Some(overflow) = self.overflow_label(room) {
+        if let Some(overflow) = self.hidden_messages_label(room) {
             right.spans.insert(0, Span::raw(overflow));
         }
         let role = format!(" {} ", role_name(self.process));
@@ -115,24 +116,24 @@ impl NodeBox<'_> {
     }
 
     /// Counts the messages that don't fit above the box, in at most `room` columns.
-    fn overflow_label(&self, room: usize) -> Option<String> {
+    fn hidden_messages_label(&self, room: usize) -> Option<String> {
         let count = self.overflow;
         let labels = [
-            format!(" +{}", pluralize(count, "message", "messages")),
+            format!(" +{}", format_count(count, "message", "messages")),
             format!(" +{count}▾"),
         ];
-        let fits = |label: &String| usize::from(columns(label)) <= room;
+        let fits = |label: &String| usize::from(display_width(label)) <= room;
         labels.into_iter().find(fits).filter(|_| count > 0)
     }
 
-    fn running_contents(&self, area: Rect) -> Contents {
-        let mut fields = self.fields(area);
+    fn running_contents(&self, area: Rect) -> NodeBoxText {
+        let mut fields = self.visible_fields(area);
         let mut spare_rows = area.height.saturating_sub(fields.len() as u16);
         if fields.len() > area.height.into() {
             fields.retain(|field| field.field != ProcessField::Decisions);
         }
-        let mut details = detail_lines(self.model, self.process);
-        let mut status = status_lines(self.model, self.process, area.width);
+        let mut details = replica_detail_lines(self.model, self.process);
+        let mut status = process_status_lines(self.model, self.process, area.width);
         details.truncate(spare_rows.into());
         spare_rows -= details.len() as u16;
         let hidden_status = status.split_off(status.len().min(spare_rows.into()));
@@ -142,32 +143,34 @@ impl NodeBox<'_> {
         lines.extend(
             details
                 .iter()
-                .map(|text| highlight(self.model, &truncate(text, area.width), PLAIN)),
+                .map(|text| highlight_notation(self.model, &truncate(text, area.width), PLAIN)),
         );
-        lines.extend(
-            status
-                .iter()
-                .map(|text| highlight(self.model, &shorten_status(text, area.width), PLAIN)),
-        );
+        lines.extend(status.iter().map(|text| {
+            highlight_notation(
+                self.model,
+                &drop_leading_words_to_fit(text, area.width),
+                PLAIN,
+            )
+        }));
         let footer = match hidden_status.as_slice() {
             [] => None,
             [only] => Some(only.clone()),
             [first, ..] if status.is_empty() => Some(first.clone()),
             rest => Some(format!("+{} more", rest.len())),
         };
-        Contents { lines, footer }
+        NodeBoxText { lines, footer }
     }
 
     /// Shows what is in stable storage, and only the names of the fields that were lost.
-    fn crashed_contents(&self, area: Rect) -> Contents {
-        let fields = self.fields(area).into_iter();
+    fn crashed_contents(&self, area: Rect) -> NodeBoxText {
+        let fields = self.visible_fields(area).into_iter();
         let (on_disk, lost): (Vec<_>, Vec<_>) =
             fields.partition(|field| self.model.is_on_disk(self.process, field.field));
         let lost: Vec<&str> = lost.iter().map(|field| field.field.name()).collect();
         let needed_rows = on_disk.len() as u16 + u16::from(!lost.is_empty());
         let mut spare_rows = area.height.saturating_sub(needed_rows);
 
-        let mut contents = Contents::default();
+        let mut contents = NodeBoxText::default();
         // The first spare row goes to the fields themselves.
         if spare_rows > 1 && !on_disk.is_empty() {
             contents.lines.push(Line::styled("on disk", DIM));
@@ -186,7 +189,7 @@ impl NodeBox<'_> {
             format!("lost: {}", lost.join(", ")),
             format!("lost: {}", lost.join(",")),
         ];
-        let lost = first_fitting(lost, area.width);
+        let lost = first_fitting_text(lost, area.width);
         if contents.lines.len() < area.height.into() {
             contents.lines.push(Line::styled(lost, FAULT));
         } else {
@@ -195,10 +198,10 @@ impl NodeBox<'_> {
         contents
     }
 
-    fn fields(&self, area: Rect) -> Vec<VisibleField> {
+    fn visible_fields(&self, area: Rect) -> Vec<VisibleField> {
         // No entry is shorter than "A,".
         let max_entries = usize::from(area.width / 2).min(12) * usize::from(area.height.min(4));
-        self.model.fields(self.process, max_entries)
+        self.model.visible_fields(self.process, max_entries)
     }
 
     /// Gives each field one line, and `spare_rows` more to the first lists that need them.
@@ -212,12 +215,12 @@ impl NodeBox<'_> {
         for field in fields {
             let mut lines = field_lines(self.model, field, width, 1 + spare_rows);
             spare_rows -= lines.len() as u16 - 1;
-            let text_width = width.saturating_sub(columns(DISK_TAG));
+            let text_width = width.saturating_sub(display_width(DISK_TAG));
             if self.shows_disk_tags
                 && self.model.is_on_disk(self.process, field.field)
                 && lines[0].width() <= text_width.into()
             {
-                pad_to(&mut lines[0], text_width);
+                pad_to_width(&mut lines[0], text_width);
                 lines[0].push_span(Span::styled(DISK_TAG, DIM));
             }
             all_lines.extend(lines);
@@ -227,14 +230,14 @@ impl NodeBox<'_> {
 }
 
 /// Drops leading words of `text` until it fits, because a status ends with its count.
-fn shorten_status(text: &str, width: u16) -> String {
+fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
     let suffixes = text.match_indices(' ').map(|(space, _)| &text[space + 1..]);
-    first_fitting([text].into_iter().chain(suffixes).map(str::to_owned), width)
+    first_fitting_text([text].into_iter().chain(suffixes).map(str::to_owned), width)
 }
 
 /// Returns the name of `process`: bracketed if it is a target of the pending action, and
 /// highlighted if it is the suggested target or the receiver of the selected message.
-pub(super) fn name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'static> {
+pub(super) fn process_name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'static> {
     let machine = Machine::hosting(process, model.world().cluster());
     let is_meant = |target: &Machine| [machine, process.into()].contains(target);
     let (is_candidate, is_selected) = match model.prompt_targets() {
@@ -255,7 +258,7 @@ pub(super) fn name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'s
     let style = if is_selected {
         SELECTED.patch(BOLD)
     } else {
-        name_style(process).patch(BOLD)
+        process_name_style(process).patch(BOLD)
     };
     if is_candidate {
         Span::styled(format!("[{process}]"), style)
@@ -267,7 +270,7 @@ pub(super) fn name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'s
 pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
     let style = match badge {
         NodeBadge::Crashed => FAULT.patch(BOLD),
-        NodeBadge::Active | NodeBadge::Scouting => name_style(process).patch(BOLD),
+        NodeBadge::Active | NodeBadge::Scouting => process_name_style(process).patch(BOLD),
         NodeBadge::Standby | NodeBadge::Retired | NodeBadge::Student => DIM,
     };
     Span::styled(badge_label(badge), style)
@@ -285,9 +288,9 @@ const fn badge_label(badge: NodeBadge) -> &'static str {
     }
 }
 
-fn name_style(process: ProcessId) -> Style {
+fn process_name_style(process: ProcessId) -> Style {
     match process {
-        ProcessId::Leader(leader) => theme::leader(leader),
+        ProcessId::Leader(leader) => theme::leader_style(leader),
         _ => PLAIN,
     }
 }

@@ -11,20 +11,20 @@ use crate::narration::ProcessField;
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::ClickAreas;
-use crate::ui::text::{heading, nth_row};
+use crate::ui::text::{heading_line, nth_row};
 use crate::ui::theme::{BOLD, DIM, FAULT, rounded_block};
 
 use super::Role;
-use super::fields::value_line;
-use super::labels::{Arrows, label};
-use super::node::{badge_span, name_span};
+use super::fields::field_value_line;
+use super::message_labels::{ArrowSymbols, message_label};
+use super::node::{badge_span, process_name_span};
 
-const ENTERING: Arrows = Arrows {
+const ENTERING: ArrowSymbols = ArrowSymbols {
     deliverable: '◂',
     selected: '◀',
     held: '◃',
 };
-const LEAVING: Arrows = Arrows {
+const LEAVING: ArrowSymbols = ArrowSymbols {
     deliverable: '▸',
     selected: '▶',
     held: '▹',
@@ -39,7 +39,7 @@ const MAX_LIST_ENTRIES: usize = 12;
 
 /// A line of a table.
 #[derive(Clone, Copy)]
-enum Entry {
+enum TableEntry {
     Node(ProcessId),
     /// The divider between two sides of a partition.
     Wall,
@@ -64,7 +64,7 @@ impl TableBorder {
 
 /// The arrangement that all tables share.
 #[derive(Clone, Copy)]
-struct Arrangement {
+struct TableLayout {
     nodes_per_line: u16,
     border: TableBorder,
 }
@@ -72,12 +72,12 @@ struct Arrangement {
 struct RoleTable<'a> {
     model: &'a RunViewModel<'a>,
     role: Role,
-    entries: Vec<Entry>,
+    entries: Vec<TableEntry>,
 }
 
 /// Returns the height of the tables with one node per line.
 pub(in crate::ui) fn tables_height(model: &RunViewModel<'_>, border: TableBorder) -> u16 {
-    Arrangement {
+    TableLayout {
         nodes_per_line: 1,
         border,
     }
@@ -91,10 +91,10 @@ pub(super) fn draw(
     clicks: &mut ClickAreas,
 ) {
     let tables = role_tables(model);
-    let arrangement = Arrangement::fitting(&tables, area);
+    let arrangement = TableLayout::best_fit(&tables, area);
     let heights = tables
         .iter()
-        .map(|table| Constraint::Max(arrangement.height(table)));
+        .map(|table| Constraint::Max(arrangement.table_height(table)));
     let areas = Layout::vertical(heights).split(area);
     for (table, table_area) in tables.iter().zip(areas.iter()) {
         table.draw(arrangement, *table_area, buf, clicks);
@@ -102,23 +102,24 @@ pub(super) fn draw(
 }
 
 fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
-    let (visible, sides) = (model.visible_processes(), model.sides());
+    let (visible, sides) = (model.visible_processes(), model.partition_sides());
     let mut tables = Vec::new();
     for role in Role::ALL {
-        let is_listed =
-            |process: &&ProcessId| Role::of(**process) == Some(role) && visible.contains(process);
-        let groups: Vec<Vec<Entry>> = sides
+        let is_listed = |process: &&ProcessId| {
+            Role::from_process(**process) == Some(role) && visible.contains(process)
+        };
+        let groups: Vec<Vec<TableEntry>> = sides
             .iter()
             .map(|side| {
                 side.iter()
                     .filter(is_listed)
                     .copied()
-                    .map(Entry::Node)
+                    .map(TableEntry::Node)
                     .collect()
             })
             .collect();
         if groups.iter().any(|group| !group.is_empty()) {
-            let entries = groups.join(&Entry::Wall);
+            let entries = groups.join(&TableEntry::Wall);
             tables.push(RoleTable {
                 model,
                 role,
@@ -129,9 +130,9 @@ fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
     tables
 }
 
-impl Arrangement {
+impl TableLayout {
     /// Returns the most spacious arrangement that fits in `area`, or else the densest.
-    fn fitting(tables: &[RoleTable<'_>], area: Rect) -> Self {
+    fn best_fit(tables: &[RoleTable<'_>], area: Rect) -> Self {
         let bordered = Self {
             nodes_per_line: 1,
             border: TableBorder::Rounded,
@@ -148,19 +149,19 @@ impl Arrangement {
         fitting.unwrap_or(borderless(max_nodes_per_line))
     }
 
-    fn height(self, table: &RoleTable<'_>) -> u16 {
+    fn table_height(self, table: &RoleTable<'_>) -> u16 {
         let lines = (table.entries.len() as u16).div_ceil(self.nodes_per_line);
         HEADER_ROWS + lines + self.border.thickness()
     }
 
     fn total_height(self, tables: &[RoleTable<'_>]) -> u16 {
-        tables.iter().map(|table| self.height(table)).sum()
+        tables.iter().map(|table| self.table_height(table)).sum()
     }
 }
 
 impl RoleTable<'_> {
     /// Returns the title of the table and the two fields that it shows.
-    const fn columns(&self) -> (&'static str, [ProcessField; 2]) {
+    const fn title_and_fields(&self) -> (&'static str, [ProcessField; 2]) {
         match self.role {
             Role::Replica => ("Replicas", [ProcessField::Log, ProcessField::Proposals]),
             Role::Leader => (
@@ -176,12 +177,12 @@ impl RoleTable<'_> {
 
     fn draw(
         &self,
-        arrangement: Arrangement,
+        arrangement: TableLayout,
         area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
     ) {
-        let Arrangement {
+        let TableLayout {
             nodes_per_line,
             border,
         } = arrangement;
@@ -197,20 +198,23 @@ impl RoleTable<'_> {
         if cells[0].width >= MIN_WIDE_CELL_WIDTH {
             self.draw_column_titles(nth_row(area, 0), buf);
         } else {
-            heading(&self.summary(capacity), area.width).render(nth_row(area, 0), buf);
+            heading_line(&self.narrow_heading_text(capacity), area.width)
+                .render(nth_row(area, 0), buf);
         }
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
-                Entry::Node(process) => self.draw_node(*process, cell, buf, clicks),
-                Entry::Wall => Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf),
+                TableEntry::Node(process) => self.draw_node(*process, cell, buf, clicks),
+                TableEntry::Wall => {
+                    Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf)
+                }
             }
         }
     }
 
     /// Returns the heading of a narrow table that has room for `capacity` entries.
-    fn summary(&self, capacity: usize) -> String {
-        let (title, fields) = self.columns();
+    fn narrow_heading_text(&self, capacity: usize) -> String {
+        let (title, fields) = self.title_and_fields();
         let [first, second] = fields.map(ProcessField::name);
         match self.entries.len().saturating_sub(capacity) {
             0 => format!("{title}: {first}, {second}"),
@@ -219,10 +223,10 @@ impl RoleTable<'_> {
     }
 
     fn draw_column_titles(&self, row: Rect, buf: &mut Buffer) {
-        let (title, [first, second]) = self.columns();
-        heading("", row.width).render(row, buf);
+        let (title, [first, second]) = self.title_and_fields();
+        heading_line("", row.width).render(row, buf);
         let titles = [title, first.name(), second.name(), "in flight"];
-        for (title, cell) in titles.into_iter().zip(self.split_cell(row)) {
+        for (title, cell) in titles.into_iter().zip(self.column_areas(row)) {
             // The space before a title goes in the gap between the columns.
             let area = cell.union(cell - Offset::new(1, 0));
             Span::styled(format!(" {title} "), Style::reset().patch(BOLD)).render(area, buf);
@@ -230,7 +234,7 @@ impl RoleTable<'_> {
     }
 
     /// Splits a line into the name, the two fields and the messages.
-    fn split_cell(&self, cell: Rect) -> [Rect; 4] {
+    fn column_areas(&self, cell: Rect) -> [Rect; 4] {
         let widths = match self.role {
             _ if cell.width >= MIN_WIDE_CELL_WIDTH => [
                 Constraint::Length(13),
@@ -256,14 +260,14 @@ impl RoleTable<'_> {
 
     fn draw_node(&self, process: ProcessId, cell: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let model = self.model;
-        let [name_area, first_area, mut second_area, message_area] = self.split_cell(cell);
-        if let Some(message) = draw_message(model, process, message_area, buf) {
+        let [name_area, first_area, mut second_area, message_area] = self.column_areas(cell);
+        if let Some(message) = draw_most_relevant_message(model, process, message_area, buf) {
             clicks.push((message_area, ClickTarget::Message(message)));
         } else if cell.width < MIN_WIDE_CELL_WIDTH {
             second_area = second_area.union(message_area);
         }
-        let badge = model.badge(process);
-        let mut name = Line::from(name_span(model, process));
+        let badge = model.status_badge(process);
+        let mut name = Line::from(process_name_span(model, process));
         if let Some(badge) = badge {
             let mut span = badge_span(badge, process);
             if cell.width < MIN_WIDE_CELL_WIDTH {
@@ -276,15 +280,20 @@ impl RoleTable<'_> {
         name.render(name_area, buf);
         clicks.push((name_area, ClickTarget::Node(process)));
 
-        let fields = model.fields(process, MAX_LIST_ENTRIES);
-        for (wanted, area) in self.columns().1.into_iter().zip([first_area, second_area]) {
+        let fields = model.visible_fields(process, MAX_LIST_ENTRIES);
+        for (wanted, area) in self
+            .title_and_fields()
+            .1
+            .into_iter()
+            .zip([first_area, second_area])
+        {
             let Some(field) = fields.iter().find(|field| field.field == wanted) else {
                 continue;
             };
             if badge == Some(NodeBadge::Crashed) && !model.is_on_disk(process, wanted) {
                 Line::styled("lost", FAULT).render(area, buf);
             } else {
-                value_line(model, field, area.width).render(area, buf);
+                field_value_line(model, field, area.width).render(area, buf);
             }
         }
     }
@@ -292,14 +301,15 @@ impl RoleTable<'_> {
 
 /// Draws the most relevant message of `process`, and a count of the others. Returns
 /// the one that was drawn.
-fn draw_message(
+fn draw_most_relevant_message(
     model: &RunViewModel<'_>,
     process: ProcessId,
     area: Rect,
     buf: &mut Buffer,
 ) -> Option<Envelope> {
-    let (messages, others) =
-        model.most_relevant_messages(1, |envelope| anchor(model, envelope) == process);
+    let (messages, others) = model.split_messages_by_relevance(1, |envelope| {
+        row_process_for_message(model, envelope) == process
+    });
     let more = match others.len() {
         0 => String::new(),
         count => format!(" +{count}"),
@@ -311,7 +321,7 @@ fn draw_message(
         &LEAVING
     };
     let width = area.width.saturating_sub(more.len() as u16);
-    label(model, message, process, arrows, width).render(area, buf);
+    message_label(model, message, process, arrows, width).render(area, buf);
     Line::from(Span::styled(more, DIM))
         .right_aligned()
         .render(area, buf);
@@ -319,8 +329,8 @@ fn draw_message(
 }
 
 /// Returns the process on whose line a message is listed: its receiver, if that has a line.
-fn anchor(model: &RunViewModel<'_>, envelope: &Envelope) -> ProcessId {
-    if Role::of(envelope.to).is_some() && model.view.shows_process(envelope.to) {
+fn row_process_for_message(model: &RunViewModel<'_>, envelope: &Envelope) -> ProcessId {
+    if Role::from_process(envelope.to).is_some() && model.view.shows_process(envelope.to) {
         envelope.to
     } else {
         envelope.from

@@ -23,7 +23,7 @@ pub(super) struct Wires {
 
 impl Wires {
     /// Adds a wire from the bottom of `frame` to `end`, the cell just left of a label.
-    pub(super) fn connect(&mut self, frame: Rect, end: Position, sender: ProcessId) {
+    pub(super) fn add_wire(&mut self, frame: Rect, end: Position, sender: ProcessId) {
         let (trunk, top) = (frame.x + TRUNK_OFFSET, frame.bottom());
         let mut path = vec![Position::new(trunk, top - 1)];
         if trunk <= end.x {
@@ -35,20 +35,20 @@ impl Wires {
         path.push(Position::new(end.x + 1, end.y));
         self.paths.push(path);
         self.style = match sender {
-            ProcessId::Leader(leader) => theme::leader(leader),
+            ProcessId::Leader(leader) => theme::leader_style(leader),
             _ => PLAIN,
         };
     }
 
     /// Removes any wire that would cross `label`.
-    pub(super) fn avoid(&mut self, label: Rect) {
+    pub(super) fn add_obstacle(&mut self, label: Rect) {
         self.obstacles.push(label);
     }
 
     /// Draws the wires. During an animation, only the fraction `progress` of each is drawn.
     pub(super) fn draw(&self, progress: Option<f32>, buf: &mut Buffer) {
         let mut junctions: BTreeMap<(u16, u16), Borders> = BTreeMap::new();
-        for path in self.paths.iter().filter(|path| self.is_clear(path)) {
+        for path in self.paths.iter().filter(|path| self.avoids_obstacles(path)) {
             let length = (path.len() as f32 * progress.unwrap_or(1.0)).ceil() as usize;
             let border = &mut buf[path[0]];
             match border.symbol() {
@@ -58,23 +58,24 @@ impl Wires {
             }
             for cells in path.windows(3).take(length) {
                 let sides = junctions.entry((cells[1].x, cells[1].y)).or_default();
-                *sides |= side_toward(cells[1], cells[0]) | side_toward(cells[1], cells[2]);
+                *sides |= side_facing_neighbor(cells[1], cells[0])
+                    | side_facing_neighbor(cells[1], cells[2]);
             }
         }
         for (position, sides) in junctions {
             buf[position]
-                .set_symbol(symbol(sides))
+                .set_symbol(junction_symbol(sides))
                 .set_style(self.style);
         }
     }
 
-    fn is_clear(&self, path: &[Position]) -> bool {
+    fn avoids_obstacles(&self, path: &[Position]) -> bool {
         let is_blocked = |cell: &Position| self.obstacles.iter().any(|label| label.contains(*cell));
         !path[..path.len() - 1].iter().any(is_blocked)
     }
 }
 
-const fn side_toward(cell: Position, neighbor: Position) -> Borders {
+const fn side_facing_neighbor(cell: Position, neighbor: Position) -> Borders {
     if neighbor.x < cell.x {
         Borders::LEFT
     } else if neighbor.x > cell.x {
@@ -86,7 +87,7 @@ const fn side_toward(cell: Position, neighbor: Position) -> Borders {
     }
 }
 
-fn symbol(sides: Borders) -> &'static str {
+fn junction_symbol(sides: Borders) -> &'static str {
     let all = [Borders::TOP, Borders::BOTTOM, Borders::LEFT, Borders::RIGHT];
     match all.map(|side| sides.contains(side)) {
         [true, true, true, true] => "┼",

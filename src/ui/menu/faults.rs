@@ -4,17 +4,17 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
 use ratatui::widgets::Widget;
 
-use crate::app::{Availability, ClickTarget, FaultMenu, Intent, KeyHint};
+use crate::app::{ClickTarget, FaultMenu, Intent, KeyAvailability, KeyHint};
 use crate::ui::ClickAreas;
 use crate::ui::key_bar::hint_line;
-use crate::ui::text::{heading, nth_row};
+use crate::ui::text::{heading_line, nth_row};
 use crate::ui::theme::{DIM, PLAIN, SELECTED};
 
 use super::list::{GroupedList, ListRow};
 
 const GRID_COLUMNS: usize = 5;
 
-pub(super) fn list(menu: &FaultMenu) -> GroupedList {
+pub(super) fn fault_menu_list(menu: &FaultMenu) -> GroupedList {
     let rows = menu.rows.iter().map(|(binding, obstacle)| ListRow {
         group: binding.group.to_string(),
         label: format!("[{}] {}", binding.key, binding.help),
@@ -37,12 +37,12 @@ pub(in crate::ui) fn draw_compact_fault_menu(
     clicks: &mut ClickAreas,
 ) {
     let area = area.inner(Margin::new(1, 0));
-    heading("Faults: type the key, then the target", area.width).render(nth_row(area, 0), buf);
+    heading_line("Faults: type the key, then the target", area.width).render(nth_row(area, 0), buf);
     let hints = menu.rows.iter().map(|(binding, obstacle)| KeyHint {
         availability: if obstacle.is_some() {
-            Availability::Unavailable
+            KeyAvailability::Unavailable
         } else {
-            Availability::Available
+            KeyAvailability::Available
         },
         ..KeyHint::new(binding.intent)
     });
@@ -61,6 +61,9 @@ pub(in crate::ui) fn draw_compact_fault_menu(
         if index == menu.selected {
             buf.set_style(cell, SELECTED);
         }
-        clicks.extend(hint.key().map(|key| (cell, ClickTarget::Key(key))));
+        clicks.extend(
+            hint.key_sent_on_click()
+                .map(|key| (cell, ClickTarget::Key(key))),
+        );
     }
 }

@@ -8,7 +8,7 @@ use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::ClickTarget;
 use crate::ui::ClickAreas;
-use crate::ui::text::{columns, heading, nth_row, truncate};
+use crate::ui::text::{display_width, heading_line, nth_row, truncate};
 use crate::ui::theme::{BOLD, DIM, PLAIN, SELECTED};
 
 /// A list that is scrolled so that the selected row is near the middle.
@@ -28,7 +28,7 @@ pub(super) struct ListRow {
 }
 
 /// A line on screen.
-enum Item<'a> {
+enum HeadingOrRow<'a> {
     Heading(&'a str),
     Row(usize, &'a ListRow),
 }
@@ -49,18 +49,18 @@ impl StatefulWidget for GroupedList {
     type State = ClickAreas;
 
     fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let items = self.items();
+        let items = self.headings_and_rows();
         let height = usize::from(area.height.saturating_sub(1));
-        let selected = items
-            .iter()
-            .position(|item| matches!(item, Item::Row(index, _) if *index == self.selected));
+        let selected = items.iter().position(
+            |item| matches!(item, HeadingOrRow::Row(index, _) if *index == self.selected),
+        );
         let offset = selected
             .unwrap_or(0)
             .saturating_sub(height / 2)
             .min(items.len().saturating_sub(height));
 
         let title_row = nth_row(area, 0);
-        heading(&self.title, area.width).render(title_row, buf);
+        heading_line(&self.title, area.width).render(title_row, buf);
         if items.len() > height {
             let position = Span::styled(
                 format!(" {} of {}", self.selected + 1, self.rows.len()),
@@ -70,10 +70,10 @@ impl StatefulWidget for GroupedList {
         }
         for (item, row_area) in items.iter().skip(offset).zip(area.rows().skip(1)) {
             match item {
-                Item::Heading(group) => {
+                HeadingOrRow::Heading(group) => {
                     Line::styled(truncate(group, area.width), BOLD).render(row_area, buf);
                 }
-                Item::Row(index, row) => {
+                HeadingOrRow::Row(index, row) => {
                     let style = if *index == self.selected {
                         SELECTED
                     } else {
@@ -88,15 +88,15 @@ impl StatefulWidget for GroupedList {
 }
 
 impl GroupedList {
-    fn items(&self) -> Vec<Item<'_>> {
+    fn headings_and_rows(&self) -> Vec<HeadingOrRow<'_>> {
         let mut items = Vec::new();
         let mut group = "";
         for (index, row) in self.rows.iter().enumerate() {
             if row.group != group {
                 group = &row.group;
-                items.push(Item::Heading(group));
+                items.push(HeadingOrRow::Heading(group));
             }
-            items.push(Item::Row(index, row));
+            items.push(HeadingOrRow::Row(index, row));
         }
         items
     }
@@ -106,7 +106,7 @@ fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer) {
     let value_width = if row.value.is_empty() {
         0
     } else {
-        columns(&row.value) + 1
+        display_width(&row.value) + 1
     };
     let label = truncate(&row.label, area.width.saturating_sub(value_width + 1));
     Line::styled(format!(" {label}"), style).render(area, buf);

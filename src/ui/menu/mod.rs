@@ -10,7 +10,7 @@ use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
 use crate::app::{FilterOutcome, OptionsMenu, Overlay, Picker, PickerEntry};
 
-use super::text::{columns, heading, markdown_lines, wrapped};
+use super::text::{display_width, heading_line, markdown_lines, wrapped_paragraph};
 use super::theme::DIM;
 use super::{ClickAreas, help};
 use list::{GroupedList, ListRow};
@@ -24,15 +24,20 @@ const MIN_WIDTH_FOR_DETAILS_BESIDE: u16 = 76;
 const DETAIL_ROWS: u16 = 4;
 const MAX_OPTIONS_WIDTH: u16 = 48;
 
-pub(super) fn draw(overlay: &Overlay, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+pub(super) fn draw_overlay(
+    overlay: &Overlay,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
     match overlay {
         Overlay::Help(page) => help::draw(*page, area, buf),
         Overlay::Text { title, markdown } => {
-            let mut lines = vec![heading(title, area.width), Line::default()];
+            let mut lines = vec![heading_line(title, area.width), Line::default()];
             lines.extend(markdown_lines(markdown));
-            wrapped(lines).render(area, buf);
+            wrapped_paragraph(lines).render(area, buf);
         }
-        Overlay::FaultMenu(menu) => faults::list(menu).render(area, buf, clicks),
+        Overlay::FaultMenu(menu) => faults::fault_menu_list(menu).render(area, buf, clicks),
         Overlay::Picker(picker) => draw_picker(picker, area, buf, clicks),
         Overlay::Options(menu) => {
             let area = Rect {
@@ -47,7 +52,7 @@ pub(super) fn draw(overlay: &Overlay, area: Rect, buf: &mut Buffer, clicks: &mut
 
 /// Returns `true` if `overlay` replaces the screen below it. A list with folders is too long to
 /// share the screen with a cluster.
-pub(super) fn covers_screen(overlay: &Overlay) -> bool {
+pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Help(_) | Overlay::Text { .. } => true,
         Overlay::Picker(picker) => picker.entries().iter().any(PickerEntry::is_folder),
@@ -56,18 +61,24 @@ pub(super) fn covers_screen(overlay: &Overlay) -> bool {
 }
 
 /// Returns `true` if the entries of `picker` are too long for the side column.
-pub(super) fn needs_full_width(picker: &Picker) -> bool {
+pub(super) fn picker_needs_full_width(picker: &Picker) -> bool {
     let mut entries = picker
         .entries()
         .iter()
-        .filter(|entry| !entry.detail.is_empty());
-    entries.any(|entry| columns(&entry.label) > MAX_SIDE_COLUMN_LABEL_WIDTH)
+        .filter(|entry| !entry.with_detail.is_empty());
+    entries.any(|entry| display_width(&entry.label) > MAX_SIDE_COLUMN_LABEL_WIDTH)
 }
 
 fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let list = picker_list(picker);
-    let detail = picker.selected_entry().map_or("", |entry| &entry.detail);
-    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
+    let detail = picker
+        .selected_entry()
+        .map_or("", |entry| &entry.with_detail);
+    if picker
+        .entries()
+        .iter()
+        .all(|entry| entry.with_detail.is_empty())
+    {
         list.render(area, buf, clicks);
         return;
     }
@@ -88,7 +99,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
     };
     let [list_area, detail_area] = layout.areas(area);
     list.render(list_area, buf, clicks);
-    wrapped(markdown_lines(detail))
+    wrapped_paragraph(markdown_lines(detail))
         .block(block.border_style(DIM))
         .render(detail_area, buf);
 }
@@ -102,7 +113,7 @@ pub(super) fn draw_without_details(
 ) {
     match overlay {
         Overlay::Picker(picker) => picker_list(picker).render(area, buf, clicks),
-        other => draw(other, area, buf, clicks),
+        other => draw_overlay(other, area, buf, clicks),
     }
 }
 
@@ -115,11 +126,15 @@ fn picker_list(picker: &Picker) -> GroupedList {
             group: if picker.is_filtered() {
                 String::new()
             } else {
-                entry.group.clone()
+                entry.with_group.clone()
             },
-            ..ListRow::new(index, row_label(picker, entry), entry.status.clone())
+            ..ListRow::new(
+                index,
+                picker_row_label(picker, entry),
+                entry.with_status.clone(),
+            )
         });
-    let title = match picker.outcome() {
+    let title = match picker.filter_outcome() {
         FilterOutcome::Unfiltered | FilterOutcome::Matches => &picker.title,
         FilterOutcome::PartialMatches => "Only one of the two words matches",
         FilterOutcome::NoMatch => "No match. Try one keyword, or browse",
@@ -131,8 +146,8 @@ fn picker_list(picker: &Picker) -> GroupedList {
     }
 }
 
-fn row_label(picker: &Picker, entry: &PickerEntry) -> String {
-    let prefix = if picker.is_open(entry) {
+fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
+    let prefix = if picker.is_folder_expanded(entry) {
         "▾ "
     } else if entry.is_folder() {
         "▸ "

@@ -5,8 +5,8 @@ use ratatui::text::{Line, Span};
 use crate::app::RunViewModel;
 use crate::lesson::linked_pseudocode;
 use crate::narration::pseudocode::{ExecutedLine, executed_lines};
-use crate::ui::highlight::highlight;
-use crate::ui::text::{columns, heading, pad_to, truncate, wrap_with_indent};
+use crate::ui::highlight::highlight_notation;
+use crate::ui::text::{display_width, heading_line, pad_to_width, truncate, wrap_with_indent};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Column at which values start, if they fit beside the code.
@@ -15,31 +15,38 @@ const MIN_VALUE_WIDTH: u16 = 14;
 const MAX_VALUES: usize = 8;
 const CONTINUATION_INDENT: &str = "      ";
 
-pub(super) fn lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+pub(super) fn executed_code_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
     let step = model.run.last_step();
     let code = step.map_or_else(Vec::new, |step| executed_lines(&model.view, step));
     if code.is_empty() {
         return vec![Line::styled("This step ran no protocol code.", DIM)];
     }
     code.iter()
-        .flat_map(|line| format_line(model, line, width))
+        .flat_map(|line| annotated_code_rows(model, line, width))
         .collect()
 }
 
 /// Returns the lines that just ran, followed by the pseudocode of every role.
-pub(super) fn with_full_listing(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
-    let mut lines = lines(model, width);
+pub(super) fn executed_and_full_code_lines(
+    model: &RunViewModel<'_>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let mut lines = executed_code_lines(model, width);
     for line in linked_pseudocode(&model.world().context().config) {
         match line.linked_page() {
             Some(_) => lines.push(Line::from(line.text)),
-            None => lines.extend([Line::default(), heading(line.text, width)]),
+            None => lines.extend([Line::default(), heading_line(line.text, width)]),
         }
     }
     lines
 }
 
 /// Returns the line with its values beside it, or below it if there is no room.
-fn format_line(model: &RunViewModel<'_>, line: &ExecutedLine, width: u16) -> Vec<Line<'static>> {
+fn annotated_code_rows(
+    model: &RunViewModel<'_>,
+    line: &ExecutedLine,
+    width: u16,
+) -> Vec<Line<'static>> {
     let style = if line.text.starts_with(' ') {
         PLAIN
     } else {
@@ -56,15 +63,15 @@ fn format_line(model: &RunViewModel<'_>, line: &ExecutedLine, width: u16) -> Vec
     if values.is_empty() {
         return rows;
     }
-    let mut column = VALUE_COLUMN.max(columns(line.text) + 1);
+    let mut column = VALUE_COLUMN.max(display_width(line.text) + 1);
     if column + MIN_VALUE_WIDTH > width {
-        column = columns(CONTINUATION_INDENT);
+        column = display_width(CONTINUATION_INDENT);
         rows.push(Line::default());
     }
     let values = truncate(&values.join("; "), width.saturating_sub(column));
     if let Some(row) = rows.last_mut() {
-        pad_to(row, column);
-        row.extend(highlight(model, &values, DIM));
+        pad_to_width(row, column);
+        row.extend(highlight_notation(model, &values, DIM));
     }
     rows
 }

@@ -9,8 +9,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Sparkline, Widget};
 
 use crate::app::RunViewModel;
-use crate::sim::{Clock, Cost, TimeMark};
-use crate::ui::text::{columns, draw_lines, first_fitting, format_seconds, nth_row, pad_to};
+use crate::sim::{Clock, MessageCost, TimeAxisMark};
+use crate::ui::text::{
+    display_width, draw_lines, first_fitting_text, format_seconds, nth_row, pad_to_width,
+};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The virtual time that the plot covers.
@@ -31,15 +33,15 @@ const MIN_HEIGHT_FOR_LEGEND: u16 = 6;
 const PLOT_HEADROOM: f64 = 1.25;
 
 /// Returns the costs of the newest commands and elections, for a panel of `height` rows.
-pub(super) fn lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
+pub(super) fn cost_table_lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
     let costs = model.run.costs();
-    let row = |name: String, style: Style, cost: &Cost| {
+    let row = |name: String, style: Style, cost: &MessageCost| {
         let delays = cost
             .message_delays
             .map_or("-".to_owned(), |delays| delays.to_string());
         let mut line = Line::from(Span::styled(name, style));
-        pad_to(&mut line, 12);
+        pad_to_width(&mut line, 12);
         line.push_span(format!("{:>9}{delays:>15}", cost.messages));
         line
     };
@@ -49,24 +51,26 @@ pub(super) fn lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>>
     lines.extend(commands.map(|(command, cost)| {
         row(
             model.view.command_name(*command),
-            theme::command(*command),
+            theme::command_style(*command),
             cost,
         )
     }));
     lines.push(header("Election"));
     let elections = costs.elections.iter().rev().take(max_entries);
     lines.extend(
-        elections.map(|(ballot, cost)| row(ballot.to_string(), theme::leader(ballot.leader), cost)),
+        elections.map(|(ballot, cost)| {
+            row(ballot.to_string(), theme::leader_style(ballot.leader), cost)
+        }),
     );
     lines.push(Line::styled("Newest first. [t] plots throughput.", DIM));
     lines
 }
 
 pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let (Some(clock), Some(now)) = (model.run.clock(), model.now()) else {
+    let (Some(clock), Some(now)) = (model.run.clock(), model.virtual_time()) else {
         return;
     };
-    let figures = figures(clock, now);
+    let figures = metric_rows(clock, now);
     let [plot, table] = if area.width >= MIN_WIDTH_FOR_TWO_COLUMNS {
         Layout::horizontal([Constraint::Fill(1), Constraint::Length(FIGURES_WIDTH)])
             .spacing(2)
@@ -79,7 +83,7 @@ pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffe
         Layout::vertical([Constraint::Length(plot_rows), Constraint::Fill(1)]).areas(area)
     };
     let [plot] = Layout::vertical([Constraint::Max(MAX_PLOT_ROWS)]).areas(plot);
-    draw_plot(model, clock, now, plot, buf);
+    draw_throughput_plot(model, clock, now, plot, buf);
     for ((name, value), row) in figures.into_iter().zip(table.rows()) {
         Line::from(name).render(row, buf);
         Line::from(value).right_aligned().render(row, buf);
@@ -88,12 +92,12 @@ pub(super) fn draw_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffe
 
 /// Draws the plot and one line of statistics in the space next to the leaders.
 pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let (Some(clock), Some(now)) = (model.run.clock(), model.now()) else {
+    let (Some(clock), Some(now)) = (model.run.clock(), model.virtual_time()) else {
         return;
     };
     let [plot, figures] =
         Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
-    draw_plot(model, clock, now, plot, buf);
+    draw_throughput_plot(model, clock, now, plot, buf);
     let metrics = clock.metrics();
     let line = if metrics.is_stalled(now) {
         Line::styled(
@@ -111,7 +115,7 @@ pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, 
             format!("{latency}, {cost:.0} messages per command"),
             latency,
         ];
-        Line::from(first_fitting(texts, figures.width))
+        Line::from(first_fitting_text(texts, figures.width))
     } else {
         Line::styled("measuring…", DIM)
     };
@@ -119,7 +123,13 @@ pub(in crate::ui) fn draw_compact_metrics(model: &RunViewModel<'_>, area: Rect, 
 }
 
 /// Draws commands per second over time, on a fixed scale, with faults and elections on the axis.
-fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
+fn draw_throughput_plot(
+    model: &RunViewModel<'_>,
+    clock: &Clock,
+    now: Duration,
+    area: Rect,
+    buf: &mut Buffer,
+) {
     let legend_rows = u16::from(area.height >= MIN_HEIGHT_FOR_LEGEND);
     let heights = [
         Constraint::Length(1),
@@ -130,7 +140,7 @@ fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect,
     let [title, bars, axis, legend] = Layout::vertical(heights).areas(area);
     let samples = clock
         .metrics()
-        .throughput(now, PLOT_SPAN, area.width.into());
+        .throughput_samples(now, PLOT_SPAN, area.width.into());
     let best_latency = MESSAGE_DELAYS_PER_COMMAND * clock.settings().delay.as_secs_f64().max(0.001);
     let full_scale = PLOT_HEADROOM * f64::from(model.world().cluster().clients) / best_latency;
     let to_bar = |rate: f64| (rate * 100.0) as u64;
@@ -149,24 +159,24 @@ fn draw_plot(model: &RunViewModel<'_>, clock: &Clock, now: Duration, area: Rect,
         .max(to_bar(full_scale))
         .style(HEALTHY)
         .render(bars, buf);
-    draw_axis(clock, now, axis, buf);
+    draw_time_axis(clock, now, axis, buf);
     let start = format!("-{} s", PLOT_SPAN.as_secs());
-    let room = legend.width.saturating_sub(columns(" now"));
-    let text = first_fitting([format!("{start}  ▴ election ✗ crash"), start], room);
+    let room = legend.width.saturating_sub(display_width(" now"));
+    let text = first_fitting_text([format!("{start}  ▴ election ✗ crash"), start], room);
     draw_lines([Line::styled(text, DIM)], legend, buf);
     Line::from(Span::styled("now", DIM))
         .right_aligned()
         .render(nth_row(legend, 0), buf);
 }
 
-fn draw_axis(clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
+fn draw_time_axis(clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
     if area.is_empty() {
         return;
     }
     buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
-    let mut marks: Vec<_> = clock.metrics().marks(now, PLOT_SPAN).collect();
+    let mut marks: Vec<_> = clock.metrics().recent_marks(now, PLOT_SPAN).collect();
     // Faults are drawn last, over the elections.
-    marks.sort_by_key(|(_, mark)| !matches!(mark, TimeMark::Election(_)));
+    marks.sort_by_key(|(_, mark)| !matches!(mark, TimeAxisMark::Election(_)));
     for (time, mark) in marks {
         let age = now
             .saturating_sub(time)
@@ -174,16 +184,16 @@ fn draw_axis(clock: &Clock, now: Duration, area: Rect, buf: &mut Buffer) {
             .min(1.0);
         let x = area.right() - 1 - (age * f64::from(area.width - 1)) as u16;
         let (symbol, style) = match mark {
-            TimeMark::Election(ballot) => ("▴", theme::leader(ballot.leader)),
-            TimeMark::Crash(_) => ("✗", FAULT),
-            TimeMark::Partition => ("║", FAULT),
-            TimeMark::Restart(_) | TimeMark::Heal => ("+", HEALTHY),
+            TimeAxisMark::Election(ballot) => ("▴", theme::leader_style(ballot.leader)),
+            TimeAxisMark::Crash(_) => ("✗", FAULT),
+            TimeAxisMark::Partition => ("║", FAULT),
+            TimeAxisMark::Restart(_) | TimeAxisMark::Heal => ("+", HEALTHY),
         };
         buf.set_string(x, area.y, symbol, Style::reset().patch(style));
     }
 }
 
-fn figures(clock: &Clock, now: Duration) -> Vec<(&'static str, Span<'static>)> {
+fn metric_rows(clock: &Clock, now: Duration) -> Vec<(&'static str, Span<'static>)> {
     let (metrics, settings) = (clock.metrics(), clock.settings());
     let silence_style = if metrics.is_stalled(now) {
         FAULT.patch(BOLD)
@@ -209,7 +219,7 @@ fn figures(clock: &Clock, now: Duration) -> Vec<(&'static str, Span<'static>)> {
         ),
         (
             "Longest gap",
-            format_seconds(metrics.longest_gap(now)).into(),
+            format_seconds(metrics.longest_response_gap(now)).into(),
         ),
         (
             "Median latency",

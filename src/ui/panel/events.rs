@@ -5,13 +5,13 @@ use std::ops::RangeInclusive;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::summarize;
-use crate::ui::highlight::highlight;
+use crate::narration::summarize_step;
+use crate::ui::highlight::highlight_notation;
 use crate::ui::sequence_diagram::step_number_span;
 use crate::ui::text::truncate;
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
-pub(super) fn lines(
+pub(super) fn step_summary_lines(
     model: &RunViewModel<'_>,
     numbers: RangeInclusive<u32>,
     width: u16,
@@ -24,12 +24,12 @@ pub(super) fn lines(
     let lines = steps.map(|(number, step)| {
         let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
         let summary = truncate(
-            &summarize(&model.view, step),
+            &summarize_step(&model.view, step),
             width.saturating_sub(line.width() as u16),
         );
         match number.cmp(&current) {
-            std::cmp::Ordering::Less => line.extend(highlight(model, &summary, PLAIN)),
-            std::cmp::Ordering::Equal => line.extend(highlight(model, &summary, BOLD)),
+            std::cmp::Ordering::Less => line.extend(highlight_notation(model, &summary, PLAIN)),
+            std::cmp::Ordering::Equal => line.extend(highlight_notation(model, &summary, BOLD)),
             std::cmp::Ordering::Greater => line.push_span(Span::styled(summary, DIM)),
         }
         line

@@ -17,7 +17,7 @@ use crate::app::{App, ClickTarget, PanelSize, PanelTab, RunViewModel};
 use crate::narration::VoteTable;
 use crate::protocol::{ProcessId, Slot};
 
-use super::text::{columns, draw_lines, heading, side_by_side, tabs};
+use super::text::{display_width, draw_lines, heading_line, side_by_side_areas, tab_bar_widget};
 use super::theme::DIM;
 use super::{ClickAreas, RenderState, grids, sequence_diagram};
 
@@ -44,7 +44,7 @@ pub(super) struct TabbedPanel<'a> {
 
 impl<'a> TabbedPanel<'a> {
     pub(super) fn new(app: &App, model: &'a RunViewModel<'a>) -> Self {
-        let (tab, size) = app.panel_request();
+        let (tab, size) = app.effective_panel_tab_and_size();
         Self {
             model,
             tab,
@@ -54,24 +54,32 @@ impl<'a> TabbedPanel<'a> {
     }
 
     /// Draws the selected tab, and clamps `scroll` to its contents.
-    fn draw_body(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
+    fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
         let (model, Rect { width, height, .. }) = (self.model, area);
         let lines = match self.tab {
-            PanelTab::Events => events::lines(model, step_window(model, height, scroll), width),
+            PanelTab::Events => {
+                events::step_summary_lines(model, visible_step_range(model, height, scroll), width)
+            }
             PanelTab::Sequence => {
-                let steps = step_window(model, height.saturating_sub(1), scroll);
-                sequence_diagram::panel_lines(model, steps, width)
+                let steps = visible_step_range(model, height.saturating_sub(1), scroll);
+                sequence_diagram::sequence_diagram_lines(model, steps, width)
             }
             PanelTab::Costs if model.run.clock().is_some() => {
                 return costs::draw_metrics(model, area, buf);
             }
-            PanelTab::Costs => scrolled(costs::lines(model, height), height, scroll),
-            PanelTab::Code if self.size == PanelSize::Maximized => {
-                scrolled(code::with_full_listing(model, width), height, scroll)
-            }
-            PanelTab::Code => scrolled(code::lines(model, width), height, scroll),
-            PanelTab::State => scrolled(state::lines(model, self.inspected, width), height, scroll),
-            PanelTab::Log => scrolled(log_lines(model, width), height, scroll),
+            PanelTab::Costs => scroll_lines(costs::cost_table_lines(model, height), height, scroll),
+            PanelTab::Code if self.size == PanelSize::Maximized => scroll_lines(
+                code::executed_and_full_code_lines(model, width),
+                height,
+                scroll,
+            ),
+            PanelTab::Code => scroll_lines(code::executed_code_lines(model, width), height, scroll),
+            PanelTab::State => scroll_lines(
+                state::state_tab_lines(model, self.inspected, width),
+                height,
+                scroll,
+            ),
+            PanelTab::Log => scroll_lines(log_tab_lines(model, width), height, scroll),
         };
         draw_lines(lines, area, buf);
     }
@@ -90,17 +98,17 @@ impl StatefulWidget for TabbedPanel<'_> {
             Constraint::Length(if shows_code { CODE_ROWS } else { 0 }),
         ])
         .areas(area);
-        draw_tabs(self.tab, tabs, buf, &mut state.clicks);
-        self.draw_body(body, buf, &mut state.panel_scroll);
+        draw_tab_bar(self.tab, tabs, buf, &mut state.clicks);
+        self.draw_selected_tab(body, buf, &mut state.panel_scroll);
         if shows_code {
-            let mut lines = vec![heading("Code", area.width)];
-            lines.extend(code::lines(self.model, area.width));
-            draw_lines(clipped(lines, CODE_ROWS), code_area, buf);
+            let mut lines = vec![heading_line("Code", area.width)];
+            lines.extend(code::executed_code_lines(self.model, area.width));
+            draw_lines(truncate_lines(lines, CODE_ROWS), code_area, buf);
         }
     }
 }
 
-/// Returns the height that [`draw_grids`] occupies at the top of the side column `area`.
+/// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column `area`.
 pub(super) fn grids_height(model: &RunViewModel<'_>, area: Rect) -> u16 {
     let log_rows = grids::log_grid_height(model);
     if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
@@ -110,7 +118,7 @@ pub(super) fn grids_height(model: &RunViewModel<'_>, area: Rect) -> u16 {
     }
 }
 
-pub(super) fn draw_grids(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+pub(super) fn draw_log_and_vote_grids(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let area = Rect {
         height: area.height.saturating_sub(1),
         ..area
@@ -126,34 +134,38 @@ pub(super) fn draw_grids(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer)
         ])
         .areas(area)
     };
-    draw_lines(grids::log_grid(model, log.as_size()), log, buf);
+    draw_lines(grids::log_grid_lines(model, log.as_size()), log, buf);
     let lines = match model.vote_table() {
-        Some(table) => grids::vote_grid(model, &table, votes.as_size()),
+        Some(table) => grids::vote_grid_lines(model, &table, votes.as_size()),
         None => vec![
-            heading("Accepted by", votes.width),
+            heading_line("Accepted by", votes.width),
             Line::styled("Phase 2 has not begun.", DIM),
         ],
     };
     draw_lines(lines, votes, buf);
 }
 
-fn draw_tabs(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+fn draw_tab_bar(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let gap = if area.width >= MIN_WIDTH_FOR_SPACED_TABS {
         2
     } else {
         1
     };
-    tabs(&selected, gap).render(area, buf);
+    tab_bar_widget(&selected, gap).render(area, buf);
     let widths = PanelTab::VARIANTS
         .iter()
-        .map(|tab| columns(&tab.to_string()));
+        .map(|tab| display_width(&tab.to_string()));
     let targets = PanelTab::VARIANTS.iter().copied().map(ClickTarget::Tab);
-    clicks.extend(side_by_side(widths, gap, area).zip(targets));
+    clicks.extend(side_by_side_areas(widths, gap, area).zip(targets));
 }
 
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
 /// Clamps `scroll` to the run.
-fn step_window(model: &RunViewModel<'_>, rows: u16, scroll: &mut isize) -> RangeInclusive<u32> {
+fn visible_step_range(
+    model: &RunViewModel<'_>,
+    rows: u16,
+    scroll: &mut isize,
+) -> RangeInclusive<u32> {
     let (rows, length) = (i64::from(rows), i64::from(model.run.branch_length()));
     let clamp = |last: i64| last.clamp(rows.min(length), length);
     let default_last = clamp(i64::from(model.run.step_number()) + rows / 4);
@@ -163,15 +175,19 @@ fn step_window(model: &RunViewModel<'_>, rows: u16, scroll: &mut isize) -> Range
 }
 
 /// Clamps `scroll` to `lines`, and returns the `rows` lines that are visible there.
-fn scrolled(mut lines: Vec<Line<'static>>, rows: u16, scroll: &mut isize) -> Vec<Line<'static>> {
+fn scroll_lines(
+    mut lines: Vec<Line<'static>>,
+    rows: u16,
+    scroll: &mut isize,
+) -> Vec<Line<'static>> {
     let max_offset = lines.len().saturating_sub(rows.into());
     let offset = usize::try_from(*scroll).unwrap_or(0).min(max_offset);
     *scroll = offset as isize;
-    clipped(lines.split_off(offset), rows)
+    truncate_lines(lines.split_off(offset), rows)
 }
 
 /// Returns the first `rows` of `lines`. If more follow, the last one shows how many.
-fn clipped(mut lines: Vec<Line<'static>>, rows: u16) -> Vec<Line<'static>> {
+fn truncate_lines(mut lines: Vec<Line<'static>>, rows: u16) -> Vec<Line<'static>> {
     let rows = usize::from(rows);
     if lines.len() > rows && rows > 1 {
         let hidden = lines.split_off(rows - 1).len();
@@ -184,14 +200,14 @@ fn clipped(mut lines: Vec<Line<'static>>, rows: u16) -> Vec<Line<'static>> {
 }
 
 /// Returns the log grid, then the vote grids of the newest slots.
-fn log_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+fn log_tab_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
     let size = Size::new(width, u16::MAX);
-    let mut lines = grids::log_grid(model, size);
+    let mut lines = grids::log_grid_lines(model, size);
     let last = model.run.history().last_slot().map_or(0, |slot| slot.0);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
         let table = VoteTable::new(model.state(), Slot(slot));
         if !table.rows.is_empty() && model.shows_votes() {
-            lines.extend(grids::vote_grid(model, &table, size));
+            lines.extend(grids::vote_grid_lines(model, &table, size));
         }
     }
     lines

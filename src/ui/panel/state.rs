@@ -6,14 +6,14 @@ use crate::app::RunViewModel;
 use crate::narration::with_command_names;
 use crate::protocol::{LeaderId, ProcessId, StableField};
 use crate::sim::{FieldValue, Invariant, process_fields};
-use crate::ui::highlight::highlight;
-use crate::ui::text::{heading, wrap_with_indent};
+use crate::ui::highlight::highlight_notation;
+use crate::ui::text::{heading_line, wrap_with_indent};
 use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// Maximum number of list entries shown. The newest are kept.
 const MAX_LIST_ENTRIES: usize = 24;
 
-pub(super) fn lines(
+pub(super) fn state_tab_lines(
     model: &RunViewModel<'_>,
     inspected: Option<ProcessId>,
     width: u16,
@@ -27,9 +27,12 @@ pub(super) fn lines(
     let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
     let wrap = |text: &str| wrap_with_indent(text, width, "  ");
 
-    let mut lines = vec![heading(&format!("{process} ([i] inspects another)"), width)];
+    let mut lines = vec![heading_line(
+        &format!("{process} ([i] inspects another)"),
+        width,
+    )];
     for (name, value) in process_fields(world, process) {
-        let value = abbreviate(with_command_names(&model.view, value));
+        let value = format_abbreviated_value(with_command_names(&model.view, value));
         let tag = if is_on_disk(model, process, name) {
             " (disk)"
         } else {
@@ -38,11 +41,11 @@ pub(super) fn lines(
         lines.extend(
             wrap(&format!("{name}{tag}: {value}"))
                 .iter()
-                .map(|row| highlight(model, row, PLAIN)),
+                .map(|row| highlight_notation(model, row, PLAIN)),
         );
     }
-    lines.push(heading("Invariants", width));
-    let violated = model.state().monitor.ever_violated();
+    lines.push(heading_line("Invariants", width));
+    let violated = model.state().monitor.ever_violated_invariants();
     for invariant in Invariant::ALL {
         let (mark, style) = if violated.contains(&invariant) {
             ("violated", FAULT.patch(BOLD))
@@ -62,7 +65,7 @@ pub(super) fn lines(
     lines
 }
 
-fn abbreviate(value: FieldValue) -> String {
+fn format_abbreviated_value(value: FieldValue) -> String {
     match value {
         FieldValue::List(mut entries) if entries.len() > MAX_LIST_ENTRIES => {
             let newest = entries.split_off(entries.len() - MAX_LIST_ENTRIES);
@@ -87,5 +90,5 @@ fn is_on_disk(model: &RunViewModel<'_>, process: ProcessId, name: &str) -> bool 
     let field = StableField::ALL
         .into_iter()
         .find(|field| field.name() == qualified);
-    field.is_some_and(|field| model.world().context().config.is_stable(field))
+    field.is_some_and(|field| model.world().context().config.survives_crash(field))
 }

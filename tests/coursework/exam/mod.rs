@@ -209,10 +209,10 @@ fn questions_until_passing(seed: u64, known: usize, max_questions: usize) -> Opt
     let (mut practice, mut rng) = (PracticeHistory::new(seed), Rng::new(seed));
     while !practice.has_passed_mock_exam() && practice.answer_count() < max_questions {
         let question = practice.next_question();
-        let choice = if rng.below(100) < known {
+        let choice = if rng.next_below(100) < known {
             question.correct_index()
         } else {
-            rng.below(question.choices.len())
+            rng.next_below(question.choices.len())
         };
         practice.record_answer(&question, choice);
     }

@@ -12,7 +12,7 @@ fn open(seed: u64) -> Session {
 }
 
 fn exam(screen: &Session) -> &ExamScreen {
-    let Screen::Exam(exam) = screen.app.screen() else {
+    let Screen::Exam(exam) = screen.app.top_screen() else {
         panic!("no exam:\n{}", screen.text())
     };
     exam
@@ -55,14 +55,20 @@ fn question_choices_and_feedback_are_never_truncated() {
         let mut screen = open(seed);
         screen.size = size;
         for _ in 0..12 {
-            assert_shows_in_full(&screen, &screen.app.screen().text_panel().unwrap().markdown);
+            assert_shows_in_full(
+                &screen,
+                &screen.app.top_screen().text_panel().unwrap().markdown,
+            );
             for choice in &exam(&screen).question().choices {
                 assert_shows_in_full(&screen, &choice.text);
             }
             let text = screen.text();
             assert!(!text.rsplit_once('\n').unwrap().0.contains('…'), "{text}");
             answer(&mut screen, false);
-            assert_shows_in_full(&screen, &screen.app.screen().text_panel().unwrap().markdown);
+            assert_shows_in_full(
+                &screen,
+                &screen.app.top_screen().text_panel().unwrap().markdown,
+            );
             screen.press("space");
         }
     }
@@ -90,7 +96,7 @@ fn page_down_reveals_the_answer_and_then_advances() {
     screen
         .press("page-down")
         .shows(&format!("✓ {}", first.correct_index() + 1));
-    assert_eq!(exam(&screen).history().percent_mastered(), 0);
+    assert_eq!(exam(&screen).practice_history().percent_mastered(), 0);
     screen.press("page-down");
     assert_ne!(*exam(&screen).question(), first);
     screen.shows("show the answer");
@@ -99,7 +105,7 @@ fn page_down_reveals_the_answer_and_then_advances() {
 #[test]
 fn mock_exam_numbers_its_questions_and_reports_the_score() {
     let mut screen = open(1);
-    while screen.app.screen().heading().title != "Mock exam" {
+    while screen.app.top_screen().heading().title != "Mock exam" {
         answer(&mut screen, true);
         screen.press("space");
     }

@@ -2,7 +2,7 @@
 
 use paxoscope::coursework::log_check::{LogRule, check_log, export_log};
 use paxoscope::lesson::{FrameKind, built_in_lessons, lesson_frames};
-use paxoscope::syntax::Track;
+use paxoscope::syntax::LessonTrack;
 use strum::VariantArray;
 
 use super::violation;
@@ -14,7 +14,7 @@ fn every_rule_refers_to_a_course_or_implementation_lesson() {
         let lesson = built_in_lessons().iter().find(|lesson| lesson.id == id);
         let track = lesson.and_then(|lesson| lesson.track);
         assert!(
-            matches!(track, Some(Track::Course | Track::Implement)),
+            matches!(track, Some(LessonTrack::Course | LessonTrack::Implement)),
             "{rule:?} refers to {id}, whose track is {track:?}"
         );
     }

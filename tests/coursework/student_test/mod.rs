@@ -8,7 +8,7 @@ use paxoscope::app::StudentTestScreen;
 use paxoscope::coursework::student_test::{
     AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
     ReportLineKind, StudentCounterexample, StudentProgram, StudentRole, TestFailure, TestPlan,
-    TestStatus, TestVerdict, Traced, Tracing, test_program,
+    TestStatus, TestVerdict, TraceMode, Traced, test_program,
 };
 use paxoscope::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue};
 
@@ -50,7 +50,7 @@ fn accepts_everything() -> Program {
 }
 
 impl StudentProgram for Program {
-    fn reset(&mut self, _tracing: Tracing) {
+    fn reset(&mut self, _tracing: TraceMode) {
         self.objects.clear();
     }
 

@@ -2,16 +2,16 @@
 
 use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::overlay::check_available;
+use crate::app::overlay::check_intent_available;
 use crate::app::view_model::RunViewModel;
 
 use super::playback::Playback;
 
-pub(super) fn playback_row(model: &RunViewModel<'_>, playback: &Playback) -> Vec<KeyHint> {
+pub(super) fn playback_key_hints(model: &RunViewModel<'_>, playback: &Playback) -> Vec<KeyHint> {
     let mut hints = vec![
         KeyHint::new(Intent::Step).available_if(model.next_action().is_some()),
         KeyHint::new(Intent::Back).available_if(model.run.step_number() > 0),
-        autoplay(playback),
+        autoplay_hint(playback),
     ];
     if playback.is_playing {
         hints.push(KeyHint {
@@ -53,16 +53,16 @@ pub(super) fn playback_row(model: &RunViewModel<'_>, playback: &Playback) -> Vec
     hints
 }
 
-pub(super) fn fault_row(model: &RunViewModel<'_>, quit: KeyHint) -> Vec<KeyHint> {
+pub(super) fn fault_key_hints(model: &RunViewModel<'_>, quit: KeyHint) -> Vec<KeyHint> {
     let dimmable =
-        |intent| KeyHint::new(intent).available_if(check_available(intent, model).is_ok());
+        |intent| KeyHint::new(intent).available_if(check_intent_available(intent, model).is_ok());
     vec![
         KeyHint::new(Intent::FaultMenu),
         dimmable(Intent::OnNode(NodeOperation::Crash)),
-        contextual(Intent::OnNode(NodeOperation::Restart), model),
+        hint_relevant_if_available(Intent::OnNode(NodeOperation::Restart), model),
         dimmable(Intent::OnNode(NodeOperation::Preempt)),
         KeyHint::new(Intent::Partition),
-        contextual(Intent::Heal, model),
+        hint_relevant_if_available(Intent::Heal, model),
         dimmable(Intent::OnMessage(MessageOperation::Drop)),
         dimmable(Intent::OnNode(NodeOperation::Elect)),
         dimmable(Intent::OnMessage(MessageOperation::Duplicate)),
@@ -73,13 +73,13 @@ pub(super) fn fault_row(model: &RunViewModel<'_>, quit: KeyHint) -> Vec<KeyHint>
     ]
 }
 
-pub(super) fn demo_row(model: &RunViewModel<'_>, playback: &Playback) -> Vec<KeyHint> {
+pub(super) fn demo_key_hints(model: &RunViewModel<'_>, playback: &Playback) -> Vec<KeyHint> {
     let step = model.next_action().map_or("done", |_| "step");
     vec![
         KeyHint::labeled(Intent::Step, step),
         KeyHint::new(Intent::Back),
-        autoplay(playback),
-        contextual(Intent::ReplayWithoutBug, model),
+        autoplay_hint(playback),
+        hint_relevant_if_available(Intent::ReplayWithoutBug, model),
         KeyHint::new(Intent::FaultMenu),
         KeyHint::new(Intent::NextPanel),
         KeyHint::new(Intent::Help),
@@ -87,7 +87,7 @@ pub(super) fn demo_row(model: &RunViewModel<'_>, playback: &Playback) -> Vec<Key
     ]
 }
 
-fn autoplay(playback: &Playback) -> KeyHint {
+fn autoplay_hint(playback: &Playback) -> KeyHint {
     if playback.is_playing {
         KeyHint::labeled(Intent::Autoplay, "pause")
     } else {
@@ -96,6 +96,6 @@ fn autoplay(playback: &Playback) -> KeyHint {
 }
 
 /// Returns a hint that a narrow key bar may drop while its intent is unavailable.
-fn contextual(intent: Intent, model: &RunViewModel<'_>) -> KeyHint {
-    KeyHint::new(intent).relevant_if(check_available(intent, model).is_ok())
+fn hint_relevant_if_available(intent: Intent, model: &RunViewModel<'_>) -> KeyHint {
+    KeyHint::new(intent).relevant_if(check_intent_available(intent, model).is_ok())
 }

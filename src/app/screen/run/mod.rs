@@ -5,41 +5,41 @@ mod playback;
 
 use std::time::Duration;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::injection::Injection;
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::library::{Library, SavedRun};
-use crate::app::overlay::{Options, Overlay, Preferences};
-use crate::app::save_data::{DEFAULT_RUN_TITLE, RunFile};
-use crate::app::view_model::{Presentation, RunViewModel, Scene};
-use crate::app::{AppEvent, Exit, InputError, UpdateResult};
-use crate::narration::{Framing, SpoilerLevel, ViewOptions, stuck_hint};
+use crate::app::library::{ContentLibrary, SavedRun};
+use crate::app::overlay::{DisplayPreferences, Overlay, RunOptions};
+use crate::app::save_data::{AutosaveFile, DEFAULT_RUN_TITLE};
+use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
+use crate::narration::{SpoilerLevel, StoryFraming, ViewOptions, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{
-    Action, Envelope, NotEnabled, Setup, SetupError, TimingSettings, Workload, next_request,
+    Action, Envelope, NotEnabled, Setup, SetupError, TimingSettings, WorkloadMode, next_request,
 };
 use crate::syntax::{FieldError, FileError, Scenario};
-use crate::timeline::{FixedReplay, NodeId, RunTree};
+use crate::timeline::{BugFreeReplay, NodeId, RunTree};
 
-use super::interactive_run::{Destination, InteractiveRun};
-use super::{Heading, TextPanel};
-use playback::{Playback, Speed};
+use super::interactive_run::{InteractiveRun, JumpDestination};
+use super::{ScreenHeading, TextPanel};
+use playback::{AutoplaySpeed, Playback};
 
 /// Bounds the work of one autoplay tick, so that keys are answered even if it falls behind.
 const MAX_STEPS_PER_TICK: usize = 200;
 
 /// A run in which Space or autoplay takes the next step, and any fault can be injected.
 pub struct RunScreen {
-    pub(super) run: InteractiveRun,
-    mode: Mode,
+    pub(super) run_tree: InteractiveRun,
+    mode: RunScreenMode,
     playback: Playback,
     /// The settings to use when timed mode is turned on.
     timing: TimingSettings,
 }
 
-enum Mode {
+enum RunScreenMode {
     /// Free play, in which clients keep submitting commands.
-    Sandbox(RunFile),
+    Sandbox(AutosaveFile),
     /// Free play in a copy of a lesson's run, which closes when nothing is left to do.
     Scratch,
     /// Recorded steps that lead to a conclusion. Any other step makes it a scratch run.
@@ -58,7 +58,7 @@ impl RunScreen {
     /// # Errors
     ///
     /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
-    pub fn sandbox(cluster: Cluster) -> Result<Self, SetupError> {
+    pub fn new_sandbox(cluster: Cluster) -> Result<Self, SetupError> {
         // Otherwise a client whose responses were all dropped would never get one.
         let config = ProtocolConfig {
             duplicate_request: OnDuplicateRequest::Answer,
@@ -84,7 +84,7 @@ impl RunScreen {
     pub fn sandbox_from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut run = InteractiveRun::new(title, run, view);
         run.first_step = 0;
-        Self::new(run, Mode::Sandbox(RunFile::default()))
+        Self::new(run, RunScreenMode::Sandbox(AutosaveFile::default()))
     }
 
     /// Loads the scenario `text` into the sandbox, at its saved step.
@@ -95,9 +95,9 @@ impl RunScreen {
     /// # Errors
     ///
     /// Returns a [`FileError`] that names `file` if no part of the scenario can be run.
-    pub fn load(file: &str, text: &str) -> Result<(Self, Option<FileError>), FileError> {
+    pub fn load_scenario(file: &str, text: &str) -> Result<(Self, Option<FileError>), FileError> {
         let scenario = Scenario::parse(file, text)?;
-        let locate = |error: FieldError| error.locate(file, text);
+        let locate = |error: FieldError| error.to_file_error(file, text);
         let (run, error) = RunTree::from_scenario_until_error(&scenario).map_err(locate)?;
         let title = if scenario.title.is_empty() {
             DEFAULT_RUN_TITLE
@@ -109,45 +109,54 @@ impl RunScreen {
     }
 
     /// Creates a demonstration of the steps that are recorded ahead in `run`.
-    pub fn demo(title: &str, run: RunTree, view: ViewOptions, conclusion: String) -> Self {
+    pub fn new_demo(title: &str, run: RunTree, view: ViewOptions, conclusion: String) -> Self {
         let end = run.branch_end();
         let run = InteractiveRun::new(title, run, view);
-        Self::new(run, Mode::Demo { end, conclusion })
+        Self::new(run, RunScreenMode::Demo { end, conclusion })
     }
 
     /// Creates a demonstration of the first faulty step of `faulty` in correct Paxos.
-    pub(super) fn fixed_replay(faulty: &InteractiveRun) -> Result<Self, InputError> {
-        let FixedReplay {
+    pub(super) fn replay_without_bug(faulty: &InteractiveRun) -> Result<Self, InputError> {
+        let BugFreeReplay {
             mut run,
             actions,
             restored_rule,
-        } = FixedReplay::new(&faulty.tree).ok_or(InputError::NoBugToFix)?;
+        } = BugFreeReplay::new(&faulty.tree).ok_or(InputError::NoBugToFix)?;
         run.queue_actions(actions)?;
         let conclusion = format!("The rule that prevents this failure: {restored_rule}.");
         let view = faulty.view.clone();
-        Ok(Self::demo("Replay without the bug", run, view, conclusion))
+        Ok(Self::new_demo(
+            "Replay without the bug",
+            run,
+            view,
+            conclusion,
+        ))
     }
 
     /// Creates a scratch copy of `run`.
     ///
     /// If there is only one leader, a second is added to take over after a crash or preemption.
-    pub(super) fn scratch(run: &RunTree, view: ViewOptions) -> Self {
+    pub(super) fn new_scratch_copy(run: &RunTree, view: ViewOptions) -> Self {
         let needs_rival =
-            run.world().cluster().leaders == 1 && view.framing != Framing::TicketOffices;
-        let with_rival = needs_rival.then(|| with_second_leader(run)).flatten();
+            run.world().cluster().leaders == 1 && view.framing != StoryFraming::TicketOffices;
+        let with_rival = needs_rival
+            .then(|| replay_with_second_leader(run))
+            .flatten();
         let run = with_rival.unwrap_or_else(|| run.clone());
         let run = InteractiveRun::new(DEFAULT_RUN_TITLE, run, view);
-        Self::new(run, Mode::Scratch)
+        Self::new(run, RunScreenMode::Scratch)
     }
 
-    fn new(run: InteractiveRun, mode: Mode) -> Self {
+    fn new(run: InteractiveRun, mode: RunScreenMode) -> Self {
         let mut screen = Self {
-            timing: clock_settings(&run.tree).cloned().unwrap_or_default(),
-            run,
+            timing: active_timing_settings(&run.tree)
+                .cloned()
+                .unwrap_or_default(),
+            run_tree: run,
             mode,
             playback: Playback::default(),
         };
-        screen.run.next_action = screen.default_action();
+        screen.run_tree.next_action = screen.default_next_action();
         screen
     }
 
@@ -163,9 +172,9 @@ impl RunScreen {
     }
 
     /// Replays the action lines of an earlier `attempt`.
-    pub(super) fn with_attempt(mut self, attempt: &[String]) -> Self {
-        self.run.replay(attempt);
-        self.refresh();
+    pub(super) fn with_replayed_attempt(mut self, attempt: &[String]) -> Self {
+        self.run_tree.replay_action_lines(attempt);
+        self.refresh_after_state_change();
         self
     }
 }
@@ -173,23 +182,23 @@ impl RunScreen {
 /// What the screen shows.
 impl RunScreen {
     /// Returns the run.
-    pub const fn run(&self) -> &RunTree {
-        &self.run.tree
+    pub const fn run_tree(&self) -> &RunTree {
+        &self.run_tree.tree
     }
 
     /// Returns `true` unless the screen demonstrates recorded steps.
     pub const fn is_free_play(&self) -> bool {
-        !matches!(self.mode, Mode::Demo { .. })
+        !matches!(self.mode, RunScreenMode::Demo { .. })
     }
 
     /// Returns the run with all its branches as a scenario file.
     pub fn to_scenario(&self) -> Scenario {
-        self.run.to_scenario()
+        self.run_tree.to_scenario()
     }
 
     /// Returns the view model for this run.
     pub fn view_model(&self) -> RunViewModel<'_> {
-        self.scene().into()
+        self.run_scene().into()
     }
 
     pub(in crate::app) const fn is_playing(&self) -> bool {
@@ -197,23 +206,26 @@ impl RunScreen {
     }
 
     /// Returns the file that the run is saved to. Only a sandbox has one.
-    pub(in crate::app) const fn file(&self) -> Option<&RunFile> {
+    pub(in crate::app) const fn autosave_file(&self) -> Option<&AutosaveFile> {
         match &self.mode {
-            Mode::Sandbox(file) => Some(file),
+            RunScreenMode::Sandbox(file) => Some(file),
             _ => None,
         }
     }
 
-    pub(in crate::app) const fn file_mut(&mut self) -> Option<&mut RunFile> {
+    pub(in crate::app) const fn autosave_file_mut(&mut self) -> Option<&mut AutosaveFile> {
         match &mut self.mode {
-            Mode::Sandbox(file) => Some(file),
+            RunScreenMode::Sandbox(file) => Some(file),
             _ => None,
         }
     }
 
-    pub(in crate::app) fn options(&self, preferences: Preferences) -> Options {
-        let (world, timing) = (self.run().world(), clock_settings(self.run()));
-        Options {
+    pub(in crate::app) fn current_options(&self, preferences: DisplayPreferences) -> RunOptions {
+        let (world, timing) = (
+            self.run_tree().world(),
+            active_timing_settings(self.run_tree()),
+        );
+        RunOptions {
             cluster: world.cluster(),
             config: world.context().config.clone(),
             is_timed: timing.is_some(),
@@ -223,38 +235,40 @@ impl RunScreen {
         }
     }
 
-    pub(super) fn heading(&self) -> Heading {
-        let mut title = self.run.title.clone();
+    pub(super) fn heading(&self) -> ScreenHeading {
+        let mut title = self.run_tree.title.clone();
         if self.is_timed() {
             title += " (timed mode)";
         }
         if self.is_playing() {
             title += &format!(" ▸ {}", self.playback.speed);
         }
-        Heading {
+        ScreenHeading {
             title,
-            ..Heading::default()
+            ..ScreenHeading::default()
         }
     }
 
     pub(super) fn text_panel(&self) -> Option<TextPanel> {
         match &self.mode {
-            Mode::Sandbox(_) | Mode::Scratch => None,
-            Mode::Demo { conclusion, .. } if self.is_demo_over() => Some(TextPanel::of(conclusion)),
-            Mode::Demo { .. } => Some(TextPanel::default()),
+            RunScreenMode::Sandbox(_) | RunScreenMode::Scratch => None,
+            RunScreenMode::Demo { conclusion, .. } if self.is_demo_over() => {
+                Some(TextPanel::from_markdown(conclusion))
+            }
+            RunScreenMode::Demo { .. } => Some(TextPanel::default()),
         }
     }
 
-    pub(super) fn scene(&self) -> Scene<'_> {
+    pub(super) fn run_scene(&self) -> RunScene<'_> {
         let spoiler_level = if self.is_free_play() || self.is_demo_over() {
             SpoilerLevel::All
         } else {
             SpoilerLevel::Nothing
         };
-        self.run.scene(Presentation::Interactive {
+        self.run_tree.run_scene(PresentationMode::Interactive {
             shows_digits: self.is_free_play() && !self.is_playing(),
             spoiler_level,
-            now: self.playback.now(self.run()),
+            now: self.playback.virtual_time(self.run_tree()),
         })
     }
 
@@ -262,156 +276,170 @@ impl RunScreen {
     pub(super) fn key_hints(&self, return_label: &str) -> Vec<Vec<KeyHint>> {
         let model = self.view_model();
         let quit = match self.mode {
-            Mode::Sandbox(_) => KeyHint::new(Intent::Quit),
-            Mode::Scratch => KeyHint::labeled(Intent::Quit, return_label),
-            Mode::Demo { .. } => return vec![key_hints::demo_row(&model, &self.playback)],
+            RunScreenMode::Sandbox(_) => KeyHint::new(Intent::Quit),
+            RunScreenMode::Scratch => KeyHint::labeled(Intent::Quit, return_label),
+            RunScreenMode::Demo { .. } => {
+                return vec![key_hints::demo_key_hints(&model, &self.playback)];
+            }
         };
         vec![
-            key_hints::playback_row(&model, &self.playback),
-            key_hints::fault_row(&model, quit),
+            key_hints::playback_key_hints(&model, &self.playback),
+            key_hints::fault_key_hints(&model, quit),
         ]
     }
 
     fn is_timed(&self) -> bool {
-        self.run().clock().is_some()
+        self.run_tree().clock().is_some()
     }
 
     fn is_demo_over(&self) -> bool {
-        matches!(self.mode, Mode::Demo { end, .. } if end == self.run().current())
+        matches!(self.mode, RunScreenMode::Demo { end, .. } if end == self.run_tree().current_node_id())
     }
 
-    fn jump_list(&self, library: &Library) -> Overlay {
+    fn jump_picker_overlay(&self, library: &ContentLibrary) -> Overlay {
         let mut other_runs = Vec::new();
-        if let Mode::Sandbox(file) = &self.mode {
+        if let RunScreenMode::Sandbox(file) = &self.mode {
             other_runs.extend(&library.saved_runs);
             other_runs.retain(|run: &&SavedRun| Some(&run.file_stem) != file.stem.as_ref());
         }
-        Overlay::Picker(self.run.jump_list(&other_runs))
+        Overlay::Picker(self.run_tree.jump_picker(&other_runs))
     }
 }
 
 /// Input.
 impl RunScreen {
-    pub(super) fn handle(&mut self, intent: Intent, library: &Library) -> UpdateResult {
+    pub(super) fn handle_intent(
+        &mut self,
+        intent: Intent,
+        library: &ContentLibrary,
+    ) -> UpdateResult {
         match intent {
             Intent::Autoplay => self.playback.is_playing ^= true,
             Intent::Timed => self.toggle_timed_mode()?,
             Intent::Faster => return Ok(self.set_speed(self.playback.speed.doubled())),
             Intent::Slower => return Ok(self.set_speed(self.playback.speed.halved())),
-            Intent::BackOff => return self.next_back_off(),
+            Intent::BackOff => return self.cycle_back_off_policy(),
             _ => {
                 self.playback.is_playing = false;
-                return self.handle_paused(intent, library);
+                return self.handle_pausing_intent(intent, library);
             }
         }
         Ok(None)
     }
 
     /// Handles the intents that pause autoplay.
-    fn handle_paused(&mut self, intent: Intent, library: &Library) -> UpdateResult {
+    fn handle_pausing_intent(&mut self, intent: Intent, library: &ContentLibrary) -> UpdateResult {
         // A timed run never ends, so the clicker returns to the lesson instead of stepping.
-        let is_endless = matches!(self.mode, Mode::Scratch) && self.is_timed();
+        let is_endless = matches!(self.mode, RunScreenMode::Scratch) && self.is_timed();
         match intent {
-            Intent::Advance if is_endless => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
-            Intent::Retreat if is_endless => Ok(Some(AppEvent::CloseScreen(Exit::WentBack))),
-            Intent::Step | Intent::Confirm | Intent::Advance => self.step(),
-            Intent::Digit(digit) => self.take(&self.run.delivery_of_digit(digit)?),
-            Intent::Up => self.run.select_message(Direction::Previous),
-            Intent::Down => self.run.select_message(Direction::Next),
-            Intent::Back | Intent::Retreat => self.back(),
-            Intent::Forward if self.run().steps_ahead() == 0 => Err(InputError::AtLastStep),
-            Intent::Forward => self.go_to(Destination::Next),
-            Intent::Reset if matches!(self.mode, Mode::Sandbox(_)) => self.start_afresh(),
-            Intent::First | Intent::Reset => self.go_to(Destination::Start),
-            Intent::Last => self.go_to(Destination::End),
-            Intent::Jump => Ok(Some(AppEvent::OpenOverlay(self.jump_list(library)))),
+            Intent::Advance if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
+            Intent::Retreat if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
+            Intent::Step | Intent::Confirm | Intent::Advance => self.step_or_close(),
+            Intent::Digit(digit) => self.take_step(&self.run_tree.deliver_action_for_digit(digit)?),
+            Intent::Up => self
+                .run_tree
+                .cycle_selected_message(CycleDirection::Previous),
+            Intent::Down => self.run_tree.cycle_selected_message(CycleDirection::Next),
+            Intent::Back | Intent::Retreat => self.step_back_or_close(),
+            Intent::Forward if self.run_tree().steps_ahead() == 0 => Err(InputError::AtLastStep),
+            Intent::Forward => self.jump_in_run(JumpDestination::Next),
+            Intent::Reset if matches!(self.mode, RunScreenMode::Sandbox(_)) => {
+                self.reset_to_step_zero()
+            }
+            Intent::First | Intent::Reset => self.jump_in_run(JumpDestination::Start),
+            Intent::Last => self.jump_in_run(JumpDestination::End),
+            Intent::Jump => Ok(Some(AppEvent::OpenOverlay(
+                self.jump_picker_overlay(library),
+            ))),
             Intent::ReplayWithoutBug => {
-                let replay = Self::fixed_replay(&self.run)?;
+                let replay = Self::replay_without_bug(&self.run_tree)?;
                 Ok(Some(AppEvent::OpenScreen(replay.into())))
             }
-            Intent::Quit => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ => Err(InputError::Unsupported(intent)),
         }
     }
 
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
-    pub(in crate::app) fn tick(&mut self, elapsed: Duration) -> UpdateResult {
+    pub(in crate::app) fn tick_autoplay(&mut self, elapsed: Duration) -> UpdateResult {
         if !self.is_playing() {
             return Ok(None);
         }
-        self.playback.wait(elapsed);
+        self.playback.advance_step_timer(elapsed);
         for _ in 0..MAX_STEPS_PER_TICK {
-            let Some(overdue) = self.playback.time_overdue(self.run()) else {
+            let Some(overdue) = self.playback.next_step_overdue_by(self.run_tree()) else {
                 return Ok(None);
             };
-            let Some(action) = self.run.next_action.clone() else {
+            let Some(action) = self.run_tree.next_action.clone() else {
                 self.playback.stop();
                 return Ok(None);
             };
-            let result = self.take(&action);
+            let result = self.take_step(&action);
             if result.is_err() || self.shows_new_violation() {
                 self.playback.stop();
                 return result;
             }
-            self.playback.restart_wait(overdue);
+            self.playback.reset_step_timer(overdue);
         }
-        self.playback.restart_wait(Duration::ZERO);
+        self.playback.reset_step_timer(Duration::ZERO);
         Ok(None)
     }
 
     /// Moves to `step` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, step: u32) {
-        self.run.tree.jump_to_step(step.max(self.run.first_step));
-        self.cancel_queue_and_refresh();
+        self.run_tree
+            .tree
+            .jump_to_step(step.max(self.run_tree.first_step));
+        self.clear_queued_actions_and_refresh();
     }
 
-    pub(super) fn go_to(&mut self, destination: Destination) -> UpdateResult {
-        self.run.go_to(destination)?;
-        self.cancel_queue_and_refresh();
+    pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
+        self.run_tree.go_to(destination)?;
+        self.clear_queued_actions_and_refresh();
         Ok(None)
     }
 
-    pub(super) fn deliver(&mut self, envelope: Envelope) -> UpdateResult {
+    pub(super) fn deliver_message(&mut self, envelope: Envelope) -> UpdateResult {
         self.playback.is_playing = false;
-        self.take(&Action::Deliver(envelope))
+        self.take_step(&Action::Deliver(envelope))
     }
 
     pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(plan) = self.run.plan(injection)? else {
+        let Some(plan) = self.run_tree.plan_injection(injection)? else {
             return Ok(None);
         };
-        let before = self.run().step_number();
+        let before = self.run_tree().step_number();
         let mut actions = plan.immediate.iter();
-        let result = actions.try_for_each(|action| self.apply(action));
+        let result = actions.try_for_each(|action| self.apply_action(action));
         // A preemption is undone step by step, just as it is played.
         if plan.queued.is_empty() {
-            self.run.tree.group_steps_since(before);
+            self.run_tree.tree.group_steps_since(before);
         }
         self.playback.queued = plan.queued.into();
-        self.finish_step(result)
+        self.refresh_after_step(result)
     }
 
     /// Applies `injection`, and opens this screen if that succeeds.
-    pub(super) fn open_with(mut self, injection: &Injection) -> UpdateResult {
+    pub(super) fn inject_and_open(mut self, injection: &Injection) -> UpdateResult {
         self.inject(injection)?;
         Ok(Some(AppEvent::OpenScreen(self.into())))
     }
 
     /// Applies the protocol and timing options. A different cluster starts a new sandbox.
-    pub(in crate::app) fn apply_options(&mut self, options: &Options) -> UpdateResult {
-        let config = self.run().world().context().config.clone();
-        let changes = options.changes_from(&config);
-        if self.run().world().cluster() != options.cluster {
+    pub(in crate::app) fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
+        let config = self.run_tree().world().context().config.clone();
+        let changes = options.config_changes_from(&config);
+        if self.run_tree().world().cluster() != options.cluster {
             *self = Self::sandbox_with_config(options.cluster, config)?;
         }
         self.timing = options.timing.clone();
         let timing = options.is_timed.then_some(&options.timing);
-        if timing != clock_settings(self.run()) {
+        if timing != active_timing_settings(self.run_tree()) {
             self.set_timing(timing.cloned())?;
         }
         let mut actions: Vec<Action> = changes.into_iter().map(Action::SetOption).collect();
         if options.requests_reconfiguration {
-            let world = self.run().world();
+            let world = self.run_tree().world();
             let reconfiguration = next_request(world).zip(world.suggested_reconfiguration());
             let (request, op) = reconfiguration.ok_or(InputError::CannotReconfigure)?;
             actions.push(Action::Request(request.client, op));
@@ -423,47 +451,47 @@ impl RunScreen {
     }
 
     pub(super) fn rename(&mut self, title: String) {
-        self.run.title = title;
+        self.run_tree.title = title;
         self.mark_unsaved();
     }
 
-    fn step(&mut self) -> UpdateResult {
-        match (self.run.next_action.clone(), &self.mode) {
-            (Some(action), _) => self.take(&action),
-            (None, Mode::Sandbox(_)) => {
-                let hint = stuck_hint(self.run().world());
+    fn step_or_close(&mut self) -> UpdateResult {
+        match (self.run_tree.next_action.clone(), &self.mode) {
+            (Some(action), _) => self.take_step(&action),
+            (None, RunScreenMode::Sandbox(_)) => {
+                let hint = stuck_cluster_hint(self.run_tree().world());
                 Err(InputError::NoNextAction { hint })
             }
-            (None, _) => Ok(Some(AppEvent::CloseScreen(Exit::Closed))),
+            (None, _) => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
         }
     }
 
-    fn back(&mut self) -> UpdateResult {
-        let was_at_start = !self.run.has_progressed();
+    fn step_back_or_close(&mut self) -> UpdateResult {
+        let was_at_start = !self.run_tree.is_past_first_step();
         if !was_at_start {
-            self.go_to(Destination::Previous)?;
+            self.jump_in_run(JumpDestination::Previous)?;
         }
         let closes = match self.mode {
-            Mode::Sandbox(_) if was_at_start => return Err(InputError::AtFirstStep),
-            Mode::Sandbox(_) => false,
+            RunScreenMode::Sandbox(_) if was_at_start => return Err(InputError::AtFirstStep),
+            RunScreenMode::Sandbox(_) => false,
             // Its first state is the one that the lesson shows.
-            Mode::Scratch => !self.run.has_progressed(),
-            Mode::Demo { .. } => was_at_start,
+            RunScreenMode::Scratch => !self.run_tree.is_past_first_step(),
+            RunScreenMode::Demo { .. } => was_at_start,
         };
-        Ok(closes.then_some(AppEvent::CloseScreen(Exit::WentBack)))
+        Ok(closes.then_some(AppEvent::CloseScreen(CloseReason::WentBack)))
     }
 
     /// Returns to step 0. Space then starts a new branch instead of repeating the recorded steps.
-    fn start_afresh(&mut self) -> UpdateResult {
-        let timing = clock_settings(self.run()).cloned();
-        self.run.tree.jump_to_start();
-        self.run.tree.clear_redo();
+    fn reset_to_step_zero(&mut self) -> UpdateResult {
+        let timing = active_timing_settings(self.run_tree()).cloned();
+        self.run_tree.tree.jump_to_start();
+        self.run_tree.tree.clear_redo();
         self.set_timing(timing)?;
         let notice = "Reset to step 0. The earlier run is in the jump list (j).";
         Ok(Some(AppEvent::Notify(notice.to_owned())))
     }
 
-    fn set_speed(&mut self, speed: Speed) -> Option<AppEvent> {
+    fn set_speed(&mut self, speed: AutoplaySpeed) -> Option<AppEvent> {
         self.playback.speed = speed;
         let notice = format!("Autoplay speed: {speed}. Press g to play.");
         (!self.is_playing()).then_some(AppEvent::Notify(notice))
@@ -475,8 +503,8 @@ impl RunScreen {
         self.set_timing(timing)
     }
 
-    fn next_back_off(&mut self) -> UpdateResult {
-        self.timing = clock_settings(self.run())
+    fn cycle_back_off_policy(&mut self) -> UpdateResult {
+        self.timing = active_timing_settings(self.run_tree())
             .ok_or(InputError::NotTimed)?
             .clone();
         let policy = self.timing.back_off.next();
@@ -487,8 +515,8 @@ impl RunScreen {
     }
 
     fn set_timing(&mut self, timing: Option<TimingSettings>) -> Result<(), InputError> {
-        self.run.tree.set_timing(timing)?;
-        self.cancel_queue_and_refresh();
+        self.run_tree.tree.set_timing(timing)?;
+        self.clear_queued_actions_and_refresh();
         Ok(())
     }
 }
@@ -496,130 +524,133 @@ impl RunScreen {
 /// Taking steps.
 impl RunScreen {
     /// Returns the action that Space applies unless the user selects a message.
-    fn default_action(&self) -> Option<Action> {
+    fn default_next_action(&self) -> Option<Action> {
         if self.is_demo_over() {
             return None;
         }
-        let scheduled = self.playback.scheduled_action(self.run());
+        let scheduled = self.playback.scheduled_action(self.run_tree());
         if scheduled.is_some() || self.is_timed() {
             return scheduled;
         }
-        let view = &self.run.view;
-        if view.framing == Framing::TicketOffices {
+        let view = &self.run_tree.view;
+        if view.framing == StoryFraming::TicketOffices {
             // The story has no leaders yet, so only the buyers' requests are delivered.
-            let mut deliverable = self.run().world().deliverable();
+            let mut deliverable = self.run_tree().world().deliverable_messages();
             let request = deliverable
                 .find(|envelope| view.shows_message(envelope) && envelope.message.slot().is_none());
             return request.cloned().map(Action::Deliver);
         }
-        self.run().suggested_action(match self.mode {
-            Mode::Sandbox(_) => Workload::Continuous,
-            _ => Workload::Manual,
+        self.run_tree().suggested_action(match self.mode {
+            RunScreenMode::Sandbox(_) => WorkloadMode::Continuous,
+            _ => WorkloadMode::Manual,
         })
     }
 
     /// Applies `action` as the next step, and keeps the queue only if `action` is its first.
-    fn take(&mut self, action: &Action) -> UpdateResult {
+    fn take_step(&mut self, action: &Action) -> UpdateResult {
         let mut queued = std::mem::take(&mut self.playback.queued);
         if queued.pop_front().as_ref() == Some(action) {
-            let result = self.apply(action);
+            let result = self.apply_action(action);
             self.playback.queued = queued;
-            return self.finish_step(result);
+            return self.refresh_after_step(result);
         }
         let is_due = self
-            .run()
-            .next_timed()
+            .run_tree()
+            .next_timed_action()
             .is_some_and(|(_, due)| due == *action);
-        let result = if is_due && !self.run.is_recorded(action) {
-            self.run
+        let result = if is_due && !self.run_tree.is_recorded_next_step(action) {
+            self.run_tree
                 .tree
                 .step_timed()
-                .map(|_| self.forget_steps_ahead())
+                .map(|_| self.clear_sandbox_redo())
         } else {
-            self.apply(action)
+            self.apply_action(action)
         };
-        self.finish_step(result)
+        self.refresh_after_step(result)
     }
 
-    fn apply(&mut self, action: &Action) -> Result<(), NotEnabled> {
-        let is_new = !self.run.is_recorded(action);
-        self.run.apply(action, self.playback.now(self.run()))?;
-        self.playback.restart_wait(Duration::ZERO);
+    fn apply_action(&mut self, action: &Action) -> Result<(), NotEnabled> {
+        let is_new = !self.run_tree.is_recorded_next_step(action);
+        self.run_tree
+            .apply_action(action, self.playback.virtual_time(self.run_tree()))?;
+        self.playback.reset_step_timer(Duration::ZERO);
         if is_new {
-            self.forget_steps_ahead();
+            self.clear_sandbox_redo();
         }
-        if is_new && matches!(self.mode, Mode::Demo { .. }) {
-            self.mode = Mode::Scratch;
+        if is_new && matches!(self.mode, RunScreenMode::Demo { .. }) {
+            self.mode = RunScreenMode::Scratch;
         }
-        self.reveal(action);
+        self.unhide_action_participants(action);
         Ok(())
     }
 
     /// A new step may coincide with one of an earlier run, whose continuation must not come back.
-    fn forget_steps_ahead(&mut self) {
-        if matches!(self.mode, Mode::Sandbox(_)) {
-            self.run.tree.clear_redo();
+    fn clear_sandbox_redo(&mut self) {
+        if matches!(self.mode, RunScreenMode::Sandbox(_)) {
+            self.run_tree.tree.clear_redo();
         }
     }
 
     /// In a scratch run, makes the processes and the kind of message of `action` visible.
-    fn reveal(&mut self, action: &Action) {
-        let view = &mut self.run.view;
-        if !matches!(self.mode, Mode::Scratch) || view.framing == Framing::TicketOffices {
+    fn unhide_action_participants(&mut self, action: &Action) {
+        let view = &mut self.run_tree.view;
+        if !matches!(self.mode, RunScreenMode::Scratch)
+            || view.framing == StoryFraming::TicketOffices
+        {
             return;
         }
         for process in action.involved_processes() {
             view.reveal_process(process);
         }
-        if let Some(envelope) = action.message() {
+        if let Some(envelope) = action.envelope() {
             view.hidden_messages.remove(&envelope.message.kind());
         }
     }
 
-    fn finish_step(&mut self, result: Result<(), NotEnabled>) -> UpdateResult {
+    fn refresh_after_step(&mut self, result: Result<(), NotEnabled>) -> UpdateResult {
         if let Err(error) = result {
-            self.cancel_queue_and_refresh();
+            self.clear_queued_actions_and_refresh();
             return Err(error.into());
         }
-        self.refresh();
+        self.refresh_after_state_change();
         Ok(None)
     }
 
-    fn cancel_queue_and_refresh(&mut self) {
+    fn clear_queued_actions_and_refresh(&mut self) {
         self.playback.queued.clear();
-        self.refresh();
+        self.refresh_after_state_change();
     }
 
     /// Updates everything that depends on the current state.
-    fn refresh(&mut self) {
+    fn refresh_after_state_change(&mut self) {
         self.mark_unsaved();
-        self.playback.restart_wait(Duration::ZERO);
-        let next_action = self.default_action();
+        self.playback.reset_step_timer(Duration::ZERO);
+        let next_action = self.default_next_action();
         if let Some(action) = &next_action {
-            self.reveal(action);
+            self.unhide_action_participants(action);
         }
-        self.run.next_action = next_action;
+        self.run_tree.next_action = next_action;
     }
 
     const fn mark_unsaved(&mut self) {
-        if let Some(file) = self.file_mut() {
+        if let Some(file) = self.autosave_file_mut() {
             file.is_outdated = true;
         }
     }
 
     /// A restricted view doesn't mention every invariant, and must not pause for no visible reason.
     fn shows_new_violation(&self) -> bool {
-        let violations = self.run().state().monitor.new_violations();
-        !violations.is_empty() && self.view_model().new_violation().is_some()
+        let violations = self.run_tree().state().monitor.new_violations();
+        !violations.is_empty() && self.view_model().describe_new_violation().is_some()
     }
 }
 
-fn clock_settings(run: &RunTree) -> Option<&TimingSettings> {
+fn active_timing_settings(run: &RunTree) -> Option<&TimingSettings> {
     Some(run.clock()?.settings())
 }
 
 /// Replays `run` with an additional, passive leader. Returns `None` if that is not possible.
-fn with_second_leader(run: &RunTree) -> Option<RunTree> {
+fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
     let mut scenario = run.to_scenario("", &ViewOptions::default());
     if scenario.setup.cluster.is_colocated {
         return None;

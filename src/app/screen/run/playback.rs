@@ -14,7 +14,7 @@ const STEP_INTERVAL: Duration = Duration::from_secs(1);
 #[derive(Default)]
 pub(super) struct Playback {
     pub(super) is_playing: bool,
-    pub(super) speed: Speed,
+    pub(super) speed: AutoplaySpeed,
     /// The remaining actions of a preemption. Any other action cancels them.
     pub(super) queued: VecDeque<Action>,
     /// The time since the last step, multiplied by the speed.
@@ -27,16 +27,16 @@ impl Playback {
         let known = self.queued.front().or(run.next_action_skipping_undone());
         known
             .cloned()
-            .or_else(|| run.next_timed().map(|(_, action)| action))
+            .or_else(|| run.next_timed_action().map(|(_, action)| action))
     }
 
     /// Lets `elapsed` real time pass.
-    pub(super) fn wait(&mut self, elapsed: Duration) {
+    pub(super) fn advance_step_timer(&mut self, elapsed: Duration) {
         self.waited += elapsed.mul_f64(self.speed.factor());
     }
 
     /// Starts waiting for the next step, of which `head_start` has already passed.
-    pub(super) const fn restart_wait(&mut self, head_start: Duration) {
+    pub(super) const fn reset_step_timer(&mut self, head_start: Duration) {
         self.waited = head_start;
     }
 
@@ -46,12 +46,12 @@ impl Playback {
     }
 
     /// Returns how long the next step of `run` is overdue, or `None` if it isn't due yet.
-    pub(super) fn time_overdue(&self, run: &RunTree) -> Option<Duration> {
+    pub(super) fn next_step_overdue_by(&self, run: &RunTree) -> Option<Duration> {
         self.waited.checked_sub(self.time_to_next_step(run))
     }
 
     /// Returns the virtual time, including what has passed since the last step.
-    pub(super) fn now(&self, run: &RunTree) -> Option<Duration> {
+    pub(super) fn virtual_time(&self, run: &RunTree) -> Option<Duration> {
         Some(run.clock()?.now() + self.waited.min(self.time_to_next_step(run)))
     }
 
@@ -62,7 +62,7 @@ impl Playback {
         let due = match run.next_action_skipping_undone() {
             _ if !self.queued.is_empty() => None,
             Some(_) => run.time_at_step(run.step_number() + 1),
-            None => run.next_timed().map(|(time, _)| time),
+            None => run.next_timed_action().map(|(time, _)| time),
         };
         due.unwrap_or_default().saturating_sub(clock.now())
     }
@@ -70,11 +70,11 @@ impl Playback {
 
 /// An autoplay speed: a power of two from 1/8 to 16.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Speed {
+pub(super) struct AutoplaySpeed {
     exponent: i32,
 }
 
-impl Speed {
+impl AutoplaySpeed {
     pub(super) fn doubled(self) -> Self {
         let exponent = (self.exponent + 1).min(4);
         Self { exponent }
@@ -90,7 +90,7 @@ impl Speed {
     }
 }
 
-impl fmt::Display for Speed {
+impl fmt::Display for AutoplaySpeed {
     /// Writes the speed, such as `2×` or `1/4×`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let factor = 1 << self.exponent.abs();

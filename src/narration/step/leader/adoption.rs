@@ -1,27 +1,27 @@
 //! Narration of the step in which a leader's ballot is adopted, and of what it must then propose.
 
-use crate::narration::phrases::{quorum_noun, spell_count, spell_number};
-use crate::narration::step::{Description, fit_line};
+use crate::narration::phrases::{quorum_noun, spell_count_with_noun, spell_number};
+use crate::narration::step::{StepDescription, first_fitting_narration};
 use crate::protocol::{Ballot, CommandId, HandlerBranch, Message, PValue, Phase, Slot};
-use crate::sim::format::pluralize;
+use crate::sim::format::format_count;
 
-use super::LeaderStep;
+use super::LeaderStepNarrator;
 
 /// A command that phase 1 obliges the new leader to propose (invariant C2).
 #[derive(Clone, Copy)]
-struct Obligation {
+struct ForcedProposal {
     /// The reported pvalue with the highest ballot in its slot.
     accepted: PValue,
     /// The leader's own proposal for that slot.
     own: Option<CommandId>,
 }
 
-impl LeaderStep<'_> {
-    pub(super) fn becomes_active(self, ballot: Ballot) -> Description {
+impl LeaderStepNarrator<'_> {
+    pub(super) fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
         let Self { step, id, .. } = self;
         let mut proposals = Vec::new();
         let mut obligations = Vec::new();
-        for branch in step.branches() {
+        for branch in step.handler_branches() {
             match *branch {
                 HandlerBranch::SpawnCommander { pvalue } => {
                     proposals.push((pvalue.slot, pvalue.command));
@@ -30,32 +30,37 @@ impl LeaderStep<'_> {
                 HandlerBranch::Pmax { accepted, own }
                     if step.after.world.context().is_correct_paxos() =>
                 {
-                    obligations.push(Obligation { accepted, own });
+                    obligations.push(ForcedProposal { accepted, own });
                 }
                 _ => {}
             }
         }
-        let forced: Vec<&Obligation> = obligations
+        let forced: Vec<&ForcedProposal> = obligations
             .iter()
             .filter(|obligation| obligation.own != Some(obligation.accepted.command))
             .collect();
         let text = match forced[..] {
-            [] => self.proposes(ballot, &proposals, obligations.len()),
-            [only] => self.must_propose(ballot, *only),
-            _ => self.must_repropose(ballot, &obligations, proposals.len()),
+            [] => self.narrate_own_proposals(ballot, &proposals, obligations.len()),
+            [only] => self.narrate_one_forced_proposal(ballot, *only),
+            _ => self.narrate_forced_proposals(ballot, &obligations, proposals.len()),
         };
-        Description {
+        StepDescription {
             text,
             summary: format!("{id} becomes active"),
         }
     }
 
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.
-    fn adopted(self, ballot: Ballot, outcome: &str) -> String {
+    fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
         let context = self.step.after.world.context();
-        let promises = self.step.after.history().promises(ballot).count();
+        let promises = self
+            .step
+            .after
+            .history()
+            .acceptors_that_promised(ballot)
+            .count();
         if promises < context.quorum_size(Phase::One) {
-            let promises = spell_count(promises, "promise");
+            let promises = spell_count_with_noun(promises, "promise");
             return format!("Ballot {ballot} wins with just {promises}. {outcome}");
         }
         let quorum = quorum_noun(context, Phase::One);
@@ -64,13 +69,23 @@ impl LeaderStep<'_> {
 
     /// Narrates a new leader that keeps its `proposals`, of which phase 1
     /// reported `reported`.
-    fn proposes(self, ballot: Ballot, proposals: &[(Slot, CommandId)], reported: usize) -> String {
+    fn narrate_own_proposals(
+        self,
+        ballot: Ballot,
+        proposals: &[(Slot, CommandId)],
+        reported: usize,
+    ) -> String {
         let id = self.id;
-        let promises = self.step.after.history().promises(ballot).count();
-        let promises = spell_count(promises, "promise");
+        let promises = self
+            .step
+            .after
+            .history()
+            .acceptors_that_promised(ballot)
+            .count();
+        let promises = spell_count_with_noun(promises, "promise");
         if proposals.is_empty() {
-            return self.phrases.worded(
-                self.adopted(ballot, &format!("{id} is now active.")),
+            return self.phrases.notation_or_words(
+                self.adopted_ballot_text(ballot, &format!("{id} is now active.")),
                 format!("{id} wins the election with {promises}."),
             );
         }
@@ -79,10 +94,13 @@ impl LeaderStep<'_> {
         } else {
             "proposes"
         };
-        let (acceptors, proposals) = (self.acceptors(), self.phrases.proposals(proposals));
-        self.phrases.worded(
-            self.adopted(ballot, &format!("{id} {verb} {proposals}.")),
-            fit_line([
+        let (acceptors, proposals) = (
+            self.recipient_acceptor_names(),
+            self.phrases.proposal_list(proposals),
+        );
+        self.phrases.notation_or_words(
+            self.adopted_ballot_text(ballot, &format!("{id} {verb} {proposals}.")),
+            first_fitting_narration([
                 format!("{id} wins with {promises} and asks {acceptors} to accept {proposals}."),
                 format!("{id} wins with {promises} and proposes {proposals}."),
                 format!("{id} wins and proposes {proposals}."),
@@ -92,33 +110,40 @@ impl LeaderStep<'_> {
 
     /// Narrates a new leader on which phase 1 forces several commands, out of the
     /// `total` that it proposes.
-    fn must_repropose(self, ballot: Ballot, obligations: &[Obligation], total: usize) -> String {
+    fn narrate_forced_proposals(
+        self,
+        ballot: Ballot,
+        obligations: &[ForcedProposal],
+        total: usize,
+    ) -> String {
         let Self { phrases, id, .. } = self;
         let pvalues = obligations.iter().map(|obligation| obligation.accepted);
         let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
-        let proposals = phrases.proposals(&proposals);
+        let proposals = phrases.proposal_list(&proposals);
         let must = format!("{id} wins, but must re-propose {proposals}.");
         let plain = match total.saturating_sub(obligations.len()) {
             0 => must,
-            own => fit_line([
+            own => first_fitting_narration([
                 format!("{must} It adds {} of its own.", spell_number(own)),
                 must,
             ]),
         };
-        let count = pluralize(obligations.len(), "command", "commands");
+        let count = format_count(obligations.len(), "command", "commands");
         let notation = [proposals, count]
-            .map(|what| self.adopted(ballot, &format!("{id} must re-propose {what}.")));
-        phrases.worded(fit_line(notation), plain)
+            .map(|what| self.adopted_ballot_text(ballot, &format!("{id} must re-propose {what}.")));
+        phrases.notation_or_words(first_fitting_narration(notation), plain)
     }
 
     /// Narrates a new leader on which phase 1 forces one command.
-    fn must_propose(self, ballot: Ballot, obligation: Obligation) -> String {
+    fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
         let Self { phrases, id, .. } = self;
-        let Obligation { accepted, own } = obligation;
+        let ForcedProposal { accepted, own } = obligation;
         let (slot, higher) = (accepted.slot, accepted.ballot);
-        let name = phrases.command(accepted.command);
-        let lower = self.outranked_vote(accepted).map(|vote| vote.ballot);
-        let not_own = own.map_or_else(String::new, |own| format!(", not {}", phrases.command(own)));
+        let name = phrases.command_name(accepted.command);
+        let lower = self.highest_losing_vote(accepted).map(|vote| vote.ballot);
+        let not_own = own.map_or_else(String::new, |own| {
+            format!(", not {}", phrases.command_name(own))
+        });
 
         let notation = if lower.is_some() {
             format!(
@@ -126,29 +151,29 @@ impl LeaderStep<'_> {
             )
         } else {
             let comma = if own.is_some() { "," } else { "" };
-            self.adopted(
+            self.adopted_ballot_text(
                 ballot,
                 &format!("{id} must propose {name}{not_own}{comma} for slot {slot}."),
             )
         };
-        let proposal = phrases.proposal(slot, accepted.command);
+        let proposal = phrases.proposal_phrase(slot, accepted.command);
         let must = format!("{id} wins, but must propose {proposal}{not_own}");
         let reason = match lower {
             _ if !phrases.shows_ballots() => format!("{name} was accepted before"),
             Some(lower) => format!("ballot {higher} is higher than {lower}"),
             None => format!("{name} was accepted in ballot {higher}"),
         };
-        phrases.worded(
+        phrases.notation_or_words(
             notation,
-            fit_line([format!("{must}: {reason}."), format!("{must}.")]),
+            first_fitting_narration([format!("{must}: {reason}."), format!("{must}.")]),
         )
     }
 
     /// Returns the highest reported vote for another command in the slot of `winner`.
-    fn outranked_vote(self, winner: PValue) -> Option<PValue> {
+    fn highest_losing_vote(self, winner: PValue) -> Option<PValue> {
         let collected = self.before.scouts.get(&self.before.ballot_num);
         let collected = collected.map(|scout| &scout.pvalues);
-        let received = match self.message() {
+        let received = match self.delivered_message() {
             Some(
                 Message::P1b {
                     accepted: pvalues, ..

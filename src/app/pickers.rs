@@ -5,16 +5,16 @@ use std::sync::Arc;
 use crate::lesson::linked_pseudocode;
 use crate::protocol::{Bug, OptionChange, ProtocolConfig, SetChange};
 use crate::sim::Action;
-use crate::syntax::{Lesson, Track};
+use crate::syntax::{Lesson, LessonTrack};
 use crate::timeline::RunTree;
 
 use super::AppEvent;
 use super::injection::Injection;
-use super::library::Library;
+use super::library::ContentLibrary;
 use super::overlay::{Picker, PickerEntry};
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
-pub(super) fn lesson_picker(library: &Library) -> Picker {
+pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
     let is_custom = |lesson: &Arc<Lesson>| {
         library
             .custom_lessons()
@@ -22,15 +22,15 @@ pub(super) fn lesson_picker(library: &Library) -> Picker {
             .any(|custom| Arc::ptr_eq(custom, lesson))
     };
     let lessons = library
-        .listed_lessons()
-        .filter(|lesson| is_custom(lesson) || lesson.track != Some(Track::Lecture));
+        .menu_lessons()
+        .filter(|lesson| is_custom(lesson) || lesson.track != Some(LessonTrack::Lecture));
     let lessons: Vec<&Arc<Lesson>> = lessons.collect();
     let suggested = library.suggested_lesson();
     let selected = lessons
         .iter()
         .position(|lesson| suggested.is_some_and(|suggested| Arc::ptr_eq(suggested, lesson)));
     let entries = lessons.into_iter().map(|lesson| {
-        let status = match (library.resume_page(lesson), library.progress(lesson)) {
+        let status = match (library.resume_page(lesson), library.lesson_progress(lesson)) {
             (Some(page), _) => format!("page {page} of {}", lesson.pages.len()),
             (None, Some(_)) => "done".to_owned(),
             (None, None) => format!("{} min", lesson.minutes),
@@ -43,27 +43,27 @@ pub(super) fn lesson_picker(library: &Library) -> Picker {
             lesson.title.as_str(),
             AppEvent::OpenLesson(Arc::clone(lesson)),
         )
-        .group(group)
-        .status(status)
-        .detail(lesson.about.as_str())
+        .with_group(group)
+        .with_status(status)
+        .with_detail(lesson.about.as_str())
     });
     Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
 }
 
-const fn track_title(track: Track) -> &'static str {
+const fn track_title(track: LessonTrack) -> &'static str {
     match track {
-        Track::Lecture => "In class",
-        Track::Course => "Main course",
-        Track::Story => "For complete beginners",
-        Track::Implement => "For implementers",
-        Track::Further => "Going further",
+        LessonTrack::Lecture => "In class",
+        LessonTrack::Course => "Main course",
+        LessonTrack::Story => "For complete beginners",
+        LessonTrack::Implement => "For implementers",
+        LessonTrack::Further => "Going further",
     }
 }
 
-pub(super) fn saved_run_picker(library: &Library) -> Picker {
+pub(super) fn saved_run_picker(library: &ContentLibrary) -> Picker {
     let entries = library.saved_runs.iter().map(|run| {
         PickerEntry::new(&run.title, AppEvent::OpenSavedRun(run.clone()))
-            .status(format!("step {}", run.step))
+            .with_status(format!("step {}", run.step))
     });
     Picker::new("Saved runs, newest first", entries.collect())
 }
@@ -78,9 +78,9 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
         };
         let injection = Injection::Actions(vec![Action::SetOption(OptionChange::Bugs(change))]);
         PickerEntry::new(bug.name(), AppEvent::Inject(injection))
-            .status(status)
-            .detail(bug.help())
-            .keywords(bug.help())
+            .with_status(status)
+            .with_detail(bug.help_text())
+            .with_keywords(bug.help_text())
     });
     Picker::new("Turn a bug on or off", entries.collect()).with_filter()
 }
@@ -99,7 +99,7 @@ pub(super) fn pseudocode_picker(run: &RunTree) -> Picker {
             "Enter shows what goes wrong without this line: {}, page {page}.",
             lesson.title
         );
-        entries.push(entry.group(role).detail(detail));
+        entries.push(entry.with_group(role).with_detail(detail));
     }
     Picker::new("Pseudocode", entries)
 }

@@ -5,7 +5,7 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::Line;
 
 use crate::app::RunViewModel;
-use crate::ui::highlight::highlight;
+use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{draw_lines, truncate};
 use crate::ui::theme::PLAIN;
 use crate::ui::{grids, panel};
@@ -15,19 +15,19 @@ const MIN_WIDTH: u16 = 25;
 const WIDTH_PER_EXTRA_ACCEPTOR: u16 = 3;
 
 /// Returns the number of columns that the grids need.
-pub(super) fn width(model: &RunViewModel<'_>) -> u16 {
+pub(super) fn required_grid_width(model: &RunViewModel<'_>) -> u16 {
     let acceptors = model.world().cluster().acceptors().count() as u16;
     MIN_WIDTH + WIDTH_PER_EXTRA_ACCEPTOR * acceptors.saturating_sub(3)
 }
 
 /// Draws the log grid, between the latest chosen command and the newest command.
-pub(super) fn draw_log(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+pub(super) fn draw_log_grid(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let area = area.inner(Margin::new(1, 0));
     let headline = model.chosen_headline().unwrap_or_default();
-    let mut lines = vec![highlight(model, &headline, PLAIN)];
+    let mut lines = vec![highlight_notation(model, &headline, PLAIN)];
     // One row for the slot numbers, and one for each replica.
     let grid_rows = 1 + u16::from(model.world().cluster().replicas);
-    lines.extend(grids::log_grid(
+    lines.extend(grids::log_grid_lines(
         model,
         Size::new(area.width, grid_rows.min(area.height - 1)),
     ));
@@ -37,13 +37,17 @@ pub(super) fn draw_log(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
 }
 
 /// Draws the vote grid or, in timed mode, the metrics.
-pub(super) fn draw_votes(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+pub(super) fn draw_votes_or_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let area = area.inner(Margin::new(1, 0));
     if model.run.clock().is_some() {
         panel::draw_compact_metrics(model, area, buf);
     } else if let Some(table) = model.vote_table() {
         let [_, area] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
-        draw_lines(grids::vote_grid(model, &table, area.as_size()), area, buf);
+        draw_lines(
+            grids::vote_grid_lines(model, &table, area.as_size()),
+            area,
+            buf,
+        );
     }
 }
 
@@ -52,5 +56,5 @@ fn newest_command_line(model: &RunViewModel<'_>, width: u16) -> Option<Line<'sta
     let id = model.newest_command()?;
     let operation = &model.world().context().command(id)?.op;
     let text = format!("{} = {operation}", model.view.command_name(id));
-    Some(highlight(model, &truncate(&text, width), PLAIN))
+    Some(highlight_notation(model, &truncate(&text, width), PLAIN))
 }

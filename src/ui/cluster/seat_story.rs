@@ -16,11 +16,11 @@ use crate::ui::ClickAreas;
 use crate::ui::text::nth_row;
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, VIOLATION};
 
-use super::node::{badge_span, name_span};
+use super::node::{badge_span, process_name_span};
 
 const COMPUTER_WIDTH: u16 = 30;
 
-pub(super) fn draw(
+pub(super) fn draw_seat_sale(
     model: &RunViewModel<'_>,
     area: Rect,
     buf: &mut Buffer,
@@ -39,11 +39,11 @@ pub(super) fn draw(
         let row = row.centered_horizontally(Constraint::Percentage(92));
         let widths = [Constraint::Fill(1), Constraint::Max(COMPUTER_WIDTH)];
         let [requests, frame] = Layout::horizontal(widths).areas(row);
-        draw_computer(model, replica, frame, buf);
+        draw_replica_box(model, replica, frame, buf);
         clicks.push((frame, ClickTarget::Node(replica.id.into())));
         let spacing = if buyer_count == 2 { 2 } else { 1 };
         for (row, buyer) in requests.rows().skip(1).step_by(spacing).zip(0..buyer_count) {
-            draw_request(model, replica, CommandId(buyer), row, buf, clicks);
+            draw_request_arrow(model, replica, CommandId(buyer), row, buf, clicks);
         }
         owners.extend(seat_owner(replica));
     }
@@ -57,9 +57,13 @@ fn seat_owner(replica: &Replica) -> Option<CommandId> {
     replica.proposals.get(&Slot(1)).copied()
 }
 
-fn draw_computer(model: &RunViewModel<'_>, replica: &Replica, frame: Rect, buf: &mut Buffer) {
+fn draw_replica_box(model: &RunViewModel<'_>, replica: &Replica, frame: Rect, buf: &mut Buffer) {
     let process = replica.id.into();
-    let mut title = Line::from_iter([Span::raw(" "), name_span(model, process), Span::raw(" ")]);
+    let mut title = Line::from_iter([
+        Span::raw(" "),
+        process_name_span(model, process),
+        Span::raw(" "),
+    ]);
     let mut block = theme::rounded_block();
     if !model.world().is_up(process) {
         title.extend([badge_span(NodeBadge::Crashed, process), Span::raw(" ")]);
@@ -71,7 +75,7 @@ fn draw_computer(model: &RunViewModel<'_>, replica: &Replica, frame: Rect, buf: 
     let inner = block.inner(frame);
     block.render(frame, buf);
     let owner = match seat_owner(replica) {
-        Some(buyer) => buyer_span(model, buyer),
+        Some(buyer) => buyer_name_span(model, buyer),
         None => Span::raw("free "),
     };
     let seat = Line::from_iter([Span::raw("seat 1   "), owner]);
@@ -79,14 +83,14 @@ fn draw_computer(model: &RunViewModel<'_>, replica: &Replica, frame: Rect, buf: 
         .render(nth_row(inner, inner.height / 2), buf);
 }
 
-fn buyer_span(model: &RunViewModel<'_>, buyer: CommandId) -> Span<'static> {
+fn buyer_name_span(model: &RunViewModel<'_>, buyer: CommandId) -> Span<'static> {
     let name = format!(" {} ", model.view.command_name(buyer));
-    Span::styled(name, theme::command(buyer))
+    Span::styled(name, theme::command_style(buyer))
 }
 
 /// Draws `first  Ann ──────▸`: the buyer, and whether the request to `replica` is in flight,
 /// delivered or lost.
-fn draw_request(
+fn draw_request_arrow(
     model: &RunViewModel<'_>,
     replica: &Replica,
     buyer: CommandId,
@@ -100,7 +104,7 @@ fn draw_request(
         Constraint::Fill(1),
     ];
     let [order, name, path] = Layout::horizontal(widths).areas(row);
-    buyer_span(model, buyer).render(name, buf);
+    buyer_name_span(model, buyer).render(name, buf);
     let length = path.width.saturating_sub(1);
     let request = Message::Request { command: buyer };
     let is_request =
@@ -124,7 +128,7 @@ fn draw_request(
         let just_arrived = model
             .run
             .last_action()
-            .and_then(Action::message)
+            .and_then(Action::envelope)
             .is_some_and(is_request);
         let progress = model
             .animation_progress()
@@ -132,29 +136,29 @@ fn draw_request(
             .unwrap_or(1.0);
         Span::styled(rank, DIM).render(order, buf);
         let drawn_length = (progress * f32::from(length)) as u16;
-        Span::styled(arrow(drawn_length, "▸"), style).render(path, buf);
+        Span::styled(format_arrow(drawn_length, "▸"), style).render(path, buf);
         return;
     }
     let mut steps = model.run.past_steps();
     if steps.any(|(_, step)| matches!(&step.action, Action::Drop(dropped) if is_request(dropped))) {
-        Span::styled(arrow(length / 2 + 6, "⊘ lost"), FAULT).render(path, buf);
+        Span::styled(format_arrow(length / 2 + 6, "⊘ lost"), FAULT).render(path, buf);
     }
 }
 
 fn in_flight_arrow(model: &RunViewModel<'_>, message: &MessageView, length: u16) -> Span<'static> {
     let head = match message.digit {
-        Some(digit) if model.shows_digits() => format!("{digit}▸"),
+        Some(digit) if model.shows_message_digits() => format!("{digit}▸"),
         _ => "▸".to_owned(),
     };
     if model.is_selected(message) {
-        Span::styled(arrow(length, &head), BOLD)
+        Span::styled(format_arrow(length, &head), BOLD)
     } else {
         Span::styled(format!(" ·  ·  ·  · {head}"), DIM)
     }
 }
 
 /// Returns a line of `length` columns that ends in `head`.
-fn arrow(length: u16, head: &str) -> String {
+fn format_arrow(length: u16, head: &str) -> String {
     let shaft = usize::from(length).saturating_sub(head.chars().count());
     "─".repeat(shaft) + head
 }

@@ -11,19 +11,19 @@ impl World {
     ///
     /// [`World::apply`] accepts more than these: any request, partition, wipe or option change,
     /// for example, and a timeout of a leader that is idle rather than preempted.
-    pub fn enabled(&self) -> Vec<Action> {
-        self.enabled_where(|_| true)
+    pub fn enabled_actions(&self) -> Vec<Action> {
+        self.enabled_actions_where(|_| true)
     }
 
-    /// Like [`Self::enabled`], but only for the kinds of action that are `wanted`.
-    pub(crate) fn enabled_where(&self, wanted: impl Fn(ActionKind) -> bool) -> Vec<Action> {
+    /// Like [`Self::enabled_actions`], but only for the kinds of action that are `wanted`.
+    pub(crate) fn enabled_actions_where(&self, wanted: impl Fn(ActionKind) -> bool) -> Vec<Action> {
         let mut actions = Vec::new();
         let mut add = |action: Action| {
             if wanted(action.kind()) {
                 actions.push(action);
             }
         };
-        for (envelope, _) in self.network.distinct() {
+        for (envelope, _) in self.network.distinct_messages() {
             if self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to) {
                 add(Action::Deliver(envelope.clone()));
             }
@@ -48,7 +48,7 @@ impl World {
     ///
     /// The only request listed is the workload's next one. Pings and timeouts are listed only for
     /// preempted leaders. Partitions, wipes and option changes are never listed.
-    pub fn enabled_of_kind(&self, kind: ActionKind) -> Vec<Action> {
+    pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         match kind {
             ActionKind::Heal if self.partition.is_some() => vec![Action::Heal],
             ActionKind::Ping => {
@@ -59,14 +59,14 @@ impl World {
             }
             // Includes the machines that are up.
             ActionKind::Restart => Machine::all(self.cluster()).map(Action::Restart).collect(),
-            _ => self.enabled_where(|other| other == kind),
+            _ => self.enabled_actions_where(|other| other == kind),
         }
     }
 
     /// Returns the messages that can be delivered now, once per copy.
-    pub fn deliverable(&self) -> impl Iterator<Item = &Envelope> {
+    pub fn deliverable_messages(&self) -> impl Iterator<Item = &Envelope> {
         let messages = self.network.all_copies();
-        messages.filter(|envelope| self.can_deliver(envelope).is_ok())
+        messages.filter(|envelope| self.check_deliverable(envelope).is_ok())
     }
 }
 

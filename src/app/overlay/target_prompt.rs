@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use crate::app::direction::Direction;
+use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::view_model::{PromptTargets, RunViewModel};
 use crate::app::{AppEvent, InputError, UpdateResult};
-use crate::narration::{ViewOptions, describe_action, forecast_action, join_with_and};
+use crate::narration::{ViewOptions, describe_action, join_with_and, preview_action_narration};
 use crate::sim::{Action, Envelope, Machine, State};
 
 /// An operation that is waiting for its target.
 pub struct TargetPrompt {
-    request: Request,
+    request: PendingOperation,
     /// The index of the suggested target.
     selected: usize,
     /// The partial node name typed so far.
@@ -22,7 +22,7 @@ pub struct TargetPrompt {
     view: ViewOptions,
 }
 
-enum Request {
+enum PendingOperation {
     Node(NodeOperation, Vec<Machine>),
     /// The targets are the messages with their digits.
     Message(MessageOperation, Vec<(Envelope, Option<u8>)>),
@@ -35,8 +35,9 @@ enum Request {
 impl TargetPrompt {
     /// Creates a prompt for the target of `operation`, which must have one.
     pub(in crate::app) fn for_node(operation: NodeOperation, model: &RunViewModel<'_>) -> Self {
-        let targets = visible_first(operation.targets(model.world()), &model.view);
-        Self::new(Request::Node(operation, targets), model)
+        let targets =
+            sort_visible_machines_first(operation.eligible_targets(model.world()), &model.view);
+        Self::new(PendingOperation::Node(operation, targets), model)
     }
 
     /// Creates a prompt for the target of `operation`. A message must be in flight.
@@ -52,21 +53,24 @@ impl TargetPrompt {
             .position(|message| model.is_selected(message));
         Self {
             selected: selected.unwrap_or(0),
-            ..Self::new(Request::Message(operation, targets.collect()), model)
+            ..Self::new(
+                PendingOperation::Message(operation, targets.collect()),
+                model,
+            )
         }
     }
 
     pub(in crate::app) fn for_partition(model: &RunViewModel<'_>) -> Self {
-        let mut candidates = NodeOperation::Crash.targets(model.world());
-        candidates.extend(NodeOperation::Restart.targets(model.world()));
-        let request = Request::Side {
-            candidates: visible_first(candidates, &model.view),
+        let mut candidates = NodeOperation::Crash.eligible_targets(model.world());
+        candidates.extend(NodeOperation::Restart.eligible_targets(model.world()));
+        let request = PendingOperation::Side {
+            candidates: sort_visible_machines_first(candidates, &model.view),
             members: BTreeSet::new(),
         };
         Self::new(request, model)
     }
 
-    fn new(request: Request, model: &RunViewModel<'_>) -> Self {
+    fn new(request: PendingOperation, model: &RunViewModel<'_>) -> Self {
         Self {
             request,
             selected: 0,
@@ -77,18 +81,18 @@ impl TargetPrompt {
     }
 
     /// Returns the targets to mark in the cluster.
-    pub(in crate::app) fn targets(&self) -> PromptTargets {
+    pub(in crate::app) fn targets_to_highlight(&self) -> PromptTargets {
         match &self.request {
-            Request::Node(_, targets) => PromptTargets::Machines {
+            PendingOperation::Node(_, targets) => PromptTargets::Machines {
                 candidates: targets.clone(),
                 selected: vec![targets[self.selected]],
             },
-            Request::Message(_, targets) => {
+            PendingOperation::Message(_, targets) => {
                 PromptTargets::Message(targets[self.selected].0.clone())
             }
-            Request::Side { candidates, .. } => PromptTargets::Machines {
+            PendingOperation::Side { candidates, .. } => PromptTargets::Machines {
                 candidates: candidates.clone(),
-                selected: self.side().into_iter().collect(),
+                selected: self.selected_partition_side().into_iter().collect(),
             },
         }
     }
@@ -96,40 +100,44 @@ impl TargetPrompt {
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
         match key {
             Key::Up => {
-                self.selected = Direction::Previous.cycle(self.selected, self.target_count());
+                self.selected =
+                    CycleDirection::Previous.neighbor_index(self.selected, self.target_count());
             }
-            Key::Down => self.selected = Direction::Next.cycle(self.selected, self.target_count()),
-            Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.take_typed_node(),
-            Key::Enter => return Ok(self.event_for(self.suggestion())),
+            Key::Down => {
+                self.selected =
+                    CycleDirection::Next.neighbor_index(self.selected, self.target_count())
+            }
+            Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.pick_typed_node(),
+            Key::Enter => return Ok(self.event_for_injection(self.selected_injection())),
             Key::SPACE => {}
-            Key::Char(',') if matches!(self.request, Request::Side { .. }) => {}
+            Key::Char(',') if matches!(self.request, PendingOperation::Side { .. }) => {}
             Key::Backspace => _ = self.typed.pop(),
-            Key::Char(symbol) if symbol != 'q' => return self.type_symbol(symbol),
+            Key::Char(symbol) if symbol != 'q' => return self.handle_typed_char(symbol),
             _ => return Err(InputError::OverlayIsOpen),
         }
         Ok(None)
     }
 
     pub(super) fn pick_message(&self, envelope: &Envelope) -> Option<AppEvent> {
-        let Request::Message(operation, _) = self.request else {
+        let PendingOperation::Message(operation, _) = self.request else {
             return None;
         };
-        self.event_for(Injection::OnMessage(operation, envelope.clone()))
+        self.event_for_injection(Injection::OnMessage(operation, envelope.clone()))
     }
 
     fn target_count(&self) -> usize {
         match &self.request {
-            Request::Node(_, machines)
-            | Request::Side {
+            PendingOperation::Node(_, machines)
+            | PendingOperation::Side {
                 candidates: machines,
                 ..
             } => machines.len(),
-            Request::Message(_, messages) => messages.len(),
+            PendingOperation::Message(_, messages) => messages.len(),
         }
     }
 
-    fn type_symbol(&mut self, symbol: char) -> UpdateResult {
-        if let Request::Message(_, targets) = &self.request {
+    fn handle_typed_char(&mut self, symbol: char) -> UpdateResult {
+        if let PendingOperation::Message(_, targets) = &self.request {
             let digit = symbol.to_digit(10).map(|digit| digit as u8);
             return match targets
                 .iter()
@@ -144,7 +152,7 @@ impl TargetPrompt {
             return Ok(None);
         }
         if self.typed.is_empty() {
-            self.typed.extend(self.implied_role());
+            self.typed.extend(self.implied_role_letter());
         }
         if self.typed.is_empty() || !symbol.is_ascii_digit() {
             self.typed.clear();
@@ -157,19 +165,19 @@ impl TargetPrompt {
         {
             return Ok(None);
         }
-        self.take_typed_node()
+        self.pick_typed_node()
     }
 
     /// Returns the letter of the only role to which the operation applies.
-    const fn implied_role(&self) -> Option<char> {
+    const fn implied_role_letter(&self) -> Option<char> {
         match self.request {
-            Request::Node(NodeOperation::Preempt | NodeOperation::Elect, _) => Some('L'),
-            Request::Node(NodeOperation::WipeDisk, _) => Some('A'),
+            PendingOperation::Node(NodeOperation::Preempt | NodeOperation::Elect, _) => Some('L'),
+            PendingOperation::Node(NodeOperation::WipeDisk, _) => Some('A'),
             _ => None,
         }
     }
 
-    fn take_typed_node(&mut self) -> UpdateResult {
+    fn pick_typed_node(&mut self) -> UpdateResult {
         let name = std::mem::take(&mut self.typed);
         match name.parse::<Machine>() {
             Ok(machine) if machine.exists_in(self.state.world.cluster()) => {
@@ -186,15 +194,15 @@ impl TargetPrompt {
             Machine::Server(_) => named,
         };
         match self.request {
-            Request::Node(operation, _) => {
+            PendingOperation::Node(operation, _) => {
                 let target = if operation.affects_whole_machine() {
                     host
                 } else {
                     named
                 };
-                self.event_for(Injection::OnNode(operation, target))
+                self.event_for_injection(Injection::OnNode(operation, target))
             }
-            Request::Side {
+            PendingOperation::Side {
                 ref mut members, ..
             } => {
                 if !members.remove(&host) {
@@ -202,35 +210,35 @@ impl TargetPrompt {
                 }
                 None
             }
-            Request::Message(..) => None,
+            PendingOperation::Message(..) => None,
         }
     }
 
     /// Returns the partition side typed so far, defaulting to the suggested node.
-    fn side(&self) -> BTreeSet<Machine> {
+    fn selected_partition_side(&self) -> BTreeSet<Machine> {
         match &self.request {
-            Request::Side {
+            PendingOperation::Side {
                 candidates,
                 members,
             } if members.is_empty() => [candidates[self.selected]].into(),
-            Request::Side { members, .. } => members.clone(),
+            PendingOperation::Side { members, .. } => members.clone(),
             _ => BTreeSet::new(),
         }
     }
 
-    fn suggestion(&self) -> Injection {
+    fn selected_injection(&self) -> Injection {
         match &self.request {
-            Request::Node(operation, targets) => {
+            PendingOperation::Node(operation, targets) => {
                 Injection::OnNode(*operation, targets[self.selected])
             }
-            Request::Message(operation, targets) => {
+            PendingOperation::Message(operation, targets) => {
                 Injection::OnMessage(*operation, targets[self.selected].0.clone())
             }
-            Request::Side { .. } => Injection::Isolate(self.side()),
+            PendingOperation::Side { .. } => Injection::Isolate(self.selected_partition_side()),
         }
     }
 
-    fn event_for(&self, injection: Injection) -> Option<AppEvent> {
+    fn event_for_injection(&self, injection: Injection) -> Option<AppEvent> {
         let Injection::OnNode(NodeOperation::Inspect, machine) = injection else {
             return Some(AppEvent::Inject(injection));
         };
@@ -239,17 +247,17 @@ impl TargetPrompt {
         process.map(AppEvent::Inspect)
     }
 
-    const fn intent(&self) -> Intent {
+    const fn originating_intent(&self) -> Intent {
         match self.request {
-            Request::Node(operation, _) => Intent::OnNode(operation),
-            Request::Message(operation, _) => Intent::OnMessage(operation),
-            Request::Side { .. } => Intent::Partition,
+            PendingOperation::Node(operation, _) => Intent::OnNode(operation),
+            PendingOperation::Message(operation, _) => Intent::OnMessage(operation),
+            PendingOperation::Side { .. } => Intent::Partition,
         }
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let verb = self.intent().binding().label;
-        let label = match self.suggestion() {
+        let verb = self.originating_intent().binding().label;
+        let label = match self.selected_injection() {
             Injection::OnNode(_, machine) => format!("{verb} {machine}"),
             Injection::Isolate(side) => format!("isolate {}", join_with_and(side)),
             _ => format!("{verb} the selected message"),
@@ -260,38 +268,51 @@ impl TargetPrompt {
         ]
     }
 
-    pub(super) fn explanation(&self) -> Vec<String> {
+    pub(super) fn question_and_preview(&self) -> Vec<String> {
         let question = match self.request {
-            Request::Node(NodeOperation::Crash, _) => {
+            PendingOperation::Node(NodeOperation::Crash, _) => {
                 "Crash which node? Type its name, such as A2."
             }
-            Request::Node(NodeOperation::Restart, _) => "Restart which node? Type its name.",
-            Request::Node(NodeOperation::WipeDisk, _) => {
+            PendingOperation::Node(NodeOperation::Restart, _) => {
+                "Restart which node? Type its name."
+            }
+            PendingOperation::Node(NodeOperation::WipeDisk, _) => {
                 "Wipe which acceptor's disk? Type its name."
             }
-            Request::Node(NodeOperation::Resend, _) => "Which node resends? Type its name.",
-            Request::Node(NodeOperation::Preempt, _) => "Preempt which leader? Type its name.",
-            Request::Node(NodeOperation::Elect, _) => {
+            PendingOperation::Node(NodeOperation::Resend, _) => {
+                "Which node resends? Type its name."
+            }
+            PendingOperation::Node(NodeOperation::Preempt, _) => {
+                "Preempt which leader? Type its name."
+            }
+            PendingOperation::Node(NodeOperation::Elect, _) => {
                 "Which leader starts an election? Type its name."
             }
-            Request::Node(NodeOperation::Inspect, _) => {
+            PendingOperation::Node(NodeOperation::Inspect, _) => {
                 "Inspect which node? Type its name, such as A2."
             }
-            Request::Message(MessageOperation::Drop, _) => "Drop which message? Type its digit.",
-            Request::Message(MessageOperation::Duplicate, _) => {
+            PendingOperation::Message(MessageOperation::Drop, _) => {
+                "Drop which message? Type its digit."
+            }
+            PendingOperation::Message(MessageOperation::Duplicate, _) => {
                 "Duplicate which message? Type its digit."
             }
-            Request::Message(MessageOperation::CutLink, _) => {
+            PendingOperation::Message(MessageOperation::CutLink, _) => {
                 "Cut or restore which message's link? Type its digit."
             }
-            Request::Side { .. } => "Type the nodes on one side, such as L0 A0, then press Enter.",
+            PendingOperation::Side { .. } => {
+                "Type the nodes on one side, such as L0 A0, then press Enter."
+            }
         };
-        vec![format!("{question} {}", self.typed), self.preview()]
+        vec![
+            format!("{question} {}", self.typed),
+            self.describe_enter_effect(),
+        ]
     }
 
     /// Describes what Enter would do.
-    fn preview(&self) -> String {
-        let suggestion = self.suggestion();
+    fn describe_enter_effect(&self) -> String {
+        let suggestion = self.selected_injection();
         let description = match &suggestion {
             Injection::OnNode(NodeOperation::Preempt, leader) => {
                 format!("another leader starts an election with a ballot above {leader}'s.")
@@ -312,25 +333,28 @@ impl TargetPrompt {
                 format!("cut {} off from the rest.{clients}", join_with_and(side))
             }
             _ => match suggestion
-                .plan(&self.state.world)
+                .plan_actions(&self.state.world)
                 .map(|plan| plan.immediate)
             {
-                Ok(actions) => actions.iter().map(|action| self.describe(action)).collect(),
+                Ok(actions) => actions
+                    .iter()
+                    .map(|action| self.describe_planned_action(action))
+                    .collect(),
                 Err(error) => error.to_string(),
             },
         };
         format!("Enter: {description}")
     }
 
-    fn describe(&self, action: &Action) -> String {
+    fn describe_planned_action(&self, action: &Action) -> String {
         match action {
-            Action::Crash(_) => forecast_action(&self.view, &self.state, action),
+            Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
             _ => describe_action(&self.view, &self.state.world, action),
         }
     }
 }
 
-fn visible_first(mut machines: Vec<Machine>, view: &ViewOptions) -> Vec<Machine> {
+fn sort_visible_machines_first(mut machines: Vec<Machine>, view: &ViewOptions) -> Vec<Machine> {
     machines.sort_by_key(|machine| !view.shows_machine(*machine));
     machines
 }

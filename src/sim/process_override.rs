@@ -8,7 +8,7 @@ use super::{Action, Envelope, Event, NotEnabled, State, Step, World};
 
 /// A change to what one process does in one step.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Substitution {
+pub enum ProcessOverride {
     /// The leader with this `id` takes this state, and then handles the action as usual.
     Leader(Leader),
     /// The receiver of a p1a or p2a doesn't run its handler. It has promised or accepted if
@@ -32,28 +32,30 @@ impl State {
     ///
     /// Panics if the substituted leader doesn't exist, or if an acceptor is substituted and
     /// `action` doesn't deliver a p1a or p2a.
-    pub fn step_with(
+    pub fn step_with_override(
         &self,
         action: Action,
-        substitution: Substitution,
+        substitution: ProcessOverride,
     ) -> Result<Step, NotEnabled> {
         let mut after = self.clone();
         let events = match substitution {
-            Substitution::Leader(leader) => {
+            ProcessOverride::Leader(leader) => {
                 let index = usize::from(leader.id);
                 *after.world.leaders[index].state_mut() = leader;
                 after.world.apply(&action)?
             }
-            Substitution::Acceptor { state, reply } => {
+            ProcessOverride::Acceptor { state, reply } => {
                 let Action::Deliver(request) = &action else {
                     unreachable!("an acceptor is substituted only in a delivery");
                 };
-                after.world.substitute_acceptor(request, state, reply)?
+                after
+                    .world
+                    .deliver_with_acceptor_override(request, state, reply)?
             }
         };
         let monitor = Arc::make_mut(&mut after.monitor);
         monitor.record_deviation();
-        monitor.observe(&self.world, &action, &events, &after.world);
+        monitor.record_and_check_step(&self.world, &action, &events, &after.world);
         Ok(Step {
             before: self.clone(),
             action,
@@ -64,13 +66,13 @@ impl State {
 }
 
 impl World {
-    fn substitute_acceptor(
+    fn deliver_with_acceptor_override(
         &mut self,
         request: &Envelope,
         state: Acceptor,
         reply: Option<Message>,
     ) -> Result<Vec<Event>, NotEnabled> {
-        self.can_deliver(request)?;
+        self.check_deliverable(request)?;
         let ProcessId::Acceptor(id) = request.to else {
             unreachable!("an acceptor is substituted only in a delivery to it");
         };

@@ -16,16 +16,16 @@ use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::ClickAreas;
 
-use super::labels::{Arrows, label};
 use super::layout::{ClusterLayout, NodeArea};
+use super::message_labels::{ArrowSymbols, message_label};
 use super::wires::Wires;
 
-const ENTERING: Arrows = Arrows {
+const ENTERING: ArrowSymbols = ArrowSymbols {
     deliverable: '▾',
     selected: '▼',
     held: '▿',
 };
-const LEAVING: Arrows = Arrows {
+const LEAVING: ArrowSymbols = ArrowSymbols {
     deliverable: '▴',
     selected: '▲',
     held: '▵',
@@ -39,13 +39,13 @@ const MIN_SPILL_WIDTH: u16 = 20;
 
 /// Draws the messages. Returns their wires, which are drawn over the boxes' borders, and for each
 /// process the number of messages that didn't fit above its box.
-pub(super) fn draw(
+pub(super) fn draw_message_lanes(
     model: &RunViewModel<'_>,
     layout: &ClusterLayout,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> (Wires, BTreeMap<ProcessId, usize>) {
-    let mut lanes = Lanes {
+    let mut lanes = MessageLanePainter {
         model,
         layout,
         labels: Vec::new(),
@@ -54,8 +54,8 @@ pub(super) fn draw(
     let mut left_over = Vec::new();
     for node in &layout.nodes {
         let capacity = node.lane.height - u16::from(node.lane.height >= MIN_ROWS_FOR_WIRE_ROW);
-        let is_here = |envelope: &Envelope| anchor(layout, envelope) == Some(node.process);
-        let (messages, others) = model.most_relevant_messages(capacity.into(), is_here);
+        let is_here = |envelope: &Envelope| lower_endpoint(layout, envelope) == Some(node.process);
+        let (messages, others) = model.split_messages_by_relevance(capacity.into(), is_here);
         left_over.extend(others.into_iter().map(|message| (message, node)));
         for (message, row) in messages.into_iter().zip(node.lane.rows().rev()) {
             lanes.draw_message(message, node, node.process, row, buf);
@@ -64,27 +64,27 @@ pub(super) fn draw(
 
     let mut overflow = BTreeMap::new();
     for (message, node) in left_over {
-        match lanes.room_below_other_end(message, node) {
+        match lanes.find_overflow_row(message, node) {
             Some((other_end, row)) => lanes.draw_message(message, node, other_end, row, buf),
             None => *overflow.entry(node.process).or_default() += 1,
         }
     }
     for (area, envelope) in lanes.labels {
-        lanes.wires.avoid(area);
+        lanes.wires.add_obstacle(area);
         clicks.push((area, ClickTarget::Message(envelope)));
     }
     (lanes.wires, overflow)
 }
 
 /// The labels and wires drawn so far.
-struct Lanes<'a> {
+struct MessageLanePainter<'a> {
     model: &'a RunViewModel<'a>,
     layout: &'a ClusterLayout,
     labels: Vec<(Rect, Envelope)>,
     wires: Wires,
 }
 
-impl Lanes<'_> {
+impl MessageLanePainter<'_> {
     /// Draws `message`, whose lower end is `lower`, in a `row` next to the box of `nearest`.
     fn draw_message(
         &mut self,
@@ -101,25 +101,25 @@ impl Lanes<'_> {
             &LEAVING
         };
         // The first column is for the wire.
-        let line = label(self.model, message, nearest, arrows, row.width - 1);
+        let line = message_label(self.model, message, nearest, arrows, row.width - 1);
         let area = Rect::new(row.x + 1, row.y, line.width() as u16, 1);
         line.render(area, buf);
         self.labels.push((area, envelope.clone()));
-        if self.model.has_wire(message)
-            && let Some(upper) = upper_end(self.layout, envelope, lower)
+        if self.model.should_draw_wire_to(message)
+            && let Some(upper) = upper_endpoint_box(self.layout, envelope, lower)
         {
             self.wires
-                .connect(upper.frame, row.as_position(), envelope.from);
+                .add_wire(upper.frame, row.as_position(), envelope.from);
         }
     }
 
     /// Returns the upper end of `message`, and a free row below its box.
-    fn room_below_other_end(
+    fn find_overflow_row(
         &self,
         message: &MessageView,
         lower: &NodeArea,
     ) -> Option<(ProcessId, Rect)> {
-        let upper = upper_end(self.layout, &message.envelope, lower)?;
+        let upper = upper_endpoint_box(self.layout, &message.envelope, lower)?;
         // Above an acceptor, a label would seem to belong to that acceptor.
         if !matches!(upper.process, ProcessId::Replica(_)) {
             return None;
@@ -140,22 +140,22 @@ impl Lanes<'_> {
 }
 
 /// Returns the process above whose box a message is drawn.
-fn anchor(layout: &ClusterLayout, envelope: &Envelope) -> Option<ProcessId> {
+fn lower_endpoint(layout: &ClusterLayout, envelope: &Envelope) -> Option<ProcessId> {
     let ends = [envelope.from, envelope.to].into_iter();
     // Of two boxes in one row, `max_by_key` returns the last: the receiver.
     let lower = ends
-        .filter_map(|end| layout.node(end))
+        .filter_map(|end| layout.node_area(end))
         .max_by_key(|node| node.frame.y)?;
     Some(lower.process)
 }
 
 /// Returns the message's other end, if its box is directly above the lane of `anchor`.
-fn upper_end<'a>(
+fn upper_endpoint_box<'a>(
     layout: &'a ClusterLayout,
     envelope: &Envelope,
     anchor: &NodeArea,
 ) -> Option<&'a NodeArea> {
     let ends = [envelope.from, envelope.to].into_iter();
-    ends.filter_map(|end| layout.node(end))
+    ends.filter_map(|end| layout.node_area(end))
         .find(|node| node.frame.bottom() == anchor.lane.y)
 }

@@ -4,15 +4,15 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 
 use crate::app::{MessageState, MessageView, RunViewModel};
-use crate::narration::{LabelLength, message_text};
+use crate::narration::{LabelLength, message_label_in_view};
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
-use crate::ui::highlight::highlight;
-use crate::ui::text::first_fitting;
+use crate::ui::highlight::highlight_notation;
+use crate::ui::text::first_fitting_text;
 use crate::ui::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 /// Arrowheads for one direction.
-pub(super) struct Arrows {
+pub(super) struct ArrowSymbols {
     pub(super) deliverable: char,
     pub(super) selected: char,
     pub(super) held: char,
@@ -22,17 +22,17 @@ pub(super) struct Arrows {
 ///
 /// `anchor` is the end of the message that the label is drawn at. Short labels name only the
 /// other end.
-pub(super) fn label(
+pub(super) fn message_label(
     model: &RunViewModel<'_>,
     message: &MessageView,
     anchor: ProcessId,
-    arrows: &Arrows,
+    arrows: &ArrowSymbols,
     width: u16,
 ) -> Line<'static> {
     let is_selected = model.is_selected(message);
-    let (mark, style) = mark_and_style(message.state, is_selected, arrows);
+    let (mark, style) = message_symbol_and_style(message.state, is_selected, arrows);
     let digit = match message.digit {
-        Some(digit) if model.shows_digits() => digit.to_string(),
+        Some(digit) if model.shows_message_digits() => digit.to_string(),
         _ => " ".to_owned(),
     };
     let Envelope { from, to, .. } = message.envelope;
@@ -46,10 +46,10 @@ pub(super) fn label(
         1 => String::new(),
         copies => format!(" ×{copies}"),
     };
-    let notes = notes(model, message);
+    let notes = label_suffix_candidates(model, message);
     let mut candidates = Vec::new();
     for length in LabelLength::ALL {
-        let text = message_text(&model.view, model.world(), &message.envelope, length);
+        let text = message_label_in_view(&model.view, model.world(), &message.envelope, length);
         for note in notes.iter().map(String::as_str).chain([""]) {
             for ends in [&both_ends, &other_end] {
                 let label = format!("{digit}{mark} {ends} {text}{copies}{note}");
@@ -62,10 +62,14 @@ pub(super) fn label(
         candidates.sort_by_key(|(_, lacks_note)| *lacks_note);
     }
     let labels = candidates.into_iter().map(|(label, _)| label);
-    highlight(model, &first_fitting(labels, width), style)
+    highlight_notation(model, &first_fitting_text(labels, width), style)
 }
 
-fn mark_and_style(state: MessageState, is_selected: bool, arrows: &Arrows) -> (char, Style) {
+fn message_symbol_and_style(
+    state: MessageState,
+    is_selected: bool,
+    arrows: &ArrowSymbols,
+) -> (char, Style) {
     match state {
         MessageState::Held if is_selected => (arrows.held, SELECTED),
         _ if is_selected => (arrows.selected, SELECTED.patch(BOLD)),
@@ -78,7 +82,7 @@ fn mark_and_style(state: MessageState, is_selected: bool, arrows: &Arrows) -> (c
 }
 
 /// Returns the wordings of the note that follows the message, longest first.
-fn notes(model: &RunViewModel<'_>, message: &MessageView) -> Vec<String> {
+fn label_suffix_candidates(model: &RunViewModel<'_>, message: &MessageView) -> Vec<String> {
     if message.state == MessageState::JustDropped {
         return vec![" (dropped)".to_owned(), " dropped".to_owned()];
     }
@@ -86,7 +90,7 @@ fn notes(model: &RunViewModel<'_>, message: &MessageView) -> Vec<String> {
         return vec![" (rejection)".to_owned(), " (reject)".to_owned()];
     }
     match model.time_to_arrival(message) {
-        Some(time) if !model.shows_digits() => vec![format!(" {} ms", time.as_millis())],
+        Some(time) if !model.shows_message_digits() => vec![format!(" {} ms", time.as_millis())],
         _ => Vec::new(),
     }
 }

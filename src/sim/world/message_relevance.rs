@@ -1,14 +1,14 @@
 //! Determines whether delivering a message would have any effect.
 
 use crate::protocol::{Leader, Message, Slot};
-use crate::sim::process::{Driven, ProcessInput};
+use crate::sim::process::{HandleControlInput, ProcessInput};
 use crate::sim::{Envelope, Event, Process, ProcessRef};
 
 use super::World;
 
 /// Whether delivering a message would have an effect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Relevance {
+pub enum MessageRelevance {
     /// It would have an effect now.
     Live,
     /// It may have an effect later: the acceptor has not adopted its ballot yet, or the replica
@@ -20,17 +20,17 @@ pub enum Relevance {
 
 impl World {
     /// Returns the relevance of `envelope`, by simulating its delivery and that of the replies.
-    pub fn relevance_of(&self, envelope: &Envelope) -> Relevance {
-        if !self.has_no_effect(envelope) {
-            Relevance::Live
-        } else if self.is_early(envelope) {
-            Relevance::Early
+    pub fn relevance_of(&self, envelope: &Envelope) -> MessageRelevance {
+        if !self.delivery_has_no_effect(envelope) {
+            MessageRelevance::Live
+        } else if self.is_message_early(envelope) {
+            MessageRelevance::Early
         } else {
-            Relevance::Stale
+            MessageRelevance::Stale
         }
     }
 
-    fn is_early(&self, envelope: &Envelope) -> bool {
+    fn is_message_early(&self, envelope: &Envelope) -> bool {
         match (self.process(envelope.to), &envelope.message) {
             (Some(ProcessRef::Acceptor(found)), Message::P2a { pvalue }) => {
                 found.state.ballot_num < Some(pvalue.ballot)
@@ -46,7 +46,7 @@ impl World {
     /// is true of every reply.
     ///
     /// A request that is rejected does have an effect if the rejection would preempt its leader.
-    pub fn has_no_effect(&self, envelope: &Envelope) -> bool {
+    pub fn delivery_has_no_effect(&self, envelope: &Envelope) -> bool {
         match (self.process(envelope.to), &envelope.message) {
             (None, _) => true,
             (_, Message::Propose { slot, .. }) if self.is_decided_at_all_replicas(*slot) => true,
@@ -55,20 +55,24 @@ impl World {
                 .state
                 .monitored_ballots(self.context())
                 .contains(ballot),
-            (Some(ProcessRef::Leader(leader)), _) => self.ignores(leader, envelope, is_same_leader),
-            (Some(ProcessRef::Client(client)), _) => self.ignores(client, envelope, PartialEq::eq),
+            (Some(ProcessRef::Leader(leader)), _) => {
+                self.receiver_ignores_message(leader, envelope, equal_ignoring_old_scouts)
+            }
+            (Some(ProcessRef::Client(client)), _) => {
+                self.receiver_ignores_message(client, envelope, PartialEq::eq)
+            }
             (Some(ProcessRef::Replica(replica)), _) => {
-                self.ignores(replica, envelope, PartialEq::eq)
+                self.receiver_ignores_message(replica, envelope, PartialEq::eq)
             }
             (Some(ProcessRef::Acceptor(acceptor)), _) => {
-                self.ignores(acceptor, envelope, PartialEq::eq)
+                self.receiver_ignores_message(acceptor, envelope, PartialEq::eq)
             }
         }
     }
 
     /// Delivers `envelope` to a copy of `receiver`. Returns `true` if its state `is_same` as before
     /// and no reply has an effect.
-    fn ignores<R: Driven>(
+    fn receiver_ignores_message<R: HandleControlInput>(
         &self,
         receiver: &Process<R>,
         envelope: &Envelope,
@@ -80,8 +84,9 @@ impl World {
         };
         let mut after = receiver.clone();
         let events = after.handle(self.context(), envelope.to, &input);
-        let mut replies = events.iter().filter_map(Event::sent);
-        is_same(&receiver.state, &after.state) && replies.all(|reply| self.has_no_effect(reply))
+        let mut replies = events.iter().filter_map(Event::sent_message);
+        is_same(&receiver.state, &after.state)
+            && replies.all(|reply| self.delivery_has_no_effect(reply))
     }
 
     fn is_decided_at_all_replicas(&self, slot: Slot) -> bool {
@@ -92,7 +97,7 @@ impl World {
 
 /// Compares two states of a leader, except for the scouts of its earlier ballots. Those can no
 /// longer make it active, so their progress doesn't count as an effect.
-fn is_same_leader(before: &Leader, after: &Leader) -> bool {
+fn equal_ignoring_old_scouts(before: &Leader, after: &Leader) -> bool {
     let without_old_scouts = |leader: &Leader| {
         let mut copy = leader.clone();
         copy.scouts.retain(|ballot, _| *ballot >= leader.ballot_num);

@@ -5,7 +5,7 @@
 
 use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, ReplicaId, Slot};
 use crate::sim::process::ProcessInput;
-use crate::sim::{InitialCommand, InitialProposal};
+use crate::sim::{InitialProposal, ProposedCommand};
 
 use super::apply::ApplyResult;
 use super::{NotEnabled, World};
@@ -17,7 +17,7 @@ pub(crate) const MAX_ROUND: u32 = 1_000_000;
 const MAX_SLOT_GAP: u32 = 100;
 
 impl World {
-    pub(super) fn start_election_with(&mut self, ballot: Ballot) -> ApplyResult {
+    pub(super) fn start_election_with_ballot(&mut self, ballot: Ballot) -> ApplyResult {
         self.require_up(ballot.leader.into())?;
         let leader = self.leader_state(ballot.leader);
         // D7: a leader's ballots increase.
@@ -32,7 +32,7 @@ impl World {
         Ok(self.run_handler(ballot.leader.into(), &input))
     }
 
-    pub(super) fn propose(&mut self, proposal: &InitialProposal) -> ApplyResult {
+    pub(super) fn propose_directly(&mut self, proposal: &InitialProposal) -> ApplyResult {
         self.require_up(proposal.leader.into())?;
         if self.cluster().is_reconfigurable() {
             return Err(NotEnabled::ProposalNeedsReplica);
@@ -40,7 +40,7 @@ impl World {
         self.require_slot_in_range(proposal.slot)?;
         let message = Message::Propose {
             slot: proposal.slot,
-            command: self.resolve_command(&proposal.command)?,
+            command: self.find_or_add_command(&proposal.command)?,
             configuration: Configuration::Initial,
         };
         let input = ProcessInput::Receive {
@@ -61,11 +61,11 @@ impl World {
     }
 
     /// Returns the id of `command`, registering it as the first client's if it is new.
-    fn resolve_command(&mut self, command: &InitialCommand) -> Result<CommandId, NotEnabled> {
+    fn find_or_add_command(&mut self, command: &ProposedCommand) -> Result<CommandId, NotEnabled> {
         match command {
-            InitialCommand::Existing(id) if self.context.command(*id).is_some() => Ok(*id),
-            InitialCommand::Existing(id) => Err(NotEnabled::NeverRequested(*id)),
-            InitialCommand::New(op) => {
+            ProposedCommand::Existing(id) if self.context.command(*id).is_some() => Ok(*id),
+            ProposedCommand::Existing(id) => Err(NotEnabled::NeverRequested(*id)),
+            ProposedCommand::New(op) => {
                 self.require_valid_new_command(op)?;
                 let client = self.cluster().clients().next();
                 let op = op.clone();
