@@ -70,7 +70,7 @@ fn impossible_faults_are_rejected_with_a_reason() {
         ("h", "No link is cut."),
         ("d", "No message is in flight."),
         ("y", "No node is waiting for a reply."),
-        ("F", "No bug has affected this run"),
+        ("F", "This run has no bug"),
         ("c A 7", "This cluster has no A7."),
         ("e A 0", "A0 is not a leader."),
         ("w L 0", "L0 is not an acceptor."),
@@ -222,4 +222,16 @@ fn autoplay_stops_at_a_violation() {
             .is_empty()
     );
     assert!(!session.app.needs_frequent_ticks());
+}
+
+#[test]
+fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
+    let mut session = sandbox();
+    session.resize(170, 48).press("i R 0");
+    session
+        .shows("log (disk)")
+        .does_not_show("proposals (disk)");
+    session
+        .apply("rule keeps_proposals true")
+        .shows("proposals (disk)");
 }

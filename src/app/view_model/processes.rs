@@ -155,14 +155,26 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if `field` of `process` survives a crash.
     pub fn is_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
+        let variable = match field {
+            ProcessField::Seat => ProcessField::Proposals,
+            field => field,
+        };
+        self.is_variable_on_disk(process, variable.name())
+    }
+
+    /// Like [`Self::is_on_disk`], for any variable that [`crate::sim::process_fields`] lists.
+    pub fn is_variable_on_disk(&self, process: ProcessId, name: &str) -> bool {
+        use ProcessId::{Acceptor, Leader, Replica};
         let config = &self.world().context().config;
-        config.survives_crash(match (process, field) {
-            (ProcessId::Acceptor(_), ProcessField::BallotNum) => StableField::AcceptorBallotNum,
-            (ProcessId::Acceptor(_), ProcessField::Accepted) => StableField::AcceptorAccepted,
-            (ProcessId::Leader(_), ProcessField::BallotNum) => StableField::LeaderBallotNum,
-            (ProcessId::Replica(_), ProcessField::Decisions) => StableField::ReplicaDecisions,
-            (ProcessId::Replica(_), ProcessField::Log) => StableField::ReplicaApp,
-            (ProcessId::Replica(_), _) => return config.keeps_proposals,
+        config.survives_crash(match (process, name) {
+            (Acceptor(_), "ballot_num") => StableField::AcceptorBallotNum,
+            (Acceptor(_), "accepted") => StableField::AcceptorAccepted,
+            (Leader(_), "ballot_num") => StableField::LeaderBallotNum,
+            (Replica(_), "decisions") => StableField::ReplicaDecisions,
+            (Replica(_), "app" | "log") => StableField::ReplicaApp,
+            (Replica(_), "slot_out") => StableField::ReplicaSlotOut,
+            (Replica(_), "results") => StableField::ReplicaResults,
+            (Replica(_), "proposals" | "slot_in") => return config.keeps_proposals,
             _ => return false,
         })
     }

@@ -4,7 +4,7 @@ use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::narration::with_command_names;
-use crate::protocol::{LeaderId, ProcessId, StableField};
+use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::{FieldValue, Invariant, process_fields};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{heading_line, wrap_with_indent};
@@ -27,13 +27,10 @@ pub(super) fn state_tab_lines(
     let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
     let wrap = |text: &str| wrap_with_indent(text, width, "  ");
 
-    let mut lines = vec![heading_line(
-        &format!("{process} ([i] inspects another)"),
-        width,
-    )];
+    let mut lines = vec![heading_line(&format!("{process} ([i] select node)"), width)];
     for (name, value) in process_fields(world, process) {
         let value = format_abbreviated_value(with_command_names(&model.view, value));
-        let tag = if is_on_disk(model, process, name) {
+        let tag = if model.is_variable_on_disk(process, name) {
             " (disk)"
         } else {
             ""
@@ -77,18 +74,4 @@ fn format_abbreviated_value(value: FieldValue) -> String {
         }
         value => format!("{value:#}"),
     }
-}
-
-fn is_on_disk(model: &RunViewModel<'_>, process: ProcessId, name: &str) -> bool {
-    let role = match process {
-        ProcessId::Client(_) => "client",
-        ProcessId::Replica(_) => "replica",
-        ProcessId::Leader(_) => "leader",
-        ProcessId::Acceptor(_) => "acceptor",
-    };
-    let qualified = format!("{role}.{name}");
-    let field = StableField::ALL
-        .into_iter()
-        .find(|field| field.name() == qualified);
-    field.is_some_and(|field| model.world().context().config.survives_crash(field))
 }
