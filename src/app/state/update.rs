@@ -53,6 +53,8 @@ impl App {
     }
 
     /// Replaces the open lesson with a new version of its file, and stays on the same page.
+    ///
+    /// Any saves stay queued, and are returned with the effects of the next input or tick.
     pub fn reload_lesson(&mut self, mut lesson: Lesson) {
         let Some(Screen::Lesson(open)) = self.screen_stack.get(1) else {
             return;
@@ -60,16 +62,15 @@ impl App {
         // The library may have assigned an id that differs from the one in the file.
         lesson.id.clone_from(&open.current_frame().lesson.id);
         let file = lesson.file.clone();
-        self.notice = Some(
-            match LessonScreen::resume(&Arc::new(lesson), open.progress_to_save(None).as_ref()) {
-                Ok(reloaded) => {
-                    self.go_home();
-                    self.open_screen_with_effects(reloaded);
-                    format!("Reloaded {file}.")
-                }
-                Err(error) => error.to_string(),
-            },
-        );
+        match LessonScreen::resume(&Arc::new(lesson), open.progress_to_save(None).as_ref()) {
+            Ok(reloaded) => {
+                self.save_and_close_screens();
+                let opened = self.open_screen(reloaded.into());
+                self.apply_event_chain(opened);
+                self.notice = Some(format!("Reloaded {file}."));
+            }
+            Err(error) => self.notice = Some(error.to_string()),
+        }
     }
 
     /// Applies the event in `result` and those that follow from it. An error becomes the notice.
