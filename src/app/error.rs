@@ -28,7 +28,7 @@ pub(super) enum InputError {
     NoSuchNode(String),
     #[error("{}", .0.no_target_message())]
     NoTarget(NodeOperation),
-    #[error("No message has the digit {0}.")]
+    #[error("No message is numbered {0}.")]
     NoSuchDigit(char),
     #[error("No message is in flight.")]
     NoMessageInFlight,
@@ -56,7 +56,7 @@ pub(super) enum InputError {
     NoClient,
     #[error("No client is up.")]
     NoClientIsUp,
-    #[error("No bug has affected this run so far.")]
+    #[error("This run has no bug that a replay could turn off.")]
     NoBugToFix,
     #[error("Back-off applies only in timed mode. Press t to turn it on.")]
     NotTimed,

@@ -3,7 +3,7 @@
 use super::injection::{MessageOperation, NodeOperation};
 use super::key::Key;
 
-/// The command that a key is bound to. Bindings are global, but a screen may not support them all.
+/// The meaning of a key. Bindings are global, but a screen may not support them all.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Intent {
     /// Take the next step, or show the next frame.

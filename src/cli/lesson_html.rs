@@ -208,11 +208,10 @@ fn choice_html(choice: &QuizChoice) -> String {
 }
 
 fn choice_with_feedback_html(choice: &QuizChoice) -> String {
-    let feedback = choice.feedback.replacen("Correct.", "✓", 1);
     format!(
         "<li><b>{}</b> {}</li>\n",
         markdown_to_inline_html(&choice.text),
-        markdown_to_inline_html(&feedback)
+        markdown_to_inline_html(&choice.feedback)
     )
 }
 

@@ -178,7 +178,7 @@ impl fmt::Display for ViewItem {
 
 /// The error returned when a string is not the name of a [`ViewItem`].
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("cannot show \"{0}\": expected a name such as \"ballots\" or \"acceptors.accepted\"")]
+#[error("can't show \"{0}\": expected a name such as \"ballots\" or \"acceptors.accepted\"")]
 pub struct UnknownViewItem(String);
 
 impl FromStr for ViewItem {

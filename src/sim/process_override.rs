@@ -22,7 +22,7 @@ pub enum ProcessOverride {
 }
 
 impl State {
-    /// Like [`State::step`], but with `substitution` applied.
+    /// Like [`State::step`], but with `process_override` applied.
     ///
     /// # Errors
     ///
@@ -30,15 +30,15 @@ impl State {
     ///
     /// # Panics
     ///
-    /// Panics if the substituted leader doesn't exist, or if an acceptor is substituted and
+    /// Panics if the overridden leader doesn't exist, or if an acceptor is overridden and
     /// `action` doesn't deliver a p1a or p2a.
     pub fn step_with_override(
         &self,
         action: Action,
-        substitution: ProcessOverride,
+        process_override: ProcessOverride,
     ) -> Result<Step, NotEnabled> {
         let mut after = self.clone();
-        let events = match substitution {
+        let events = match process_override {
             ProcessOverride::Leader(leader) => {
                 let index = usize::from(leader.id);
                 *after.world.leaders[index].state_mut() = leader;

@@ -47,7 +47,7 @@ impl ConfigOption {
         .mark_fixed_at_start(),
         Self::new(
             "window",
-            "The paper's WINDOW: how many slots a replica may propose from slot_out on.",
+            "The paper's WINDOW: how many slots a replica may propose for, starting at slot_out.",
             AllowedValues::PositiveNumber(OptionChange::Window),
         ),
         Self::new(

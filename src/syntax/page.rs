@@ -271,7 +271,7 @@ pub struct TaskSpec {
     pub dead_ends: Vec<DeadEnd>,
     /// Hints, revealed one at a time. The last one should nearly give the solution away.
     pub hints: Vec<LessonText>,
-    /// Actions that complete the task, with the last one.
+    /// Actions that solve the task. The goal must first hold after the last one.
     pub solution: Vec<LessonText>,
     /// The text shown once the task is solved.
     pub after: Option<LessonText>,

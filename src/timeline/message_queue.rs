@@ -43,7 +43,7 @@ impl DeliveryStatus {
     }
 }
 
-/// The sort key of a message: by lane, then oldest first.
+/// The sort key of a message: by status, then oldest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct QueuePosition {
     status: DeliveryStatus,
@@ -218,7 +218,7 @@ impl MessageQueue {
         self.queue.insert(position, envelope);
     }
 
-    /// Moves `envelope` to the lane where it belongs now, or removes it if it has left the network.
+    /// Updates the status of `envelope`, or removes it if it has left the network.
     fn refresh_message_status(&mut self, envelope: &Envelope, world: &World) {
         let Some((queued, &position)) = self.positions.get_key_value(envelope) else {
             return;
@@ -300,7 +300,7 @@ impl MessageQueue {
     }
 
     /// Returns as many live or early messages as could get a digit, in queue order. Those that turn
-    /// out to be stale change lanes, so that later steps don't examine them again.
+    /// out to be stale are reclassified, so that later steps don't examine them again.
     fn oldest_needing_digit_keys(&mut self, world: &World) -> Vec<Arc<Envelope>> {
         let holders = self.messages_by_digit_key.iter().flatten();
         let kept = holders.filter(|holder| self.is_live_or_early(holder));

@@ -122,7 +122,7 @@ const GLOSSARY: &[(&str, &str)] = &[
     ),
     (
         "chosen",
-        "Accepted by a quorum in one ballot. Nobody need know it yet.",
+        "Accepted by a quorum in one ballot, even if no node knows it.",
     ),
     (
         "decided",
@@ -149,7 +149,10 @@ const ACTIONS: &[(&str, &str)] = &[
         "elect L1",
         "Start an election. elect L1 5.1 picks the ballot.",
     ),
-    ("preempt L0", "Have a rival adopted, one message per Space."),
+    (
+        "preempt L0",
+        "Let a rival take over; Space steps through it.",
+    ),
     (
         "deliver L0>A1",
         "Deliver a message. deliver all empties the network.",
@@ -173,7 +176,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("ping L1", "Ping the rival. timeout L1 gives up on it."),
     (
         "reconfigure A0 A1 A3",
-        "Change the acceptors. Needs a standby: see [o].",
+        "Change the acceptors. Add a standby with [o].",
     ),
     ("save run.ron", "Write the run to a file."),
     ("name My run", "Give the run a title."),

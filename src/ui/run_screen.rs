@@ -74,7 +74,7 @@ impl<'a> RunWidget<'a> {
 
     fn panel_space_request(&self, screen_width: u16) -> PanelSpaceRequest {
         let has_side_column = side_column_width(self.model, screen_width).is_some();
-        // A projector needs calm.
+        // Lessons hide the panel by default, to keep slides uncluttered.
         let is_lesson = self.text.is_some() || !self.model.view.shows_everything();
         match (
             self.app.overlay(),

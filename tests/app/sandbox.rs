@@ -31,7 +31,7 @@ fn digit_delivers_the_message_labeled_with_it() {
     let mut session = sandbox_after("elect L0");
     session.shows("3▾ L0→A2 p1a(0.0)");
     session.press("3").shows("A2 adopts");
-    session.press("9").shows("No message has the digit 9.");
+    session.press("9").shows("No message is numbered 9.");
     assert_eq!(session.step_number(), 2);
 }
 

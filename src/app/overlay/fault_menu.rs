@@ -98,7 +98,7 @@ const fn describe_fault_intent(intent: Intent) -> &'static str {
         }
         Intent::OnNode(NodeOperation::Resend) => "The node sends its unanswered requests again.",
         Intent::OnNode(NodeOperation::Preempt) => {
-            "A rival's higher ballot is adopted by a quorum, one message per Space."
+            "A rival gets a higher ballot adopted. Space delivers each message."
         }
         Intent::OnNode(NodeOperation::Elect) => "The leader starts phase 1 with a new ballot.",
         Intent::OnMessage(MessageOperation::Drop) => "The network loses a message.",
@@ -109,7 +109,7 @@ const fn describe_fault_intent(intent: Intent) -> &'static str {
             "Cuts the link that a message travels on, or restores it."
         }
         Intent::Partition => {
-            "Separates some nodes from the rest. Messages across the wall are held."
+            "Separates some nodes from the rest. Messages between the two sides are held."
         }
         Intent::Heal => "Removes all partitions and restores all links.",
         Intent::Submit => "A client sends a command to every replica.",

@@ -394,7 +394,7 @@ impl MenuSetting {
                 "A preempted leader retries at once, after a fixed timeout, or after one that doubles with each preemption (AIMD)."
             }
             Self::Timeout => {
-                "A leader runs for office after this much silence. Too short, and it preempts a healthy leader. Too long, and a crash stalls every client."
+                "A leader starts an election after this much silence. A short timeout preempts healthy leaders; a long one delays failover."
             }
             Self::PingInterval => "The time between a passive leader's pings to its rival.",
             Self::Seed => "The same seed gives the same delays and losses.",

@@ -14,11 +14,11 @@ pub(super) fn describe_unsuccessful_search(
     let budget = describe_budget(search.query().budget);
     if *outcome == SearchOutcome::Exhausted {
         let assumptions = describe_assumptions(search.assumptions());
-        return format!("{verdict}: nothing leads there with {budget}{assumptions}.");
+        return format!("{verdict}: no run reaches that state with {budget}{assumptions}.");
     }
     let steps = format_count(search.completed_depth(), "step", "steps");
     format!(
-        "Inconclusive: no run of up to {steps} leads there with {budget}. \
+        "Inconclusive: no run of up to {steps} reaches that state with {budget}. \
          Only some longer runs were tried."
     )
 }

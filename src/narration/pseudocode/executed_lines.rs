@@ -27,7 +27,7 @@ pub struct ExecutedLine {
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let tracer = BranchTracer { view, step };
     let trace: Vec<BlockExecution> = match step.action {
-        // The listing of a resend timer says it all.
+        // For a resend, the timer's listing already covers the code that ran.
         Action::Resend(_) => Vec::new(),
         _ => branches_to_annotate(step)
             .flat_map(|branch| tracer.trace_branch(branch))

@@ -92,7 +92,7 @@ pub(super) fn describe_option_change(
             if bug.volatile_fields().is_empty() {
                 return description;
             }
-            description.with_sentence("Try it.")
+            description.with_sentence("Crash one to see the effect.")
         }
         OptionChange::Bugs(SetChange::Remove(bug)) => {
             describe_with_action_label(phrases, step, format!("Remove bug {bug}"))

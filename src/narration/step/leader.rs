@@ -214,10 +214,13 @@ impl<'a> LeaderStepNarrator<'a> {
         let name = phrases.command_name(command);
         let proposal = phrases.proposal_phrase(slot, command);
         if !self.before.active {
+            let in_notation = format!(
+                "{id} is passive, so it just records the proposal of {name} for slot {slot}."
+            );
+            let in_words =
+                format!("{id} isn't leading yet, so it just makes a note of {proposal}.");
             return StepDescription {
-text: phrases.notation_or_words(format!(
-                    "{id} is passive, so it just records the proposal of {name} for slot {slot}."
-                ), format!("{id} isn't leading yet, so it just makes a note of {proposal}.")),
+                text: phrases.notation_or_words(in_notation, in_words),
                 summary: format!("{id} records {name} for slot {slot}"),
             };
         }
@@ -482,7 +485,9 @@ text: phrases.notation_or_words(format!(
         match step.started_election_ballot() {
             Some(ballot) if !phrases.view.hidden_messages.contains(&MessageKind::P1a) => {
                 let in_notation = format!("It starts an election with ballot {ballot}.");
-                description.with_sentence(phrases.notation_or_words(&in_notation, "It runs again."))
+                description.with_sentence(
+                    phrases.notation_or_words(&in_notation, "It starts another election."),
+                )
             }
             _ => description,
         }

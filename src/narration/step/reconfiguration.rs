@@ -73,10 +73,12 @@ impl ReconfigurationStepNarrator<'_> {
         let id = self.id;
         let name = self.phrases.command_name(command);
         let members = self.acceptor_names(configuration, "the new acceptors");
+        let handover = format!("{members} take over at slot {first_slot}");
         Some(StepDescription {
-text: self.phrases.notation_or_words(format!(
-                "{id} performs reconfiguration {name}: {members} take over at slot {first_slot}."
-            ), format!("{id} performs {name}, so {members} take over at slot {first_slot}.")),
+            text: self.phrases.notation_or_words(
+                format!("{id} performs reconfiguration {name}: {handover}."),
+                format!("{id} performs {name}, so {handover}."),
+            ),
             summary: format!("{id} reconfigures at slot {first_slot}"),
         })
     }

@@ -130,12 +130,13 @@ impl<'a> ReplicaStepNarrator<'a> {
     fn describe_queued_request(&self, command: CommandId) -> StepDescription {
         let Self { id, slot_out, .. } = *self;
         let name = self.phrases.command_name(command);
+        let in_notation = format!(
+            "{id} queues {name}: its window is full until it learns the decision for slot {slot_out}."
+        );
+        let in_words =
+            format!("{id} holds on to {name} because it is still waiting for slot {slot_out}.");
         StepDescription {
-text: self.phrases.notation_or_words(format!(
-                "{id} queues {name}: its window is full until it learns the decision for slot {slot_out}."
-            ), format!(
-                "{id} holds on to {name} because it is still waiting for slot {slot_out}."
-            )),
+            text: self.phrases.notation_or_words(in_notation, in_words),
             summary: format!("{id} queues {name}"),
         }
     }

@@ -56,7 +56,7 @@ invariants! {
     SlotOutGrows "R4" "slot_out_grows"
         "a replica's slot_out never decreases",
     WithinWindow "R5" "within_window"
-        "a replica proposes only for the WINDOW slots from slot_out on",
+        "a replica proposes only for slots below slot_out + WINDOW",
     BallotNeverDecreases "A1" "ballot_never_decreases"
         "an acceptor's ballot_num never decreases",
     AcceptsOnlyPromised "A2" "accepts_only_promised"

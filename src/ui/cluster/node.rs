@@ -284,7 +284,7 @@ const fn badge_label(badge: NodeBadge) -> &'static str {
         NodeBadge::Scouting => "PHASE 1",
         NodeBadge::Standby => "standby",
         NodeBadge::Retired => "old config",
-        NodeBadge::Student => "returned",
+        NodeBadge::Student => "your code",
     }
 }
 

@@ -139,7 +139,7 @@ pub(super) fn draw_log_and_vote_grids(model: &RunViewModel<'_>, area: Rect, buf:
         Some(table) => grids::vote_grid_lines(model, &table, votes.as_size()),
         None => vec![
             heading_line("Accepted by", votes.width),
-            Line::styled("Phase 2 has not begun.", DIM),
+            Line::styled("No votes to show.", DIM),
         ],
     };
     draw_lines(lines, votes, buf);

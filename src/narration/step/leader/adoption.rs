@@ -147,7 +147,7 @@ impl LeaderStepNarrator<'_> {
 
         let notation = if lower.is_some() {
             format!(
-                "{id} wins and must propose {name} for slot {slot}: {name} has the highest ballot ({higher})."
+                "{id} wins and must propose {name} for slot {slot}: it was accepted in the highest ballot, {higher}."
             )
         } else {
             let comma = if own.is_some() { "," } else { "" };
