@@ -164,7 +164,7 @@ fn conflicting_pvalues_are_compared_by_ballot() {
     let step = Run::new(RIVALS, &script).play("deliver A2>L0 p1b").unwrap();
     assert_eq!(
         narrate_step(&notation(), &step),
-        "L0 wins and must propose B for slot 1: it was accepted in the highest ballot, 0.1."
+        "L0 wins and must propose B: the highest vote reported is ⟨0.1, 1, B⟩."
     );
     assert_eq!(
         narrate_step(&story(), &step),

@@ -117,7 +117,7 @@ impl TaskScreen {
         let mut hints = vec![step];
         hints.extend(self.allowed_operations().into_iter().map(KeyHint::new));
         hints.extend([Intent::Hint, Intent::Back, Intent::Reset].map(KeyHint::new));
-        hints.push(KeyHint::labeled(Intent::Advance, "show a step"));
+        hints.push(KeyHint::labeled(Intent::Advance, "show next step"));
         hints.push(KeyHint::new(Intent::Up));
         hints
     }

@@ -171,10 +171,12 @@ impl NodeBox<'_> {
         let mut spare_rows = area.height.saturating_sub(needed_rows);
 
         let mut contents = NodeBoxText::default();
-        // The first spare row goes to the fields themselves.
-        if spare_rows > 1 && !on_disk.is_empty() {
+        // The first spare row goes to the fields. But on the bottom border, "on disk" would seem to
+        // describe the lost fields above it.
+        let has_heading_row = spare_rows > 1 || !lost.is_empty();
+        if has_heading_row && !on_disk.is_empty() {
             contents.lines.push(Line::styled("on disk", DIM));
-            spare_rows -= 1;
+            spare_rows = spare_rows.saturating_sub(1);
         } else if !on_disk.is_empty() {
             contents.footer = Some("on disk".to_owned());
         }
@@ -185,7 +187,6 @@ impl NodeBox<'_> {
         }
         let lost = [
             format!("lost in the crash: {}", lost.join(", ")),
-            format!("state lost: {}", lost.join(", ")),
             format!("lost: {}", lost.join(", ")),
             format!("lost: {}", lost.join(",")),
         ];

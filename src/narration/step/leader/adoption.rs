@@ -146,9 +146,8 @@ impl LeaderStepNarrator<'_> {
         });
 
         let notation = if lower.is_some() {
-            format!(
-                "{id} wins and must propose {name} for slot {slot}: it was accepted in the highest ballot, {higher}."
-            )
+            let pvalue = phrases.pvalue_notation(accepted);
+            format!("{id} wins and must propose {name}: the highest vote reported is {pvalue}.")
         } else {
             let comma = if own.is_some() { "," } else { "" };
             self.adopted_ballot_text(
