@@ -108,7 +108,7 @@ fn model_checker(bencher: Bencher<'_, '_>) {
 
 mod long_run {
     use paxoscope::narration::ViewOptions;
-    use paxoscope::sim::WorkloadMode;
+    use paxoscope::sim::CommandSubmissionMode;
     use paxoscope::timeline::RunTree;
 
     use super::{Action, Bencher, ItemsCount, LeaderId, Setup, black_box};
@@ -131,7 +131,9 @@ mod long_run {
             .find(|(step, _)| *step == run.step_number());
         let action = match election {
             Some(&(_, leader)) => Action::StartElection(leader),
-            None => run.suggested_action(WorkloadMode::Continuous).unwrap(),
+            None => run
+                .suggested_action(CommandSubmissionMode::Continuous)
+                .unwrap(),
         };
         run.apply(action).unwrap();
     }
@@ -148,10 +150,14 @@ mod long_run {
     fn query_frame(run: &RunTree) {
         black_box((run.state(), run.last_step(), run.branch_length()));
         black_box((run.marks(), run.costs(), run.state().monitor.violations()));
-        black_box(run.messages().take(20).collect::<Vec<_>>());
+        black_box(run.messages_in_flight().take(20).collect::<Vec<_>>());
         black_box(run.nearby_steps().collect::<Vec<_>>());
         if let Some(slot) = run.history().last_slot() {
-            black_box(run.history().chosen_commands(slot).collect::<Vec<_>>());
+            black_box(
+                run.history()
+                    .chosen_commands_in_slot(slot)
+                    .collect::<Vec<_>>(),
+            );
             black_box(run.history().votes_in_slot(slot).collect::<Vec<_>>());
         }
     }

@@ -10,7 +10,7 @@ use divan::Bencher;
 use paxoscope::app::{App, Key, RunScreen};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
-use paxoscope::sim::WorkloadMode;
+use paxoscope::sim::CommandSubmissionMode;
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -27,7 +27,7 @@ fn sandbox(steps: u32, keys: &str) -> App {
     let screen = RunScreen::new_sandbox(Cluster::default()).expect("the cluster is valid");
     let mut run = screen.run_tree().clone();
     for _ in 0..steps {
-        let action = run.suggested_action(WorkloadMode::Continuous);
+        let action = run.suggested_action(CommandSubmissionMode::Continuous);
         run.apply(action.expect("the run never ends"))
             .expect("the action is enabled");
     }

@@ -40,6 +40,6 @@ fn main() -> Result<(), Box<dyn Error>> {
 
     let leaders = state.world.leaders();
     assert!(!leaders[0].state.active && leaders[1].state.active);
-    assert_eq!(state.history().chosen_commands(Slot(1)).count(), 1);
+    assert_eq!(state.history().chosen_commands_in_slot(Slot(1)).count(), 1);
     Ok(())
 }

@@ -9,7 +9,7 @@ use super::AppEvent;
 use super::injection::{Injection, MessageOperation, NodeOperation};
 use super::library::ContentLibrary;
 use super::overlay::{Overlay, Picker, PickerEntry, suggested_goals};
-use super::pickers::pseudocode_picker;
+use super::pickers::pseudocode_line_picker;
 use super::view_model::RunViewModel;
 
 const CURRENT_RUN_GROUP: &str = "About this run";
@@ -146,7 +146,7 @@ fn current_run_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     entries.push(
         PickerEntry::new(
             "What is the pseudocode of each role?",
-            AppEvent::OpenOverlay(Overlay::Picker(pseudocode_picker(model.run))),
+            AppEvent::OpenOverlay(Overlay::Picker(pseudocode_line_picker(model.run))),
         )
         .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
         .with_keywords("code listing algorithm"),

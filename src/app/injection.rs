@@ -150,7 +150,7 @@ impl NodeOperation {
                 is_up
                     && machine
                         .processes()
-                        .any(|process| is_awaiting_reply(process, world))
+                        .any(|process| can_resend_or_ping(process, world))
             }
             Self::Preempt => {
                 is_up && leader.is_some_and(|node| node.state.active || node.state.is_scouting())
@@ -195,7 +195,7 @@ fn node_operation_actions(
 fn resend_or_ping_action(machine: Machine, world: &World) -> Result<Action, InjectionError> {
     let waiting = machine
         .processes()
-        .find(|process| is_awaiting_reply(*process, world));
+        .find(|process| can_resend_or_ping(*process, world));
     match waiting.ok_or(InjectionError::NothingToResend(machine))? {
         ProcessId::Leader(id)
             if world
@@ -209,7 +209,7 @@ fn resend_or_ping_action(machine: Machine, world: &World) -> Result<Action, Inje
 }
 
 /// Returns `true` if `process` has sent a request that is still unanswered, or monitors a rival.
-fn is_awaiting_reply(process: ProcessId, world: &World) -> bool {
+fn can_resend_or_ping(process: ProcessId, world: &World) -> bool {
     match process {
         ProcessId::Client(id) => world
             .client(id)
@@ -249,7 +249,7 @@ fn toggle_link_action(envelope: &Envelope, world: &World) -> Result<Action, Inje
         Some(cut) if cut.is_superset(&link) => cut
             .difference(&link)
             .map_or(Action::Heal, Action::Partition),
-        _ => add_cut_links_action(link, world),
+        _ => cut_additional_links_action(link, world),
     })
 }
 
@@ -258,11 +258,11 @@ fn isolate_side_action(side: &BTreeSet<Machine>, world: &World) -> Result<Action
         .filter(|machine| !side.contains(machine) && !is_client(*machine));
     let links =
         Partition::new([side.clone(), others.collect()]).ok_or(InjectionError::EmptySide)?;
-    Ok(add_cut_links_action(links, world))
+    Ok(cut_additional_links_action(links, world))
 }
 
 /// Returns the action that cuts `links` in addition to those that are already cut.
-fn add_cut_links_action(links: Partition, world: &World) -> Action {
+fn cut_additional_links_action(links: Partition, world: &World) -> Action {
     Action::Partition(match world.partition() {
         Some(cut) => links.union(cut),
         None => links,

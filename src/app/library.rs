@@ -158,7 +158,7 @@ impl ContentLibrary {
     }
 
     /// Merges the previously known progress into `data`, and records the result.
-    pub(super) fn record_save_data(&mut self, data: &mut SaveData) {
+    pub(super) fn merge_and_record_save(&mut self, data: &mut SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
                 self.saved_runs.retain(|run| run.file_stem != *file_stem);

@@ -75,7 +75,7 @@ impl PanelState {
         };
     }
 
-    pub(super) fn close(&mut self) {
+    pub(super) fn reset_size_and_scroll(&mut self) {
         self.size = PanelSize::Automatic;
         self.scroll = 0;
     }

@@ -86,7 +86,7 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
 }
 
 /// Returns a picker of pseudocode lines. Each links to the lesson page that shows why it is needed.
-pub(super) fn pseudocode_picker(run: &RunTree) -> Picker {
+pub(super) fn pseudocode_line_picker(run: &RunTree) -> Picker {
     let mut role = "";
     let mut entries = Vec::new();
     for line in linked_pseudocode(&run.world().context().config) {

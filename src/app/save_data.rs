@@ -69,7 +69,7 @@ impl SaveData {
                 let saved = Scenario::parse(file, saved)
                     .ok()
                     .filter(|saved| saved.setup == run.setup)?;
-                let mut merged = run.merged_with(&saved);
+                let mut merged = run.merged_with_runs_of(&saved);
                 if merged.title == DEFAULT_RUN_TITLE {
                     merged.title = saved.title;
                 }

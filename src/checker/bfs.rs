@@ -16,7 +16,7 @@ use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, Envelope, Event, Machine, Predicate, State, World};
 
 use super::budget::Budget;
-use super::query::{Assumptions, LimitKind, Query, SearchOutcome};
+use super::query::{LimitKind, Query, SearchOutcome, UnreachabilityCaveats};
 use super::reorder::reorder_for_reading;
 use super::search_state::SearchState;
 use super::search_tree::{NodeId, SearchTree};
@@ -33,14 +33,14 @@ impl SearchNode {
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
         let events = next.state.apply(action).ok()?;
-        if !self.is_exempt_from_budget(action) {
+        if !self.is_action_exempt_from_budget(action) {
             next.budget = next.budget.spend(action.kind());
         }
         Some((next, events))
     }
 
     /// Returns `true` for a delivery, and for the restart of a machine that is down.
-    fn is_exempt_from_budget(&self, action: &Action) -> bool {
+    fn is_action_exempt_from_budget(&self, action: &Action) -> bool {
         match action {
             Action::Deliver(_) => true,
             Action::Restart(machine) => !self.state.world.is_machine_up(*machine),
@@ -87,7 +87,7 @@ impl BreadthFirstSearch {
         let atoms = query.goal.leaf_predicates();
         let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
         let goal_observes_network =
-            goal_counts_messages || atoms.into_iter().any(is_in_flight_predicate);
+            goal_counts_messages || atoms.into_iter().any(is_about_messages_in_flight);
         let is_already_reached = query.goal.is_reached_in(start);
         let mut search = Self {
             start: start.clone(),
@@ -158,8 +158,8 @@ impl BreadthFirstSearch {
     }
 
     /// Returns the caveats that apply if the outcome is [`SearchOutcome::Exhausted`].
-    pub fn assumptions(&self) -> Assumptions {
-        self.query.assumptions(&self.start)
+    pub fn assumptions(&self) -> UnreachabilityCaveats {
+        self.query.replica_assumptions(&self.start)
     }
 
     fn current_node_id(&self) -> NodeId {
@@ -221,7 +221,7 @@ impl BreadthFirstSearch {
         match action {
             Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
             Action::Drop(_) => self.goal_observes_network && remaining.allows(ActionKind::Drop),
-            Action::Restart(_) if self.current_node().is_exempt_from_budget(action) => {
+            Action::Restart(_) if self.current_node().is_action_exempt_from_budget(action) => {
                 initial.allows(ActionKind::Crash) || initial.allows(ActionKind::Restart)
             }
             _ => remaining.allows(action.kind()),
@@ -317,6 +317,6 @@ impl BreadthFirstSearch {
     }
 }
 
-fn is_in_flight_predicate(atom: &Predicate) -> bool {
+fn is_about_messages_in_flight(atom: &Predicate) -> bool {
     matches!(atom, Predicate::InFlight(_) | Predicate::InFlightTo(_))
 }

@@ -33,19 +33,21 @@ impl Budget {
     }
 
     /// Returns how many more actions of `kind` are allowed, or `None` if there is no limit.
-    pub fn remaining(self, kind: ActionKind) -> Option<u8> {
+    pub fn remaining_of_kind(self, kind: ActionKind) -> Option<u8> {
         Some(self.0[kind as usize]).filter(|&count| count != UNLIMITED)
     }
 
     /// Returns `true` if at least one more action of `kind` is allowed.
     pub fn allows(self, kind: ActionKind) -> bool {
-        self.remaining(kind) != Some(0)
+        self.remaining_of_kind(kind) != Some(0)
     }
 
     /// Returns the budget that is left after one action of `kind`.
     #[must_use]
     pub(super) fn spend(self, kind: ActionKind) -> Self {
-        let remaining = self.remaining(kind).map(|count| count.saturating_sub(1));
+        let remaining = self
+            .remaining_of_kind(kind)
+            .map(|count| count.saturating_sub(1));
         self.with_limit(kind, remaining)
     }
 }
@@ -64,6 +66,6 @@ mod tests {
             .spend(ActionKind::Elect);
         assert!(!budget.allows(ActionKind::Drop));
         assert!(!budget.allows(ActionKind::Elect));
-        assert_eq!(budget.remaining(ActionKind::Crash), None);
+        assert_eq!(budget.remaining_of_kind(ActionKind::Crash), None);
     }
 }

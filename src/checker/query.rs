@@ -37,7 +37,7 @@ impl Goal {
     }
 
     /// Returns `true` if all of `schedule` can be applied to `start` and ends in a goal state.
-    pub(super) fn is_reached_by(&self, schedule: &[&Action], start: &State) -> bool {
+    pub(super) fn is_reached_by_schedule(&self, schedule: &[&Action], start: &State) -> bool {
         let mut state = SearchState::from(start);
         schedule.iter().all(|action| state.apply(action).is_ok()) && self.holds_in(&state)
     }
@@ -56,12 +56,12 @@ impl Goal {
     }
 
     /// Returns `true` if the goal mentions only ballots and the status of leaders.
-    fn is_about_leadership(&self) -> bool {
+    fn mentions_only_leader_state(&self) -> bool {
         *self != Self::AgreementViolated
             && self
                 .leaf_predicates()
                 .into_iter()
-                .all(is_leadership_predicate)
+                .all(is_leader_state_predicate)
     }
 
     /// Returns `true` if the goal may depend on retransmitting a message lost before `start`.
@@ -71,7 +71,7 @@ impl Goal {
     fn needs_resend(&self, start: &State) -> bool {
         let mut processes = start.world.cluster().processes();
         *self != Self::AgreementViolated
-            && processes.any(|process| has_lost_message(&start.world, process))
+            && processes.any(|process| has_lost_message_to_resend(&start.world, process))
     }
 }
 
@@ -85,7 +85,7 @@ fn leaf_predicates(predicate: &Predicate) -> Vec<&Predicate> {
     }
 }
 
-fn is_leadership_predicate(atom: &Predicate) -> bool {
+fn is_leader_state_predicate(atom: &Predicate) -> bool {
     matches!(
         atom,
         Predicate::Active(_) | Predicate::Scouting(_) | Predicate::BallotNum(..)
@@ -93,7 +93,7 @@ fn is_leadership_predicate(atom: &Predicate) -> bool {
 }
 
 /// Returns `true` if `process` would retransmit a message that is no longer in flight.
-fn has_lost_message(world: &World, process: ProcessId) -> bool {
+fn has_lost_message_to_resend(world: &World, process: ProcessId) -> bool {
     let Ok(events) = world.clone().apply(&Action::Resend(process)) else {
         return false;
     };
@@ -161,18 +161,18 @@ impl Query {
     /// Returns the number of requests that both the budget and the remaining workload allow.
     pub(super) fn max_requests(&self, start: &State) -> usize {
         let workload = start.world.remaining_workload().len();
-        match self.budget.remaining(ActionKind::Request) {
+        match self.budget.remaining_of_kind(ActionKind::Request) {
             Some(limit) => workload.min(limit.into()),
             None => workload,
         }
     }
 
-    pub(super) fn assumptions(&self, start: &State) -> Assumptions {
+    pub(super) fn replica_assumptions(&self, start: &State) -> UnreachabilityCaveats {
         let mut clients = start.world.clients().iter();
         let has_pending_request = clients.any(|client| !client.state.pending.is_empty());
         let has_requests = has_pending_request || self.max_requests(start) > 0;
-        let replicas_matter = has_requests && !self.goal.is_about_leadership();
-        Assumptions {
+        let replicas_matter = has_requests && !self.goal.mentions_only_leader_state();
+        UnreachabilityCaveats {
             no_replica_restarts: replicas_matter && !self.budget.allows(ActionKind::Restart),
             no_repeated_requests: replicas_matter && !self.budget.allows(ActionKind::Resend),
         }
@@ -183,7 +183,7 @@ impl Query {
 ///
 /// A replica that restarts or receives a request twice may propose the command for another slot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Assumptions {
+pub struct UnreachabilityCaveats {
     /// The result holds only if no replica restarts.
     pub no_replica_restarts: bool,
     /// The result holds only if no replica receives the same request twice.

@@ -31,7 +31,7 @@ struct BlockMove {
 ///
 /// This is hill climbing: it keeps any block move that lowers the reading cost.
 pub(super) fn reorder_for_reading(start: &State, goal: &Goal, schedule: &[Action]) -> Vec<Action> {
-    let moves = block_moves(schedule.len());
+    let moves = possible_block_moves(schedule.len());
     let mut best: Vec<&Action> = schedule.iter().collect();
     let mut replays = 0;
     let mut has_improved = true;
@@ -47,7 +47,7 @@ pub(super) fn reorder_for_reading(start: &State, goal: &Goal, schedule: &[Action
             replays += 1;
             // A restart is charged to the budget unless it follows a crash, so their order matters.
             let has_same_faults = crashes_and_restarts(&candidate) == crashes_and_restarts(&best);
-            if has_same_faults && goal.is_reached_by(&candidate, start) {
+            if has_same_faults && goal.is_reached_by_schedule(&candidate, start) {
                 best = candidate;
                 has_improved = true;
             }
@@ -56,7 +56,7 @@ pub(super) fn reorder_for_reading(start: &State, goal: &Goal, schedule: &[Action
     best.into_iter().cloned().collect()
 }
 
-fn block_moves(schedule_len: usize) -> Vec<BlockMove> {
+fn possible_block_moves(schedule_len: usize) -> Vec<BlockMove> {
     let mut moves = Vec::new();
     for length in 1..=schedule_len / 2 {
         for from in 0..=schedule_len - length {

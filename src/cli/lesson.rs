@@ -56,7 +56,7 @@ pub(crate) fn open_lecture(
     let mut library = load::load_library();
     let lecture = load::find_or_load_lesson(&mut library, "lecture")?;
     let mut screen = LessonScreen::resume(&lecture, library.lesson_progress(&lecture))?;
-    screen.show_first_page();
+    screen.bookmark_and_show_first_page();
     interactive::run_app(library, |app| app.open_screen_with_effects(screen), options)
 }
 

@@ -56,9 +56,11 @@ fn presses_to_next_frame(frame: &LessonFrame) -> usize {
 /// Returns the headings and speaker notes of the page that `first` opens, after the frames
 /// `earlier`.
 fn page_heading_html(first: &LessonFrame, earlier: &[LessonFrame], audience: Audience) -> String {
-    let page = first.page();
+    let page = first.page_spec();
     let mut html = String::new();
-    let previous = earlier.last().and_then(|frame| frame.page().faq.as_ref());
+    let previous = earlier
+        .last()
+        .and_then(|frame| frame.page_spec().faq.as_ref());
     if let Some(faq) = &page.faq
         && previous.is_none_or(|previous| previous.topic != faq.topic)
     {
@@ -89,7 +91,7 @@ fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audienc
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
     for (index, frame) in page.iter().enumerate() {
-        if audience == Audience::Student && !is_in_student_handout(page, index) {
+        if audience == Audience::Student && !is_frame_in_handout(page, index) {
             continue;
         }
         if frame.text != last_text {
@@ -114,7 +116,7 @@ fn frame_text_html(frame: &LessonFrame) -> String {
         return markdown_to_block_html(&frame.text);
     };
     // The frame's text would repeat the page's introduction.
-    let alternative = &frame.page().alternatives()[index];
+    let alternative = &frame.page_spec().alternatives()[index];
     markdown_to_block_html(&format!("**{}:** {}", alternative.name, alternative.say))
 }
 
@@ -131,16 +133,16 @@ fn choice_list_html(frame: &LessonFrame) -> String {
 /// its run.
 fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
     let frame = &page[index];
-    !frame.page().is_faq_entry() || (index == page.len() - 1 && frame.run.step_number() > 0)
+    !frame.page_spec().is_faq_entry() || (index == page.len() - 1 && frame.run.step_number() > 0)
 }
 
 /// Returns `true` if frame `index` of `page` belongs in the student handout.
 ///
 /// Each page contributes its question, or else its first text, or else its final state. A page that
 /// consists only of alternatives contributes all of them.
-fn is_in_student_handout(page: &[LessonFrame], index: usize) -> bool {
+fn is_frame_in_handout(page: &[LessonFrame], index: usize) -> bool {
     let frame = &page[index];
-    if matches!(frame.kind, FrameKind::Alternative(_)) && frame.page().say.is_empty() {
+    if matches!(frame.kind, FrameKind::Alternative(_)) && frame.page_spec().say.is_empty() {
         return true;
     }
     let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
@@ -153,8 +155,8 @@ fn is_in_student_handout(page: &[LessonFrame], index: usize) -> bool {
 /// shows that instead.
 fn diagram_text(lesson: &LessonScreen) -> String {
     let frame = lesson.current_frame();
-    if frame.page().opens == Some(LinkedScreen::Pseudocode) {
-        return pseudocode_listing(frame.run.world());
+    if frame.page_spec().opens == Some(LinkedScreen::Pseudocode) {
+        return pseudocode_text_with_lesson_titles(frame.run.world());
     }
     let model = lesson.handout_view_model();
     let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
@@ -179,7 +181,7 @@ fn has_only_vertical_lines(row: &str) -> bool {
 }
 
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.
-fn pseudocode_listing(world: &World) -> String {
+fn pseudocode_text_with_lesson_titles(world: &World) -> String {
     let mut text = String::new();
     for line in linked_pseudocode(&world.context().config) {
         text += &match line.linked_page() {

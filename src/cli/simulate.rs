@@ -119,7 +119,7 @@ fn back_off_parser() -> impl TypedValueParser<Value = BackOff> {
 }
 
 impl Args {
-    fn settings(&self) -> TimingSettings {
+    fn timing_settings(&self) -> TimingSettings {
         TimingSettings {
             seed: self.seed,
             delay: Duration::from_millis(self.delay_ms),
@@ -186,12 +186,12 @@ impl SimulationRunner {
         // Otherwise a client whose responses are all lost never gets one.
         setup.config.duplicate_request = OnDuplicateRequest::Answer;
         args.validate(setup.cluster)?;
-        let simulation =
-            Simulation::new(State::new(&setup)?, args.settings()).map_err(SimulateError::from)?;
+        let simulation = Simulation::new(State::new(&setup)?, args.timing_settings())
+            .map_err(SimulateError::from)?;
         let mut recording = None;
         if args.save.is_some() {
             let run = recording.insert(RunTree::new(setup)?);
-            run.set_timing(Some(args.settings()))
+            run.set_timing(Some(args.timing_settings()))
                 .map_err(SimulateError::from)?;
         }
         Ok(Self {
@@ -231,7 +231,7 @@ impl SimulationRunner {
             });
         }
         if let Some(run) = &mut self.recording
-            && run.apply_at(time, action).is_err()
+            && run.apply_at_time(time, action).is_err()
         {
             return Err(SimulateError::TooLongToSave {
                 steps: self.steps,

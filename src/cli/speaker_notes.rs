@@ -31,7 +31,9 @@ pub(super) fn run() -> Result<ExitCode, CliError> {
 
 fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
     loop {
-        let notes = storage::load_progress().iter().find_map(current_page_notes);
+        let notes = storage::load_progress()
+            .iter()
+            .find_map(presenter_view_text);
         let text = notes.as_deref().unwrap_or(NO_LECTURE);
         let paragraph = Paragraph::new(text).wrap(Wrap::default());
         terminal.draw(|frame| frame.render_widget(paragraph, frame.area()))?;
@@ -45,7 +47,7 @@ fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
 
 /// Returns the current page's title, notes and correct answer, and the next page's title. Returns
 /// `None` unless `progress` belongs to a lecture.
-fn current_page_notes(progress: &LessonProgress) -> Option<String> {
+fn presenter_view_text(progress: &LessonProgress) -> Option<String> {
     let lesson = built_in_lessons()
         .iter()
         .find(|lesson| lesson.id == progress.lesson)?;
@@ -89,7 +91,7 @@ mod tests {
     #[test]
     fn notes_include_the_answer_and_the_next_title() {
         let shown =
-            current_page_notes(&progress("lecture", "How many votes out of five?")).unwrap();
+            presenter_view_text(&progress("lecture", "How many votes out of five?")).unwrap();
         for part in [
             "hold up the number",
             "Answer: Three. A majority forms a quorum",
@@ -102,7 +104,7 @@ mod tests {
     #[test]
     fn self_study_lessons_have_no_notes() {
         assert_eq!(
-            current_page_notes(&progress("chosen-is-final", "Chosen before anyone knows")),
+            presenter_view_text(&progress("chosen-is-final", "Chosen before anyone knows")),
             None
         );
     }

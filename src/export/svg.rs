@@ -6,7 +6,7 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr;
 
-use crate::ui::{CellSide, box_drawing_sides, chunk_cells_by_style, color_to_rgb};
+use crate::ui::{CellSide, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb};
 
 /// Size of a terminal cell, in pixels.
 const CELL_WIDTH: u32 = 9;
@@ -106,7 +106,7 @@ fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
         if background != theme.background {
             svg += &rect_element(area, &background);
         }
-        if let Some((sides, is_thick)) = box_drawing_sides(cells[0].symbol()) {
+        if let Some((sides, is_thick)) = box_drawing_sides_and_weight(cells[0].symbol()) {
             let thickness = if is_thick { 3 } else { 1 };
             let segments = borders.entry((foreground, thickness)).or_default();
             segments.extend(
@@ -129,7 +129,7 @@ fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
 }
 
 /// Splits each row into spans of cells with the same style, and returns them with their positions.
-fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], PixelSpan)> {
+fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], CellRunBounds)> {
     let rows = screen.content.chunks(usize::from(screen.area.width).max(1));
     let mut spans = Vec::new();
     for (y, row) in (0..).zip(rows) {
@@ -137,7 +137,7 @@ fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], PixelSpan)> {
         let mut left = MARGIN;
         for cells in chunk_cells_by_style(row) {
             let width = cells.len() as u32 * CELL_WIDTH;
-            spans.push((cells, PixelSpan { left, top, width }));
+            spans.push((cells, CellRunBounds { left, top, width }));
             left += width;
         }
     }
@@ -146,7 +146,7 @@ fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], PixelSpan)> {
 
 /// The position of adjacent cells in one row, in pixels.
 #[derive(Clone, Copy)]
-struct PixelSpan {
+struct CellRunBounds {
     left: u32,
     top: u32,
     width: u32,
@@ -172,7 +172,7 @@ struct BorderSegment {
 
 impl BorderSegment {
     /// Returns the segment from the center of `area` to one of its sides.
-    fn from_center_to_side(side: CellSide, area: PixelSpan) -> Self {
+    fn from_center_to_side(side: CellSide, area: CellRunBounds) -> Self {
         let x = area.left + area.width / 2;
         let y = area.top + CELL_HEIGHT / 2;
         let (axis, position, start, end) = match side {
@@ -219,7 +219,7 @@ fn cell_colors(cell: &Cell, theme: SvgTheme) -> (String, String) {
     (foreground, background)
 }
 
-fn rect_element(PixelSpan { left, top, width }: PixelSpan, color: &str) -> String {
+fn rect_element(CellRunBounds { left, top, width }: CellRunBounds, color: &str) -> String {
     format!(
         "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"{CELL_HEIGHT}\" \
          fill=\"{color}\"/>\n"
@@ -227,7 +227,7 @@ fn rect_element(PixelSpan { left, top, width }: PixelSpan, color: &str) -> Strin
 }
 
 /// Returns the text of `cells`, stretched to their width in any font, or nothing if they are blank.
-fn text_element(cells: &[Cell], area: PixelSpan, color: &str) -> String {
+fn text_element(cells: &[Cell], area: CellRunBounds, color: &str) -> String {
     let text: String = cells.iter().map(Cell::symbol).collect();
     let trimmed = text.trim();
     if trimmed.is_empty() {

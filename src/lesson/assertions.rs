@@ -81,7 +81,7 @@ fn format_chosen_in_slot(slot: &str, run: &RunTree) -> Result<String, AssertionE
     let Ok(number) = slot.trim().parse() else {
         return Err(AssertionError::InvalidSlot(slot.to_owned()));
     };
-    let chosen = run.history().chosen_commands(Slot(number));
+    let chosen = run.history().chosen_commands_in_slot(Slot(number));
     let commands: BTreeSet<CommandId> = chosen.map(|(command, _)| command).collect();
     if commands.is_empty() {
         return Ok("nothing".to_owned());

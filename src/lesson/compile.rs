@@ -77,7 +77,7 @@ fn start_run(
     actions: &[LessonText],
 ) -> Result<RunTree, FieldError> {
     let run = RunTree::new(setup).map_err(|error| path.error(error))?;
-    apply_action_lines(&path.field("setup"), &run, actions)
+    run_after_action_lines(&path.field("setup"), &run, actions)
 }
 
 fn compile_page(
@@ -85,9 +85,9 @@ fn compile_page(
     page: &Page,
     inherited: &RunTree,
 ) -> Result<CompiledPage, FieldError> {
-    let start = apply_action_lines(&path.field("setup"), inherited, &page.setup)?;
+    let start = run_after_action_lines(&path.field("setup"), inherited, &page.setup)?;
     let path = path.field("kind");
-    let apply = |actions| apply_action_lines(&path.field("actions"), &start, actions);
+    let apply = |actions| run_after_action_lines(&path.field("actions"), &start, actions);
     let (end, parts) = match &page.kind {
         PageKind::Text => (start.clone(), Vec::new()),
         PageKind::Walkthrough { actions, .. } => (apply(actions)?, Vec::new()),
@@ -101,7 +101,7 @@ fn compile_page(
         PageKind::Comparison { alternatives, then } => {
             let runs = run_alternatives(&path.field("alternatives"), &start, alternatives)?;
             let continued = match then {
-                Some(name) => find_alternative(&path.field("then"), alternatives, name)?,
+                Some(name) => alternative_index_by_name(&path.field("then"), alternatives, name)?,
                 None => 0,
             };
             (runs[continued].clone(), runs)
@@ -125,7 +125,7 @@ fn run_stages(
     for (index, stage) in stages.iter().enumerate() {
         let path = path.index(index).field("actions");
         let previous = runs.last().unwrap_or(start);
-        runs.push(apply_action_lines(&path, previous, &stage.actions)?);
+        runs.push(run_after_action_lines(&path, previous, &stage.actions)?);
     }
     Ok(runs)
 }
@@ -142,13 +142,13 @@ fn run_alternatives(
     let mut runs = Vec::new();
     for (index, alternative) in alternatives.iter().enumerate() {
         let path = path.index(index).field("actions");
-        runs.push(apply_action_lines(&path, start, &alternative.actions)?);
+        runs.push(run_after_action_lines(&path, start, &alternative.actions)?);
     }
     Ok(runs)
 }
 
 /// Returns the index of the alternative called `name`.
-fn find_alternative(
+fn alternative_index_by_name(
     path: &FieldPath,
     alternatives: &[ComparisonAlternative],
     name: &str,
@@ -161,7 +161,7 @@ fn find_alternative(
 }
 
 /// Returns a copy of `start` with the actions in `lines`, the list at `path`, applied.
-fn apply_action_lines(
+fn run_after_action_lines(
     path: &FieldPath,
     start: &RunTree,
     lines: &[LessonText],

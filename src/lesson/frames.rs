@@ -8,7 +8,7 @@ use crate::syntax::{
     ComparisonAlternative, DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart,
     QuestionSpec, TaskSpec,
 };
-use crate::timeline::{BugFreeReplay, RunTree};
+use crate::timeline::{BugFreeReplayPlan, RunTree};
 
 use super::compile::{CompiledPage, compile_lesson};
 use super::quiz::QuizChoice;
@@ -60,18 +60,20 @@ pub enum FrameKind {
 
 impl LessonFrame {
     /// Returns the page that this frame belongs to.
-    pub fn page(&self) -> &Page {
+    pub fn page_spec(&self) -> &Page {
         &self.lesson.pages[self.page - 1]
     }
 
     /// Returns the page's notes for the lecturer.
     pub fn speaker_notes(&self) -> Option<&str> {
-        self.page().notes.as_deref()
+        self.page_spec().notes.as_deref()
     }
 
     /// Returns `true` if the page asks a question to which no answer is wrong.
     pub fn is_poll(&self) -> bool {
-        self.page().question().is_some_and(|question| question.poll)
+        self.page_spec()
+            .question()
+            .is_some_and(|question| question.poll)
     }
 
     /// Returns the step number at which this frame starts. A task's run may have advanced beyond
@@ -86,7 +88,7 @@ impl LessonFrame {
     /// Returns `true` if this frame's run is not a continuation of the run in `previous`.
     pub fn starts_new_run(&self, previous: &Self) -> bool {
         let [current, earlier] = [&self.run, &previous.run].map(|run| {
-            let steps = run.past_steps();
+            let steps = run.past_steps_newest_first();
             steps.map(|(_, step)| &step.action).collect::<Vec<_>>()
         });
         // Both lists are newest first.
@@ -102,10 +104,16 @@ impl LessonFrame {
         if count == 0 || count > 1 && self.page != next.page {
             return None;
         }
-        let actions = next.run.past_steps().map(|(_, step)| &step.action);
+        let actions = next
+            .run
+            .past_steps_newest_first()
+            .map(|(_, step)| &step.action);
         let mut actions = actions.skip(count - 1);
         let first = actions.next()?;
-        let own_actions = self.run.past_steps().map(|(_, step)| &step.action);
+        let own_actions = self
+            .run
+            .past_steps_newest_first()
+            .map(|(_, step)| &step.action);
         actions.eq(own_actions).then_some(first)
     }
 }
@@ -311,7 +319,7 @@ impl PageFrameBuilder<'_> {
 /// Returns two frames that replay the first faulty step of `faulty` without the injected bug:
 /// before the step and after it. Returns none if no step was faulty.
 pub fn bug_free_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
-    let Some(replay) = BugFreeReplay::new(&faulty.run) else {
+    let Some(replay) = BugFreeReplayPlan::new(&faulty.run) else {
         return Vec::new();
     };
     let rule = replay.restored_rule;

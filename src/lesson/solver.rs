@@ -33,7 +33,7 @@ pub(super) fn new_goal_search(
 }
 
 /// Returns a copy of `state` whose workload is the requests in `solution` not yet issued.
-pub(super) fn with_pending_requests(state: &State, solution: &[Action]) -> State {
+pub(super) fn with_solution_requests_as_workload(state: &State, solution: &[Action]) -> State {
     let commands = &state.world.context().commands;
     let mut pending = Vec::new();
     for action in solution {

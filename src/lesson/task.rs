@@ -158,7 +158,7 @@ impl Task {
         let mut budget = Budget::default();
         let mut max_other_steps = 0;
         for kind in Budget::SEARCHED_KINDS {
-            if let Some(times) = self.search_budget_for(kind, status) {
+            if let Some(times) = self.search_limit_for_kind(kind, status) {
                 budget = budget.with_limit(kind, u8::try_from(times).ok());
                 // A fault may take a second step to undo, such as the restart after a crash.
                 max_other_steps += 2 * times;
@@ -171,7 +171,7 @@ impl Task {
             budget = budget.with_limit(ActionKind::Drop, None);
             max_depth = None;
         }
-        let start = solver::with_pending_requests(state, &self.solution);
+        let start = solver::with_solution_requests_as_workload(state, &self.solution);
         solver::new_goal_search(&start, &self.rules.goal, budget, max_depth)
     }
 
@@ -179,7 +179,7 @@ impl Task {
     ///
     /// If the task sets no limit, this is one more than the solution uses, since the learner may
     /// have wasted one.
-    fn search_budget_for(&self, kind: ActionKind, status: &TaskStatus) -> Option<usize> {
+    fn search_limit_for_kind(&self, kind: ActionKind, status: &TaskStatus) -> Option<usize> {
         let in_solution = count_actions_of_kind(&self.solution, kind);
         Some(match self.rules.allowed.get(&kind)? {
             Some(limit) => limit.saturating_sub(status.times_used(kind)),

@@ -97,7 +97,7 @@ impl LessonValidator {
             self.check_faq_keywords(&path.field("faq").field("keywords"), &faq.keywords);
         }
         for (index, title) in page.related_questions.iter().enumerate() {
-            if !is_faq_title(title) {
+            if !matches_built_in_faq_title(title) {
                 let message = "`related_questions`: expected the title of an FAQ entry";
                 self.report_error(&path.field("related_questions").index(index), message);
             }
@@ -185,7 +185,7 @@ impl LessonValidator {
     }
 }
 
-fn is_faq_title(title: &LessonText) -> bool {
+fn matches_built_in_faq_title(title: &LessonText) -> bool {
     let mut pages = built_in_lessons().iter().flat_map(|lesson| &lesson.pages);
     pages.any(|page| page.is_faq_entry() && page.title == *title)
 }

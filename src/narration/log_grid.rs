@@ -41,7 +41,7 @@ impl LogGrid {
     pub fn new(state: &State, first_slot: Slot, columns: usize) -> Self {
         let slots: Vec<Slot> = (first_slot.0..=u32::MAX).take(columns).map(Slot).collect();
         let chosen_in = |slot: &Slot| {
-            let chosen = state.history().chosen_commands(*slot);
+            let chosen = state.history().chosen_commands_in_slot(*slot);
             chosen.map(|(command, _)| command).collect()
         };
         let row_of = |replica: &Replica| LogRow {

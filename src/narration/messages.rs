@@ -5,7 +5,7 @@ use crate::sim::format::format_count;
 use crate::sim::{Envelope, World};
 
 use super::notation::{LabelLength, message_label};
-use super::phrases::{PhraseFormatter, ReportedVotes};
+use super::phrases::{PhraseFormatter, ReportedVotesSummary};
 use super::view_options::ViewOptions;
 
 /// Returns the label of a message in flight: `p2a(⟨0.0, 1, A⟩)` in notation, and `accept Ann?` or
@@ -60,7 +60,7 @@ fn plain_english_label(
         Message::P1a { ballot } if phrases.shows_ballots() => format!("promise {ballot}?"),
         Message::P1a { .. } => "promise?".to_owned(),
         Message::P1b { ballot_num, to, .. } if *ballot_num == Some(*to) => {
-            promise_label(phrases, &ReportedVotes::from_p1b(message), length)
+            promise_label(phrases, &ReportedVotesSummary::from_p1b(message), length)
         }
         Message::P2a { pvalue } => {
             format!("accept {}?", proposal(pvalue))
@@ -84,7 +84,7 @@ fn plain_english_label(
 
 fn promise_label(
     phrases: PhraseFormatter<'_>,
-    reported: &ReportedVotes,
+    reported: &ReportedVotesSummary,
     length: LabelLength,
 ) -> String {
     let Some(votes) = reported.format_plain_english(phrases) else {

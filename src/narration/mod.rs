@@ -6,7 +6,7 @@
 //! [`Wording`]s: the slides' notation, which is the default, and everyday words.
 
 mod actions;
-mod hints;
+mod cluster_remarks;
 mod log_grid;
 mod messages;
 mod notation;
@@ -22,7 +22,7 @@ mod visible_fields;
 mod vote_table;
 
 pub use actions::describe_action;
-pub use hints::{stale_leader_remark, stuck_cluster_hint};
+pub use cluster_remarks::{stale_leader_remark, stuck_cluster_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use messages::message_label_in_view;
 pub use notation::{LabelLength, message_label};
@@ -35,4 +35,4 @@ pub use visibility::{
     HideableConcept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, VisibleItems,
 };
 pub use visible_fields::{VisibleField, visible_fields, with_command_names};
-pub use vote_table::{VoteRow, VoteTable};
+pub use vote_table::{PValueVoteRow, VoteTable};

@@ -115,7 +115,7 @@ impl<'a> PhraseFormatter<'a> {
 
     /// Returns whichever of the two texts is in the view's wording.
     pub(super) fn notation_or_words<T>(self, notation: T, words: T) -> T {
-        match self.view.wording() {
+        match self.view.effective_wording() {
             Wording::Notation => notation,
             Wording::Words => words,
         }
@@ -222,14 +222,14 @@ impl<'a> PhraseFormatter<'a> {
 }
 
 /// The pvalues of a `p1b`, reduced to what a sentence can hold.
-pub(super) enum ReportedVotes {
+pub(super) enum ReportedVotesSummary {
     None,
     /// All pvalues, in order of slot and then ballot.
     Few(Vec<PValue>),
     Many(usize),
 }
 
-impl ReportedVotes {
+impl ReportedVotesSummary {
     pub(super) fn new<'a>(pvalues: impl ExactSizeIterator<Item = &'a PValue>) -> Self {
         match pvalues.len() {
             0 => Self::None,

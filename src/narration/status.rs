@@ -87,7 +87,7 @@ impl LeaderStatus<'_> {
     }
 
     fn scout_line(self, scout: &Scout) -> String {
-        let [tally, short_tally] = self.quorum_progress_labels(Phase::One, scout.waitfor.len());
+        let [tally, short_tally] = self.replies_needed_labels(Phase::One, scout.waitfor.len());
         if self.view.is_plain_english() {
             return first_that_fits(self.width, [tally, short_tally]);
         }
@@ -123,7 +123,7 @@ impl LeaderStatus<'_> {
     fn commander_line(self, pvalue: PValue, waitfor_len: usize) -> String {
         let Self { view, leader, .. } = self;
         let PValue { slot, ballot, .. } = pvalue;
-        let [tally, short_tally] = self.quorum_progress_labels(Phase::Two, waitfor_len);
+        let [tally, short_tally] = self.replies_needed_labels(Phase::Two, waitfor_len);
         let in_full = if ballot != leader.ballot_num && view.shows_concept(HideableConcept::Ballots)
         {
             format!("slot {slot} {tally} in {ballot}")
@@ -140,7 +140,7 @@ impl LeaderStatus<'_> {
 
     /// Returns `needs 1 more vote` and its short form, `needs 1 more`. Only the replies that have
     /// reached the leader count.
-    fn quorum_progress_labels(self, phase: Phase, waitfor_len: usize) -> [String; 2] {
+    fn replies_needed_labels(self, phase: Phase, waitfor_len: usize) -> [String; 2] {
         let context = self.world.context();
         let received = usize::from(context.cluster.acceptors) - waitfor_len;
         let needed = context.effective_quorum_size(phase);

@@ -40,12 +40,12 @@ pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     if correct == actual {
         return actual;
     }
-    let difference = without_common_sentences(&correct, &actual);
+    let difference = without_common_leading_sentences(&correct, &actual);
     format!("{actual} In correct Paxos: {difference}")
 }
 
 /// Returns `text` without the leading sentences that it shares with `other`.
-fn without_common_sentences<'a>(text: &'a str, other: &str) -> &'a str {
+fn without_common_leading_sentences<'a>(text: &'a str, other: &str) -> &'a str {
     let common_len: usize = text
         .split_inclusive(". ")
         .zip(other.split_inclusive(". "))

@@ -21,7 +21,7 @@ pub struct ViewOptions {
     pub visible: VisibleItems,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
-    /// The wording to use instead of the default; see [`Self::wording`].
+    /// The wording to use instead of the default; see [`Self::effective_wording`].
     pub wording_override: Option<Wording>,
 }
 
@@ -93,7 +93,7 @@ impl ViewOptions {
     }
 
     /// Returns the wording in effect. Without an override, only the story uses everyday words.
-    pub fn wording(&self) -> Wording {
+    pub fn effective_wording(&self) -> Wording {
         match self.wording_override {
             Some(wording) => wording,
             None if self.framing.is_story() => Wording::Words,
@@ -103,7 +103,7 @@ impl ViewOptions {
 
     /// Returns `true` if text is in everyday words rather than notation.
     pub fn is_plain_english(&self) -> bool {
-        self.wording() == Wording::Words
+        self.effective_wording() == Wording::Words
     }
 
     /// Returns the label of `command`, or its letter if it has none.

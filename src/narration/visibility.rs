@@ -227,7 +227,7 @@ impl VisibleItems {
             Self::All => {
                 *self = ViewItem::default_view_items()
                     .filter(|kept| *kept != item)
-                    .collect()
+                    .collect();
             }
             Self::Only(items) => items.retain(|kept| *kept != item),
         }

@@ -101,15 +101,15 @@ impl FieldFormatter<'_> {
         vec![
             self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
             self.format_slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
-            self.format_list_field(ProcessField::Log, log),
-            format_scalar_field(ProcessField::Seat, &buyer(old), &buyer(new)),
+            self.visible_list_field(ProcessField::Log, log),
+            visible_scalar_field(ProcessField::Seat, &buyer(old), &buyer(new)),
         ]
     }
 
     fn format_leader_fields(&self, old: &Leader, new: &Leader) -> Vec<VisibleField> {
         vec![
-            format_scalar_field(ProcessField::Active, &old.active, &new.active),
-            format_scalar_field(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
+            visible_scalar_field(ProcessField::Active, &old.active, &new.active),
+            visible_scalar_field(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
             self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
         ]
     }
@@ -121,8 +121,8 @@ impl FieldFormatter<'_> {
             .iter()
             .map(|pvalue| (self.format_pvalue(*pvalue), !old.accepted.contains(pvalue)));
         vec![
-            format_scalar_field(ProcessField::BallotNum, &old_ballot, &new_ballot),
-            self.format_list_field(ProcessField::Accepted, accepted),
+            visible_scalar_field(ProcessField::BallotNum, &old_ballot, &new_ballot),
+            self.visible_list_field(ProcessField::Accepted, accepted),
         ]
     }
 
@@ -153,10 +153,10 @@ impl FieldFormatter<'_> {
                 previous => (format!("⟨{slot}, {name}⟩"), previous.is_none()),
             }
         });
-        self.format_list_field(field, entries)
+        self.visible_list_field(field, entries)
     }
 
-    fn format_list_field(
+    fn visible_list_field(
         &self,
         field: ProcessField,
         entries: impl DoubleEndedIterator<Item = (String, bool)> + ExactSizeIterator,
@@ -172,7 +172,7 @@ impl FieldFormatter<'_> {
     }
 }
 
-fn format_scalar_field<T: PartialEq + ToString>(
+fn visible_scalar_field<T: PartialEq + ToString>(
     field: ProcessField,
     old: &T,
     new: &T,

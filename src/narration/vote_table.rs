@@ -11,12 +11,12 @@ pub struct VoteTable {
     /// The slot.
     pub slot: Slot,
     /// One row per pvalue that a leader has proposed, highest ballot first.
-    pub rows: Vec<VoteRow>,
+    pub rows: Vec<PValueVoteRow>,
 }
 
 /// The votes for one pvalue.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct VoteRow {
+pub struct PValueVoteRow {
     /// The pvalue.
     pub pvalue: PValue,
     /// Whether each acceptor has accepted it, indexed by acceptor.
@@ -35,7 +35,7 @@ impl VoteTable {
         let row_of = |pvalue| {
             let voters = history.voters(&pvalue);
             let acceptors = state.world.cluster().acceptors();
-            VoteRow {
+            PValueVoteRow {
                 pvalue,
                 accepted_by: acceptors.map(|id| voters.contains(id)).collect(),
                 is_chosen: history.is_chosen(&pvalue),

@@ -52,7 +52,7 @@ impl Commander {
         effects: &mut Effects,
     ) -> ThreadStatus {
         if is_vote(ctx, pvalue.ballot, ballot_num) {
-            let is_new = self.count_vote(ctx, from);
+            let is_new = self.record_vote_if_new(ctx, from);
             let count = ctx.quorum_progress(Phase::Two, is_new, self.waitfor.len());
             effects.record_branch(HandlerBranch::P2bCounted {
                 pvalue,
@@ -103,7 +103,7 @@ fn is_vote(ctx: &ProtocolContext, ballot: Ballot, ballot_num: Option<Ballot>) ->
 
 impl Commander {
     /// `waitfor := waitfor − {α}`. Returns `false` for a duplicate, which changes nothing.
-    fn count_vote(&mut self, ctx: &ProtocolContext, from: AcceptorId) -> bool {
+    fn record_vote_if_new(&mut self, ctx: &ProtocolContext, from: AcceptorId) -> bool {
         let waitfor = Arc::make_mut(&mut self.waitfor);
         if ctx.has_bug(Bug::CountDuplicates) && !waitfor.contains(&from) {
             // The duplicate stands in for an acceptor that has not voted.

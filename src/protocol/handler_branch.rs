@@ -364,7 +364,7 @@ impl HandlerBranch {
     pub const IDS: &[&str] = Self::VARIANTS;
 
     /// Returns the id of this branch, in the form `role.event.outcome`.
-    pub fn id(&self) -> &'static str {
+    pub fn stable_name(&self) -> &'static str {
         self.into()
     }
 }

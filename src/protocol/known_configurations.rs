@@ -44,15 +44,19 @@ impl KnownConfigurations {
 
     /// Returns the configuration in which an active leader may run phase 2 for `slot`, or `None`
     /// if that configuration is unknown or has not adopted the leader's ballot.
-    pub fn adopted_for_slot(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
+    pub fn adopted_configuration_for_slot(
+        &self,
+        ctx: &ProtocolContext,
+        slot: Slot,
+    ) -> Option<Configuration> {
         if !ctx.cluster.is_reconfigurable() {
             return Some(Configuration::Initial);
         }
         let configuration = self
             .iter_latest_first()
             .find(|known| known.first_slot() <= slot)?;
-        let is_ready =
-            slot < self.known_end_slot(ctx, configuration) && self.adopted.contains(&configuration);
+        let is_ready = slot < self.end_of_known_slots(ctx, configuration)
+            && self.adopted.contains(&configuration);
         is_ready.then_some(configuration)
     }
 
@@ -70,7 +74,7 @@ impl KnownConfigurations {
         configuration: Configuration,
         slot: Slot,
     ) -> Range<Slot> {
-        let old_end = self.known_end_slot(ctx, configuration);
+        let old_end = self.end_of_known_slots(ctx, configuration);
         let new_end = old_end.max(slot.next());
         self.ends.insert(configuration, new_end);
         old_end..new_end
@@ -92,7 +96,7 @@ impl KnownConfigurations {
     }
 
     /// Returns the slot after the last one that is known to belong to `configuration`.
-    fn known_end_slot(&self, ctx: &ProtocolContext, configuration: Configuration) -> Slot {
+    fn end_of_known_slots(&self, ctx: &ProtocolContext, configuration: Configuration) -> Slot {
         let certain = match configuration {
             // No reconfiguration can take effect within the first window.
             Configuration::Initial => ctx.config.first_slot.plus(ctx.config.window),

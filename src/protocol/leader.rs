@@ -230,7 +230,10 @@ impl Leader {
         if !self.active {
             return;
         }
-        match self.configurations.adopted_for_slot(ctx, slot) {
+        match self
+            .configurations
+            .adopted_configuration_for_slot(ctx, slot)
+        {
             Some(configuration) => self.spawn_commander(ctx, slot, command, configuration, effects),
             None => effects.record_branch(HandlerBranch::ProposalDeferred { slot, command }),
         }
@@ -308,7 +311,11 @@ impl Leader {
         effects: &mut Effects,
     ) {
         for (&slot, &command) in self.proposals.clone().range(slots) {
-            if self.configurations.adopted_for_slot(ctx, slot) == Some(configuration) {
+            if self
+                .configurations
+                .adopted_configuration_for_slot(ctx, slot)
+                == Some(configuration)
+            {
                 self.spawn_commander(ctx, slot, command, configuration, effects);
             }
         }

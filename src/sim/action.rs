@@ -5,7 +5,7 @@ use strum::{Display, IntoStaticStr, VariantArray};
 
 use crate::protocol::{Ballot, ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId};
 
-use super::{Envelope, InitialProposal, Machine, Partition};
+use super::{DirectProposal, Envelope, Machine, Partition};
 
 /// The input of one step. It corresponds to one line of the action language.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -19,7 +19,7 @@ pub enum Action {
     /// The leader that owns this ballot starts phase 1 with it.
     StartElectionWith(Ballot),
     /// A leader handles a proposal that did not come through a client and a replica.
-    Propose(InitialProposal),
+    Propose(DirectProposal),
     /// A message is delivered, and its receiver handles it.
     Deliver(Envelope),
     /// One copy of a message is lost.
@@ -178,7 +178,7 @@ impl ActionKind {
     }
 
     /// Returns the names of all kinds.
-    pub fn names() -> impl Iterator<Item = &'static str> {
+    pub fn all_names() -> impl Iterator<Item = &'static str> {
         Self::ALL.iter().map(|kind| kind.name())
     }
 }

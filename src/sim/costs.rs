@@ -56,7 +56,7 @@ impl RunCosts {
     /// Adds the costs of `step`, which must be the next step of the run.
     pub fn observe(&mut self, step: &Step) {
         let world = &step.after.world;
-        let now = self.logical_time_of(&step.action);
+        let now = self.logical_time_of_action(&step.action);
         self.latest_time = self.latest_time.max(now);
         if let Action::Deliver(envelope) = &step.action {
             self.process_clocks.insert(envelope.to, now);
@@ -77,7 +77,7 @@ impl RunCosts {
         }
     }
 
-    fn logical_time_of(&self, action: &Action) -> u32 {
+    fn logical_time_of_action(&self, action: &Action) -> u32 {
         let Action::Deliver(envelope) = action else {
             return self.latest_time;
         };
@@ -109,16 +109,16 @@ impl RunCosts {
     fn record_start_or_finish(&mut self, branch: &HandlerBranch, now: u32) {
         match *branch {
             HandlerBranch::ClientRequest { command } => {
-                self.command_cost_mut(command).record_start_time(now)
+                self.command_cost_mut(command).record_start_time(now);
             }
             HandlerBranch::ClientResponse { command, .. } => {
-                self.command_cost_mut(command).record_finish_time(now)
+                self.command_cost_mut(command).record_finish_time(now);
             }
             HandlerBranch::SpawnScout { ballot } => {
-                self.election_cost_mut(ballot).record_start_time(now)
+                self.election_cost_mut(ballot).record_start_time(now);
             }
             HandlerBranch::Adopted { ballot, .. } => {
-                self.election_cost_mut(ballot).record_finish_time(now)
+                self.election_cost_mut(ballot).record_finish_time(now);
             }
             _ => {}
         }

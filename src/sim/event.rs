@@ -42,8 +42,8 @@ pub enum EnvironmentEvent {
 }
 
 impl EnvironmentEvent {
-    /// Returns a stable name, such as `world.drop`, in the style of [`HandlerBranch::id`].
-    pub const fn id(self) -> &'static str {
+    /// Returns a stable name, such as `world.drop`, in the style of [`HandlerBranch::stable_name`].
+    pub const fn stable_name(self) -> &'static str {
         match self {
             Self::Drop => "world.drop",
             Self::Duplicate => "world.duplicate",
@@ -75,10 +75,10 @@ impl Event {
     }
 
     /// Returns the id of the handler branch or environment event, or `None` for a sent message.
-    pub fn id(&self) -> Option<&'static str> {
+    pub fn stable_name(&self) -> Option<&'static str> {
         match self {
-            Self::Executed { branch, .. } => Some(branch.id()),
-            Self::Environment(event) => Some(event.id()),
+            Self::Executed { branch, .. } => Some(branch.stable_name()),
+            Self::Environment(event) => Some(event.stable_name()),
             Self::Sent(_) => None,
         }
     }

@@ -44,7 +44,7 @@ impl State {
                 return true;
             }
         }
-        let mut in_flight = world.network().distinct_messages();
+        let mut in_flight = world.network().messages_with_copy_counts();
         in_flight.any(|(envelope, _)| match envelope.message {
             Message::Request { command: carried } => carried == command,
             Message::Propose {
@@ -58,7 +58,7 @@ impl State {
 
     /// Returns `true` if `command` is chosen for `slot`, so that no replica will move it elsewhere.
     fn is_chosen_for_slot(&self, slot: Slot, command: CommandId) -> bool {
-        let mut chosen = self.history().chosen_commands(slot);
+        let mut chosen = self.history().chosen_commands_in_slot(slot);
         chosen.any(|(chosen, _)| chosen == command)
     }
 
@@ -88,7 +88,7 @@ impl State {
 
     /// Returns `true` if some command can still be chosen for `slot`, through a running leader or
     /// through p2a messages that were already sent.
-    pub fn may_choose_any_command(&self, slot: Slot) -> bool {
+    pub fn may_still_choose_some_command(&self, slot: Slot) -> bool {
         for leader in self.world.cluster().leaders() {
             let is_up = self.world.is_up(leader.into());
             if is_up && self.may_reach_quorum(AcceptorSet::default(), leader, Phase::Two) {

@@ -52,17 +52,17 @@ pub struct History {
     /// The number of commanders spawned for each pvalue.
     commanders: SharedMap<PValue, u32>,
     /// The number of scouts spawned for each ballot.
-    scout_count: SharedMap<Ballot, u32>,
+    scout_counts: SharedMap<Ballot, u32>,
     /// The contents of all `decision` messages sent.
     decided_commands: SharedSet<(Slot, CommandId)>,
     /// The acceptors that have adopted each ballot in response to a `p1a`.
-    acceptors_that_promised: SharedMap<Ballot, AcceptorSet>,
+    promises: SharedMap<Ballot, AcceptorSet>,
     /// The highest slot ever proposed for each configuration.
     configurations: SharedMap<Configuration, Slot>,
     /// Whether state reduction has ever made an acceptor discard a pvalue.
     has_discarded_pvalues: bool,
     /// The number of messages sent, indexed by kind.
-    sent_count: [u64; MessageKind::ALL.len()],
+    sent_counts: [u64; MessageKind::ALL.len()],
 }
 
 impl History {
@@ -75,10 +75,10 @@ impl History {
     }
 
     /// Records the scouts and messages of leaders that start phase 1 before the first step.
-    pub(super) fn record_initial_state(&mut self, world: &World) {
+    pub(super) fn record_initial_scouts_and_messages(&mut self, world: &World) {
         for leader in world.leaders() {
             for ballot in leader.state.scouts.keys() {
-                *self.scout_count.entry(*ballot).or_default() += 1;
+                *self.scout_counts.entry(*ballot).or_default() += 1;
             }
         }
         for envelope in world.network().all_copies() {
@@ -98,7 +98,7 @@ impl History {
     }
 
     fn record_sent(&mut self, message: &Message) {
-        self.sent_count[message.kind() as usize] += 1;
+        self.sent_counts[message.kind() as usize] += 1;
         if let Message::Propose {
             slot,
             configuration,
@@ -119,17 +119,14 @@ impl History {
                 self.votes.entry(pvalue).or_default().insert(acceptor);
             }
             (ProcessId::Acceptor(acceptor), HandlerBranch::P1aAdopt { ballot, .. }) => {
-                self.acceptors_that_promised
-                    .entry(ballot)
-                    .or_default()
-                    .insert(acceptor);
+                self.promises.entry(ballot).or_default().insert(acceptor);
             }
             (_, HandlerBranch::PValueDiscarded { .. }) => self.has_discarded_pvalues = true,
             (_, HandlerBranch::SpawnCommander { pvalue }) => {
                 *self.commanders.entry(pvalue).or_default() += 1;
             }
             (_, HandlerBranch::SpawnScout { ballot }) => {
-                *self.scout_count.entry(ballot).or_default() += 1;
+                *self.scout_counts.entry(ballot).or_default() += 1;
             }
             _ => {}
         }
@@ -140,7 +137,7 @@ impl History {
         (
             &self.votes,
             &self.decided_commands,
-            include_message_counts.then_some(&self.sent_count),
+            include_message_counts.then_some(&self.sent_counts),
         )
     }
 
@@ -165,7 +162,7 @@ impl History {
     ///
     /// A command is chosen once a quorum has accepted it in one ballot, even if no process knows
     /// that yet. There is more than one only if agreement is violated.
-    pub fn chosen_commands(&self, slot: Slot) -> impl Iterator<Item = (CommandId, Ballot)> {
+    pub fn chosen_commands_in_slot(&self, slot: Slot) -> impl Iterator<Item = (CommandId, Ballot)> {
         let mut lowest = BTreeMap::new();
         for (pvalue, voters) in self.votes_in_slot(slot) {
             if voters.count() >= self.quorum_size {
@@ -176,8 +173,8 @@ impl History {
     }
 
     /// Returns `true` if the command of `vote` is chosen for its slot, in any ballot.
-    pub(super) fn is_command_chosen(&self, vote: PValue) -> bool {
-        let mut chosen = self.chosen_commands(vote.slot);
+    pub(super) fn is_command_chosen_for_slot(&self, vote: PValue) -> bool {
+        let mut chosen = self.chosen_commands_in_slot(vote.slot);
         chosen.any(|(command, _)| command == vote.command)
     }
 
@@ -210,12 +207,12 @@ impl History {
     }
 
     /// Returns the number of scouts spawned for `ballot`.
-    pub fn scout_count(&self, ballot: Ballot) -> u32 {
-        self.scout_count.get(&ballot).copied().unwrap_or(0)
+    pub fn scout_count_for_ballot(&self, ballot: Ballot) -> u32 {
+        self.scout_counts.get(&ballot).copied().unwrap_or(0)
     }
 
     /// Returns the commands that `decision` messages have announced for `slot`.
-    pub fn decided_commands(&self, slot: Slot) -> impl Iterator<Item = CommandId> {
+    pub fn decided_commands_in_slot(&self, slot: Slot) -> impl Iterator<Item = CommandId> {
         let commands = (slot, CommandId(0))..=(slot, CommandId(u16::MAX));
         self.decided_commands
             .range(commands)
@@ -224,15 +221,12 @@ impl History {
 
     /// Returns the acceptors that have adopted `ballot` in response to a `p1a`.
     pub fn acceptors_that_promised(&self, ballot: Ballot) -> AcceptorSet {
-        self.acceptors_that_promised
-            .get(&ballot)
-            .copied()
-            .unwrap_or_default()
+        self.promises.get(&ballot).copied().unwrap_or_default()
     }
 
     /// Returns the number of messages of `kind` sent so far.
     pub fn sent_count(&self, kind: MessageKind) -> u64 {
-        self.sent_count[kind as usize]
+        self.sent_counts[kind as usize]
     }
 
     /// Returns every slot that has had a commander, a vote or a decision, in order.

@@ -48,10 +48,10 @@ pub use predicate::{
 pub use process::{Process, ProcessRef};
 pub use process_override::ProcessOverride;
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
-pub(crate) use schedule::recovery::recovery_action;
-pub use schedule::workload::{WorkloadMode, next_request};
+pub(crate) use schedule::recovery_timers::recovery_action;
+pub use schedule::workload::{CommandSubmissionMode, next_request};
 pub use setup::{
-    ClientRequest, InitialProposal, InvalidReconfiguration, ProposedCommand, Setup, SetupError,
+    ClientRequest, DirectProposal, InvalidReconfiguration, NewOrExistingCommand, Setup, SetupError,
 };
 pub use step::{State, Step};
 pub use timed::{

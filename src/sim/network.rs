@@ -23,7 +23,7 @@ pub struct Envelope {
 impl Envelope {
     /// Returns the sender and receiver in process order, so a request and its reply give the same
     /// pair.
-    pub fn endpoints(&self) -> (ProcessId, ProcessId) {
+    pub fn sorted_endpoints(&self) -> (ProcessId, ProcessId) {
         (self.from.min(self.to), self.from.max(self.to))
     }
 
@@ -32,7 +32,7 @@ impl Envelope {
     ///
     /// A message is drawn next to its receiver, except that a response stays with its replica.
     pub fn display_sort_key(&self) -> [ProcessId; 3] {
-        let (left, right) = self.endpoints();
+        let (left, right) = self.sorted_endpoints();
         let column = match right {
             ProcessId::Client(_) => right,
             ProcessId::Replica(_) => ReplicaId(0).into(),
@@ -57,13 +57,13 @@ impl Envelope {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Network {
     /// The keys are in an `Arc` to keep the tree nodes small, since every step copies some of them.
-    copy_count: SharedMap<Arc<Envelope>, u32>,
+    copy_counts: SharedMap<Arc<Envelope>, u32>,
 }
 
 impl Network {
     /// Adds one copy of `envelope`.
     pub fn add(&mut self, envelope: Envelope) {
-        let copies = self.copy_count.entry(Arc::new(envelope)).or_default();
+        let copies = self.copy_counts.entry(Arc::new(envelope)).or_default();
         *copies = copies.saturating_add(1);
     }
 
@@ -71,48 +71,48 @@ impl Network {
     pub fn remove_one(&mut self, envelope: &Envelope) -> bool {
         match self.copy_count(envelope) {
             0 => return false,
-            1 => _ = self.copy_count.remove(envelope),
-            _ => self.copy_count[envelope] -= 1,
+            1 => _ = self.copy_counts.remove(envelope),
+            _ => self.copy_counts[envelope] -= 1,
         }
         true
     }
 
     /// Returns `true` if at least one copy of `envelope` is in flight.
     pub fn contains(&self, envelope: &Envelope) -> bool {
-        self.copy_count.contains_key(envelope)
+        self.copy_counts.contains_key(envelope)
     }
 
     /// Returns the network's own copy of `envelope`, if it is in flight.
-    pub fn get(&self, envelope: &Envelope) -> Option<&Envelope> {
-        self.copy_count
+    pub fn stored_envelope(&self, envelope: &Envelope) -> Option<&Envelope> {
+        self.copy_counts
             .get_key_value(envelope)
             .map(|(stored, _)| stored.as_ref())
     }
 
     /// Returns the number of copies of `envelope` in flight.
     pub fn copy_count(&self, envelope: &Envelope) -> u32 {
-        self.copy_count.get(envelope).copied().unwrap_or(0)
+        self.copy_counts.get(envelope).copied().unwrap_or(0)
     }
 
     /// Returns the distinct messages in sorted order, each with its number of copies.
-    pub fn distinct_messages(&self) -> impl ExactSizeIterator<Item = (&Envelope, u32)> {
-        let copies = self.copy_count.iter();
+    pub fn messages_with_copy_counts(&self) -> impl ExactSizeIterator<Item = (&Envelope, u32)> {
+        let copies = self.copy_counts.iter();
         copies.map(|(envelope, copies)| (envelope.as_ref(), *copies))
     }
 
     /// Returns the messages in sorted order, once per copy.
     pub fn all_copies(&self) -> impl Iterator<Item = &Envelope> {
-        let copies = self.copy_count.iter();
+        let copies = self.copy_counts.iter();
         copies.flat_map(|(envelope, copies)| repeat_n(envelope.as_ref(), *copies as usize))
     }
 
-    /// Like [`Self::distinct_messages`], but only for the messages sent by `from`.
+    /// Like [`Self::messages_with_copy_counts`], but only for the messages sent by `from`.
     pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = (&Envelope, u32)> {
         let rest = self.iter_starting_at_link(from, ClientId(0).into());
         rest.take_while(move |(envelope, _)| envelope.from == from)
     }
 
-    /// Like [`Self::distinct_messages`], but only for the messages from `from` to `to`.
+    /// Like [`Self::messages_with_copy_counts`], but only for the messages from `from` to `to`.
     pub fn messages_on_link(
         &self,
         from: ProcessId,
@@ -131,12 +131,12 @@ impl Network {
         let message = Message::Request {
             command: CommandId(0),
         };
-        let rest = self.copy_count.range(Envelope { from, to, message }..);
+        let rest = self.copy_counts.range(Envelope { from, to, message }..);
         rest.map(|(envelope, copies)| (envelope.as_ref(), *copies))
     }
 
     /// Removes all copies of the messages for which `keep` returns `false`.
     pub fn retain(&mut self, mut keep: impl FnMut(&Envelope) -> bool) {
-        self.copy_count.retain(|envelope, _| keep(envelope));
+        self.copy_counts.retain(|envelope, _| keep(envelope));
     }
 }

@@ -75,7 +75,7 @@ impl Partition {
     }
 
     /// Returns the machines that have at least one cut link.
-    pub fn machines(&self) -> BTreeSet<Machine> {
+    pub fn machines_with_cut_links(&self) -> BTreeSet<Machine> {
         self.cut_links
             .iter()
             .flat_map(|(left, right)| [*left, *right])
@@ -83,7 +83,7 @@ impl Partition {
     }
 
     fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
-        let mut all = self.machines();
+        let mut all = self.machines_with_cut_links();
         all.retain(|other| self.cut_links.contains(&normalized_link(machine, *other)));
         all
     }
@@ -117,7 +117,7 @@ impl Partition {
     /// Returns the grouping that equals this partition, or else two groups that cover many of its
     /// links.
     fn groups_approximating_cut_links(&self) -> PartitionGroups {
-        let machines = self.machines();
+        let machines = self.machines_with_cut_links();
         // Machines that are cut off from the same machines form a group.
         let groups: BTreeSet<BTreeSet<Machine>> = machines
             .iter()

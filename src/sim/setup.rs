@@ -22,7 +22,7 @@ pub struct Setup {
     /// The requests that searches and random runs may submit, in this order.
     pub workload: Vec<ClientRequest>,
     /// The proposals that leaders hold from the start.
-    pub proposals: Vec<InitialProposal>,
+    pub proposals: Vec<DirectProposal>,
 }
 
 /// A request that a client has yet to submit.
@@ -36,18 +36,18 @@ pub struct ClientRequest {
 
 /// A proposal that is handed directly to a leader, in the setup or by the `propose` action.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct InitialProposal {
+pub struct DirectProposal {
     /// The leader.
     pub leader: LeaderId,
     /// The slot.
     pub slot: Slot,
     /// The proposed command.
-    pub command: ProposedCommand,
+    pub command: NewOrExistingCommand,
 }
 
-/// The command of an [`InitialProposal`].
+/// The command of an [`DirectProposal`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum ProposedCommand {
+pub enum NewOrExistingCommand {
     /// A new command with this operation.
     New(Op),
     /// A command that already exists.

@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 
 use crate::protocol::{AcceptorId, Ballot, ClientId, LeaderId, Op, ProcessId, Slot};
 use crate::sim::{
-    Action, ActionKind, ClientRequest, InitialProposal, Machine, Partition, ProposedCommand, World,
+    Action, ActionKind, ClientRequest, DirectProposal, Machine, NewOrExistingCommand, Partition,
+    World,
 };
 
 use super::error::ActionError;
@@ -31,7 +32,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
             format!("{verb} {leader}")
         }
         Action::StartElectionWith(ballot) => format!("{verb} {} {ballot}", ballot.leader),
-        Action::Propose(proposal) => format!("{verb} {}", format_proposal(proposal)),
+        Action::Propose(proposal) => format!("{verb} {}", format_initial_proposal(proposal)),
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
         }
@@ -69,7 +70,7 @@ fn parse_verb(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
     }
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
     ActionKind::from_name(&verb.text.to_ascii_lowercase()).ok_or_else(|| {
-        let names = ActionKind::names().chain(MULTI_STEP_VERBS);
+        let names = ActionKind::all_names().chain(MULTI_STEP_VERBS);
         verb.unknown_name_error("action", names.chain(OPERATION_NAMES))
     })
 }
@@ -124,8 +125,8 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
         None => default_client(world),
     };
     Ok(match parse_op_or_command_id(lexer)? {
-        ProposedCommand::New(op) => Action::Request(client, op),
-        ProposedCommand::Existing(command) => Action::RetryRequest(client, command),
+        NewOrExistingCommand::New(op) => Action::Request(client, op),
+        NewOrExistingCommand::Existing(command) => Action::RetryRequest(client, command),
     })
 }
 
@@ -137,7 +138,7 @@ fn default_client(world: &World) -> ClientId {
 }
 
 /// Parses an entry of a scenario's `workload`, such as `C0 put k1 v1`.
-pub(super) fn parse_request(text: &str) -> Result<ClientRequest, ActionError> {
+pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, ActionError> {
     let mut lexer = Lexer::new(text)?;
     let client = lexer.expect_id(EXPECTED_CLIENT)?;
     let op = parse_op(&mut lexer)?;
@@ -146,46 +147,46 @@ pub(super) fn parse_request(text: &str) -> Result<ClientRequest, ActionError> {
 }
 
 /// Parses an entry of a scenario's `proposals`: `L0 1 put k1 v1`, or `L1 1 A` to reuse a command.
-pub(super) fn parse_proposal(text: &str) -> Result<InitialProposal, ActionError> {
+pub(super) fn parse_initial_proposal(text: &str) -> Result<DirectProposal, ActionError> {
     let mut lexer = Lexer::new(text)?;
     let proposal = parse_proposal_arguments(&mut lexer)?;
     lexer.expect_end()?;
     Ok(proposal)
 }
 
-fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<InitialProposal, ActionError> {
+fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
     let leader = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
     let Ok(slot) = token.text.parse::<Slot>() else {
         return Err(token.unexpected_error("a slot number, such as `1`"));
     };
     let command = parse_op_or_command_id(lexer)?;
-    Ok(InitialProposal {
+    Ok(DirectProposal {
         leader,
         slot,
         command,
     })
 }
 
-/// Formats `proposal` so that [`parse_proposal`] can read it.
-pub(super) fn format_proposal(proposal: &InitialProposal) -> String {
-    let InitialProposal { leader, slot, .. } = proposal;
+/// Formats `proposal` so that [`parse_initial_proposal`] can read it.
+pub(super) fn format_initial_proposal(proposal: &DirectProposal) -> String {
+    let DirectProposal { leader, slot, .. } = proposal;
     match &proposal.command {
-        ProposedCommand::New(op) => format!("{leader} {slot} {op}"),
-        ProposedCommand::Existing(command) => format!("{leader} {slot} {command}"),
+        NewOrExistingCommand::New(op) => format!("{leader} {slot} {op}"),
+        NewOrExistingCommand::Existing(command) => format!("{leader} {slot} {command}"),
     }
 }
 
 /// Parses a new operation, or the uppercase letter of an existing command.
-fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<ProposedCommand, ActionError> {
+fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<NewOrExistingCommand, ActionError> {
     let token = lexer.peek();
     let is_letters = !token.text.is_empty() && token.text.chars().all(|c| c.is_ascii_uppercase());
     if !is_letters || is_operation_name(token) {
-        return parse_op(lexer).map(ProposedCommand::New);
+        return parse_op(lexer).map(NewOrExistingCommand::New);
     }
     lexer
         .expect_id("the letter of an earlier command, such as `A`")
-        .map(ProposedCommand::Existing)
+        .map(NewOrExistingCommand::Existing)
 }
 
 fn is_operation_name(token: Token<'_>) -> bool {

@@ -27,17 +27,17 @@ impl ConfigOption {
         Self::new(
             "on_preempted",
             "What a leader does when a higher ballot preempts it.",
-            AllowedValues::Listed(|| changes_for_variants(OptionChange::OnPreempted)),
+            AllowedValues::Listed(|| change_per_enum_variant(OptionChange::OnPreempted)),
         ),
         Self::new(
             "p2a",
             "When an acceptor accepts a p2a.",
-            AllowedValues::Listed(|| changes_for_variants(OptionChange::P2a)),
+            AllowedValues::Listed(|| change_per_enum_variant(OptionChange::P2a)),
         ),
         Self::new(
             "lower_p2b",
             "What a commander does with a p2b whose ballot is lower than its own.",
-            AllowedValues::Listed(|| changes_for_variants(OptionChange::LowerP2b)),
+            AllowedValues::Listed(|| change_per_enum_variant(OptionChange::LowerP2b)),
         ),
         Self::new(
             "first_slot",
@@ -53,18 +53,18 @@ impl ConfigOption {
         Self::new(
             "start",
             "Whether a leader starts an election on startup.",
-            AllowedValues::Listed(|| changes_for_variants(OptionChange::Start)),
+            AllowedValues::Listed(|| change_per_enum_variant(OptionChange::Start)),
         )
         .mark_fixed_at_start(),
         Self::new(
             "local",
             "Whether delivering adopted and preempted to a leader takes a step of its own.",
-            AllowedValues::Listed(|| changes_for_variants(OptionChange::Local)),
+            AllowedValues::Listed(|| change_per_enum_variant(OptionChange::Local)),
         ),
         Self::new(
             "duplicate_request",
             "What a replica does with a request that it has already performed.",
-            AllowedValues::Listed(|| changes_for_variants(OptionChange::DuplicateRequest)),
+            AllowedValues::Listed(|| change_per_enum_variant(OptionChange::DuplicateRequest)),
         ),
         Self::new(
             "phase1_quorum",
@@ -143,7 +143,7 @@ impl ConfigOption {
     }
 }
 
-fn changes_for_variants<T: VariantArray + Copy>(
+fn change_per_enum_variant<T: VariantArray + Copy>(
     change: fn(T) -> OptionChange,
 ) -> Vec<OptionChange> {
     T::VARIANTS.iter().copied().map(change).collect()

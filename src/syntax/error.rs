@@ -49,7 +49,7 @@ impl FileError {
         Self {
             file: file.to_owned(),
             position,
-            message: truncate(message.as_ref(), MAX_MESSAGE_CHARS),
+            message: truncate_with_ellipsis(message.as_ref(), MAX_MESSAGE_CHARS),
         }
     }
 
@@ -89,7 +89,7 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
-pub(super) fn truncate(text: &str, max_chars: usize) -> String {
+pub(super) fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
     match text.char_indices().nth(max_chars) {
         Some((offset, _)) => format!("{}...", &text[..offset]),
         None => text.to_owned(),
@@ -98,7 +98,10 @@ pub(super) fn truncate(text: &str, max_chars: usize) -> String {
 
 /// Puts user input in backticks, truncated and safe to print to a terminal.
 pub(crate) fn quote_user_input(text: &str) -> String {
-    format!("`{}`", escape_unprintable(&truncate(text, MAX_QUOTE_CHARS)))
+    format!(
+        "`{}`",
+        escape_unprintable(&truncate_with_ellipsis(text, MAX_QUOTE_CHARS))
+    )
 }
 
 /// Returns `true` for control characters, invisible characters and bidirectional overrides.

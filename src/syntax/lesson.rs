@@ -12,7 +12,7 @@ use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::Setup;
 
 use super::did_you_mean::did_you_mean;
-use super::error::{FileError, truncate};
+use super::error::{FileError, truncate_with_ellipsis};
 use super::field_path::{FieldError, FieldPath, PathSegment};
 use super::lesson_text::LessonText;
 use super::page::{NewRunSpec, Page, PageStart};
@@ -140,7 +140,7 @@ impl Lesson {
         if let [PathSegment::Field("pages"), PathSegment::Index(index), ..] = error.path.0[..]
             && let Some(page) = self.pages.get(index)
         {
-            let title = truncate(&page.title, MAX_QUOTED_TITLE_CHARS);
+            let title = truncate_with_ellipsis(&page.title, MAX_QUOTED_TITLE_CHARS);
             error.message = format!("page {} ({title}): {error}", index + 1);
         }
         error.to_file_error(&self.file, &self.source)

@@ -46,7 +46,7 @@ impl<'de> Deserialize<'de> for LessonText {
             );
             return Err(D::Error::custom(message));
         }
-        if let Some(delimiter) = markdown::find_unclosed_delimiter(&text) {
+        if let Some(delimiter) = markdown::unclosed_delimiter_name(&text) {
             let message = format!("{delimiter} is never closed in {}", quote_user_input(&text));
             return Err(D::Error::custom(message));
         }

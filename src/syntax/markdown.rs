@@ -7,7 +7,7 @@ const LIST_MARKER: &str = "- ";
 
 /// A run of text in a single style.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct StyledText {
+pub struct StyledSpan {
     /// The text, without delimiters.
     pub text: String,
     /// The style of the text.
@@ -32,14 +32,14 @@ pub struct Paragraph {
     /// Whether the line started with `- `.
     pub is_list_item: bool,
     /// The text, split wherever the style changes.
-    pub spans: Vec<StyledText>,
+    pub spans: Vec<StyledSpan>,
 }
 
 /// Parses `text`, in which each line is one paragraph or list item.
 pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
     let parse_line = |line: &str| {
         let item = line.strip_prefix(LIST_MARKER);
-        let (spans, _) = parse_spans(item.unwrap_or(line));
+        let (spans, _) = parse_spans_and_final_emphasis(item.unwrap_or(line));
         Paragraph {
             is_list_item: item.is_some(),
             spans,
@@ -51,7 +51,7 @@ pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
 /// Returns `text` without its bold and code delimiters. List markers are kept.
 pub fn strip_markdown(text: &str) -> String {
     let strip_line = |line: &str| -> String {
-        let (spans, _) = parse_spans(line);
+        let (spans, _) = parse_spans_and_final_emphasis(line);
         spans.into_iter().map(|span| span.text).collect()
     };
     text.lines().map(strip_line).collect::<Vec<_>>().join("\n")
@@ -80,17 +80,18 @@ pub(super) fn join_wrapped_lines(text: &str) -> String {
 }
 
 /// Describes the first delimiter that is still open at the end of its line, if there is one.
-pub(super) fn find_unclosed_delimiter(text: &str) -> Option<&'static str> {
-    text.lines().find_map(|line| match parse_spans(line).1 {
-        Emphasis::Plain => None,
-        Emphasis::Bold => Some("`**`"),
-        Emphasis::Code => Some("a backtick"),
-    })
+pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
+    text.lines()
+        .find_map(|line| match parse_spans_and_final_emphasis(line).1 {
+            Emphasis::Plain => None,
+            Emphasis::Bold => Some("`**`"),
+            Emphasis::Code => Some("a backtick"),
+        })
 }
 
 /// Splits `line` into spans, and also returns the style in effect at its end.
-fn parse_spans(line: &str) -> (Vec<StyledText>, Emphasis) {
-    let mut spans: Vec<StyledText> = Vec::new();
+fn parse_spans_and_final_emphasis(line: &str) -> (Vec<StyledSpan>, Emphasis) {
+    let mut spans: Vec<StyledSpan> = Vec::new();
     let mut style = Emphasis::Plain;
     let mut chars = line.chars().peekable();
     while let Some(char) = chars.next() {
@@ -101,7 +102,7 @@ fn parse_spans(line: &str) -> (Vec<StyledText>, Emphasis) {
             ('*', Emphasis::Bold) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Plain,
             _ => match spans.last_mut() {
                 Some(span) if span.style == style => span.text.push(char),
-                _ => spans.push(StyledText {
+                _ => spans.push(StyledSpan {
                     text: char.to_string(),
                     style,
                 }),
@@ -133,7 +134,7 @@ mod tests {
 
     #[test]
     fn parsing_finds_list_items_and_styles() {
-        let span = |text: &str, style| StyledText {
+        let span = |text: &str, style| StyledSpan {
             text: text.to_owned(),
             style,
         };
@@ -146,9 +147,9 @@ mod tests {
 
     #[test]
     fn unclosed_delimiters_are_detected_per_line() {
-        assert_eq!(find_unclosed_delimiter("a `b` **c**"), None);
-        assert_eq!(find_unclosed_delimiter("a `b** c` d"), None);
-        assert_eq!(find_unclosed_delimiter("a `b"), Some("a backtick"));
-        assert_eq!(find_unclosed_delimiter("**a\nb**"), Some("`**`"));
+        assert_eq!(unclosed_delimiter_name("a `b` **c**"), None);
+        assert_eq!(unclosed_delimiter_name("a `b** c` d"), None);
+        assert_eq!(unclosed_delimiter_name("a `b"), Some("a backtick"));
+        assert_eq!(unclosed_delimiter_name("**a\nb**"), Some("`**`"));
     }
 }

@@ -6,29 +6,32 @@ use std::sync::Arc;
 use super::scenario::{Branch, RunPosition, Scenario};
 
 /// The edges of the merged tree: maps a step and the text of an action to the resulting step.
-type MergedStepLookup<'a> = BTreeMap<(RunPosition, &'a str), RunPosition>;
+type NextPositionByAction<'a> = BTreeMap<(RunPosition, &'a str), RunPosition>;
 
 impl Scenario {
     /// Returns this scenario extended with the steps that only `other` has.
     ///
     /// Both must have the same setup, and exactly one action per line, as saved runs do.
     #[must_use]
-    pub fn merged_with(&self, other: &Self) -> Self {
+    pub fn merged_with_runs_of(&self, other: &Self) -> Self {
         let mut merged = Self {
             actions: Vec::new(),
             branches: Vec::new(),
             ..self.clone()
         };
-        let mut index = MergedStepLookup::new();
+        let mut index = NextPositionByAction::new();
         merged.merge_runs_from(self, &mut index);
         merged.merge_runs_from(other, &mut index);
         merged
     }
 
-    fn merge_runs_from<'a>(&mut self, source: &'a Self, index: &mut MergedStepLookup<'a>) {
+    fn merge_runs_from<'a>(&mut self, source: &'a Self, index: &mut NextPositionByAction<'a>) {
         // For each run of `source`, its steps from the root, numbered as in the merged tree.
-        let mut paths =
-            vec![self.merge_action_lines(vec![RunPosition::default()], &source.actions, index)];
+        let mut paths = vec![self.extend_path_adding_missing_steps(
+            vec![RunPosition::default()],
+            &source.actions,
+            index,
+        )];
         for branch in &source.branches {
             let fork = branch.after as usize;
             let Some(prefix) = paths.get(branch.run).and_then(|path| path.get(..=fork)) else {
@@ -36,20 +39,21 @@ impl Scenario {
                 paths.push(Vec::new());
                 continue;
             };
-            let path = self.merge_action_lines(prefix.to_vec(), &branch.actions, index);
+            let path =
+                self.extend_path_adding_missing_steps(prefix.to_vec(), &branch.actions, index);
             if let Some(first_step) = path.get(fork + 1) {
-                self.name_branch(*first_step, &branch.title);
+                self.name_branch_if_unnamed(*first_step, &branch.title);
             }
             paths.push(path);
         }
     }
 
     /// Extends the non-empty `path` by `lines`, adding the steps that the tree lacks.
-    fn merge_action_lines<'a>(
+    fn extend_path_adding_missing_steps<'a>(
         &mut self,
         mut path: Vec<RunPosition>,
         lines: &'a [Arc<str>],
-        index: &mut MergedStepLookup<'a>,
+        index: &mut NextPositionByAction<'a>,
     ) -> Vec<RunPosition> {
         for line in lines {
             let parent = path[path.len() - 1];
@@ -88,7 +92,7 @@ impl Scenario {
     }
 
     /// Names the branch that starts with `first_step`, unless it already has a name.
-    fn name_branch(&mut self, first_step: RunPosition, name: &str) {
+    fn name_branch_if_unnamed(&mut self, first_step: RunPosition, name: &str) {
         let Some(branch) = first_step.run.checked_sub(1) else {
             return;
         };

@@ -154,7 +154,7 @@ fn not_in_flight_error(
     };
     let related: Vec<String> = world
         .network()
-        .distinct_messages()
+        .messages_with_copy_counts()
         .filter(|(envelope, _)| envelope.from == from || envelope.to == to)
         .map(|(envelope, _)| format_envelope(envelope, world))
         .collect();

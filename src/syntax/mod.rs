@@ -27,7 +27,7 @@ mod ron_file;
 mod scenario;
 mod script;
 mod setup_fields;
-mod timestamp;
+mod step_timing;
 
 pub use action::{format_action, parse_action};
 pub use config_option::ConfigOption;
@@ -37,7 +37,7 @@ pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, sugg
 pub use field_path::{FieldError, FieldPath};
 pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use lesson_text::LessonText;
-pub use markdown::{Emphasis, Paragraph, StyledText, parse_markdown, strip_markdown};
+pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdown};
 pub use message::format_message;
 pub use page::{
     ChoiceSpec, ComparisonAlternative, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec,
@@ -49,4 +49,4 @@ pub use ron_file::{FormatVersion, parse_ron};
 pub use scenario::{Branch, RunPosition, Scenario};
 pub use script::parse_actions;
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
-pub use timestamp::{Timestamp, TimestampError};
+pub use step_timing::{StepTiming, StepTimingError};

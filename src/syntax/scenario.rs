@@ -9,7 +9,7 @@ use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, ProtocolConfig};
 use crate::sim::{ClientRequest, Setup, World};
 
-use super::action::{format_proposal, parse_proposal, parse_request};
+use super::action::{format_initial_proposal, parse_initial_proposal, parse_workload_request};
 use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
 use super::field_path::{FieldError, FieldPath};
 use super::ron_file::{FormatVersion, parse_ron, ron_options};
@@ -93,8 +93,8 @@ impl ScenarioFile {
         let setup = Setup {
             cluster: self.cluster,
             config: self.rules.clone(),
-            workload: parse_list_field("workload", &self.workload, parse_request)?,
-            proposals: parse_list_field("proposals", &self.proposals, parse_proposal)?,
+            workload: parse_list_field("workload", &self.workload, parse_workload_request)?,
+            proposals: parse_list_field("proposals", &self.proposals, parse_initial_proposal)?,
         };
         check_setup(&setup)?;
         Ok(setup)
@@ -176,7 +176,7 @@ impl Scenario {
         let workload = scenario.setup.workload.iter();
         let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}"));
         let proposals = scenario.setup.proposals.iter();
-        let proposals = proposals.map(format_proposal);
+        let proposals = proposals.map(format_initial_proposal);
         let file = ScenarioFile {
             format: FormatVersion,
             title: scenario.title,

@@ -10,7 +10,7 @@ use super::tree::RunTree;
 /// Only the first faulty step can be replayed: after it, the cluster may be in a state that correct
 /// Paxos never reaches.
 #[derive(Clone, Debug)]
-pub struct BugFreeReplay {
+pub struct BugFreeReplayPlan {
     /// The rewound run.
     pub run: RunTree,
     /// The action of the faulty step, followed by any action needed to see the difference.
@@ -19,7 +19,7 @@ pub struct BugFreeReplay {
     pub restored_rule: &'static str,
 }
 
-impl BugFreeReplay {
+impl BugFreeReplayPlan {
     /// Rewinds a copy of `faulty_run`. Returns `None` if all its steps follow correct Paxos, or
     /// if the cause can't be undone during a run, as with quorums that don't intersect.
     pub fn new(faulty_run: &RunTree) -> Option<Self> {
@@ -43,12 +43,12 @@ impl BugFreeReplay {
         Some(Self {
             run,
             actions,
-            restored_rule: violated_rule_text(faulty_step)?,
+            restored_rule: rule_broken_by_bug(faulty_step)?,
         })
     }
 }
 
-fn violated_rule_text(faulty_step: &Step) -> Option<&'static str> {
+fn rule_broken_by_bug(faulty_step: &Step) -> Option<&'static str> {
     if let Action::Wipe(_) = faulty_step.action {
         return Some(Bug::Amnesia.violated_rule());
     }

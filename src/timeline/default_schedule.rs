@@ -1,7 +1,7 @@
 //! The default schedule: the step that the sandbox takes when the user does not pick one.
 
 use crate::protocol::{LeaderId, Message};
-use crate::sim::{Action, Envelope, WorkloadMode, recovery_action};
+use crate::sim::{Action, CommandSubmissionMode, Envelope, recovery_action};
 
 use super::RunTree;
 
@@ -15,7 +15,7 @@ impl RunTree {
     ///
     /// The schedule never restarts a node or heals the network, so it returns `None` while no
     /// leader can reach a quorum.
-    pub fn suggested_action(&self, workload: WorkloadMode) -> Option<Action> {
+    pub fn suggested_action(&self, workload: CommandSubmissionMode) -> Option<Action> {
         match self.newest_live_message() {
             Some(envelope) => Some(Action::Deliver(envelope.clone())),
             None => recovery_action(self.world(), workload, self.sender_of_latest_ping()),
@@ -25,7 +25,7 @@ impl RunTree {
     /// Returns the leader that sent the latest ping, if only pings have been handled since.
     fn sender_of_latest_ping(&self) -> Option<LeaderId> {
         let is_ping = |envelope: &Envelope| matches!(envelope.message, Message::Ping { .. });
-        let mut actions = self.past_steps().map(|(_, step)| &step.action);
+        let mut actions = self.past_steps_newest_first().map(|(_, step)| &step.action);
         match actions.find(|action| !action.envelope().is_some_and(is_ping))? {
             Action::Ping(leader) => Some(*leader),
             _ => None,

@@ -76,7 +76,7 @@ impl MessageQueue {
     pub(super) fn new(world: &World, is_shown: impl Fn(&Envelope) -> bool) -> Self {
         let in_flight = world
             .network()
-            .distinct_messages()
+            .messages_with_copy_counts()
             .map(|(envelope, _)| envelope);
         let shown = in_flight.filter(|envelope| is_shown(envelope)).collect();
         let mut queue = Self::default();
@@ -267,7 +267,7 @@ impl MessageQueue {
     fn assign_digit_keys(&mut self, world: &World) {
         self.release_undeliverable_digit_keys(world);
         let mut newcomers = self.oldest_needing_digit_keys(world);
-        self.reclaim_stale_digit_keys(newcomers.len());
+        self.take_keys_from_stale_messages(newcomers.len());
         let stale = self.messages_with_status(DeliveryStatus::Stale);
         let stale = stale.filter(|envelope| self.digit_key_of(envelope).is_none());
         newcomers.extend(stale.take(DIGIT_COUNT).cloned());
@@ -327,7 +327,7 @@ impl MessageQueue {
 
     /// Reclaims digits from stale messages until `needed` are free. Otherwise stale messages, which
     /// users rarely deliver, would end up holding every digit.
-    fn reclaim_stale_digit_keys(&mut self, needed: usize) {
+    fn take_keys_from_stale_messages(&mut self, needed: usize) {
         for index in 0..DIGIT_COUNT {
             if self.count_free_digit_keys() >= needed {
                 return;

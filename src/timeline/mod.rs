@@ -6,11 +6,11 @@
 
 mod branches;
 mod bug_free_replay;
+mod current_messages;
 mod default_schedule;
 mod in_flight;
 mod mark;
 mod message_queue;
-mod messages;
 mod node;
 mod serialize;
 mod timing;
@@ -18,10 +18,10 @@ mod tree;
 mod undo_group;
 
 pub use branches::BranchInfo;
-pub use bug_free_replay::BugFreeReplay;
+pub use bug_free_replay::BugFreeReplayPlan;
+pub use current_messages::MessagesByDigitKey;
 pub use in_flight::InFlightMessage;
 pub use mark::{MarkKind, TimelineMark};
-pub use messages::MessagesByDigitKey;
 pub use node::NodeId;
 pub use serialize::ApplyLineError;
 pub use tree::RunTree;

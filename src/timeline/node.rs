@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use crate::sim::{Action, Clock, RunCosts, Step};
-use crate::syntax::{Timestamp, format_action};
+use crate::syntax::{StepTiming, format_action};
 
 use super::message_queue::MessageQueue;
 
@@ -74,7 +74,7 @@ impl Node {
         let mut clock = self.next_clock.clone();
         if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
             clock.observe(time, &step.action, &step.events, &step.after.world);
-            line = format!("{} {line}", self.timestamp_of_child(clock));
+            line = format!("{} {line}", self.step_timing_of_child(clock));
         }
         Self {
             parent: id,
@@ -92,9 +92,9 @@ impl Node {
         }
     }
 
-    fn timestamp_of_child(&self, clock: &Clock) -> Timestamp {
+    fn step_timing_of_child(&self, clock: &Clock) -> StepTiming {
         let is_changed = self.clock.as_deref().map(Clock::settings) != Some(clock.settings());
-        Timestamp {
+        StepTiming {
             time: clock.now(),
             settings: is_changed.then(|| clock.settings().clone()),
         }

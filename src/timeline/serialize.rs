@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::narration::ViewOptions;
 use crate::sim::{Action, InvalidTiming, NotEnabled};
 use crate::syntax::{
-    ActionError, Branch, FieldError, FieldPath, RunPosition, Scenario, Timestamp, TimestampError,
+    ActionError, Branch, FieldError, FieldPath, RunPosition, Scenario, StepTiming, StepTimingError,
     parse_action, parse_actions, quote_user_input,
 };
 
@@ -22,7 +22,7 @@ pub enum ApplyLineError {
     Parse(#[from] ActionError),
     /// The line has a malformed timestamp.
     #[error(transparent)]
-    Timestamp(#[from] TimestampError),
+    Timestamp(#[from] StepTimingError),
     /// The timestamp has a setting that is out of range.
     #[error(transparent)]
     Timing(#[from] InvalidTiming),
@@ -91,7 +91,7 @@ impl RunTree {
     /// Parses `line` as one or more actions and applies them.
     ///
     /// A line that begins with `and ` joins the undo group of the previous step. A line with a
-    /// [`Timestamp`] is a timed step; one without happens now, in the current mode.
+    /// [`StepTiming`] is a timed step; one without happens now, in the current mode.
     ///
     /// # Errors
     ///
@@ -99,7 +99,7 @@ impl RunTree {
     /// tree is then unchanged.
     pub fn apply_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
-        let (timestamp, text) = Timestamp::split_from_line(continuation.unwrap_or(line))?;
+        let (timestamp, text) = StepTiming::split_from_line(continuation.unwrap_or(line))?;
         // A saved run has one action per line, which is faster to load without a dry run.
         match (timestamp, parse_action(text, self.world())) {
             (Some(timestamp), action) => self.apply_with_timestamp(timestamp, action?)?,
@@ -118,7 +118,7 @@ impl RunTree {
 
     fn apply_with_timestamp(
         &mut self,
-        timestamp: Timestamp,
+        timestamp: StepTiming,
         action: Action,
     ) -> Result<(), ApplyLineError> {
         let node = self.node(self.current_node_id());
@@ -127,7 +127,7 @@ impl RunTree {
         self.set_timing(Some(
             timestamp.settings.or_else(inherited).unwrap_or_default(),
         ))?;
-        if let Err(error) = self.apply_at(timestamp.time, action) {
+        if let Err(error) = self.apply_at_time(timestamp.time, action) {
             self.node_mut(self.current_node_id()).next_clock = old_clock;
             return Err(error.into());
         }
@@ -137,7 +137,7 @@ impl RunTree {
     /// Applies a line of a file, in which a step is timed only if it has a timestamp.
     fn replay_saved_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let parent = self.current_node_id();
-        let is_fork = self.children().next().is_some();
+        let is_fork = self.children_of_current_node().next().is_some();
         let old_clock = self.node_mut(parent).next_clock.take();
         let result = self.apply_line(line);
         // A fork keeps the mode of the branch that was loaded first, which is the current one.

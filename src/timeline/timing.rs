@@ -51,7 +51,7 @@ impl RunTree {
         let Some((time, action)) = self.next_timed_action() else {
             return Ok(false);
         };
-        self.apply_at(time, action)?;
+        self.apply_at_time(time, action)?;
         Ok(true)
     }
 }

@@ -116,7 +116,7 @@ impl RunTree {
     /// Returns [`NotEnabled`] if `action` is not enabled or the run is full. The tree is then
     /// unchanged.
     pub fn apply(&mut self, action: Action) -> Result<(), NotEnabled> {
-        self.apply_at(Duration::ZERO, action)
+        self.apply_at_time(Duration::ZERO, action)
     }
 
     /// Like [`Self::apply`], but in timed mode first advances the clock to `time` if it is later.
@@ -124,7 +124,7 @@ impl RunTree {
     /// # Errors
     ///
     /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
-    pub fn apply_at(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
+    pub fn apply_at_time(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
         if self.move_to_existing_child(time, &action) {
             return Ok(());
         }
@@ -177,7 +177,7 @@ impl RunTree {
             child.action() == Some(action)
                 && clock.map(|clock| (clock.now(), clock.settings())) == timing
         };
-        let Some(child) = self.children().find(is_same) else {
+        let Some(child) = self.children_of_current_node().find(is_same) else {
             return false;
         };
         self.jump(child);
@@ -215,7 +215,7 @@ impl RunTree {
 
     /// Returns the current state.
     pub fn state(&self) -> &State {
-        self.state_at(self.current_node_id)
+        self.state_at_node(self.current_node_id)
     }
 
     /// Returns the cluster in the current state.
@@ -275,7 +275,7 @@ impl RunTree {
     }
 
     /// Returns the steps that led to the current state, newest first, each with its resulting node.
-    pub fn past_steps(&self) -> impl Iterator<Item = (NodeId, &Step)> {
+    pub fn past_steps_newest_first(&self) -> impl Iterator<Item = (NodeId, &Step)> {
         let ancestors =
             iter::successors(Some(self.current_node_id), |id| Some(self.node(*id).parent));
         ancestors.map_while(|id| Some((id, self.node(id).step.as_deref()?)))
@@ -307,7 +307,7 @@ impl RunTree {
     /// Returns the first step so far that differs from correct Paxos, with its resulting node.
     pub fn first_faulty_step(&self) -> Option<(NodeId, &Step)> {
         let run = &self.current_branch[..=self.step_number() as usize];
-        let is_correct = |node: &NodeId| !self.state_at(*node).monitor.has_deviated();
+        let is_correct = |node: &NodeId| !self.state_at_node(*node).monitor.has_deviated();
         let node = *run.get(run.partition_point(is_correct))?;
         Some((node, self.node(node).step.as_deref()?))
     }
@@ -372,11 +372,12 @@ impl RunTree {
     /// Returns `true` if chosen commands can't change, even in the steps ahead, which may inject
     /// a bug.
     pub fn are_chosen_commands_final(&self) -> bool {
-        self.state_at(self.branch_end()).are_chosen_commands_final()
+        self.state_at_node(self.branch_end())
+            .are_chosen_commands_final()
     }
 
     /// Returns the children of the current node, in creation order.
-    pub fn children(&self) -> impl Iterator<Item = NodeId> + '_ {
+    pub fn children_of_current_node(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.node(self.current_node_id).children.iter().copied()
     }
 }
@@ -472,7 +473,7 @@ impl RunTree {
         &mut self.nodes[id.0]
     }
 
-    pub(super) fn state_at(&self, node: NodeId) -> &State {
+    pub(super) fn state_at_node(&self, node: NodeId) -> &State {
         match &self.node(node).step {
             Some(step) => &step.after,
             None => &self.start,

@@ -51,7 +51,9 @@ impl RunTree {
         if Some(next) != self.last_undone_group {
             return self.node(next).action();
         }
-        let children = self.children().map(|child| self.node(child));
+        let children = self
+            .children_of_current_node()
+            .map(|child| self.node(child));
         let ungrouped = children.filter(|node| node.undo_position == UndoGroupPosition::Ungrouped);
         ungrouped.last()?.action()
     }

@@ -7,7 +7,7 @@ use ratatui::widgets::StatefulWidget;
 use crate::app::{App, RunViewModel};
 
 use super::cluster::ClusterDiagram;
-use super::display::DisplayOptions;
+use super::display_options::DisplayOptions;
 use super::text::draw_lines;
 use super::{grids, sequence_diagram};
 
@@ -32,9 +32,9 @@ pub fn render_cluster(
     })
 }
 
-/// Returns the vote grid, or `None` if [`RunViewModel::vote_table`] has none.
+/// Returns the vote grid, or `None` if [`RunViewModel::focused_slot_vote_table`] has none.
 pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
-    let table = model.vote_table()?;
+    let table = model.focused_slot_vote_table()?;
     let size = grids::vote_grid_size(model, &table);
     let lines = grids::vote_grid_lines(model, &table, size);
     Some(render_cropped(

@@ -5,7 +5,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::{HideableConcept, LogCell, LogGrid, VoteRow, VoteTable};
+use crate::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteTable};
 use crate::protocol::CommandId;
 
 use super::highlight::highlight_notation;
@@ -34,7 +34,7 @@ pub(super) fn log_grid_lines(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'
     let cell = |text: String, style| centered_cell(&text, cell_width, style);
 
     let mut header = log_row_label("Log", BOLD);
-    let reconfigurations = model.world().reconfiguration_slots();
+    let reconfigurations = model.world().new_configuration_start_slots();
     for slot in &grid.slots {
         header.extend(if reconfigurations.contains(slot) {
             cell(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
@@ -183,7 +183,7 @@ pub(super) fn vote_grid_lines(
         names,
     ];
 
-    let mut rows: Vec<&VoteRow> = table.rows.iter().collect();
+    let mut rows: Vec<&PValueVoteRow> = table.rows.iter().collect();
     let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
     let mut footer = not_chosen_footer(model, table);
     if rows.len() > capacity {
@@ -214,7 +214,7 @@ fn not_chosen_footer(model: &RunViewModel<'_>, table: &VoteTable) -> Option<Stri
         .then(|| "not chosen".to_owned())
 }
 
-fn vote_row_label(model: &RunViewModel<'_>, row: &VoteRow) -> String {
+fn vote_row_label(model: &RunViewModel<'_>, row: &PValueVoteRow) -> String {
     let command = model.view.command_name(row.pvalue.command);
     if model.view.shows_concept(HideableConcept::Ballots) {
         format!("{} {command}", row.pvalue.ballot)
@@ -233,7 +233,7 @@ fn vote_label_width(model: &RunViewModel<'_>, table: &VoteTable) -> u16 {
 
 fn vote_row_line(
     model: &RunViewModel<'_>,
-    row: &VoteRow,
+    row: &PValueVoteRow,
     label_width: u16,
     cell_width: u16,
 ) -> Line<'static> {

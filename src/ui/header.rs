@@ -31,7 +31,7 @@ impl Widget for Header<'_> {
         }
         match SafetyStatus::from_state(model.state()) {
             status @ SafetyStatus::AgreementViolated(_) => {
-                draw_violation_header(model, status, area, buf)
+                draw_violation_header(model, status, area, buf);
             }
             status => draw_run_header(app, model, status, area, buf),
         }

@@ -93,7 +93,7 @@ fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
 }
 
 /// Returns `[key] label`.
-pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
+pub(super) fn single_hint_line(hint: &KeyHint) -> Line<'static> {
     let is_available = hint.availability == KeyAvailability::Available;
     let (key_style, label_style) = if is_available {
         (BOLD, PLAIN)
@@ -111,7 +111,7 @@ pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
 fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let areas = side_by_side_areas(hints.iter().map(hint_width), gap, area);
     for (hint, area) in hints.iter().zip(areas) {
-        hint_line(hint).render(area, buf);
+        single_hint_line(hint).render(area, buf);
         clicks.extend(
             hint.key_sent_on_click()
                 .map(|key| (area, ClickTarget::Key(key))),
@@ -120,7 +120,7 @@ fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks:
 }
 
 fn hint_width(hint: &KeyHint) -> u16 {
-    hint_line(hint).width() as u16
+    single_hint_line(hint).width() as u16
 }
 
 fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {

@@ -8,18 +8,18 @@ use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::StatefulWidget;
 
-use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusKind};
+use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusLineTopic};
 use crate::narration::{LabelLength, message_label_in_view};
 
 use super::cluster::{ClusterDiagram, TableBorder};
-use super::display::DisplayOptions;
+use super::display_options::DisplayOptions;
 use super::highlight::highlight_notation;
 use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
     ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, help, home, menu,
-    status, text_panel,
+    status_narration, text_panel,
 };
 
 /// Maximum height of a section.
@@ -41,7 +41,7 @@ pub struct NarrowSection {
 }
 
 /// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
-pub fn render_cluster_diagram(
+pub fn render_cluster_if_visible(
     app: &App,
     (columns, rows): (u16, u16),
 ) -> Option<(Buffer, ClickAreas)> {
@@ -76,7 +76,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
     let mut sections = vec![heading_section(app, model.as_ref())];
     sections.extend(body_sections(app, model.as_ref(), width));
     if let Some(model) = model.filter(|_| app.overlay().is_none())
-        && let Some(table) = model.vote_table()
+        && let Some(table) = model.focused_slot_vote_table()
     {
         let size = grids::vote_grid_size(&model, &table);
         sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
@@ -162,13 +162,13 @@ fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection
     }
     for line in app.status_lines(model) {
         let text = match line.kind {
-            StatusKind::Next | StatusKind::Note | StatusKind::Reminder => {
+            StatusLineTopic::Next | StatusLineTopic::Note | StatusLineTopic::Reminder => {
                 format!("{} {}", line.kind.label(), line.text)
             }
             _ => line.text,
         };
         lines.push(match model {
-            Some(model) => status::style_status_text(model, line.kind, &text),
+            Some(model) => status_narration::style_status_text(model, line.kind, &text),
             None => Line::styled(text, BOLD),
         });
     }

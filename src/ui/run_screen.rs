@@ -14,7 +14,7 @@ use super::panel::{self, TabbedPanel};
 use super::text::{display_width, draw_lines};
 use super::text_panel::{self, TextPanelLayout};
 use super::theme::DIM;
-use super::{ClickAreas, RenderState, menu, status};
+use super::{ClickAreas, RenderState, menu, status_narration};
 
 /// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_NOTE: u16 = 30;
@@ -39,7 +39,7 @@ impl StatefulWidget for RunWidget<'_> {
             self.draw_side_column(column, buf, state);
         }
         if let Some(panel) = layout.bottom_panel {
-            self.draw_bottom_panel(panel, buf, state);
+            self.draw_menu_or_bottom_panel(panel, buf, state);
         }
         self.draw_footer(&layout, buf, &mut state.clicks);
     }
@@ -164,7 +164,7 @@ impl<'a> RunWidget<'a> {
     }
 
     /// Draws the open menu, or else the panel.
-    fn draw_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+    fn draw_menu_or_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let area = area.inner(Margin::new(1, 0));
         match self.app.overlay() {
             Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
@@ -186,7 +186,7 @@ impl<'a> RunWidget<'a> {
             return;
         }
         KeyBar(self.app).render(layout.keys, buf, clicks);
-        status::draw(self.app, self.model, layout, buf);
+        status_narration::draw(self.app, self.model, layout, buf);
     }
 }
 

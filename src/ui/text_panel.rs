@@ -38,7 +38,7 @@ impl TextPanelLayout {
     pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
         let grid = model
-            .vote_table()
+            .focused_slot_vote_table()
             .map(|table| grids::vote_grid_size(model, &table));
         let with_grid = grid.map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
@@ -65,7 +65,7 @@ pub(super) fn draw(
     if area.is_empty() {
         return;
     }
-    if let Some(table) = model.vote_table() {
+    if let Some(table) = model.focused_slot_vote_table() {
         let size = grids::vote_grid_size(model, &table);
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);

@@ -358,7 +358,7 @@ fn screen_matches_the_state_in_random_runs() {
             if frame.node_area(AcceptorId(0).into()).height > 1 {
                 assert_lists_shown(&frame, run.world());
             }
-            if let Some(table) = session.app.view_model().unwrap().vote_table() {
+            if let Some(table) = session.app.view_model().unwrap().focused_slot_vote_table() {
                 votes.assert_matches(&table);
             }
         }

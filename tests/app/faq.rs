@@ -1,6 +1,6 @@
 //! Finding and opening answers in the FAQ.
 
-use paxoscope::app::{FilterOutcome, Overlay, Picker};
+use paxoscope::app::{FilterMatchQuality, Overlay, Picker};
 use paxoscope::protocol::Cluster;
 
 use crate::common::screen::Session;
@@ -64,7 +64,7 @@ fn two_word_query_without_matches_falls_back_to_the_rarer_word() {
     let mut session = search("leader byzantine");
     assert_eq!(
         picker(&session).filter_outcome(),
-        FilterOutcome::PartialMatches
+        FilterMatchQuality::PartialMatches
     );
     assert_eq!(listed(&session), ["What if a node lies?"]);
     session.shows("Only one of the two words matches");
@@ -81,7 +81,7 @@ fn opening_a_topic_lists_its_questions_and_closes_the_previous_topic() {
     assert!(!listed(&session).contains(&question));
     session.press("down enter");
     assert_eq!(
-        session.frame().page().title.as_str(),
+        session.frame().page_spec().title.as_str(),
         "What if a message is lost?"
     );
 }

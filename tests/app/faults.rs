@@ -85,9 +85,9 @@ fn impossible_faults_are_rejected_with_a_reason() {
 fn dropped_message_is_marked_and_can_be_resent() {
     let mut session = sandbox_after("elect L0");
     session.press("d 2").shows("⊘").shows("dropped");
-    assert_eq!(session.run_tree().messages().count(), 2);
+    assert_eq!(session.run_tree().messages_in_flight().count(), 2);
     session.press("y enter").shows("L0→A1 p1a(0.0)");
-    assert_eq!(session.run_tree().messages().count(), 3);
+    assert_eq!(session.run_tree().messages_in_flight().count(), 3);
 }
 
 #[test]
@@ -179,7 +179,7 @@ fn bug_violates_agreement_and_its_replay_does_not() {
         session
             .run_tree()
             .history()
-            .chosen_commands(Slot(1))
+            .chosen_commands_in_slot(Slot(1))
             .count(),
         2
     );
@@ -202,7 +202,7 @@ fn bug_violates_agreement_and_its_replay_does_not() {
             .press("q")
             .run_tree()
             .history()
-            .chosen_commands(Slot(1))
+            .chosen_commands_in_slot(Slot(1))
             .count(),
         2
     );

@@ -122,7 +122,7 @@ proptest! {
             send(&mut session, input);
             session.draw();
         }
-        narrow_layout::render_cluster_diagram(&session.app, PHONE_SIZE);
+        narrow_layout::render_cluster_if_visible(&session.app, PHONE_SIZE);
         narrow_layout::render_text_sections(&session.app, PHONE_SIZE.0);
     }
 }

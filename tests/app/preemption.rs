@@ -1,7 +1,7 @@
 //! The preempt key. The planner behind it is tested in `sim::preemption`.
 
 use paxoscope::protocol::{Ballot, LeaderId};
-use paxoscope::sim::{ActionKind, WorkloadMode, plan_preemption};
+use paxoscope::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
 
 use crate::common::screen::Session;
 
@@ -30,7 +30,9 @@ fn preempt_works_at_each_of_the_first_200_steps() {
         } else {
             session.press("p").shows("No leader is active or scouting.");
         }
-        let action = run.suggested_action(WorkloadMode::Continuous).unwrap();
+        let action = run
+            .suggested_action(CommandSubmissionMode::Continuous)
+            .unwrap();
         run.apply(action).unwrap();
     }
     assert!(preemptions > 190, "{preemptions}");

@@ -41,7 +41,7 @@ fn assert_answer(run: &RunTree, goal: &str, expected: &str) {
 }
 
 fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
-    let chosen = run.history().chosen_commands(slot);
+    let chosen = run.history().chosen_commands_in_slot(slot);
     chosen.map(|(command, _)| command).collect()
 }
 

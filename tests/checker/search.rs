@@ -354,7 +354,7 @@ fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
         SearchOutcome::Exhausted
     );
     let default_budget = Query::new(&start, Goal::AgreementViolated).budget;
-    assert_eq!(default_budget.remaining(ActionKind::Elect), Some(3));
+    assert_eq!(default_budget.remaining_of_kind(ActionKind::Elect), Some(3));
 }
 
 #[test]

@@ -121,7 +121,7 @@ fn static_claims(state: &State) -> Vec<(String, IsRefuted)> {
             let is_chosen = move |state: &State| {
                 state
                     .history()
-                    .chosen_commands(slot)
+                    .chosen_commands_in_slot(slot)
                     .any(|(chosen, _)| chosen == command)
             };
             claims.push((
@@ -252,7 +252,10 @@ fn check_search(rng: &mut Rng, state: &State, context: &str) -> bool {
         parse_allowance(UNLIMITED_FAULTS)
     };
     allowance.push((ActionKind::Request, None));
-    allowance.push((ActionKind::Elect, budget.remaining(ActionKind::Elect)));
+    allowance.push((
+        ActionKind::Elect,
+        budget.remaining_of_kind(ActionKind::Elect),
+    ));
 
     let mut frozen = crashed_machines(&state.world);
     if search.assumptions().no_replica_restarts {

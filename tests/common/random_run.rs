@@ -93,7 +93,7 @@ impl Schedule {
 
     /// Returns a random enabled action, or `None` if there is none.
     pub(crate) fn next(&mut self, world: &World) -> Option<Action> {
-        let is_congested = world.network().distinct_messages().len() > CONGESTION_LIMIT;
+        let is_congested = world.network().messages_with_copy_counts().len() > CONGESTION_LIMIT;
         for _ in 0..MAX_DRAWS {
             let kind = self.random_kind();
             if is_congested && KINDS_THAT_ADD_MESSAGES.contains(&kind) {
@@ -165,13 +165,13 @@ impl Schedule {
         world: &World,
         is_eligible: impl Fn(&Envelope) -> bool,
     ) -> Option<Envelope> {
-        let count = world.network().distinct_messages().len();
+        let count = world.network().messages_with_copy_counts().len();
         let start = self.rng.next_below(count);
         let rotated = world
             .network()
-            .distinct_messages()
+            .messages_with_copy_counts()
             .skip(start)
-            .chain(world.network().distinct_messages().take(start));
+            .chain(world.network().messages_with_copy_counts().take(start));
         rotated
             .map(|(envelope, _)| envelope)
             .find(|envelope| is_eligible(envelope))

@@ -82,7 +82,7 @@ fn outcomes_described_as_impossible_are_not_reached() {
     {
         let last_frame = frames
             .iter()
-            .rfind(|frame| frame.page().title.as_str() == title);
+            .rfind(|frame| frame.page_spec().title.as_str() == title);
         let start = last_frame.expect(title).run.state();
         let query = Query {
             budget: parse_budget(budget),

@@ -57,7 +57,11 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
         lesson.seek_to_frame(index);
         let frame = lesson.current_frame();
         let mut report = |problem: String| {
-            problems.push(format!("{} ({}): {problem}", file.file, frame.page().title));
+            problems.push(format!(
+                "{} ({}): {problem}",
+                file.file,
+                frame.page_spec().title
+            ));
         };
         for text in texts(frame) {
             let text = strip_markdown(&text);
@@ -88,7 +92,10 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
             ));
         }
         let is_task = matches!(frame.kind, FrameKind::Task(_))
-            && frame.page().task().is_some_and(|task| task.ends.is_none());
+            && frame
+                .page_spec()
+                .task()
+                .is_some_and(|task| task.ends.is_none());
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
             .filter(|keys| is_task && is_solved_by_repeating(&lesson, keys))
@@ -131,7 +138,7 @@ fn terms_introduced_later(lesson: &Lesson) -> Vec<(String, String)> {
 
 /// Returns the frame's text, its answer feedback, its hints and its dead-end messages.
 fn texts(frame: &LessonFrame) -> Vec<String> {
-    let page = frame.page();
+    let page = frame.page_spec();
     let mut texts = vec![frame.text.clone()];
     if let FrameKind::Answer(choices) = &frame.kind {
         texts.extend(choices.iter().map(|choice| choice.feedback.clone()));

@@ -125,10 +125,10 @@ impl Outcome {
                 .entry(violation.invariant())
                 .or_insert(number);
         }
-        if state.history().chosen_commands(Slot(1)).count() > 1 {
+        if state.history().chosen_commands_in_slot(Slot(1)).count() > 1 {
             self.chosen.get_or_insert(self.steps);
         }
-        if state.history().decided_commands(Slot(1)).count() > 1 {
+        if state.history().decided_commands_in_slot(Slot(1)).count() > 1 {
             self.decided.get_or_insert(self.steps);
         }
     }
@@ -244,7 +244,13 @@ fn commander_that_exits_on_a_lower_p2b_leaves_its_slot_undecided() {
     let run = run_to_quiescence(&scenario("lower_p2b_exit"));
     let leader = &run.state.world.leaders()[0].state;
     assert!(leader.active && leader.commanders.is_empty());
-    assert_eq!(run.state.history().decided_commands(Slot(1)).count(), 0);
+    assert_eq!(
+        run.state
+            .history()
+            .decided_commands_in_slot(Slot(1))
+            .count(),
+        0
+    );
     assert_eq!(run.violated(), []);
 
     let run = run_to_quiescence(&without_bugs(scenario("lower_p2b_exit")));

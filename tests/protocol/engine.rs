@@ -77,7 +77,7 @@ fn last_step(case: &Case) -> Step {
 }
 
 fn event_ids(step: &Step) -> Vec<&'static str> {
-    step.events.iter().filter_map(Event::id).collect()
+    step.events.iter().filter_map(Event::stable_name).collect()
 }
 
 /// Formats the effects of `step` in the table's notation.

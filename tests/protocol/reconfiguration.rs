@@ -13,8 +13,8 @@ use paxoscope::protocol::{
 use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    AcceptorStatus, Action, Invariant, Machine, Setup, Simulation, State, TimingSettings,
-    WorkloadMode,
+    AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, Setup, Simulation, State,
+    TimingSettings,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::RunTree;
@@ -57,7 +57,7 @@ fn voters(run: &Run, slot: u32) -> Vec<u8> {
 /// Follows the default schedule until it has nothing left to do.
 fn settle(tree: &mut RunTree) {
     for _ in 0..20_000 {
-        let Some(action) = tree.suggested_action(WorkloadMode::Manual) else {
+        let Some(action) = tree.suggested_action(CommandSubmissionMode::Manual) else {
             return;
         };
         tree.apply(action).unwrap();
@@ -81,7 +81,7 @@ fn apply_and_settle(tree: &mut RunTree, text: &str) {
 #[test]
 fn new_configuration_takes_effect_window_slots_later() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
-    assert_eq!(run.state.world.reconfiguration_slots(), [Slot(3)]);
+    assert_eq!(run.state.world.new_configuration_start_slots(), [Slot(3)]);
     assert_eq!(statuses(&run), [Member, Member, Member, Standby]);
 
     complete(&mut run, "put k B");
@@ -127,7 +127,10 @@ fn new_leader_finishes_the_slots_of_both_configurations() {
 fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
     complete(&mut run, "reconfigure A1 A2 A3; request C0 A; noop; noop");
-    assert_eq!(run.state.world.reconfiguration_slots(), [Slot(3), Slot(4)]);
+    assert_eq!(
+        run.state.world.new_configuration_start_slots(),
+        [Slot(3), Slot(4)]
+    );
     assert_eq!(statuses(&run), [Retired, Member, Member, Member]);
 }
 
@@ -186,7 +189,10 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
 #[test]
 fn reconfiguring_immediately_violates_agreement() {
     let run = Run::from_scenario(&load_scenario("bugs/reconfigure_at_once"));
-    assert_eq!(run.state.history().chosen_commands(Slot(2)).count(), 2);
+    assert_eq!(
+        run.state.history().chosen_commands_in_slot(Slot(2)).count(),
+        2
+    );
     assert!(run.violated().contains(&Invariant::OneConfiguration));
 }
 
@@ -235,7 +241,7 @@ fn narration_follows_the_handover() {
     apply_and_settle(&mut tree, "reconfigure A0 A1 A3");
     apply_and_settle(&mut tree, "put k B");
     let view = ViewOptions::default();
-    let steps = tree.past_steps();
+    let steps = tree.past_steps_newest_first();
     let lines: Vec<String> = steps.map(|(_, step)| narrate_step(&view, step)).collect();
     for expected in [
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 2.",

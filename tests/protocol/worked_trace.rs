@@ -321,7 +321,7 @@ fn engine_matches_the_independent_trace() {
             .filter(|slot| {
                 step.after
                     .history()
-                    .chosen_commands(Slot(*slot))
+                    .chosen_commands_in_slot(Slot(*slot))
                     .next()
                     .is_some()
             })

@@ -1,7 +1,9 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
 use paxoscope::protocol::{Cluster, OnDuplicateRequest, ProcessId};
-use paxoscope::sim::{AcceptorStatus, Action, ActionKind, Machine, Setup, WorkloadMode, World};
+use paxoscope::sim::{
+    AcceptorStatus, Action, ActionKind, CommandSubmissionMode, Machine, Setup, World,
+};
 use paxoscope::syntax::format_action;
 use paxoscope::timeline::RunTree;
 
@@ -29,7 +31,7 @@ fn responses(world: &World) -> usize {
 /// Follows the schedule until it stops or `is_done` holds, and returns the steps as text.
 fn follow(
     run: &mut RunTree,
-    workload: WorkloadMode,
+    workload: CommandSubmissionMode,
     is_done: impl Fn(&World) -> bool,
 ) -> Vec<String> {
     let mut lines = Vec::new();
@@ -51,11 +53,11 @@ fn follow(
 /// Completes `count` more commands, and returns the steps other than deliveries.
 fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
     let goal = responses(run.world()) + count;
-    let mut lines = follow(run, WorkloadMode::Continuous, |world| {
+    let mut lines = follow(run, CommandSubmissionMode::Continuous, |world| {
         responses(world) >= goal
     });
     assert!(responses(run.world()) >= goal, "stopped after {lines:#?}");
-    lines.extend(follow(run, WorkloadMode::Manual, |_| false));
+    lines.extend(follow(run, CommandSubmissionMode::Manual, |_| false));
     lines.retain(|line| !line.starts_with("deliver"));
     lines
 }
@@ -74,7 +76,7 @@ fn healthy_cluster_needs_one_election_and_no_retransmission() {
 #[test]
 fn first_command_completes_without_the_third_acceptor() {
     let mut run = sandbox(2);
-    follow(&mut run, WorkloadMode::Continuous, |world| {
+    follow(&mut run, CommandSubmissionMode::Continuous, |world| {
         responses(world) == 1
     });
     assert_eq!(run.world().acceptors()[2].state.ballot_num, None);
@@ -100,7 +102,7 @@ fn stale_leader_is_rejected_by_the_next_command() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
     run.apply_line("elect L1").unwrap();
-    follow(&mut run, WorkloadMode::Manual, |_| false);
+    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
     assert!(run.world().leaders().iter().all(|node| node.state.active));
     complete(&mut run, 1);
     assert!(!run.world().leaders()[0].state.active);
@@ -112,7 +114,10 @@ fn no_action_is_suggested_without_a_quorum() {
     complete(&mut run, 1);
     run.apply_line("crash A0").unwrap();
     run.apply_line("crash A1").unwrap();
-    assert_eq!(run.suggested_action(WorkloadMode::Continuous), None);
+    assert_eq!(
+        run.suggested_action(CommandSubmissionMode::Continuous),
+        None
+    );
 }
 
 /// Returns `true` if some client reaches a majority through a replica and a leader.
@@ -150,12 +155,15 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
             }
         }
         println!("seed {seed}");
-        follow(&mut run, WorkloadMode::Manual, |_| false);
+        follow(&mut run, CommandSubmissionMode::Manual, |_| false);
         if is_available(run.world()) {
             available += 1;
             complete(&mut run, 2);
         } else {
-            assert_eq!(run.suggested_action(WorkloadMode::Continuous), None);
+            assert_eq!(
+                run.suggested_action(CommandSubmissionMode::Continuous),
+                None
+            );
         }
     }
     assert!(available > rounds / 3 && available < rounds, "{available}");

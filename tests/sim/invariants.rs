@@ -1,7 +1,7 @@
 //! The invariants catch the deliberate bugs. For correct variants, see `properties`.
 
 use paxoscope::protocol::{Bug, Cluster, LeaderId, Op, ProtocolConfig, Slot};
-use paxoscope::sim::{Action, ActionKind, InitialProposal, ProposedCommand, Setup, State};
+use paxoscope::sim::{Action, ActionKind, DirectProposal, NewOrExistingCommand, Setup, State};
 
 use crate::common::random_run::Schedule;
 
@@ -78,10 +78,10 @@ fn random_schedules_find_most_bugs_that_break_safety() {
 
 #[test]
 fn initial_proposal_counts_as_requested() {
-    let proposals = vec![InitialProposal {
+    let proposals = vec![DirectProposal {
         leader: LeaderId(0),
         slot: Slot(1),
-        command: ProposedCommand::New(Op::Noop),
+        command: NewOrExistingCommand::New(Op::Noop),
     }];
     let cluster = Cluster {
         acceptors: 1,

@@ -110,7 +110,7 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
     advance(&mut run, ms(3_000));
     run.apply(Action::Crash(L1.into())).unwrap();
     advance(&mut run, ms(3_500));
-    let detector = run.clock().unwrap().failure_detector(L0).unwrap();
+    let detector = run.clock().unwrap().failure_detector_of_leader(L0).unwrap();
     assert_eq!((detector.rival, detector.timeout), (Some(L1), ms(1_000)));
     assert!(detector.unanswered_pings > 0);
 
@@ -166,7 +166,14 @@ fn restarted_leader_does_not_disturb_an_active_one() {
         .apply_at(ms(1_000), &Action::Restart(L0.into()))
         .unwrap();
     simulation.run_until(ms(5_000)).unwrap();
-    assert_eq!(simulation.clock().failure_detector(L0).unwrap().rival, None);
+    assert_eq!(
+        simulation
+            .clock()
+            .failure_detector_of_leader(L0)
+            .unwrap()
+            .rival,
+        None
+    );
     assert_eq!(simulation.clock().metrics().election_count(), 2);
 }
 
@@ -279,7 +286,8 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
     for settings in [Some(slow), None, Some(TimingSettings::default())] {
         run.jump(fork);
         run.set_timing(settings).unwrap();
-        run.apply_at(ms(901), Action::Crash(L0.into())).unwrap();
+        run.apply_at_time(ms(901), Action::Crash(L0.into()))
+            .unwrap();
         advance(&mut run, ms(2_500));
     }
     let text = run.to_scenario("", &ViewOptions::default()).to_ron();

@@ -28,7 +28,7 @@ fn format_reference_lists_every_name() {
         .lines()
         .filter_map(|line| line.split([' ', '(']).next())
         .collect();
-    let names = ActionKind::names()
+    let names = ActionKind::all_names()
         .chain(MessageKind::ALL.iter().map(|kind| kind.name()))
         .chain(ConfigOption::ALL.iter().map(|option| option.name))
         .chain(Bug::ALL.iter().map(|bug| bug.name()))
@@ -54,7 +54,7 @@ fn every_verb_has_an_example_that_parses() {
     let active =
         world_after(r#"(format: 1, actions: ["propose L0 1 Noop; elect L0; phase1 L0 A0 A1"])"#);
     let examples = examples(&reference());
-    for verb in ActionKind::names().chain(["phase1", "phase2"]) {
+    for verb in ActionKind::all_names().chain(["phase1", "phase2"]) {
         let uses_verb = |example: &&String| example.split(' ').next() == Some(verb);
         assert!(
             examples.iter().any(|example| uses_verb(&example)),

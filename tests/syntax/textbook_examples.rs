@@ -17,7 +17,7 @@ fn final_state(scenario: &Scenario) -> State {
 }
 
 fn chosen_in_slot_1(state: &State) -> Vec<CommandId> {
-    let chosen = state.history().chosen_commands(Slot(1));
+    let chosen = state.history().chosen_commands_in_slot(Slot(1));
     chosen.map(|(command, _)| command).collect()
 }
 

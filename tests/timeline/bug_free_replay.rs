@@ -1,6 +1,6 @@
 //! Replaying the first faulty step of a run in correct Paxos.
 
-use paxoscope::timeline::BugFreeReplay;
+use paxoscope::timeline::BugFreeReplayPlan;
 
 use super::run_after;
 
@@ -18,7 +18,7 @@ fn replay_names_the_broken_rule_and_does_not_deviate() {
         ),
     ] {
         let faulty = run_after(&format!("elect L0, {fault}"));
-        let mut replay = BugFreeReplay::new(&faulty).expect(fault);
+        let mut replay = BugFreeReplayPlan::new(&faulty).expect(fault);
         assert!(
             replay.restored_rule.contains(rule),
             "{}",

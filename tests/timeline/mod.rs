@@ -1,7 +1,7 @@
 //! Tests of the run tree.
 
 mod bug_free_replay;
-mod messages;
+mod current_messages;
 mod navigation;
 mod saving;
 mod undo_groups;

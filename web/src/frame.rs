@@ -61,7 +61,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
             (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0)
         }
         Layout::Compact { size, text_width } => {
-            let cluster = narrow_layout::render_cluster_diagram(app, size);
+            let cluster = narrow_layout::render_cluster_if_visible(app, size);
             (cluster.unwrap_or_default(), text_width)
         }
     };

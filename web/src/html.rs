@@ -5,7 +5,7 @@
 
 use paxoscope::app::ClickTarget;
 use paxoscope::ui::narrow_layout::NarrowSection;
-use paxoscope::ui::{CellSide, box_drawing_sides, chunk_cells_by_style, color_to_rgb};
+use paxoscope::ui::{CellSide, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
@@ -61,7 +61,7 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
         .filter(|(modifier, _)| cell.modifier.contains(*modifier))
         .map(|(_, class)| class)
         .collect();
-    if let Some((sides, is_thick)) = box_drawing_sides(cell.symbol()) {
+    if let Some((sides, is_thick)) = box_drawing_sides_and_weight(cell.symbol()) {
         classes.push(if is_thick { "line thick" } else { "line" });
         classes.extend(sides.iter().map(|side| match side {
             CellSide::Up => "up",

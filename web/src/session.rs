@@ -116,7 +116,7 @@ impl Session {
             }
             Event::Navigate(fragment) => return self.open_link(fragment.parse()?),
             Event::OpenFile { name, text } => return Ok(self.open_file(&name, &text)),
-            Event::Hide => return Ok(self.app.save_unsaved_work()),
+            Event::Hide => return Ok(self.app.take_final_save_effects()),
             Event::Tick => {}
             Event::Resize(layout) => self.layout = layout,
             Event::Input(text) => self.app.set_input_text(&text),
@@ -228,7 +228,7 @@ impl Session {
             Link::Exam => self.app.open_exam(),
             Link::BuildPaxos(None) => self.open_build_paxos(BuildPaxosScreen::default()),
             Link::BuildPaxos(Some(variants)) => self.open_build_paxos(variants.parse()?),
-            Link::BreakPaxos => self.open_build_paxos(BuildPaxosScreen::with_correct_rules()),
+            Link::BreakPaxos => self.open_build_paxos(BuildPaxosScreen::new_with_correct_rules()),
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
             Link::File(text) => self.open_file("link", &text),
         })

@@ -34,10 +34,10 @@ impl FaultMenu {
         let len = self.rows.len();
         match Intent::from_key(key) {
             Some(Intent::Up) => {
-                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len)
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len);
             }
             Some(Intent::Down) => {
-                self.selected = CycleDirection::Next.neighbor_index(self.selected, len)
+                self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
             }
             Some(Intent::Confirm | Intent::Step) => {
                 return Ok(Some(AppEvent::Intent(self.rows[self.selected].0.intent)));

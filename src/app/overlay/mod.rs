@@ -6,7 +6,7 @@ mod filter;
 mod help;
 mod options;
 mod picker;
-mod search;
+mod reachability_search;
 mod search_summary;
 mod target_prompt;
 mod text_input;
@@ -22,9 +22,9 @@ pub(super) use fault_menu::check_intent_available;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
 pub(super) use options::{DisplayPreferences, RunOptions};
-pub use picker::{FilterOutcome, Picker, PickerEntry};
-pub use search::ReachabilitySearch;
-pub(super) use search::{DescribedGoal, STEPS_PER_SLICE, suggested_goals};
+pub use picker::{FilterMatchQuality, Picker, PickerEntry};
+pub use reachability_search::ReachabilitySearch;
+pub(super) use reachability_search::{DescribedGoal, STEPS_PER_SLICE, suggested_goals};
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
@@ -100,7 +100,9 @@ impl Overlay {
             (Self::Prompt(prompt), ClickTarget::Node(process)) => {
                 prompt.pick_node((*process).into())
             }
-            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => prompt.pick_message(envelope),
+            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => {
+                prompt.event_for_picked_message(envelope)
+            }
             (Self::Picker(picker), ClickTarget::Row(row)) => picker.activate_row(*row),
             (Self::Options(menu), ClickTarget::Row(row)) => {
                 menu.select_row(*row);

@@ -129,10 +129,10 @@ impl OptionsMenu {
         let len = self.settings.len();
         match Intent::from_key(key) {
             Some(Intent::Up) => {
-                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len)
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len);
             }
             Some(Intent::Down) => {
-                self.selected = CycleDirection::Next.neighbor_index(self.selected, len)
+                self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
             }
             Some(Intent::Forward | Intent::Step | Intent::Faster) => {
                 setting.step_value(&mut self.draft, CycleDirection::Next);

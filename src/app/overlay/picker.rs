@@ -21,7 +21,7 @@ pub struct Picker {
     /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
     matches: Vec<usize>,
     filter: Option<TextInput>,
-    filter_outcome: FilterOutcome,
+    filter_outcome: FilterMatchQuality,
     open_folder: Option<String>,
     /// Builds an entry from a number typed into the filter. That entry is listed first.
     number_entry: Option<fn(u32) -> PickerEntry>,
@@ -31,7 +31,7 @@ pub struct Picker {
 
 /// The result of filtering a [`Picker`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FilterOutcome {
+pub enum FilterMatchQuality {
     /// The query is empty.
     Unfiltered,
     /// The visible entries match every word of the query.
@@ -47,13 +47,13 @@ pub struct PickerEntry {
     /// The text in the list.
     pub label: String,
     /// The heading above it. Consecutive entries of one group share the heading.
-    pub with_group: String,
+    pub group: String,
     /// A short right-aligned status, such as the progress in a lesson.
-    pub with_status: String,
+    pub status: String,
     /// Markdown that is shown while the entry is selected.
-    pub with_detail: String,
+    pub detail: String,
     /// Additional search keywords for the filter.
-    with_keywords: String,
+    keywords: String,
     /// The label of the folder that contains the entry.
     pub folder: Option<String>,
     /// The result of picking the entry, or `None` if it is a folder.
@@ -72,10 +72,10 @@ impl PickerEntry {
     pub(in crate::app) fn new_folder(label: impl Into<String>) -> Self {
         Self {
             label: label.into(),
-            with_group: String::new(),
-            with_status: String::new(),
-            with_detail: String::new(),
-            with_keywords: String::new(),
+            group: String::new(),
+            status: String::new(),
+            detail: String::new(),
+            keywords: String::new(),
             folder: None,
             event: None,
         }
@@ -92,22 +92,22 @@ impl PickerEntry {
     }
 
     pub(in crate::app) fn with_group(mut self, group: impl Into<String>) -> Self {
-        self.with_group = group.into();
+        self.group = group.into();
         self
     }
 
     pub(in crate::app) fn with_status(mut self, status: impl Into<String>) -> Self {
-        self.with_status = status.into();
+        self.status = status.into();
         self
     }
 
     pub(in crate::app) fn with_detail(mut self, detail: impl Into<String>) -> Self {
-        self.with_detail = detail.into();
+        self.detail = detail.into();
         self
     }
 
     pub(in crate::app) fn with_keywords(mut self, keywords: impl Into<String>) -> Self {
-        self.with_keywords = keywords.into();
+        self.keywords = keywords.into();
         self
     }
 }
@@ -121,7 +121,7 @@ impl Picker {
             entries,
             matches: Vec::new(),
             filter: None,
-            filter_outcome: FilterOutcome::Unfiltered,
+            filter_outcome: FilterMatchQuality::Unfiltered,
             open_folder: None,
             number_entry: None,
         }
@@ -163,7 +163,7 @@ impl Picker {
     }
 
     fn visible_indices(&self) -> Vec<usize> {
-        if self.is_filtered() {
+        if self.has_filter_matches() {
             return self.matches.clone();
         }
         let is_shown = |&index: &usize| {
@@ -174,12 +174,12 @@ impl Picker {
     }
 
     /// Returns `true` if the visible entries are ranked by relevance instead of grouped.
-    pub fn is_filtered(&self) -> bool {
+    pub fn has_filter_matches(&self) -> bool {
         !self.matches.is_empty()
     }
 
     /// Returns the result of applying the filter.
-    pub const fn filter_outcome(&self) -> FilterOutcome {
+    pub const fn filter_outcome(&self) -> FilterMatchQuality {
         self.filter_outcome
     }
 
@@ -249,11 +249,11 @@ impl Picker {
         if let (Some(number_entry), Ok(number)) = (self.number_entry, query.parse()) {
             self.matches.insert(0, self.entries.len());
             self.entries.push(number_entry(number));
-            self.filter_outcome = FilterOutcome::Matches;
+            self.filter_outcome = FilterMatchQuality::Matches;
         }
         self.open_folder = None;
         self.selected = 0;
-        if self.filter_outcome == FilterOutcome::NoMatch {
+        if self.filter_outcome == FilterMatchQuality::NoMatch {
             let mut visible = self.visible_entries().into_iter();
             self.selected = visible.position(PickerEntry::is_folder).unwrap_or(0);
         }
@@ -264,21 +264,18 @@ impl Picker {
 /// first, then those in the keywords, then those in the name of the folder or group.
 ///
 /// If a query of two words matches nothing, returns the entries that match the rarer word.
-fn rank_matching_entries(entries: &[PickerEntry], query: &str) -> (FilterOutcome, Vec<usize>) {
+fn rank_matching_entries(entries: &[PickerEntry], query: &str) -> (FilterMatchQuality, Vec<usize>) {
     let mut filter = KeywordFilter::new(query);
     let term_count = filter.term_count();
     if term_count == 0 {
-        return (FilterOutcome::Unfiltered, Vec::new());
+        return (FilterMatchQuality::Unfiltered, Vec::new());
     }
     let mut matching_fields = Vec::new();
     for (index, entry) in entries.iter().enumerate() {
         if !entry.is_folder() {
-            let heading = entry.folder.as_ref().unwrap_or(&entry.with_group);
-            let fields = filter.first_matching_field_per_term(&[
-                &entry.label,
-                &entry.with_keywords,
-                heading,
-            ]);
+            let heading = entry.folder.as_ref().unwrap_or(&entry.group);
+            let fields =
+                filter.first_matching_field_per_term(&[&entry.label, &entry.keywords, heading]);
             matching_fields.push((index, fields));
         }
     }
@@ -293,7 +290,7 @@ fn rank_matching_entries(entries: &[PickerEntry], query: &str) -> (FilterOutcome
 
     let matches = matches_of(0..term_count);
     if !matches.is_empty() {
-        return (FilterOutcome::Matches, matches);
+        return (FilterMatchQuality::Matches, matches);
     }
     if term_count == 2 {
         let by_word = [matches_of(0..1), matches_of(1..2)].into_iter();
@@ -301,8 +298,8 @@ fn rank_matching_entries(entries: &[PickerEntry], query: &str) -> (FilterOutcome
             .filter(|found| !found.is_empty())
             .min_by_key(Vec::len)
         {
-            return (FilterOutcome::PartialMatches, rarer);
+            return (FilterMatchQuality::PartialMatches, rarer);
         }
     }
-    (FilterOutcome::NoMatch, Vec::new())
+    (FilterMatchQuality::NoMatch, Vec::new())
 }

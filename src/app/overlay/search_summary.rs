@@ -1,6 +1,6 @@
 //! Describes a search that did not reach its goal, without claiming more than it checked.
 
-use crate::checker::{Assumptions, BreadthFirstSearch, Budget, SearchOutcome};
+use crate::checker::{BreadthFirstSearch, Budget, SearchOutcome, UnreachabilityCaveats};
 use crate::narration::join_with_and;
 use crate::sim::ActionKind;
 use crate::sim::format::format_count;
@@ -23,7 +23,7 @@ pub(super) fn describe_unsuccessful_search(
     )
 }
 
-fn describe_assumptions(assumptions: Assumptions) -> &'static str {
+fn describe_assumptions(assumptions: UnreachabilityCaveats) -> &'static str {
     match (
         assumptions.no_replica_restarts,
         assumptions.no_repeated_requests,
@@ -39,8 +39,8 @@ fn describe_assumptions(assumptions: Assumptions) -> &'static str {
 fn describe_budget(budget: Budget) -> String {
     let mut allowances = Vec::new();
     for kind in Budget::SEARCHED_KINDS {
-        let (singular, plural) = singular_and_plural_nouns(kind);
-        match budget.remaining(kind) {
+        let (singular, plural) = action_noun_and_plural(kind);
+        match budget.remaining_of_kind(kind) {
             Some(0) => {}
             Some(count) => allowances.push(format_count(count, singular, plural)),
             None => allowances.push(format!("any number of {plural}")),
@@ -52,7 +52,7 @@ fn describe_budget(budget: Budget) -> String {
     join_with_and(allowances)
 }
 
-fn singular_and_plural_nouns(kind: ActionKind) -> (&'static str, &'static str) {
+fn action_noun_and_plural(kind: ActionKind) -> (&'static str, &'static str) {
     match kind {
         ActionKind::Drop => ("dropped message", "dropped messages"),
         ActionKind::Duplicate => ("duplicated message", "duplicated messages"),

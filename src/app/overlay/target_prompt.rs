@@ -105,7 +105,7 @@ impl TargetPrompt {
             }
             Key::Down => {
                 self.selected =
-                    CycleDirection::Next.neighbor_index(self.selected, self.target_count())
+                    CycleDirection::Next.neighbor_index(self.selected, self.target_count());
             }
             Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.pick_typed_node(),
             Key::Enter => return Ok(self.event_for_injection(self.selected_injection())),
@@ -118,7 +118,7 @@ impl TargetPrompt {
         Ok(None)
     }
 
-    pub(super) fn pick_message(&self, envelope: &Envelope) -> Option<AppEvent> {
+    pub(super) fn event_for_picked_message(&self, envelope: &Envelope) -> Option<AppEvent> {
         let PendingOperation::Message(operation, _) = self.request else {
             return None;
         };
@@ -143,7 +143,7 @@ impl TargetPrompt {
                 .iter()
                 .find(|(_, target)| digit.is_some() && *target == digit)
             {
-                Some((envelope, _)) => Ok(self.pick_message(envelope)),
+                Some((envelope, _)) => Ok(self.event_for_picked_message(envelope)),
                 None => Err(InputError::NoSuchDigit(symbol)),
             };
         }

@@ -95,7 +95,7 @@ impl BuildPaxosScreen {
     }
 
     /// Starts with every rule correct, ready for the quiz.
-    pub fn with_correct_rules() -> Self {
+    pub fn new_with_correct_rules() -> Self {
         Self::new(RuleSet::paxos())
     }
 
@@ -128,7 +128,7 @@ impl BuildPaxosScreen {
     ///
     /// During the repair stage, correct rules are locked.
     pub fn can_change_selected_rule(&self) -> bool {
-        let Some(rule) = self.selected_rule() else {
+        let Some(rule) = self.selected_rule_index() else {
             return false;
         };
         if self.is_repairing() {
@@ -227,7 +227,7 @@ impl BuildPaxosScreen {
         Ok(None)
     }
 
-    fn selected_rule(&self) -> Option<usize> {
+    fn selected_rule_index(&self) -> Option<usize> {
         (self.selected_row != Self::SOLUTION_ROW).then_some(self.selected_row)
     }
 
@@ -258,7 +258,7 @@ impl BuildPaxosScreen {
             BuildPaxosStage::Repairing(_) if self.is_selected_rule_blameless() => "next rule",
             BuildPaxosStage::Repairing(_) => "next variant",
             BuildPaxosStage::PredictOutcome | BuildPaxosStage::SpotMistake => "reveal",
-            BuildPaxosStage::Revealed if self.selected_rule().is_none() => "break a rule",
+            BuildPaxosStage::Revealed if self.selected_rule_index().is_none() => "break a rule",
             BuildPaxosStage::Revealed if self.selected_row + 1 == Self::SOLUTION_ROW => {
                 "show Paxos"
             }
@@ -278,7 +278,7 @@ impl BuildPaxosScreen {
             BuildPaxosStage::SpotMistake => self.stage = BuildPaxosStage::Revealed,
             BuildPaxosStage::Revealed => {
                 self.select_and_break_rule((self.selected_row + 1) % (RULE_COUNT + 1));
-                self.stage = match self.selected_rule() {
+                self.stage = match self.selected_rule_index() {
                     Some(_) => BuildPaxosStage::PredictOutcome,
                     None => BuildPaxosStage::Finished,
                 };
@@ -293,7 +293,7 @@ impl BuildPaxosScreen {
             BuildPaxosStage::Repairing(_) => self.cycle_rule_variant(CycleDirection::Previous),
             BuildPaxosStage::SpotMistake => self.stage = BuildPaxosStage::PredictOutcome,
             BuildPaxosStage::Revealed if !self.shows_solution() => {
-                self.stage = BuildPaxosStage::SpotMistake
+                self.stage = BuildPaxosStage::SpotMistake;
             }
             BuildPaxosStage::PredictOutcome
             | BuildPaxosStage::Revealed
@@ -331,7 +331,7 @@ impl BuildPaxosScreen {
     /// Selects `row` and shows Paxos with only that rule broken, or intact for the solution row.
     fn select_and_break_rule(&mut self, row: usize) {
         self.selected_row = row;
-        self.blamed_rule = self.selected_rule();
+        self.blamed_rule = self.selected_rule_index();
         self.rule_set = self
             .blamed_rule
             .map_or_else(RuleSet::paxos, RuleSet::paxos_with_flaw);
@@ -362,11 +362,11 @@ impl BuildPaxosScreen {
     }
 
     fn cycle_rule_variant(&mut self, direction: CycleDirection) {
-        let Some(rule) = self.selected_rule() else {
+        let Some(rule) = self.selected_rule_index() else {
             return;
         };
         let variant = direction.neighbor_index(
-            self.rule_set.selected_variant(rule),
+            self.rule_set.selected_variant_index(rule),
             rules()[rule].variant_count(),
         );
         let changed = self.rule_set.with_variant(rule, variant);

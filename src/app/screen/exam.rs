@@ -41,7 +41,9 @@ impl ExamScreen {
         let question = history.next_question();
         Self {
             run: question.run.to_run_tree(),
-            mock_exam_number: history.mock_exam_position().map(|answered| answered + 1),
+            mock_exam_number: history
+                .mock_exam_answered_count()
+                .map(|answered| answered + 1),
             practice_history: history,
             question,
             selected_choice: None,
@@ -147,7 +149,7 @@ impl ExamScreen {
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
             Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
-            SHOW_PROGRESS => Ok(Some(AppEvent::OpenOverlay(self.progress_report()))),
+            SHOW_PROGRESS => Ok(Some(AppEvent::OpenOverlay(self.progress_report_overlay()))),
             _ if self.is_answered => self.handle_after_answer(intent),
             _ => self.handle_before_answer(intent),
         }
@@ -165,10 +167,10 @@ impl ExamScreen {
                 self.submit_answer(Some(usize::from(digit) - 1));
             }
             Intent::Up => {
-                self.selected_choice = CycleDirection::Previous.next_selection(selected, len)
+                self.selected_choice = CycleDirection::Previous.next_selection(selected, len);
             }
             Intent::Down => {
-                self.selected_choice = CycleDirection::Next.next_selection(selected, len)
+                self.selected_choice = CycleDirection::Next.next_selection(selected, len);
             }
             _ => return Err(InputError::Unsupported(intent)),
         }
@@ -238,10 +240,10 @@ impl ExamScreen {
     }
 
     fn go_to_next_question(&mut self) -> Option<AppEvent> {
-        let score = self.practice_history.mock_exam_score();
+        let score = self.practice_history.just_finished_exam_score();
         *self = Self::new(self.practice_history.clone());
         match score {
-            Some(score) => Some(AppEvent::OpenOverlay(self.mock_exam_report(score))),
+            Some(score) => Some(AppEvent::OpenOverlay(self.mock_exam_report_overlay(score))),
             None if self.mock_exam_number == Some(1) => Some(AppEvent::Notify(
                 "You have mastered every rule. Now for a mock exam.".to_owned(),
             )),
@@ -287,7 +289,7 @@ impl ExamScreen {
         RunScreen::new_demo("The run behind the question", run, view, conclusion)
     }
 
-    fn mock_exam_report(&self, score: usize) -> Overlay {
+    fn mock_exam_report_overlay(&self, score: usize) -> Overlay {
         let verdict = if PracticeHistory::is_passing_score(score) {
             READY
         } else {
@@ -307,7 +309,7 @@ impl ExamScreen {
         }
     }
 
-    fn progress_report(&self) -> Overlay {
+    fn progress_report_overlay(&self) -> Overlay {
         let mut lines = Vec::new();
         for misconception in Misconception::ALL {
             let mastery = self.practice_history.mastery(*misconception);

@@ -125,7 +125,7 @@ impl HomeItem {
 /// The main menu.
 pub struct HomeScreen {
     selected_item: HomeItem,
-    preview_view_model: (RunTree, ViewOptions),
+    preview: (RunTree, ViewOptions),
 }
 
 impl Default for HomeScreen {
@@ -152,7 +152,7 @@ impl HomeScreen {
         };
         Self {
             selected_item: selected,
-            preview_view_model: (run, view),
+            preview: (run, view),
         }
     }
 
@@ -163,8 +163,8 @@ impl HomeScreen {
 
     /// Returns the view model for the selected item's preview.
     pub fn preview_view_model(&self) -> RunViewModel<'_> {
-        let (run, view) = &self.preview_view_model;
-        let just_sent = run.messages().find(|message| {
+        let (run, view) = &self.preview;
+        let just_sent = run.messages_in_flight().find(|message| {
             message.sent_at_step == run.step_number() && view.shows_message(&message.envelope)
         });
         RunViewModel::from(RunScene {
@@ -203,11 +203,11 @@ impl HomeScreen {
         let items = HomeItem::VARIANTS;
         match intent {
             Intent::Confirm | Intent::Step | Intent::Advance => {
-                self.open_selected_item(library).map(Some)
+                self.event_for_selected_item(library).map(Some)
             }
             Intent::Digit(digit) if usize::from(digit) <= items.len() => {
                 *self = Self::new(items[usize::from(digit) - 1]);
-                self.open_selected_item(library).map(Some)
+                self.event_for_selected_item(library).map(Some)
             }
             Intent::Up | Intent::Back => {
                 *self = Self::new(
@@ -230,7 +230,7 @@ impl HomeScreen {
                 Some(lesson) => {
                     let mut screen =
                         LessonScreen::resume(lesson, library.progress_to_resume(lesson))?;
-                    screen.show_first_page();
+                    screen.bookmark_and_show_first_page();
                     Ok(Some(AppEvent::OpenScreen(screen.into())))
                 }
                 None => Err(InputError::Unsupported(intent)),
@@ -240,7 +240,7 @@ impl HomeScreen {
         }
     }
 
-    fn open_selected_item(&self, library: &ContentLibrary) -> Result<AppEvent, InputError> {
+    fn event_for_selected_item(&self, library: &ContentLibrary) -> Result<AppEvent, InputError> {
         Ok(match self.selected_item {
             HomeItem::Sandbox => match library.latest_resumable_run() {
                 Some(run) => AppEvent::OpenSavedRun(run.clone()),

@@ -105,7 +105,7 @@ impl InteractiveRun {
         let is_new = !self.is_recorded_next_step(action);
         let starts_branch = is_new && self.tree.steps_ahead() > 0;
         match now {
-            Some(now) if is_new => self.tree.apply_at(now, action.clone())?,
+            Some(now) if is_new => self.tree.apply_at_time(now, action.clone())?,
             _ => self.tree.apply(action.clone())?,
         }
         let step = self.tree.last_step().expect("a step was just taken");

@@ -7,7 +7,7 @@ use crate::app::direction::CycleDirection;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, Picker, PickerEntry};
-use crate::app::pickers::pseudocode_picker;
+use crate::app::pickers::pseudocode_line_picker;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::lesson::{
@@ -88,7 +88,7 @@ impl LessonScreen {
         let first = screen
             .frames
             .iter()
-            .position(|frame| frame.page().title.as_str() == progress.position.page);
+            .position(|frame| frame.page_spec().title.as_str() == progress.position.page);
         let page = screen.page_frame_range(first.unwrap_or(0));
         screen.frame_index = (page.end - 1).min(page.start + progress.position.offset);
         screen.attempts.clone_from(&progress.attempts);
@@ -99,7 +99,7 @@ impl LessonScreen {
     pub(in crate::app) fn for_faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
         let mut screen = Self::new(&Arc::new(lesson.pruned_to_page(page - 1)))?;
         screen.frames.retain(|frame| {
-            frame.page == page && !(frame.page().is_faq_entry() && frame.text.is_empty())
+            frame.page == page && !(frame.page_spec().is_faq_entry() && frame.text.is_empty())
         });
         screen.is_faq_answer = true;
         Ok(screen)
@@ -133,7 +133,7 @@ impl LessonScreen {
     }
 
     /// Shows the first page, and bookmarks the current frame until the user leaves that page.
-    pub fn show_first_page(&mut self) {
+    pub fn bookmark_and_show_first_page(&mut self) {
         if self.current_frame().page > 1 {
             self.bookmark = Some(self.frame_index);
             self.set_frame(0);
@@ -186,7 +186,7 @@ impl LessonScreen {
                 .map(|choice| (choice.text.as_str(), choice.is_correct))
                 .collect(),
             FrameKind::Alternative(_) => frame
-                .page()
+                .page_spec()
                 .alternatives()
                 .iter()
                 .map(|alternative| (alternative.name.as_str(), false))
@@ -211,7 +211,7 @@ impl LessonScreen {
         let frame = self.current_frame();
         let lesson = &frame.lesson;
         ScreenHeading {
-            title: frame.page().title.to_string(),
+            title: frame.page_spec().title.to_string(),
             lesson: lesson.title.to_string(),
             position: if self.is_faq_answer {
                 String::new()
@@ -248,7 +248,7 @@ impl LessonScreen {
             ],
             FrameKind::Alternative(_) => vec![
                 step("next"),
-                KeyHint::for_digit_range(frame.page().alternatives().len(), "compare"),
+                KeyHint::for_digit_range(frame.page_spec().alternatives().len(), "compare"),
             ],
             FrameKind::Task(_) => vec![
                 step("skip"),
@@ -317,7 +317,7 @@ impl LessonScreen {
             (Intent::Reset | Intent::First, _) => match self.bookmark {
                 Some(index) if intent == Intent::Reset => self.go_to_frame_and_open_linked(index),
                 _ => {
-                    self.show_first_page();
+                    self.bookmark_and_show_first_page();
                     Ok(None)
                 }
             },
@@ -334,7 +334,7 @@ impl LessonScreen {
                 self.scratch_run_screen().with_timed_autoplay()?.into(),
             ))),
             (Intent::ReplayWithoutBug, _) => {
-                let replay = RunScreen::replay_without_bug(&self.scratch_run_screen().run_tree)?;
+                let replay = RunScreen::new_bug_free_replay(&self.scratch_run_screen().run)?;
                 Ok(Some(AppEvent::OpenScreen(replay.into())))
             }
             (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
@@ -371,7 +371,7 @@ impl LessonScreen {
                 Screen::Task(Box::new(TaskScreen::new(task.clone(), frame, &attempt)))
             }
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
-                let list = Overlay::Picker(pseudocode_picker(&frame.run));
+                let list = Overlay::Picker(pseudocode_line_picker(&frame.run));
                 return Ok(Some(AppEvent::OpenOverlay(list)));
             }
             FrameKind::OpenScreen(LinkedScreen::Build) => {
@@ -399,8 +399,8 @@ impl LessonScreen {
     fn attempt_lines_from_screen(&self, screen: &Screen) -> Option<Vec<String>> {
         let is_at_task = matches!(self.current_frame().kind, FrameKind::Task(_));
         match screen {
-            Screen::Task(task) => task.run_tree.user_action_lines(),
-            Screen::Run(scratch) if !is_at_task => scratch.run_tree.user_action_lines(),
+            Screen::Task(task) => task.run.user_action_lines(),
+            Screen::Run(scratch) if !is_at_task => scratch.run.user_action_lines(),
             _ => None,
         }
     }
@@ -519,7 +519,7 @@ impl LessonScreen {
 
     fn frame_position(&self, index: usize) -> FramePosition {
         FramePosition {
-            page: self.frames[index].page().title.to_string(),
+            page: self.frames[index].page_spec().title.to_string(),
             offset: index - self.page_frame_range(index).start,
         }
     }
@@ -582,7 +582,7 @@ impl LessonScreen {
 
     fn restore_task_solution(&mut self, page: &str, lines: &[String]) {
         let is_task = |frame: &LessonFrame| {
-            matches!(frame.kind, FrameKind::Task(_)) && frame.page().title.as_str() == page
+            matches!(frame.kind, FrameKind::Task(_)) && frame.page_spec().title.as_str() == page
         };
         let Some(index) = self.frames.iter().position(is_task) else {
             return;
@@ -600,13 +600,13 @@ impl LessonScreen {
         let task = &self.frames[index];
         let run = task.run.clone();
         self.solutions.insert(
-            task.page().title.to_string(),
+            task.page_spec().title.to_string(),
             run.action_lines_since(task.start_step_number()),
         );
         let solved = index + 1;
         self.frames[solved].run = run;
         if self.frames[solved]
-            .page()
+            .page_spec()
             .task()
             .is_some_and(|task| task.replay_without_bug)
         {
@@ -624,7 +624,7 @@ impl LessonScreen {
         let entries = first_frames.into_iter().map(|index| {
             let frame = &self.frames[index];
             PickerEntry::new(
-                format!("{} {}", frame.page, frame.page().title),
+                format!("{} {}", frame.page, frame.page_spec().title),
                 AppEvent::GoToFrame(index),
             )
         });

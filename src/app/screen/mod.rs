@@ -216,7 +216,7 @@ impl Screen {
     pub(super) fn rename_run(&mut self, title: String) {
         match self {
             Self::Run(run) => run.rename(title),
-            Self::Task(task) => task.run_tree.title = title,
+            Self::Task(task) => task.run.title = title,
             _ => {}
         }
     }

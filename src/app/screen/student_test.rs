@@ -66,7 +66,7 @@ impl StudentTestScreen {
                     self.run = empty_default_run();
                 }
                 TestStatus::Finished(TestVerdict::Failed(counterexample)) => {
-                    self.run = counterexample.run().clone();
+                    self.run = counterexample.run_tree().clone();
                     let mistake = counterexample.mistake_steps().next().unwrap_or(u32::MAX);
                     while self.run.step_number() > mistake && self.run.back() {}
                 }

@@ -22,7 +22,7 @@ const MAX_SLICES_PER_UNDO: usize = 50;
 
 /// An attempt at a task. The learner picks every step, and the screen closes once it is solved.
 pub struct TaskScreen {
-    pub(super) run_tree: InteractiveRun,
+    pub(super) run: InteractiveRun,
     task: Task,
     instructions: String,
     hints_given: usize,
@@ -48,13 +48,13 @@ impl Solvability {
 impl TaskScreen {
     /// Opens the task of `frame`, and replays the action lines of an earlier `attempt`.
     pub(super) fn new(task: Task, frame: &LessonFrame, attempt: &[String]) -> Self {
-        let title = &frame.page().title;
+        let title = &frame.page_spec().title;
         let mut run = InteractiveRun::new(title, frame.run.clone(), frame.view.clone());
         run.first_step = task.start_step_number(&frame.run);
         run.replay_action_lines(attempt);
         Self {
             solvability: Solvability::start_search(&task, &run.tree),
-            run_tree: run,
+            run,
             task,
             instructions: frame.text.clone(),
             hints_given: 0,
@@ -63,21 +63,21 @@ impl TaskScreen {
 
     /// Returns the run.
     pub const fn run_tree(&self) -> &RunTree {
-        &self.run_tree.tree
+        &self.run.tree
     }
 
     /// Returns the attempt as a scenario file, or `None` if it has no steps yet.
     pub fn attempt_as_scenario(&self) -> Option<Scenario> {
-        self.run_tree
+        self.run
             .is_past_first_step()
-            .then(|| self.run_tree.to_scenario())
+            .then(|| self.run.to_scenario())
     }
 
     pub(super) fn heading(&self) -> ScreenHeading {
         let allowance = self.task.deliveries_left_and_limit(self.run_tree());
         let position = allowance.map(|(left, total)| format!("deliveries left: {left} of {total}"));
         ScreenHeading {
-            title: self.run_tree.title.clone(),
+            title: self.run.title.clone(),
             position: position.unwrap_or_default(),
             ..ScreenHeading::default()
         }
@@ -101,7 +101,7 @@ impl TaskScreen {
         } else {
             SpoilerLevel::Nothing
         };
-        self.run_tree.run_scene(PresentationMode::Interactive {
+        self.run.run_scene(PresentationMode::Interactive {
             shows_digits: true,
             spoiler_level,
             now: None,
@@ -109,13 +109,17 @@ impl TaskScreen {
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let step = match self.run_tree.next_action {
+        let step = match self.run.next_action {
             _ if self.is_at_dead_end() => KeyHint::labeled(Intent::Step, "undo the mistake"),
             Some(_) => KeyHint::labeled(Intent::Step, "deliver"),
             None => KeyHint::new(Intent::Digit(1)),
         };
         let mut hints = vec![step];
-        hints.extend(self.allowed_operations().into_iter().map(KeyHint::new));
+        hints.extend(
+            self.allowed_non_delivery_intents()
+                .into_iter()
+                .map(KeyHint::new),
+        );
         hints.extend([Intent::Hint, Intent::Back, Intent::Reset].map(KeyHint::new));
         hints.push(KeyHint::labeled(Intent::Advance, "show next step"));
         hints.push(KeyHint::new(Intent::Up));
@@ -125,12 +129,10 @@ impl TaskScreen {
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
             Intent::Step | Intent::Confirm => self.step_or_undo_dead_end(),
-            Intent::Digit(digit) => self.take_step(&self.run_tree.deliver_action_for_digit(digit)?),
-            Intent::Up => self
-                .run_tree
-                .cycle_selected_message(CycleDirection::Previous),
-            Intent::Down => self.run_tree.cycle_selected_message(CycleDirection::Next),
-            Intent::Back | Intent::Retreat if self.run_tree.is_past_first_step() => {
+            Intent::Digit(digit) => self.take_step(&self.run.deliver_action_for_digit(digit)?),
+            Intent::Up => self.run.cycle_selected_message(CycleDirection::Previous),
+            Intent::Down => self.run.cycle_selected_message(CycleDirection::Next),
+            Intent::Back | Intent::Retreat if self.run.is_past_first_step() => {
                 self.jump_in_run(JumpDestination::Previous)
             }
             Intent::Back | Intent::Retreat => {
@@ -141,7 +143,7 @@ impl TaskScreen {
             Intent::First | Intent::Reset => self.jump_in_run(JumpDestination::Start),
             Intent::Last => self.jump_in_run(JumpDestination::End),
             Intent::Jump => {
-                let list = Overlay::Picker(self.run_tree.jump_picker(&[]));
+                let list = Overlay::Picker(self.run.jump_picker(&[]));
                 Ok(Some(AppEvent::OpenOverlay(list)))
             }
             Intent::Hint if self.hints_given < self.task.hints.len() => {
@@ -150,7 +152,7 @@ impl TaskScreen {
             }
             Intent::Hint | Intent::Advance => self.take_solution_step(),
             Intent::ReplayWithoutBug => {
-                let replay = RunScreen::replay_without_bug(&self.run_tree)?;
+                let replay = RunScreen::new_bug_free_replay(&self.run)?;
                 Ok(Some(AppEvent::OpenScreen(replay.into())))
             }
             Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
@@ -167,7 +169,7 @@ impl TaskScreen {
         if let Solvability::Searching(search) = &mut self.solvability
             && let Some(outcome) = search.advance(STEPS_PER_SLICE)
         {
-            self.solvability = match self.task.dead_end_reason(&self.run_tree.tree, outcome) {
+            self.solvability = match self.task.dead_end_reason(&self.run.tree, outcome) {
                 Some(reason) => Solvability::DeadEnd { reason },
                 None => Solvability::NotRuledOut,
             };
@@ -175,36 +177,36 @@ impl TaskScreen {
     }
 
     pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
-        self.run_tree.go_to(destination)?;
+        self.run.go_to(destination)?;
         self.reset_selection_and_search();
-        Ok(self.close_if_solved())
+        Ok(self.close_event_if_solved())
     }
 
     /// Applies `action` as the next step, if the task allows it.
     pub(super) fn take_step(&mut self, action: &Action) -> UpdateResult {
         self.task.check_allowed(self.run_tree(), action)?;
-        let result = self.run_tree.apply_action(action, None);
+        let result = self.run.apply_action(action, None);
         self.reset_selection_and_search();
         result?;
-        Ok(self.close_if_solved())
+        Ok(self.close_event_if_solved())
     }
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
     pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(plan) = self.run_tree.plan_injection(injection)? else {
+        let Some(plan) = self.run.plan_injection(injection)? else {
             return Ok(None);
         };
-        if !self.allows_injection_plan(&plan) {
-            return RunScreen::new_scratch_copy(self.run_tree(), self.run_tree.view.clone())
+        if !self.is_single_allowed_move(&plan) {
+            return RunScreen::new_scratch_copy(self.run_tree(), self.run.view.clone())
                 .inject_and_open(injection);
         }
         let before = self.run_tree().step_number();
         let mut actions = plan.immediate.iter();
-        let result = actions.try_for_each(|action| self.run_tree.apply_action(action, None));
-        self.run_tree.tree.group_steps_since(before);
+        let result = actions.try_for_each(|action| self.run.apply_action(action, None));
+        self.run.tree.group_steps_since(before);
         self.reset_selection_and_search();
         result?;
-        Ok(self.close_if_solved())
+        Ok(self.close_event_if_solved())
     }
 
     fn step_or_undo_dead_end(&mut self) -> UpdateResult {
@@ -212,7 +214,7 @@ impl TaskScreen {
             self.undo_to_solvable_state();
             return Ok(None);
         }
-        let action = self.run_tree.next_action.clone();
+        let action = self.run.next_action.clone();
         self.take_step(&action.ok_or(InputError::NoMessageSelected)?)
     }
 
@@ -231,23 +233,23 @@ impl TaskScreen {
     }
 
     fn undo_to_solvable_state(&mut self) {
-        while self.is_at_dead_end() && self.run_tree.tree.back() {
+        while self.is_at_dead_end() && self.run.tree.back() {
             self.reset_selection_and_search();
             for _ in 0..MAX_SLICES_PER_UNDO {
                 self.advance_solvability_search();
             }
             // Forward must not repeat the mistake.
-            self.run_tree.tree.clear_redo();
+            self.run.tree.clear_redo();
         }
     }
 
     /// Resets everything that depends on the current state.
     fn reset_selection_and_search(&mut self) {
-        self.run_tree.next_action = None;
+        self.run.next_action = None;
         self.solvability = Solvability::start_search(&self.task, self.run_tree());
     }
 
-    fn close_if_solved(&self) -> Option<AppEvent> {
+    fn close_event_if_solved(&self) -> Option<AppEvent> {
         let is_solved = self.task.is_solved(self.run_tree());
         is_solved.then_some(AppEvent::CloseScreen(CloseReason::Solved))
     }
@@ -257,7 +259,7 @@ impl TaskScreen {
     }
 
     /// Returns `true` if `plan` is a single move: allowed actions that involve at most one message.
-    fn allows_injection_plan(&self, plan: &InjectionPlan) -> bool {
+    fn is_single_allowed_move(&self, plan: &InjectionPlan) -> bool {
         let message = plan.immediate.first().and_then(Action::envelope);
         let is_allowed = |action: &Action| {
             action.envelope() == message && self.task.check_allowed(self.run_tree(), action).is_ok()
@@ -266,14 +268,14 @@ impl TaskScreen {
     }
 
     /// Returns the operations other than delivery that the task currently allows.
-    fn allowed_operations(&self) -> Vec<Intent> {
+    fn allowed_non_delivery_intents(&self) -> Vec<Intent> {
         use NodeOperation::{Crash, Elect, Resend, Restart};
         let model = RunViewModel::from(self.run_scene());
         let world = model.world();
         let is_allowed = |injection: Injection| {
             injection
                 .plan_actions(world)
-                .is_ok_and(|plan| self.allows_injection_plan(&plan))
+                .is_ok_and(|plan| self.is_single_allowed_move(&plan))
         };
         let mut intents = Vec::new();
         for operation in [Elect, Crash, Restart, Resend] {

@@ -171,7 +171,7 @@ impl App {
             Intent::Help => self.overlay = Some(self.top_screen().help_overlay()),
             Intent::Faq => self.overlay = Some(self.faq_overlay()),
             Intent::Blank => self.is_screen_blanked = true,
-            Intent::Cancel => self.panel.close(),
+            Intent::Cancel => self.panel.reset_size_and_scroll(),
             Intent::Wording => return self.toggle_plain_english(),
             // The remaining screens have neither a panel nor a run to change.
             _ if !self.top_screen().accepts_injections() => return self.forward_to_screen(intent),
@@ -275,7 +275,7 @@ impl App {
         let suggested = match self.top_screen() {
             // Before a vote, the suggestions could give the answer away.
             Screen::Lesson(lesson) if !lesson.is_awaiting_answer() => {
-                &lesson.current_frame().page().related_questions[..]
+                &lesson.current_frame().page_spec().related_questions[..]
             }
             _ => &[],
         };
@@ -286,7 +286,7 @@ impl App {
         let wording = self
             .view_model_if_intent_available(Intent::Wording)?
             .view
-            .wording()
+            .effective_wording()
             .toggled();
         self.preferences.wording = Some(wording);
         let notice = match wording {

@@ -12,11 +12,11 @@ use crate::syntax::LinkedScreen;
 
 use super::keymap::KeyHint;
 use super::library::ContentLibrary;
+use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{DisplayPreferences, Overlay};
 use super::panel::{PanelSize, PanelState, PanelTab};
 use super::save_data::SaveData;
 use super::screen::{RunScreen, Screen};
-use super::status::{StatusKind, StatusLine, narration_lines};
 use super::view_model::{RunViewModel, UserViewState};
 use super::{AppEvent, UpdateResult};
 
@@ -207,10 +207,13 @@ impl App {
         let mut lines = match (self.top_screen(), model) {
             _ if !explanation.is_empty() => explanation
                 .into_iter()
-                .map(|text| StatusLine::new(StatusKind::Explanation, text))
+                .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
                 .collect(),
             (Screen::StudentTest(test), _) => {
-                vec![StatusLine::new(StatusKind::Notice, test.status_headline())]
+                vec![StatusLine::new(
+                    StatusLineTopic::Notice,
+                    test.status_headline(),
+                )]
             }
             (_, Some(model)) => {
                 narration_lines(model, self.preferences.shows_outcome || self.is_in_task())
@@ -220,7 +223,7 @@ impl App {
         lines.extend(
             self.notice
                 .iter()
-                .map(|notice| StatusLine::new(StatusKind::Notice, notice)),
+                .map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)),
         );
         lines
     }

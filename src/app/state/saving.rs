@@ -24,7 +24,7 @@ pub(super) struct AutosaveState {
 
 impl App {
     /// Returns the effects that save all unsaved work. Call it before the program ends.
-    pub fn save_unsaved_work(&mut self) -> Vec<Effect> {
+    pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
         self.queue_all_saves();
         self.take_effects()
     }
@@ -103,7 +103,7 @@ impl App {
     }
 
     fn record_and_queue_save(&mut self, mut data: SaveData) {
-        self.library.record_save_data(&mut data);
+        self.library.merge_and_record_save(&mut data);
         self.effects.push(Effect::Save(Box::new(data)));
     }
 }

@@ -161,7 +161,7 @@ impl App {
             return Ok(None);
         }
         self.save_run();
-        self.panel.close();
+        self.panel.reset_size_and_scroll();
         if let (Some(closed), Screen::Lesson(lesson)) =
             (self.screen_stack.pop(), self.top_screen_mut())
         {

@@ -143,7 +143,7 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if a wire leads to `message`: it is the selected message, or part of the same
     /// broadcast. Without a selection, wires lead to the messages that the last step sent.
-    pub fn should_draw_wire_to(&self, message: &MessageView) -> bool {
+    pub fn should_draw_message_wire(&self, message: &MessageView) -> bool {
         if !message.is_in_flight() || message.state == MessageState::Held {
             return false;
         }
@@ -163,7 +163,7 @@ impl RunViewModel<'_> {
 
     /// Returns the `capacity` most relevant of the messages that satisfy `filter`, oldest first,
     /// and the others that are still in flight.
-    pub fn split_messages_by_relevance(
+    pub fn shown_and_overflow_messages(
         &self,
         capacity: usize,
         filter: impl Fn(&Envelope) -> bool,
@@ -233,7 +233,7 @@ fn just_removed_messages(scene: &RunScene<'_>) -> Vec<MessageView> {
         usize::MAX
     };
     let mut dropped = Vec::new();
-    for (_, step) in run.past_steps().take(max_steps) {
+    for (_, step) in run.past_steps_newest_first().take(max_steps) {
         let Action::Drop(envelope) = &step.action else {
             break;
         };
@@ -256,7 +256,7 @@ fn visible_in_flight_messages(
         view.shows_message(&message.envelope) && (view.shows_process(to) || run.world().is_up(to))
     };
     // The deliverable messages come first and the held ones last, with any number of stale ones between.
-    let mut all = run.messages();
+    let mut all = run.messages_in_flight();
     let mut sample: Vec<InFlightMessage> = all.by_ref().take(MAX_MESSAGES).collect();
     sample.extend(all.rev().take(MAX_MESSAGES / 2));
     let displayed = sample.into_iter().filter(is_displayed);

@@ -16,7 +16,7 @@ use crate::sim::{Action, Clock, State, Step, World};
 use crate::timeline::RunTree;
 
 pub use messages::{MessageState, MessageView};
-pub use processes::{ClientCommandStatus, CommandProgress, ElectionCountdown, NodeBadge};
+pub use processes::{ClientCommandStatus, ClientWaitStatus, ElectionCountdown, NodeBadge};
 pub use scene::PromptTargets;
 pub(super) use scene::{PresentationMode, RunScene, UserViewState};
 

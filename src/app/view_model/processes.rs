@@ -34,12 +34,12 @@ pub struct ClientCommandStatus {
     /// The command.
     pub command: CommandId,
     /// Whether it has been answered.
-    pub progress: CommandProgress,
+    pub progress: ClientWaitStatus,
 }
 
 /// The progress of a command, as its client sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CommandProgress {
+pub enum ClientWaitStatus {
     /// The client is waiting for a response. In timed mode, it has waited this long.
     Waiting(Option<Duration>),
     /// The client has a response.
@@ -120,7 +120,7 @@ impl RunViewModel<'_> {
 
     /// Returns the countdown of `leader`, if its failure detector is running.
     pub fn election_countdown(&self, leader: LeaderId) -> Option<ElectionCountdown> {
-        let detector = self.run.clock()?.failure_detector(leader)?;
+        let detector = self.run.clock()?.failure_detector_of_leader(leader)?;
         let time_left = detector.time_left(self.virtual_time()?);
         Some(ElectionCountdown {
             detector,
@@ -189,14 +189,17 @@ impl RunViewModel<'_> {
     }
 
     /// Returns the latest command of `client`, or `None` if it has submitted none.
-    pub fn latest_client_command(&self, client: ClientId) -> Option<ClientCommandStatus> {
+    pub fn latest_client_command_status(&self, client: ClientId) -> Option<ClientCommandStatus> {
         let client = &self.world().client(client)?.state;
         let (command, progress) = match client.pending.last() {
             Some(&command) => (
                 command,
-                CommandProgress::Waiting(self.command_waiting_time(command)),
+                ClientWaitStatus::Waiting(self.command_waiting_time(command)),
             ),
-            None => (*client.responses.last_key_value()?.0, CommandProgress::Done),
+            None => (
+                *client.responses.last_key_value()?.0,
+                ClientWaitStatus::Done,
+            ),
         };
         Some(ClientCommandStatus { command, progress })
     }
@@ -205,6 +208,6 @@ impl RunViewModel<'_> {
         self.run
             .clock()?
             .metrics()
-            .waiting_time(command, self.virtual_time()?)
+            .command_waiting_time(command, self.virtual_time()?)
     }
 }

@@ -53,7 +53,7 @@ impl RunViewModel<'_> {
             .quorum_completing_votes()
             .next()
             .filter(|_| self.view.shows_concept(HideableConcept::Chosen))?;
-        let chosen = self.run.history().chosen_commands(vote.slot);
+        let chosen = self.run.history().chosen_commands_in_slot(vote.slot);
         let names: Vec<String> = chosen
             .map(|(command, _)| self.view.command_name(command))
             .collect();
@@ -68,7 +68,7 @@ impl RunViewModel<'_> {
     /// Returns the votes for the slot of the selected or last message, or else for the newest slot.
     ///
     /// Returns `None` before phase 2 has begun, and if the view hides what acceptors accept.
-    pub fn vote_table(&self) -> Option<VoteTable> {
+    pub fn focused_slot_vote_table(&self) -> Option<VoteTable> {
         let mut acceptors = self.world().cluster().acceptors();
         let shows_accepted =
             acceptors.any(|id| self.view.shows_field(id.into(), ProcessField::Accepted));

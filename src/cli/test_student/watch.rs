@@ -44,7 +44,7 @@ impl Watcher {
             }
         };
         let thread = Some(thread::spawn(move || {
-            retest_on_change(&file, &stopped, &run_test)
+            retest_on_change(&file, &stopped, &run_test);
         }));
         let watcher = Self {
             stop,

@@ -93,7 +93,7 @@ impl CallResult {
             ballot_num: decode_ballot(ballot),
             accepted,
         });
-        Ok((reply, self.into_trace()))
+        Ok((reply, self.into_call_trace()))
     }
 
     pub(super) fn into_command(self) -> Result<Traced<CommandId>, ProgramError> {
@@ -103,10 +103,10 @@ impl CallResult {
                 "choose returned '{returned}', which is not a command"
             ))
         })?;
-        Ok((command, self.into_trace()))
+        Ok((command, self.into_call_trace()))
     }
 
-    fn into_trace(self) -> CallTrace {
+    fn into_call_trace(self) -> CallTrace {
         CallTrace {
             line: self.line,
             printed: self.printed,

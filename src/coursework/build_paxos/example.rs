@@ -3,7 +3,7 @@
 use serde::Deserialize;
 
 use crate::protocol::{Cluster, LeaderId, Op, PValue, Phase, ProtocolConfig, Slot};
-use crate::sim::{AcceptorSet, Action, InitialProposal, ProposedCommand, Setup, State};
+use crate::sim::{AcceptorSet, Action, DirectProposal, NewOrExistingCommand, Setup, State};
 use crate::syntax::parse_action;
 use crate::timeline::RunTree;
 
@@ -105,10 +105,10 @@ pub fn tally_votes(state: &State) -> impl Iterator<Item = PValueVotes> {
 
 /// Returns a setup in which each leader has its own buyer to propose for the seat.
 fn competing_proposals_setup(config: ProtocolConfig) -> Setup {
-    let proposal = |(leader, buyer)| InitialProposal {
+    let proposal = |(leader, buyer)| DirectProposal {
         leader: LeaderId(leader),
         slot: SEAT,
-        command: ProposedCommand::New(Op::Append {
+        command: NewOrExistingCommand::New(Op::Append {
             key: "row".to_owned(),
             value: format!("[{buyer}]"),
         }),

@@ -35,7 +35,7 @@ impl RuleSet {
     }
 
     /// Returns the number of the selected variant of `rule`, counting from 0.
-    pub fn selected_variant(self, rule: usize) -> usize {
+    pub fn selected_variant_index(self, rule: usize) -> usize {
         self.variants[rule]
     }
 

@@ -57,7 +57,7 @@ mod tests {
 
     /// Returns the names of the commands chosen in `slot`, sorted and concatenated.
     fn chosen(run: &RunTree, slot: u32) -> String {
-        let chosen = run.history().chosen_commands(Slot(slot));
+        let chosen = run.history().chosen_commands_in_slot(Slot(slot));
         let mut commands: Vec<_> = chosen.map(|(command, _)| command.to_string()).collect();
         commands.sort();
         commands.dedup();

@@ -60,7 +60,7 @@ impl Draft {
             p2a: P2aRule::AtLeast,
             ..ProtocolConfig::default()
         };
-        (self.solve)(&mut self.run.clone().with_config(config))
+        (self.solve)(&mut self.run.clone().continue_with_config(config))
     }
 }
 
@@ -86,8 +86,8 @@ pub(super) fn format_chosen_commands(run: &RunBuilder) -> String {
 }
 
 /// Explains whether any ballot has a majority. `accepted` is that verb in the required tense.
-pub(super) fn describe_most_voted(run: &RunBuilder, accepted: &str) -> String {
-    let majority = run.majority();
+pub(super) fn explain_whether_majority_accepted(run: &RunBuilder, accepted: &str) -> String {
+    let majority = run.majority_size();
     let Some((pvalue, voters)) = run.most_voted_pvalue() else {
         return "No acceptor has accepted anything.".to_owned();
     };

@@ -137,7 +137,7 @@ impl PracticeHistory {
     }
 
     /// Returns the number of misconceptions that have been ruled out.
-    pub fn mastered_count(&self) -> usize {
+    pub fn mastered_misconception_count(&self) -> usize {
         let all = Misconception::ALL.iter();
         all.filter(|misconception| self.is_mastered(**misconception))
             .count()
@@ -161,14 +161,15 @@ impl PracticeHistory {
 
     /// Returns the number of questions answered in the current mock exam, or `None` during
     /// practice.
-    pub fn mock_exam_position(&self) -> Option<usize> {
+    pub fn mock_exam_answered_count(&self) -> Option<usize> {
         let answered = self.mock_exam_results().len() % MOCK_EXAM_LEN;
-        let is_in_progress = answered > 0 || self.mastered_count() == Misconception::ALL.len();
+        let is_in_progress =
+            answered > 0 || self.mastered_misconception_count() == Misconception::ALL.len();
         is_in_progress.then_some(answered)
     }
 
     /// Returns the number of correct answers if the last answer completed a mock exam.
-    pub fn mock_exam_score(&self) -> Option<usize> {
+    pub fn just_finished_exam_score(&self) -> Option<usize> {
         let last_counts = self.answers.last()?.mock_exam_correctness().is_some();
         if !last_counts || !self.mock_exam_results().len().is_multiple_of(MOCK_EXAM_LEN) {
             return None;
@@ -207,7 +208,7 @@ impl PracticeHistory {
     /// This takes several milliseconds, so keep the result.
     pub fn next_question(&self) -> ExamQuestion {
         let mut rng = Rng::new(self.next_seed());
-        if let Some(answered) = self.mock_exam_position() {
+        if let Some(answered) = self.mock_exam_answered_count() {
             let kind = QuestionKind::ALL[answered];
             return ExamQuestion::new(&mut rng, kind, None, Difficulty::Hard);
         }
@@ -277,7 +278,7 @@ impl PracticeHistory {
             window_id: self.window_id,
             question_seed: self.next_seed(),
             kind: question.kind,
-            is_in_mock_exam: self.mock_exam_position().is_some(),
+            is_in_mock_exam: self.mock_exam_answered_count().is_some(),
             outcome,
         });
     }

@@ -210,7 +210,7 @@ impl ExamQuestion {
                 after: solved.actions.split_off(draft.run.actions.len()),
                 before: solved.actions,
             },
-            view: view_showing(&draft.visible_processes, draft.visible_messages),
+            view: view_of_processes_and_messages(&draft.visible_processes, draft.visible_messages),
         })
     }
 
@@ -244,7 +244,10 @@ fn choices_with_misconceptions(draft: &Draft, correct: &str) -> Vec<ExamChoice> 
 }
 
 /// Returns a view of only `processes`, and of messages of one kind.
-fn view_showing(processes: &[ProcessId], messages: Option<MessageKind>) -> ViewOptions {
+fn view_of_processes_and_messages(
+    processes: &[ProcessId],
+    messages: Option<MessageKind>,
+) -> ViewOptions {
     let fields = processes
         .iter()
         .copied()

@@ -9,7 +9,7 @@ use crate::protocol::{
     Phase, ProcessId, ProtocolConfig, Slot,
 };
 use crate::sim::rng::Rng;
-use crate::sim::{Action, Envelope, Event, InitialProposal, ProposedCommand, Setup, World};
+use crate::sim::{Action, DirectProposal, Envelope, Event, NewOrExistingCommand, Setup, World};
 
 use super::misconception::Misconception;
 
@@ -26,7 +26,7 @@ const ELECTION_ONE_IN: usize = 6;
 
 /// The delivery of a `p1a` or `p2a`, identified without its command, which depends on the run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Delivery {
+pub(super) struct RequestDeliveryKey {
     pub(super) kind: MessageKind,
     pub(super) ballot: Ballot,
     pub(super) to: AcceptorId,
@@ -56,10 +56,10 @@ impl RunBuilder {
         let mut proposals = Vec::new();
         for slot in 1..=slots {
             for leader in cluster.leaders() {
-                proposals.push(InitialProposal {
+                proposals.push(DirectProposal {
                     leader,
                     slot: Slot(slot),
-                    command: ProposedCommand::New(Op::Noop),
+                    command: NewOrExistingCommand::New(Op::Noop),
                 });
             }
         }
@@ -80,11 +80,11 @@ impl RunBuilder {
     pub(super) fn with_misconception(mut self, misconception: Misconception) -> Self {
         self.misconception = Some(misconception);
         let config = misconception.protocol_config(self.setup.cluster.acceptors);
-        self.with_config(config)
+        self.continue_with_config(config)
     }
 
     /// Makes the rest of the run use `config`.
-    pub(super) fn with_config(mut self, config: ProtocolConfig) -> Self {
+    pub(super) fn continue_with_config(mut self, config: ProtocolConfig) -> Self {
         Arc::make_mut(&mut self.world.context).config = config;
         self
     }
@@ -109,7 +109,10 @@ impl RunBuilder {
 
     /// Performs `delivery` and delivers its reply, first starting elections until the leader has
     /// reached the ballot. Returns the reply, or `None` if the leader never sent the request.
-    pub(super) fn elect_and_deliver(&mut self, delivery: Delivery) -> Option<Envelope> {
+    pub(super) fn round_trip_electing_if_needed(
+        &mut self,
+        delivery: RequestDeliveryKey,
+    ) -> Option<Envelope> {
         while !self.has_reached_ballot(delivery.ballot) {
             self.apply(Action::StartElection(delivery.ballot.leader))?;
         }
@@ -124,9 +127,9 @@ impl RunBuilder {
     }
 
     /// Performs `deliveries` in order, skipping those whose request was never sent.
-    pub(super) fn deliver_all(&mut self, deliveries: &[Delivery]) {
+    pub(super) fn deliver_all(&mut self, deliveries: &[RequestDeliveryKey]) {
         for delivery in deliveries {
-            self.elect_and_deliver(*delivery);
+            self.round_trip_electing_if_needed(*delivery);
         }
     }
 
@@ -143,7 +146,7 @@ impl RunBuilder {
         let mut leaders = leaders[..elections].iter();
         let steps = usize::from(self.setup.cluster.acceptors) * (3 + rng.next_below(4));
         for _ in 0..steps {
-            let mut requests = self.requests_in_flight();
+            let mut requests = self.acceptor_requests_in_flight();
             requests.retain(|request| self.is_same_in_all_variants(request));
             if let Some(request) = rng.pick(&requests)
                 && rng.next_below(ELECTION_ONE_IN) > 0
@@ -184,7 +187,7 @@ impl RunBuilder {
     }
 
     /// Returns the size of a true majority, whatever the current misconception.
-    pub(super) fn majority(&self) -> usize {
+    pub(super) fn majority_size(&self) -> usize {
         usize::from(self.setup.cluster.acceptors) / 2 + 1
     }
 
@@ -192,14 +195,14 @@ impl RunBuilder {
         let envelopes = self
             .world
             .network()
-            .distinct_messages()
+            .messages_with_copy_counts()
             .map(|(envelope, _)| envelope);
         let of_kind = envelopes.filter(|envelope| envelope.message.kind() == kind);
         of_kind.cloned().collect()
     }
 
     /// Returns the `p1a` messages in flight, followed by the `p2a` messages.
-    pub(super) fn requests_in_flight(&self) -> Vec<Envelope> {
+    pub(super) fn acceptor_requests_in_flight(&self) -> Vec<Envelope> {
         let mut requests = self.messages_in_flight(MessageKind::P1a);
         requests.extend(self.messages_in_flight(MessageKind::P2a));
         requests
@@ -214,7 +217,7 @@ impl RunBuilder {
     }
 
     /// Returns the deliveries to acceptors so far, in order.
-    pub(super) fn deliveries(&self) -> Vec<Delivery> {
+    pub(super) fn deliveries_to_acceptors(&self) -> Vec<RequestDeliveryKey> {
         let mut deliveries = Vec::new();
         for action in &self.actions {
             if let Some(envelope) = action.envelope()
@@ -222,7 +225,7 @@ impl RunBuilder {
                 && let Some(ballot) = envelope.message.ballot()
             {
                 let kind = envelope.message.kind();
-                deliveries.push(Delivery { kind, ballot, to });
+                deliveries.push(RequestDeliveryKey { kind, ballot, to });
             }
         }
         deliveries

@@ -13,7 +13,8 @@ use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope};
 
 use super::draft::{
-    CHOSEN_CHOICES, Draft, describe_most_voted, format_chosen_commands, random_subset, to_strings,
+    CHOSEN_CHOICES, Draft, explain_whether_majority_accepted, format_chosen_commands,
+    random_subset, to_strings,
 };
 use super::misconception::Misconception;
 use super::run_builder::{ALL_ELECTIONS, EARLIER_ELECTIONS, NEW_LEADER, RunBuilder};
@@ -25,7 +26,7 @@ const NO_QUORUM_YET: &str = "none yet";
 const NONE_OF_THEM: &str = "none of them";
 
 /// Pvalues for wrong choices about an acceptor that has accepted nothing.
-const DISTRACTOR_PVALUES: [PValue; 2] = [first_ballot_pvalue(0), first_ballot_pvalue(1)];
+const DISTRACTOR_PVALUES: [PValue; 2] = [initial_pvalue_of_leader(0), initial_pvalue_of_leader(1)];
 
 const fn ballot(seqnum: u32, leader: u8) -> Ballot {
     Ballot {
@@ -35,7 +36,7 @@ const fn ballot(seqnum: u32, leader: u8) -> Ballot {
 }
 
 /// Returns the pvalue of `leader`'s own proposal in its first ballot.
-const fn first_ballot_pvalue(leader: u8) -> PValue {
+const fn initial_pvalue_of_leader(leader: u8) -> PValue {
     PValue {
         ballot: ballot(0, leader),
         slot: Slot(1),
@@ -106,7 +107,7 @@ pub(super) fn draft_acceptor_state_question(rng: &mut Rng, choice_rng: &mut Rng)
     if acceptor.ballot_num > lower && acceptor.ballot_num != higher {
         return None;
     }
-    let mut requests = requests_in_flight_to(&run, id, lower);
+    let mut requests = acceptor_requests_up_to_ballot(&run, id, lower);
     if rng.next_below(2) == 0 {
         requests.reverse();
     }
@@ -144,12 +145,12 @@ pub(super) fn draft_acceptor_state_question(rng: &mut Rng, choice_rng: &mut Rng)
 }
 
 /// Returns the `p1a` and `p2a` messages in flight to `id` with a ballot of at most `max_ballot`.
-fn requests_in_flight_to(
+fn acceptor_requests_up_to_ballot(
     run: &RunBuilder,
     id: AcceptorId,
     max_ballot: Option<Ballot>,
 ) -> Vec<Envelope> {
-    let mut requests = run.requests_in_flight();
+    let mut requests = run.acceptor_requests_in_flight();
     requests.retain(|request| request.to == id.into() && request.message.ballot() <= max_ballot);
     requests
 }
@@ -213,7 +214,7 @@ pub(super) fn draft_leader_proposal_question(
     };
     let mut run = RunBuilder::new(acceptors, slots).random_walk(rng, &EARLIER_ELECTIONS);
     let has_quorum = slots > 1 || rng.next_below(3) > 0;
-    let count = run.majority() - usize::from(!has_quorum);
+    let count = run.majority_size() - usize::from(!has_quorum);
     let responders = pick_responders(rng, &run, count);
     let promises = run.collect_promises(&responders)?;
     let line = |id: AcceptorId| {
@@ -281,7 +282,7 @@ fn proposal_choices(choice_rng: &mut Rng, slots: u32) -> Option<Vec<String>> {
 }
 
 fn explain_leader_proposal(run: &RunBuilder, responders: &[AcceptorId], slots: u32) -> String {
-    let (majority, count) = (run.majority(), responders.len());
+    let (majority, count) = (run.majority_size(), responders.len());
     if count < majority {
         return format!("{NEW_LEADER} needs {majority} promises and has only {count}.");
     }
@@ -298,7 +299,7 @@ fn explain_leader_proposal(run: &RunBuilder, responders: &[AcceptorId], slots: u
 /// Asks which command is chosen.
 pub(super) fn draft_chosen_command_question(rng: &mut Rng) -> Option<Draft> {
     let run = RunBuilder::new(*rng.pick(&[3, 3, 5])?, 1).random_walk(rng, &ALL_ELECTIONS);
-    let explanation = describe_most_voted(&run, "accepted");
+    let explanation = explain_whether_majority_accepted(&run, "accepted");
     let (text, choices) = ("Which command is chosen?", to_strings(&CHOSEN_CHOICES));
     let solve = |run: &mut RunBuilder| format_chosen_commands(run);
     Some(draft_showing_acceptors(
@@ -314,7 +315,7 @@ pub(super) fn draft_chosen_command_question(rng: &mut Rng) -> Option<Draft> {
 pub(super) fn draft_deciding_message_question(rng: &mut Rng) -> Option<Draft> {
     let run = RunBuilder::new(5, 1).random_walk(rng, &ALL_ELECTIONS);
     let (pvalue, voters) = run.most_voted_pvalue()?;
-    if voters.len() + 1 != run.majority() {
+    if voters.len() + 1 != run.majority_size() {
         return None;
     }
     // All choices are from the ballot that lacks one vote; an odd one out would be easy to guess.
@@ -322,7 +323,7 @@ pub(super) fn draft_deciding_message_question(rng: &mut Rng) -> Option<Draft> {
     requests.retain(|request| request.message.ballot() == Some(pvalue.ballot));
     let mut requests = random_subset(rng, requests, 3);
     requests.sort_by_key(describe_message);
-    let deciding = quorum_completing_messages(&run, &requests);
+    let deciding = requests_choosing_new_command(&run, &requests);
     if deciding.len() > 1 || !run.chosen_commands().is_empty() {
         return None;
     }
@@ -330,7 +331,7 @@ pub(super) fn draft_deciding_message_question(rng: &mut Rng) -> Option<Draft> {
         Some(request) => {
             let mut after = run.clone();
             after.deliver_with_reply(request);
-            describe_most_voted(&after, "would then have accepted")
+            explain_whether_majority_accepted(&after, "would then have accepted")
         }
         // A p2a above its acceptor's promise would make the question unfair, so none is offered.
         None => "Each one is rejected: its acceptor has promised a higher ballot.".to_owned(),
@@ -339,7 +340,7 @@ pub(super) fn draft_deciding_message_question(rng: &mut Rng) -> Option<Draft> {
     let mut choices: Vec<String> = requests.iter().map(describe_message).collect();
     choices.push(NONE_OF_THEM.to_owned());
     let solve = move |run: &mut RunBuilder| {
-        let mut deciding = quorum_completing_messages(run, &requests);
+        let mut deciding = requests_choosing_new_command(run, &requests);
         // If a misconception makes several choices look correct, assume a wrong one is picked.
         if deciding.len() > 1 {
             deciding.retain(|request| Some(request) != correct.as_ref());
@@ -356,7 +357,7 @@ pub(super) fn draft_deciding_message_question(rng: &mut Rng) -> Option<Draft> {
 }
 
 /// Returns those of `requests` that would cause a new command to be chosen if delivered next.
-fn quorum_completing_messages(run: &RunBuilder, requests: &[Envelope]) -> Vec<Envelope> {
+fn requests_choosing_new_command(run: &RunBuilder, requests: &[Envelope]) -> Vec<Envelope> {
     let completes_quorum = |request: &&Envelope| {
         let mut after = run.clone();
         after.deliver_with_reply(request);
@@ -400,7 +401,7 @@ pub(super) fn draft_disk_loss_question(rng: &mut Rng) -> Option<Draft> {
     let chosen = run.chosen_commands().pop_first()?;
     let mut sentences = Vec::new();
     for id in run.acceptor_ids() {
-        if let Some((quorum, command)) = conflict_after_disk_loss(&run, id, chosen) {
+        if let Some((quorum, command)) = conflicting_quorum_after_disk_loss(&run, id, chosen) {
             let quorum = join_with_and(quorum);
             sentences.push(format!(
                 "If {id} loses its disk, promises from {quorum} lead to {command}."
@@ -418,7 +419,7 @@ pub(super) fn draft_disk_loss_question(rng: &mut Rng) -> Option<Draft> {
     let choices = to_strings(&["A0 or A1", "A0 or A2", "A1 or A2", NONE_OF_THEM]);
     let solve = move |run: &mut RunBuilder| {
         let mut critical = run.acceptor_ids();
-        critical.retain(|id| conflict_after_disk_loss(run, *id, chosen).is_some());
+        critical.retain(|id| conflicting_quorum_after_disk_loss(run, *id, chosen).is_some());
         if critical.is_empty() {
             return NONE_OF_THEM.to_owned();
         }
@@ -435,7 +436,7 @@ pub(super) fn draft_disk_loss_question(rng: &mut Rng) -> Option<Draft> {
 
 /// Returns a quorum that leads the new leader to a command other than `chosen` once `id` has lost
 /// its disk, together with that command.
-fn conflict_after_disk_loss(
+fn conflicting_quorum_after_disk_loss(
     run: &RunBuilder,
     id: AcceptorId,
     chosen: CommandId,

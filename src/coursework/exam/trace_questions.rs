@@ -9,11 +9,11 @@ use crate::sim::format::format_ballot_num;
 use crate::sim::rng::Rng;
 
 use super::draft::{
-    CHOSEN_CHOICES, Draft, NONE, describe_most_voted, format_chosen_commands, random_subset,
-    to_strings,
+    CHOSEN_CHOICES, Draft, NONE, explain_whether_majority_accepted, format_chosen_commands,
+    random_subset, to_strings,
 };
 use super::misconception::Misconception;
-use super::run_builder::{ALL_ELECTIONS, Delivery, RunBuilder};
+use super::run_builder::{ALL_ELECTIONS, RequestDeliveryKey, RunBuilder};
 
 const OWN_PROPOSALS: &str = "L0's own proposal is A, L1's is B and L2's is C.";
 
@@ -37,11 +37,14 @@ const LOGGED_MISCONCEPTIONS: [Misconception; 6] = [
 /// Asks which command is chosen after a sequence of deliveries.
 pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     let start = RunBuilder::new(3, 1);
-    let deliveries = start.clone().random_walk(rng, &ALL_ELECTIONS).deliveries();
+    let deliveries = start
+        .clone()
+        .random_walk(rng, &ALL_ELECTIONS)
+        .deliveries_to_acceptors();
     // Consecutive deliveries of the same broadcast share a line.
-    let mut groups: Vec<Vec<Delivery>> = deliveries
+    let mut groups: Vec<Vec<RequestDeliveryKey>> = deliveries
         .chunk_by(|a, b| (a.kind, a.ballot) == (b.kind, b.ballot))
-        .map(<[Delivery]>::to_vec)
+        .map(<[RequestDeliveryKey]>::to_vec)
         .collect();
     for group in &mut groups {
         group.sort_unstable();
@@ -51,7 +54,7 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     }
     let mut lines = Vec::new();
     for (group, number) in groups.iter().zip(1..) {
-        let Delivery { kind, ballot, .. } = group[0];
+        let RequestDeliveryKey { kind, ballot, .. } = group[0];
         let acceptors = join_with_and(group.iter().map(|delivery| delivery.to));
         lines.push(format!(
             "{number}  {kind} for ballot {ballot} reaches {acceptors}"
@@ -60,8 +63,8 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     let deliveries = groups.concat();
     let mut end = start.clone();
     end.deliver_all(&deliveries);
-    let mut explanation = vec![describe_most_voted(&end, "accepted")];
-    explanation.extend(explain_adopted_proposal(&end));
+    let mut explanation = vec![explain_whether_majority_accepted(&end, "accepted")];
+    explanation.extend(explain_forced_proposal(&end));
     Some(Draft {
         run: start,
         lines,
@@ -81,7 +84,7 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
 }
 
 /// Returns `true` if the order of deliveries within each group makes no difference.
-fn is_order_independent(start: &RunBuilder, groups: &[Vec<Delivery>]) -> bool {
+fn is_order_independent(start: &RunBuilder, groups: &[Vec<RequestDeliveryKey>]) -> bool {
     let mut run = start.clone();
     for group in groups {
         let mut after = run.clone();
@@ -98,7 +101,7 @@ fn is_order_independent(start: &RunBuilder, groups: &[Vec<Delivery>]) -> bool {
     true
 }
 
-fn permutations(deliveries: &[Delivery]) -> Vec<Vec<Delivery>> {
+fn permutations(deliveries: &[RequestDeliveryKey]) -> Vec<Vec<RequestDeliveryKey>> {
     if deliveries.is_empty() {
         return vec![Vec::new()];
     }
@@ -115,7 +118,7 @@ fn permutations(deliveries: &[Delivery]) -> Vec<Vec<Delivery>> {
 }
 
 /// Explains why the chosen command is not its leader's own proposal, if it isn't.
-fn explain_adopted_proposal(run: &RunBuilder) -> Option<String> {
+fn explain_forced_proposal(run: &RunBuilder) -> Option<String> {
     let (pvalue, _) = run.most_voted_pvalue()?;
     let (leader, command) = (pvalue.ballot.leader, pvalue.command);
     let own = CommandId(leader.0.into());
@@ -131,13 +134,13 @@ fn explain_adopted_proposal(run: &RunBuilder) -> Option<String> {
 pub(super) fn draft_invalid_line_question(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
     let start = RunBuilder::new(3, 1);
     let misconception = *rng.pick(&LOGGED_MISCONCEPTIONS)?;
-    let mut log = random_log(rng, start.clone().with_misconception(misconception));
+    let mut log = random_message_log(rng, start.clone().with_misconception(misconception));
     if log.len() < CANDIDATE_LINES.end {
         return None;
     }
     log.truncate(CANDIDATE_LINES.end);
     let mut end = start.clone();
-    let explanation = match first_invalid_line(&mut end, &log) {
+    let explanation = match replay_until_invalid_line(&mut end, &log) {
         Some(index) => explain_invalid_line(&end, &log[index])? + ".",
         None => "Every line follows the protocol.".to_owned(),
     };
@@ -153,7 +156,7 @@ pub(super) fn draft_invalid_line_question(rng: &mut Rng, choice_rng: &mut Rng) -
         visible_messages: None,
         text: format!("{OWN_PROPOSALS} Which is the first line that violates the protocol?"),
         choices,
-        solve: Box::new(move |run| match first_invalid_line(run, &log) {
+        solve: Box::new(move |run| match replay_until_invalid_line(run, &log) {
             Some(index) => line_label(index),
             None => NONE.to_owned(),
         }),
@@ -162,7 +165,7 @@ pub(super) fn draft_invalid_line_question(rng: &mut Rng, choice_rng: &mut Rng) -
 }
 
 /// Returns the messages that a random run from `start` would log.
-fn random_log(rng: &mut Rng, mut start: RunBuilder) -> Vec<Envelope> {
+fn random_message_log(rng: &mut Rng, mut start: RunBuilder) -> Vec<Envelope> {
     let actions = start.clone().random_walk(rng, &ALL_ELECTIONS).actions;
     let mut log = Vec::new();
     for action in actions {
@@ -211,12 +214,13 @@ fn line_label(index: usize) -> String {
 }
 
 /// Replays `log` on `run`, and returns the index of the first line that `run` doesn't reproduce.
-fn first_invalid_line(run: &mut RunBuilder, log: &[Envelope]) -> Option<usize> {
-    log.iter().position(|line| !replay_log_line(run, line))
+fn replay_until_invalid_line(run: &mut RunBuilder, log: &[Envelope]) -> Option<usize> {
+    log.iter()
+        .position(|line| !try_reproduce_logged_message(run, line))
 }
 
 /// Delivers the request that `line` answers, if any, and returns `true` if `run` sent `line`.
-fn replay_log_line(run: &mut RunBuilder, line: &Envelope) -> bool {
+fn try_reproduce_logged_message(run: &mut RunBuilder, line: &Envelope) -> bool {
     let (kind, ballot) = match &line.message {
         Message::P1b { to, .. } => (MessageKind::P1a, *to),
         Message::P2b { to, .. } => (MessageKind::P2a, to.ballot),
@@ -225,7 +229,7 @@ fn replay_log_line(run: &mut RunBuilder, line: &Envelope) -> bool {
     let ProcessId::Acceptor(to) = line.from else {
         return false;
     };
-    run.elect_and_deliver(Delivery { kind, ballot, to })
+    run.round_trip_electing_if_needed(RequestDeliveryKey { kind, ballot, to })
         .as_ref()
         == Some(line)
 }

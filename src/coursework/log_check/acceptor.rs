@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::diagnostic::{format_node_name, quote_command};
+use super::diagnostic::{quote_command, sanitize_node_name};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
@@ -14,7 +14,7 @@ pub(super) struct Vote {
     pub(super) line: LogLine,
 }
 
-pub(super) struct Promise {
+pub(super) struct PromiseCoverage {
     /// The lowest slot that the promise covers.
     pub(super) from_slot: LogSlot,
     pub(super) line: LogLine,
@@ -26,7 +26,7 @@ pub(super) struct AcceptorRecord {
     pub(super) name: String,
     /// The highest ballot promised or voted in, with the line that reached it.
     ballot: Option<(LogBallot, LogLine)>,
-    promises: BTreeMap<LogBallot, Promise>,
+    promises: BTreeMap<LogBallot, PromiseCoverage>,
     /// The votes in each slot, in ascending order of ballot.
     votes: BTreeMap<LogSlot, Vec<Vote>>,
 }
@@ -34,14 +34,14 @@ pub(super) struct AcceptorRecord {
 impl AcceptorRecord {
     pub(super) fn new(node: &str) -> Self {
         Self {
-            name: format_node_name(node),
+            name: sanitize_node_name(node),
             ballot: None,
             promises: BTreeMap::new(),
             votes: BTreeMap::new(),
         }
     }
 
-    pub(super) fn promise_for(&self, ballot: LogBallot) -> Option<&Promise> {
+    pub(super) fn promise_for(&self, ballot: LogBallot) -> Option<&PromiseCoverage> {
         self.promises.get(&ballot)
     }
 
@@ -49,7 +49,11 @@ impl AcceptorRecord {
         self.votes.get(&slot).map_or(&[], Vec::as_slice)
     }
 
-    pub(super) fn vote_for(&self, ballot: LogBallot, slot: LogSlot) -> Option<&Vote> {
+    pub(super) fn vote_in_ballot_and_slot(
+        &self,
+        ballot: LogBallot,
+        slot: LogSlot,
+    ) -> Option<&Vote> {
         let votes = self.votes_in(slot);
         let index = votes
             .binary_search_by_key(&ballot, |vote| vote.ballot)
@@ -61,7 +65,11 @@ impl AcceptorRecord {
     ///
     /// Reports need not be stored: each was checked against the votes, and the acceptor can't have
     /// voted below `ballot` since.
-    pub(super) fn reported_vote(&self, ballot: LogBallot, slot: LogSlot) -> Option<&Vote> {
+    pub(super) fn highest_vote_below_ballot(
+        &self,
+        ballot: LogBallot,
+        slot: LogSlot,
+    ) -> Option<&Vote> {
         let votes = self.votes_in(slot);
         votes[..votes.partition_point(|vote| vote.ballot < ballot)].last()
     }
@@ -84,7 +92,7 @@ impl AcceptorRecord {
         {
             self.promises.insert(
                 ballot,
-                Promise {
+                PromiseCoverage {
                     from_slot,
                     line: line.clone(),
                 },
@@ -101,7 +109,7 @@ impl AcceptorRecord {
     ) -> Result<bool, LogError> {
         let &LogPValue(ballot, slot, ref command) = pvalue;
         self.check_and_raise_ballot(ballot, LogRule::VoteNotBelowBallot, "votes in", line)?;
-        if self.vote_for(ballot, slot).is_some() {
+        if self.vote_in_ballot_and_slot(ballot, slot).is_some() {
             return Ok(false);
         }
         let vote = Vote {
@@ -146,7 +154,7 @@ impl AcceptorRecord {
     fn check_reports_only_own_votes(&self, accepted: &[LogPValue], line: &LogLine) -> CheckResult {
         for (index, LogPValue(ballot, slot, command)) in accepted.iter().enumerate() {
             if self
-                .vote_for(*ballot, *slot)
+                .vote_in_ballot_and_slot(*ballot, *slot)
                 .is_some_and(|vote| vote.command == *command)
             {
                 continue;

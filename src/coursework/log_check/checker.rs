@@ -6,12 +6,12 @@ use std::sync::Arc;
 use super::acceptor::AcceptorRecord;
 use super::chosen::ChosenCommands;
 use super::cluster::ClusterConfig;
-use super::diagnostic::{NoteKind, format_node_name, quote_command};
+use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{EventKind, LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
 use super::leader::QuorumCheck;
 use super::line::LogLine;
-use super::replica::ReplicaRecords;
+use super::replica::ReplicaNextSlots;
 
 struct Proposal {
     command: Arc<str>,
@@ -28,7 +28,7 @@ pub(super) struct Checker {
     leaders: BTreeMap<LogBallot, (String, LogLine)>,
     proposals: BTreeMap<(LogSlot, LogBallot), Proposal>,
     chosen: ChosenCommands,
-    replicas: ReplicaRecords,
+    replicas: ReplicaNextSlots,
 }
 
 impl Checker {
@@ -43,7 +43,7 @@ impl Checker {
             leaders: BTreeMap::new(),
             proposals: BTreeMap::new(),
             chosen: ChosenCommands::default(),
-            replicas: ReplicaRecords::new(cluster.first_slot),
+            replicas: ReplicaNextSlots::new(cluster.first_slot),
             cluster,
         })
     }
@@ -57,13 +57,17 @@ impl Checker {
     }
 
     /// Returns the lowest slot that has a proposal but no chosen command.
-    pub(super) fn first_open_slot(&self) -> Option<LogSlot> {
+    pub(super) fn first_proposed_unchosen_slot(&self) -> Option<LogSlot> {
         let mut slots = self.proposals.keys().map(|(slot, _)| *slot);
         slots.find(|slot| self.chosen.get(*slot).is_none())
     }
 
     /// Checks and records the next event. After an error, the checker must not be used again.
-    pub(super) fn check_event(&mut self, event: LogEvent, line: &LogLine) -> CheckResult {
+    pub(super) fn check_and_record_event(
+        &mut self,
+        event: LogEvent,
+        line: &LogLine,
+    ) -> CheckResult {
         if let Some(slot) = event.slot() {
             self.cluster.validate_slot(slot, line)?;
         }
@@ -126,7 +130,7 @@ impl Checker {
         line: &LogLine,
     ) -> CheckResult {
         let LogPValue(ballot, slot, ref command) = pvalue;
-        self.check_ballot_owner(node, ballot, line)?;
+        self.check_and_record_ballot_owner(node, ballot, line)?;
         if let Some(earlier) = self.proposals.get(&(slot, ballot)) {
             return check_one_command_per_ballot(node, &pvalue, earlier, line);
         }
@@ -143,7 +147,12 @@ impl Checker {
     }
 
     /// The log can't tell which of two leaders owns a ballot, so the error names both.
-    fn check_ballot_owner(&mut self, node: &str, ballot: LogBallot, line: &LogLine) -> CheckResult {
+    fn check_and_record_ballot_owner(
+        &mut self,
+        node: &str,
+        ballot: LogBallot,
+        line: &LogLine,
+    ) -> CheckResult {
         let (leader, first) = self
             .leaders
             .entry(ballot)
@@ -151,7 +160,7 @@ impl Checker {
         if leader == node {
             return Ok(());
         }
-        let (node, leader) = (format_node_name(node), format_node_name(leader));
+        let (node, leader) = (sanitize_node_name(node), sanitize_node_name(leader));
         let message = format!("{node} and {leader} both propose in ballot {ballot}");
         Err(LogError::violation(LogRule::OneLeaderPerBallot, message)
             .with_span(line.field_span("ballot"))
@@ -217,7 +226,7 @@ fn check_one_command_per_ballot(
         return Ok(());
     }
     let (node, first, second) = (
-        format_node_name(node),
+        sanitize_node_name(node),
         quote_command(&earlier.command),
         quote_command(command),
     );
@@ -236,7 +245,7 @@ fn unproposed_vote_error(
     line: &LogLine,
 ) -> LogError {
     let LogPValue(ballot, slot, command) = pvalue;
-    let (node, command) = (format_node_name(node), quote_command(command));
+    let (node, command) = (sanitize_node_name(node), quote_command(command));
     let message = format!(
         "{node} votes for {command}, which was not proposed for slot {slot} in ballot {ballot}"
     );

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostic::{NoteKind, format_node_name, quote_command};
+use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
 use super::error::{CheckResult, LogError};
 use super::event::{EventKind, LogCluster, LogSlot};
 use super::line::LogLine;
@@ -21,7 +21,7 @@ impl ClusterConfig {
         let mut acceptors = BTreeSet::new();
         for acceptor in &cluster.acceptors {
             if !acceptors.insert(acceptor.clone()) {
-                let message = format!("acceptor {} is listed twice", format_node_name(acceptor));
+                let message = format!("acceptor {} is listed twice", sanitize_node_name(acceptor));
                 return Err(invalid_field_error(&line, "acceptors", &message));
             }
         }

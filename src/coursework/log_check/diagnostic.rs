@@ -158,7 +158,7 @@ impl Excerpt {
 }
 
 /// Formats a node name for a message.
-pub(super) fn format_node_name(node: &str) -> String {
+pub(super) fn sanitize_node_name(node: &str) -> String {
     escape_and_shorten(node, MAX_VALUE_CHARS)
 }
 

@@ -28,7 +28,10 @@ pub fn export_log(run: &RunTree) -> Result<String, UnsupportedReconfiguration> {
     if commands.any(|command| matches!(command.op, Op::Reconfigure(_))) {
         return Err(UnsupportedReconfiguration);
     }
-    let mut steps: Vec<&Step> = run.past_steps().map(|(_, step)| step).collect();
+    let mut steps: Vec<&Step> = run
+        .past_steps_newest_first()
+        .map(|(_, step)| step)
+        .collect();
     steps.reverse();
     let cluster = LogEvent::Cluster(to_log_cluster(run.world()));
     let events = steps.into_iter().flat_map(step_events);

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::acceptor::{AcceptorRecord, Promise, Vote};
-use super::diagnostic::{NoteKind, format_node_name, quote_command};
+use super::acceptor::{AcceptorRecord, PromiseCoverage, Vote};
+use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{EventKind, LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
@@ -15,19 +15,19 @@ pub(super) struct QuorumCheck<'a> {
 }
 
 /// An acceptor's promise, and the highest vote that it reported for one slot.
-struct PromiseReport<'a> {
+struct PromiseWithSlotVote<'a> {
     name: &'a str,
-    promise: &'a Promise,
+    promise: &'a PromiseCoverage,
     vote: Option<&'a Vote>,
 }
 
-impl<'a> PromiseReport<'a> {
+impl<'a> PromiseWithSlotVote<'a> {
     /// Returns `None` if `acceptor` has not promised `ballot`.
     fn new(acceptor: &'a AcceptorRecord, ballot: LogBallot, slot: LogSlot) -> Option<Self> {
         Some(Self {
             name: &acceptor.name,
             promise: acceptor.promise_for(ballot)?,
-            vote: acceptor.reported_vote(ballot, slot),
+            vote: acceptor.highest_vote_below_ballot(ballot, slot),
         })
     }
 
@@ -59,7 +59,7 @@ impl QuorumCheck<'_> {
         let (covering, truncated): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
-            .filter_map(|acceptor| PromiseReport::new(acceptor, ballot, slot))
+            .filter_map(|acceptor| PromiseWithSlotVote::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
         if covering.len() < self.quorum {
             return Err(self.too_few_promises_error(leader, pvalue, &covering, &truncated, line));
@@ -75,7 +75,7 @@ impl QuorumCheck<'_> {
         &self,
         leader: &str,
         pvalue: &LogPValue,
-        reports: &[PromiseReport<'_>],
+        reports: &[PromiseWithSlotVote<'_>],
         line: &LogLine,
     ) -> CheckResult {
         let &LogPValue(_, slot, ref command) = pvalue;
@@ -90,7 +90,7 @@ impl QuorumCheck<'_> {
             Some(highest) if !has_quorum => quote_command(&highest.command),
             _ => return Ok(()),
         };
-        let (leader, command) = (format_node_name(leader), quote_command(command));
+        let (leader, command) = (sanitize_node_name(leader), quote_command(command));
         let message = format!(
             "{leader} proposes {command} for slot {slot}, but the highest reported vote \
              is for {highest}"
@@ -107,22 +107,22 @@ impl QuorumCheck<'_> {
         &self,
         leader: &str,
         pvalue: &LogPValue,
-        covering: &[PromiseReport<'_>],
-        truncated: &[PromiseReport<'_>],
+        covering: &[PromiseWithSlotVote<'_>],
+        truncated: &[PromiseWithSlotVote<'_>],
         line: &LogLine,
     ) -> LogError {
         let &LogPValue(ballot, slot, _) = pvalue;
-        let (name, count, quorum) = (format_node_name(leader), covering.len(), self.quorum);
+        let (name, count, quorum) = (sanitize_node_name(leader), covering.len(), self.quorum);
         let message = format!(
             "{name} proposes in ballot {ballot} with {count} of the {quorum} promises it needs"
         );
         let mut error = LogError::violation(LogRule::QuorumOfPromises, message)
             .with_span(line.field_span("ballot"));
-        for PromiseReport { name, promise, .. } in covering {
+        for PromiseWithSlotVote { name, promise, .. } in covering {
             error =
                 error.with_evidence(promise.line.field_span("node"), format!("{name} promised"));
         }
-        for PromiseReport { promise, .. } in truncated {
+        for PromiseWithSlotVote { promise, .. } in truncated {
             let label = format!("does not count for slot {slot}");
             error = error.with_evidence(promise.line.field_span("from_slot"), label);
         }
@@ -153,7 +153,7 @@ impl QuorumCheck<'_> {
             .max_by_key(|votes| votes.len())
             .map_or(&[][..], Vec::as_slice);
         let (count, quorum) = (best.len(), self.quorum);
-        let (decider, command) = (format_node_name(leader), quote_command(command));
+        let (decider, command) = (sanitize_node_name(leader), quote_command(command));
         let message = format!(
             "{decider} decides {command} for slot {slot} with {count} of the {quorum} \
              votes it needs in one ballot"
@@ -161,7 +161,11 @@ impl QuorumCheck<'_> {
         let mut error = LogError::violation(LogRule::QuorumOfVotes, message)
             .with_span(line.field_span("command"));
         for (node, vote) in by_ballot.values().rev().flatten() {
-            let label = format!("{} voted in ballot {}", format_node_name(node), vote.ballot);
+            let label = format!(
+                "{} voted in ballot {}",
+                sanitize_node_name(node),
+                vote.ballot
+            );
             error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
         let has_voted = best.iter().any(|(node, _)| *node == leader);

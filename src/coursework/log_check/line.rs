@@ -26,7 +26,7 @@ pub(super) struct Span<'a> {
 }
 
 impl LogLine {
-    pub(super) fn span(&self, Range { start, end }: Range<usize>) -> Span<'_> {
+    pub(super) fn byte_range_span(&self, Range { start, end }: Range<usize>) -> Span<'_> {
         Span {
             line: self,
             start,
@@ -35,11 +35,11 @@ impl LogLine {
     }
 
     pub(super) fn full_span(&self) -> Span<'_> {
-        self.span(0..self.text.len())
+        self.byte_range_span(0..self.text.len())
     }
 
     /// Returns the name and the value of each field.
-    pub(super) fn field_spans(&self) -> Vec<(String, Span<'_>)> {
+    pub(super) fn field_names_and_value_spans(&self) -> Vec<(String, Span<'_>)> {
         let children = self.full_span().json_children();
         let pairs = children.chunks_exact(2);
         pairs
@@ -49,7 +49,10 @@ impl LogLine {
 
     /// Returns the value of field `name`, or the whole line if there is none.
     pub(super) fn field_span(&self, name: &str) -> Span<'_> {
-        let field = self.field_spans().into_iter().find(|(key, _)| key == name);
+        let field = self
+            .field_names_and_value_spans()
+            .into_iter()
+            .find(|(key, _)| key == name);
         field.map_or(self.full_span(), |(_, value)| value)
     }
 
@@ -86,7 +89,10 @@ impl Span<'_> {
                 return children;
             };
             let start = self.end - rest.len();
-            children.push(self.line.span(start..start + values.byte_offset()));
+            children.push(
+                self.line
+                    .byte_range_span(start..start + values.byte_offset()),
+            );
             rest = &rest[values.byte_offset()..];
         }
     }

@@ -60,7 +60,7 @@ pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = EventReader::new(input);
     let outcome = check_events(&mut reader);
     // A skipped event can hide a violation or fake one, so every outcome mentions it.
-    match (outcome, reader.skipped_event_warning()) {
+    match (outcome, reader.skipped_non_json_line_warning()) {
         (Ok(summary), warning) => Ok(LogSummary { warning, ..summary }),
         (Err(error), Some(warning)) => Err(error.with_note(NoteKind::Warning, warning)),
         (Err(error), None) => Err(error),
@@ -85,7 +85,7 @@ fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, Lo
     let mut summary = LogSummary::default();
     while let Some((event, line)) = reader.next_event()? {
         summary.count_event(&event);
-        checker.check_event(event, &line)?;
+        checker.check_and_record_event(event, &line)?;
     }
     if summary.events == 0 {
         let line = checker.cluster_line();
@@ -95,7 +95,7 @@ fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, Lo
             .with_example_event(EventKind::Promise));
     }
     summary.chosen_slots = checker.chosen_slot_count();
-    summary.first_open_slot = checker.first_open_slot();
+    summary.first_open_slot = checker.first_proposed_unchosen_slot();
     Ok(summary)
 }
 

@@ -33,7 +33,7 @@ impl<R: BufRead> EventReader<R> {
 
     /// Returns the event on the next line that starts with `{`, or `None` at the end of the input.
     pub(super) fn next_event(&mut self) -> Result<Option<(LogEvent, LogLine)>, LogError> {
-        while self.read_line()? {
+        while self.read_line_into_buffer()? {
             let bytes = self.buffer.trim_ascii_end();
             let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
             let text = String::from_utf8_lossy(bytes);
@@ -55,7 +55,7 @@ impl<R: BufRead> EventReader<R> {
         Ok(None)
     }
 
-    pub(super) fn skipped_event_warning(&self) -> Option<String> {
+    pub(super) fn skipped_non_json_line_warning(&self) -> Option<String> {
         let number = self.first_skipped_event?;
         Some(format!(
             "line {number} looks like an event, but was skipped because it doesn't start with `{{`"
@@ -63,7 +63,7 @@ impl<R: BufRead> EventReader<R> {
     }
 
     /// Fills the buffer with the next line. Returns `false` at the end of the input.
-    fn read_line(&mut self) -> Result<bool, LogError> {
+    fn read_line_into_buffer(&mut self) -> Result<bool, LogError> {
         self.buffer.clear();
         self.line_number += 1;
         let mut limited = self.input.by_ref().take(MAX_LINE_BYTES as u64);
@@ -95,7 +95,7 @@ fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
         .take_while(|(start, _)| *start < error.column())
         .last();
     let span = offending.map_or(line.full_span(), |(start, character)| {
-        line.span(start..start + character.len_utf8())
+        line.byte_range_span(start..start + character.len_utf8())
     });
     let explanation =
         LogError::unusable(format!("invalid JSON: {}", message_without_position(error)))
@@ -109,7 +109,7 @@ fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
 }
 
 fn invalid_event_error(line: &LogLine, error: &serde_json::Error) -> LogError {
-    for (name, value) in line.field_spans() {
+    for (name, value) in line.field_names_and_value_spans() {
         if let Some(expected) = expected_type_if_mismatched(&name, value) {
             return LogError::unusable(format!("`{name}` must be {expected}")).with_span(value);
         }

@@ -3,19 +3,19 @@
 use std::collections::BTreeMap;
 
 use super::chosen::ChosenCommands;
-use super::diagnostic::{NoteKind, format_node_name, quote_command};
+use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::LogSlot;
 use super::line::LogLine;
 
 /// The position of every replica in the sequence of slots.
-pub(super) struct ReplicaRecords {
+pub(super) struct ReplicaNextSlots {
     first_slot: LogSlot,
     /// The next slot of each replica, with the `apply` or `resume` line that moved it there.
     next_slot: BTreeMap<String, (LogSlot, LogLine)>,
 }
 
-impl ReplicaRecords {
+impl ReplicaNextSlots {
     pub(super) fn new(first_slot: LogSlot) -> Self {
         Self {
             first_slot,
@@ -56,7 +56,7 @@ impl ReplicaRecords {
         if (next..=unskippable).contains(&slot) {
             return Ok(());
         }
-        let name = format_node_name(node);
+        let name = sanitize_node_name(node);
         let violation = |message| {
             LogError::violation(LogRule::ApplyInOrder, message).with_span(line.field_span("slot"))
         };
@@ -95,7 +95,7 @@ fn check_applied_is_chosen(
     if chosen.get(slot) == Some(command) {
         return Ok(());
     }
-    let (name, command) = (format_node_name(node), quote_command(command));
+    let (name, command) = (sanitize_node_name(node), quote_command(command));
     let message = format!("{name} applies {command}, which is not chosen for slot {slot}");
     let error =
         LogError::violation(LogRule::ApplyChosen, message).with_span(line.field_span("command"));
@@ -115,7 +115,7 @@ fn check_not_duplicate(
     else {
         return Ok(());
     };
-    let (name, command) = (format_node_name(node), quote_command(command));
+    let (name, command) = (sanitize_node_name(node), quote_command(command));
     let message =
         format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
     let help = "if these are two different requests, include the client and a sequence number \

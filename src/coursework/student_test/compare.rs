@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::protocol::{AcceptorId, Ballot, CommandId, PValue};
 
-use super::execute::{ChooseResult, Delivery, TestFailure};
+use super::execute::{AcceptorCallRecord, ChooseResult, TestFailure};
 use super::program::{AcceptorReply, AcceptorRequest, CallTrace};
 
 /// A call to the student's code, with its actual and expected results.
@@ -42,7 +42,7 @@ impl AcceptorHistory {
     /// Compares `delivery` with the paper's acceptor, and records what it commits to.
     pub(super) fn compare_and_record(
         &mut self,
-        delivery: &Delivery,
+        delivery: &AcceptorCallRecord,
         step: u32,
         failure: TestFailure,
     ) -> CallComparison {
@@ -100,7 +100,7 @@ impl AcceptorHistory {
         }
     }
 
-    fn describe_safety_mistake(&self, delivery: &Delivery) -> Option<String> {
+    fn describe_safety_mistake(&self, delivery: &AcceptorCallRecord) -> Option<String> {
         let reply = delivery.reply.as_ref().filter(|_| delivery.is_granted())?;
         let id = delivery.acceptor;
         let broken_promise = self.describe_broken_promise(id, delivery.request);
@@ -171,7 +171,10 @@ impl AcceptorHistory {
 
 /// Describes the mistake if `delivery` rejects `blocked`, a request that the paper's acceptor
 /// always grants.
-fn describe_needless_refusal(delivery: &Delivery, blocked: AcceptorRequest) -> Option<String> {
+fn describe_needless_refusal(
+    delivery: &AcceptorCallRecord,
+    blocked: AcceptorRequest,
+) -> Option<String> {
     if delivery.request != blocked || delivery.is_granted() {
         return None;
     }

@@ -93,7 +93,7 @@ impl StudentCounterexample {
     /// Returns the run, positioned at its end. It is for viewing only: it holds recorded return
     /// values, so a new action would be handled by the paper's code. Of the simulator's
     /// invariants, only agreement is meaningful in it.
-    pub fn run(&self) -> &RunTree {
+    pub fn run_tree(&self) -> &RunTree {
         &self.run
     }
 
@@ -166,7 +166,7 @@ impl StudentCounterexample {
     }
 
     /// Returns `true` if `process` is one of the student's acceptors. The tester never looks inside
-    /// those, so their fields in [`Self::run`] are only what `p1a` and `p2a` last returned.
+    /// those, so their fields in [`Self::run_tree`] are only what `p1a` and `p2a` last returned.
     pub fn is_student_acceptor(&self, process: ProcessId) -> bool {
         self.role == StudentRole::Acceptor && matches!(process, ProcessId::Acceptor(_))
     }

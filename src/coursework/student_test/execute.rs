@@ -49,12 +49,12 @@ pub(super) enum Outcome {
         /// All of the leader's proposals.
         proposals: BTreeMap<Slot, CommandId>,
     },
-    Delivery(Delivery),
+    Delivery(AcceptorCallRecord),
 }
 
 /// A call to an acceptor, with its reply and its consequences.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Delivery {
+pub(super) struct AcceptorCallRecord {
     pub(super) acceptor: AcceptorId,
     pub(super) request: AcceptorRequest,
     pub(super) reply: Option<AcceptorReply>,
@@ -65,7 +65,7 @@ pub(super) struct Delivery {
     pub(super) choose_results: Vec<ChooseResult>,
 }
 
-impl Delivery {
+impl AcceptorCallRecord {
     /// Returns `true` if the acceptor promised or accepted.
     pub(super) fn is_granted(&self) -> bool {
         let ballot_num = self.reply.as_ref().and_then(|reply| reply.ballot_num);
@@ -111,7 +111,7 @@ impl ProgramUnderTest<'_> {
         while runs.iter().any(|run| !run.remaining.is_empty()) {
             let calls: Vec<_> = runs
                 .iter()
-                .flat_map(ScheduleRunner::acceptor_calls)
+                .flat_map(ScheduleRunner::pending_acceptor_calls)
                 .collect();
             let mut replies = acceptors.call_acceptors(&calls)?.into_iter();
             for run in &mut runs {
@@ -119,7 +119,7 @@ impl ProgramUnderTest<'_> {
             }
             let calls: Vec<_> = runs
                 .iter()
-                .flat_map(ScheduleRunner::choose_calls)
+                .flat_map(ScheduleRunner::pending_choose_calls)
                 .cloned()
                 .collect();
             let mut commands = leader.call_choose(&calls)?.into_iter();
@@ -216,7 +216,7 @@ impl<'a> ScheduleRunner<'a> {
         }
     }
 
-    fn acceptor_calls(&self) -> impl Iterator<Item = AcceptorCall> {
+    fn pending_acceptor_calls(&self) -> impl Iterator<Item = AcceptorCall> {
         self.next_event_batch().iter().filter_map(|event| {
             let (acceptor, request) = self.request_for_event(event)?;
             let object = self.first_object + usize::from(acceptor);
@@ -234,7 +234,7 @@ impl<'a> ScheduleRunner<'a> {
         for event in segment {
             let delivery = self.request_for_event(event).map(|(acceptor, request)| {
                 let (reply, trace) = replies.next().expect("one result per call");
-                Delivery {
+                AcceptorCallRecord {
                     acceptor,
                     request,
                     reply,
@@ -254,12 +254,12 @@ impl<'a> ScheduleRunner<'a> {
     }
 
     /// Applies an election or a `delivery`. A p2a that was never sent has none, and is skipped.
-    fn apply_event(&mut self, event: &Event, delivery: Option<Delivery>) {
+    fn apply_event(&mut self, event: &Event, delivery: Option<AcceptorCallRecord>) {
         let outcome = if let EventKind::Elect {
             restart, proposals, ..
         } = &event.kind
         {
-            self.elect(event.ballot, *restart, proposals)
+            self.start_election(event.ballot, *restart, proposals)
         } else if let Some(delivery) = delivery {
             self.handle_acceptor_reply(&event.kind, delivery)
         } else {
@@ -269,7 +269,12 @@ impl<'a> ScheduleRunner<'a> {
         self.outcomes.push(outcome);
     }
 
-    fn elect(&mut self, ballot: Ballot, restart: bool, new: &BTreeMap<Slot, CommandId>) -> Outcome {
+    fn start_election(
+        &mut self,
+        ballot: Ballot,
+        restart: bool,
+        new: &BTreeMap<Slot, CommandId>,
+    ) -> Outcome {
         let leader = self.leaders.entry(ballot.leader).or_default();
         let restarted = restart && !leader.proposals.is_empty();
         if restarted {
@@ -289,12 +294,16 @@ impl<'a> ScheduleRunner<'a> {
         }
     }
 
-    fn handle_acceptor_reply(&mut self, kind: &EventKind, mut delivery: Delivery) -> Outcome {
+    fn handle_acceptor_reply(
+        &mut self,
+        kind: &EventKind,
+        mut delivery: AcceptorCallRecord,
+    ) -> Outcome {
         let reply_lost = matches!(kind, EventKind::P1a { reply_lost, .. } if *reply_lost);
         if delivery.is_granted() && !reply_lost {
             match delivery.request {
                 AcceptorRequest::P1a(_) => {
-                    delivery.reaches_scout = self.deliver_promise_to_scout(&delivery)
+                    delivery.reaches_scout = self.deliver_promise_to_scout(&delivery);
                 }
                 AcceptorRequest::P2a(pvalue) => self.count_vote(pvalue, delivery.acceptor),
             }
@@ -303,7 +312,7 @@ impl<'a> ScheduleRunner<'a> {
     }
 
     /// Passes a promise to its scout. Returns `false` if that scout is no longer running.
-    fn deliver_promise_to_scout(&mut self, promise: &Delivery) -> bool {
+    fn deliver_promise_to_scout(&mut self, promise: &AcceptorCallRecord) -> bool {
         let ballot = promise.request.ballot();
         let leader = self.leaders.entry(ballot.leader).or_default();
         let Some(mut scout) = leader.scout.take_if(|scout| scout.ballot == ballot) else {
@@ -312,7 +321,7 @@ impl<'a> ScheduleRunner<'a> {
         scout.promised.insert(promise.acceptor);
         let reported = promise.reply.iter().flat_map(|reply| &reply.accepted);
         scout.pvalues.extend(reported);
-        if scout.promised.len() < self.schedule.majority() {
+        if scout.promised.len() < self.schedule.majority_size() {
             leader.scout = Some(scout);
             return true;
         }
@@ -320,7 +329,7 @@ impl<'a> ScheduleRunner<'a> {
         let pvalues = Vec::from_iter(scout.pvalues);
         let calls = pvalues.chunk_by(|a, b| a.slot == b.slot).map(|reported| {
             let mut accepted = reported.to_vec();
-            accepted.sort_by_key(|pvalue| self.schedule.report_order(pvalue.ballot));
+            accepted.sort_by_key(|pvalue| self.schedule.pvalue_sort_key(pvalue.ballot));
             let wanted = leader.proposals.get(&reported[0].slot).copied();
             ChooseCall { wanted, accepted }
         });
@@ -332,7 +341,7 @@ impl<'a> ScheduleRunner<'a> {
         true
     }
 
-    fn choose_calls(&self) -> impl Iterator<Item = &ChooseCall> {
+    fn pending_choose_calls(&self) -> impl Iterator<Item = &ChooseCall> {
         self.adoption.iter().flat_map(|adoption| &adoption.calls)
     }
 
@@ -370,11 +379,11 @@ impl<'a> ScheduleRunner<'a> {
 
     fn is_chosen(&self, pvalue: PValue) -> bool {
         let voters = (pvalue, AcceptorId(0))..=(pvalue, AcceptorId(u8::MAX));
-        self.votes.range(voters).count() >= self.schedule.majority()
+        self.votes.range(voters).count() >= self.schedule.majority_size()
     }
 
     fn find_progress_failure(&self) -> Option<TestFailure> {
-        let (ballot, slots) = self.schedule.uncontested_ballot()?;
+        let (ballot, slots) = self.schedule.uncontested_ballot_and_slots()?;
         let Some(proposals) = self.proposed.get(&ballot) else {
             return Some(TestFailure::NotAdopted(ballot));
         };

@@ -150,13 +150,13 @@ impl Generator<'_> {
         let ballot = self.next_ballot();
         let restart = self.percent_chance(self.profile.restart);
         let proposals = self.random_proposals();
-        let election = self.election_event_kind(restart, proposals);
+        let election = self.new_elect_event_kind(restart, proposals);
         self.push(start, ballot, election);
 
         // A bare majority hears the p1a in time: the less quorums overlap, the more each
         // acceptor's reply matters.
         let acceptors = self.pick_p1a_receiver_order();
-        let (quorum, others) = acceptors.split_at(self.majority());
+        let (quorum, others) = acceptors.split_at(self.majority_size());
         let mut adopted_at = start;
         for &acceptor in quorum {
             let tick = self.random_arrival_tick(start, self.profile.p1a_delay);
@@ -206,7 +206,7 @@ impl Generator<'_> {
             && self.percent_chance(75);
         let mut tick = self.random_arrival_tick(sent_at, self.profile.p2a_delay);
         if is_held {
-            tick = self.tick_after_all_elections(tick);
+            tick = self.tick_postponed_past_elections(tick);
         }
         self.push(tick, ballot, kind.clone());
         if self.percent_chance(self.profile.duplicate) {
@@ -241,9 +241,9 @@ impl Generator<'_> {
     /// so that there is a chosen command to contradict.
     fn p2a_receivers(&mut self, quorum: &[AcceptorId]) -> Vec<AcceptorId> {
         let count = if self.is_final_election() || self.percent_chance(self.profile.p2a_majority) {
-            self.majority()
+            self.majority_size()
         } else {
-            1 + self.rng.next_below(self.majority() - 1)
+            1 + self.rng.next_below(self.majority_size() - 1)
         };
         let mut receivers = match self.profile.quorums {
             QuorumStrategy::LateVotes => return quorum.to_vec(),
@@ -277,9 +277,9 @@ impl Generator<'_> {
                 self.a0_then_others_descending()
             }
         };
-        quorum.truncate(self.majority());
+        quorum.truncate(self.majority_size());
 
-        let mut kinds = vec![self.election_event_kind(true, proposals)];
+        let mut kinds = vec![self.new_elect_event_kind(true, proposals)];
         kinds.extend(quorum.iter().map(|&acceptor| EventKind::P1a {
             acceptor,
             reply_lost: false,
@@ -303,7 +303,7 @@ impl Generator<'_> {
         proposals
     }
 
-    fn election_event_kind(
+    fn new_elect_event_kind(
         &mut self,
         restart: bool,
         proposals: BTreeMap<Slot, CommandId>,
@@ -349,13 +349,13 @@ impl Generator<'_> {
 
     fn duplicate_arrival_tick(&mut self, first_arrival: usize) -> usize {
         if self.percent_chance(40) {
-            return self.tick_after_all_elections(first_arrival);
+            return self.tick_postponed_past_elections(first_arrival);
         }
         self.random_arrival_tick(first_arrival, 50)
     }
 
     /// Postpones `tick` past the last contested election, keeping postponed messages in order.
-    fn tick_after_all_elections(&self, tick: usize) -> usize {
+    fn tick_postponed_past_elections(&self, tick: usize) -> usize {
         tick + (self.profile.elections + 3) * ELECTION_TICKS
     }
 
@@ -375,7 +375,7 @@ impl Generator<'_> {
         1 + self.rng.next_below(self.profile.max_round_gap) as u32
     }
 
-    fn majority(&self) -> usize {
+    fn majority_size(&self) -> usize {
         usize::from(self.profile.acceptors) / 2 + 1
     }
 

@@ -10,7 +10,7 @@ use crate::sim::{Action, Envelope, ProcessOverride, Setup, State, Step};
 use crate::timeline::RunTree;
 
 use super::compare::{AcceptorHistory, CallComparison, compare_choose_with_pmax, describe_vote};
-use super::execute::{Delivery, ExecutedSchedule, Outcome, TestFailure};
+use super::execute::{AcceptorCallRecord, ExecutedSchedule, Outcome, TestFailure};
 use super::program::{AcceptorRequest, StudentRole};
 
 /// The description of one step of the simulator.
@@ -133,7 +133,7 @@ impl CounterexampleReplay {
 
     /// Delivers a p1a or p2a, and the promise if it reaches its scout. `later` is the rest of the
     /// run.
-    fn deliver(&mut self, delivery: &Delivery, later: &[Outcome]) {
+    fn deliver(&mut self, delivery: &AcceptorCallRecord, later: &[Outcome]) {
         let (id, request) = (delivery.acceptor, delivery.request);
         let leader = request.ballot().leader;
         let message = match request {
@@ -180,7 +180,7 @@ impl CounterexampleReplay {
     }
 
     /// Returns the acceptor's recorded reply, and a state that shows what it last returned.
-    fn acceptor_substitution(&self, delivery: &Delivery) -> ProcessOverride {
+    fn acceptor_substitution(&self, delivery: &AcceptorCallRecord) -> ProcessOverride {
         let process = self.state.world.acceptor(delivery.acceptor);
         let mut state = Acceptor::clone(&process.expect("the cluster has this acceptor").state);
         let Some(reply) = &delivery.reply else {
@@ -204,7 +204,7 @@ impl CounterexampleReplay {
     }
 
     /// Delivers the p1b that the previous step sent.
-    fn deliver_promise(&mut self, delivery: &Delivery) {
+    fn deliver_promise(&mut self, delivery: &AcceptorCallRecord) {
         let promise = self
             .steps
             .last()
@@ -269,7 +269,7 @@ impl CounterexampleReplay {
     }
 }
 
-fn describe_delivery(delivery: &Delivery, becomes_chosen: bool) -> String {
+fn describe_delivery(delivery: &AcceptorCallRecord, becomes_chosen: bool) -> String {
     let id = delivery.acceptor;
     match (delivery.request, delivery.is_granted()) {
         (AcceptorRequest::P1a(ballot), true) => format!("{id} promises ballot {ballot}."),

@@ -59,7 +59,7 @@ impl Event {
 }
 
 impl Schedule {
-    pub(super) fn majority(&self) -> usize {
+    pub(super) fn majority_size(&self) -> usize {
         usize::from(self.acceptors) / 2 + 1
     }
 
@@ -70,7 +70,7 @@ impl Schedule {
     }
 
     /// Returns the sort key of the pvalues of `ballot`, or `None` if it has no election.
-    pub(super) fn report_order(&self, ballot: Ballot) -> Option<usize> {
+    pub(super) fn pvalue_sort_key(&self, ballot: Ballot) -> Option<usize> {
         self.events.iter().find_map(|event| match event.kind {
             EventKind::Elect { report_order, .. } if event.ballot == ballot => Some(report_order),
             _ => None,
@@ -101,7 +101,7 @@ impl Schedule {
     ///
     /// That is the case if its round is higher than all others, nothing else happens after its
     /// election, and a majority receives first its p1a and then its p2a.
-    pub(super) fn uncontested_ballot(&self) -> Option<(Ballot, BTreeSet<Slot>)> {
+    pub(super) fn uncontested_ballot_and_slots(&self) -> Option<(Ballot, BTreeSet<Slot>)> {
         let start = self.events.iter().rposition(Event::is_election)?;
         let ballot = self.events[start].ballot;
         let (earlier, later) = (&self.events[..start], &self.events[start + 1..]);
@@ -126,6 +126,6 @@ impl Schedule {
             };
         }
         receivers.retain(|_, receivers| receivers.is_superset(&quorum));
-        (quorum.len() >= self.majority()).then(|| (ballot, receivers.into_keys().collect()))
+        (quorum.len() >= self.majority_size()).then(|| (ballot, receivers.into_keys().collect()))
     }
 }

@@ -41,7 +41,8 @@ pub(super) fn find_failure(
         executions.retain(|execution| execution.failure.is_some());
         if let Some(mut failing) = executions.pop() {
             // Running out of time now only makes the counterexample longer.
-            return match find_simplest_failure(subject, &mut rng, &mut failing, executions) {
+            return match replace_with_simplest_failure(subject, &mut rng, &mut failing, executions)
+            {
                 Ok(()) | Err(ProgramError::TimeLimit(_)) => Ok(Some(failing)),
                 Err(error) => Err(error),
             };
@@ -57,7 +58,7 @@ fn random_schedules(rng: &mut Rng, count: usize) -> Vec<Schedule> {
 }
 
 /// Replaces `best` with the simplest failure that can be found, run again with tracing on.
-fn find_simplest_failure(
+fn replace_with_simplest_failure(
     subject: &mut ProgramUnderTest<'_>,
     rng: &mut Rng,
     best: &mut ExecutedSchedule,

@@ -193,7 +193,7 @@ fn candidates_with_fewer_deliveries(schedule: &Schedule) -> Vec<Schedule> {
     for (index, event) in schedule.events.iter().enumerate().rev() {
         if !event.is_election() {
             candidates.push(with_edited_event_list(schedule, |events| {
-                drop(events.remove(index))
+                drop(events.remove(index));
             }));
         }
         candidates.push(with_edited_event_list(schedule, |events| {

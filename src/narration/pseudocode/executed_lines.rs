@@ -57,7 +57,7 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
 fn branches_to_annotate(step: &Step) -> impl Iterator<Item = HandlerBranch> {
     let mut counts = BTreeMap::new();
     step.handler_branches().copied().filter(move |branch| {
-        let count = counts.entry(branch.id()).or_insert(0);
+        let count = counts.entry(branch.stable_name()).or_insert(0);
         *count += 1;
         *count <= MAX_ITERATIONS
     })

@@ -69,14 +69,22 @@ impl CodeBlock {
         }
     }
 
-    fn executed_with_equality_test(self, left: Option<Ballot>, right: Ballot) -> BlockExecution {
+    fn executed_showing_ballot_equality(
+        self,
+        left: Option<Ballot>,
+        right: Ballot,
+    ) -> BlockExecution {
         self.executed_with_condition(
             left == Some(right),
             format!("{} = {right}", format_ballot_num(left)),
         )
     }
 
-    fn executed_with_greater_test(self, left: Option<Ballot>, right: Ballot) -> BlockExecution {
+    fn executed_showing_ballot_greater(
+        self,
+        left: Option<Ballot>,
+        right: Ballot,
+    ) -> BlockExecution {
         self.executed_with_condition(
             left > Some(right),
             format!("{} > {right}", format_ballot_num(left)),
@@ -143,27 +151,27 @@ impl<'a> BranchTracer<'a> {
             }
             Branch::Adopted { ballot } => vec![
                 B::OnAdopted.executed(),
-                B::AdoptedCheck.executed_with_equality_test(Some(ballot), ballot),
+                B::AdoptedCheck.executed_showing_ballot_equality(Some(ballot), ballot),
                 B::Pmax.executed(),
                 B::Activate.executed(),
             ],
             Branch::AdoptedStale { ballot, ballot_num } => {
                 vec![
                     B::OnAdopted.executed(),
-                    B::AdoptedCheck.executed_with_equality_test(Some(ballot), ballot_num),
+                    B::AdoptedCheck.executed_showing_ballot_equality(Some(ballot), ballot_num),
                 ]
             }
             Branch::Pmax { accepted, own } => vec![self.trace_pmax(accepted, own)],
             Branch::Preempted { by, ballot_num } => vec![
                 B::OnPreempted.executed(),
-                B::PreemptedCheck.executed_with_greater_test(by, ballot_num),
+                B::PreemptedCheck.executed_showing_ballot_greater(by, ballot_num),
                 B::Deactivate.executed(),
                 B::MonitorRival.executed(),
             ],
             Branch::PreemptedStale { by, ballot_num } => {
                 vec![
                     B::OnPreempted.executed(),
-                    B::PreemptedCheck.executed_with_greater_test(by, ballot_num),
+                    B::PreemptedCheck.executed_showing_ballot_greater(by, ballot_num),
                 ]
             }
             Branch::PingSent { rival } => {
@@ -186,15 +194,15 @@ impl<'a> BranchTracer<'a> {
                 ..
             } => vec![
                 B::OnP1b.executed(),
-                B::PromiseCheck.executed_with_equality_test(ballot_num, ballot),
+                B::PromiseCheck.executed_showing_ballot_equality(ballot_num, ballot),
                 B::CountPromise.executed(),
                 self.trace_quorum_check(Phase::One, count),
             ],
             Branch::P1bQuorum { .. } => vec![B::SendAdopted.executed()],
             Branch::P1bPreempted { ballot, by, .. } => vec![
                 B::OnP1b.executed(),
-                B::PromiseCheck.executed_with_equality_test(by, ballot),
-                B::HigherP1bCheck.executed_with_greater_test(by, ballot),
+                B::PromiseCheck.executed_showing_ballot_equality(by, ballot),
+                B::HigherP1bCheck.executed_showing_ballot_greater(by, ballot),
                 B::PreemptScout.executed(),
             ],
             Branch::P1bWithoutScout { ballot, .. } => {
@@ -212,7 +220,7 @@ impl<'a> BranchTracer<'a> {
                 ..
             } => vec![
                 B::OnP2b.executed(),
-                B::VoteCheck.executed_with_equality_test(ballot_num, pvalue.ballot),
+                B::VoteCheck.executed_showing_ballot_equality(ballot_num, pvalue.ballot),
                 B::CountVote.executed(),
                 self.trace_quorum_check(Phase::Two, count),
             ],
@@ -319,7 +327,7 @@ impl<'a> BranchTracer<'a> {
                 let values = format!(
                     "slot {}: {}",
                     configuration.first_slot(),
-                    self.format_acceptors(configuration)
+                    self.format_configuration_acceptors(configuration)
                 );
                 vec![
                     B::OnReconfiguration.executed(),
@@ -330,7 +338,7 @@ impl<'a> BranchTracer<'a> {
                 vec![
                     B::UnadoptedCheck.executed(),
                     B::ScoutConfiguration
-                        .executed_with_values(self.format_acceptors(configuration)),
+                        .executed_with_values(self.format_configuration_acceptors(configuration)),
                 ]
             }
             Branch::ProposalDeferred { .. } => {
@@ -347,7 +355,7 @@ impl<'a> BranchTracer<'a> {
         pvalue_label(self.view, pvalue, LabelLength::Full)
     }
 
-    fn format_acceptors(self, configuration: Configuration) -> String {
+    fn format_configuration_acceptors(self, configuration: Configuration) -> String {
         comma_separated(self.protocol_context().acceptors_of(configuration))
     }
 
@@ -453,8 +461,8 @@ fn trace_p2b_rejection(
 ) -> Vec<BlockExecution> {
     vec![
         CodeBlock::OnP2b.executed(),
-        CodeBlock::VoteCheck.executed_with_equality_test(ballot_num, pvalue.ballot),
-        CodeBlock::HigherP2bCheck.executed_with_greater_test(ballot_num, pvalue.ballot),
+        CodeBlock::VoteCheck.executed_showing_ballot_equality(ballot_num, pvalue.ballot),
+        CodeBlock::HigherP2bCheck.executed_showing_ballot_greater(ballot_num, pvalue.ballot),
         outcome.executed(),
     ]
 }

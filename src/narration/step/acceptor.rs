@@ -1,7 +1,7 @@
 //! Narration of an acceptor's steps: adopting a ballot, accepting a pvalue, rejecting either.
 
 use crate::narration::phrases::{
-    PhraseFormatter, ReportedVotes, quorum_noun, spell_count_with_noun,
+    PhraseFormatter, ReportedVotesSummary, quorum_noun, spell_count_with_noun,
 };
 use crate::narration::visibility::HideableConcept;
 use crate::protocol::{Acceptor, AcceptorId, Ballot, HandlerBranch, PValue, Phase};
@@ -53,10 +53,10 @@ impl AcceptorStepNarrator<'_> {
             .state
     }
 
-    fn reported_votes(self) -> ReportedVotes {
+    fn reported_votes(self) -> ReportedVotesSummary {
         match self.step.sent_messages().next() {
-            Some(reply) => ReportedVotes::from_p1b(&reply.message),
-            None => ReportedVotes::None,
+            Some(reply) => ReportedVotesSummary::from_p1b(&reply.message),
+            None => ReportedVotesSummary::None,
         }
     }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::narration::actions::action_label;
-use crate::narration::hints::too_few_acceptors_hint;
+use crate::narration::cluster_remarks::too_few_acceptors_hint;
 use crate::narration::messages::label_for_sentence;
 use crate::narration::phrases::{PhraseFormatter, join_with_and, machines_with_is_or_are};
 use crate::narration::visibility::HideableConcept;
@@ -68,7 +68,7 @@ pub(super) fn describe_partition(
 
 /// Returns `true` if every process but the clients is on a side of `partition`.
 fn partition_covers_cluster(world: &World, partition: &Partition) -> bool {
-    let machines = partition.machines();
+    let machines = partition.machines_with_cut_links();
     world.cluster().processes().all(|process| {
         matches!(process, ProcessId::Client(_))
             || machines.iter().any(|machine| machine.hosts(process))
@@ -156,7 +156,7 @@ pub(super) fn describe_disk_wipe(
 /// It is empty if the machine has no disk, or if the learner is meant to find out what is missing.
 fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Machine) -> String {
     let context = step.after.world.context();
-    let fields = machine.processes().flat_map(durable_fields);
+    let fields = machine.processes().flat_map(required_stable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
         fields.partition(|field| context.config.survives_crash(**field));
     // "A0 crashes and restarts" already has its "and".
@@ -189,7 +189,7 @@ fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Ma
 }
 
 /// Returns the fields that `process` keeps on disk in correct Paxos.
-const fn durable_fields(process: ProcessId) -> &'static [StableField] {
+const fn required_stable_fields(process: ProcessId) -> &'static [StableField] {
     match process {
         ProcessId::Client(_) => &[],
         ProcessId::Replica(_) => &[

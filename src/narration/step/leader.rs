@@ -5,8 +5,8 @@ mod adoption;
 use std::collections::BTreeSet;
 
 use crate::narration::phrases::{
-    PhraseFormatter, ReportedVotes, format_n_more, monitored_leader_names, spell_count_with_noun,
-    spell_number,
+    PhraseFormatter, ReportedVotesSummary, format_n_more, monitored_leader_names,
+    spell_count_with_noun, spell_number,
 };
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
@@ -35,7 +35,7 @@ pub(super) fn describe_leader_step(
     for branch in step.handler_branches() {
         match *branch {
             HandlerBranch::Adopted { ballot } => return leader.describe_becoming_active(ballot),
-            HandlerBranch::Preempted { by: Some(by), .. } if leader.preemption_changed_leader() => {
+            HandlerBranch::Preempted { by: Some(by), .. } if leader.preemption_changed_state() => {
                 return leader.describe_preemption(by);
             }
             _ => {}
@@ -136,7 +136,7 @@ impl<'a> LeaderStepNarrator<'a> {
     }
 
     /// Returns `false` if a preemption tells the leader nothing new.
-    fn preemption_changed_leader(self) -> bool {
+    fn preemption_changed_state(self) -> bool {
         self.before.active != self.after.active
             || self.before.preempted_by != self.after.preempted_by
             || self.before.ballot_num != self.after.ballot_num
@@ -321,7 +321,7 @@ impl<'a> LeaderStepNarrator<'a> {
         let summary = format!("{id} needs {}", format_n_more(missing, "promise"));
         let reported = self
             .delivered_message()
-            .map_or(ReportedVotes::None, ReportedVotes::from_p1b);
+            .map_or(ReportedVotesSummary::None, ReportedVotesSummary::from_p1b);
         let (Some(pvalues), Some(votes)) = (
             reported.format_notation(phrases),
             reported.format_plain_english(phrases),

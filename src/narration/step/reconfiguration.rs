@@ -39,7 +39,7 @@ pub(super) fn describe_reconfiguration_step(
             Some(narrator.describe_deferred_proposal(slot, command))
         }
         HandlerBranch::SpawnCommander { pvalue } if begins_with_commander => {
-            Some(narrator.describe_resumed_proposal(pvalue.slot))
+            Some(narrator.describe_deferred_phase2_start(pvalue.slot))
         }
         _ => None,
     })
@@ -129,7 +129,7 @@ impl ReconfigurationStepNarrator<'_> {
         }
     }
 
-    fn describe_resumed_proposal(self, slot: Slot) -> StepDescription {
+    fn describe_deferred_phase2_start(self, slot: Slot) -> StepDescription {
         let id = self.id;
         StepDescription {
             text: self.phrases.notation_or_words(

@@ -39,9 +39,9 @@ impl Transition<'_> {
             .history
             .slots_configured_since(self.before.history);
         scopes.extend(slots.chain(assigned).map(InvariantScope::Slot));
-        self.select_replicas_to_recheck(violations, &mut scopes);
-        self.select_leaders_to_recheck(violations, &mut scopes);
-        self.select_acceptors_to_recheck(violations, &mut scopes);
+        self.add_replicas_to_recheck(violations, &mut scopes);
+        self.add_leaders_to_recheck(violations, &mut scopes);
+        self.add_acceptors_to_recheck(violations, &mut scopes);
         scopes
     }
 
@@ -65,7 +65,7 @@ impl Transition<'_> {
                 .any(|(_, old, new)| new.ballot_num > old.ballot_num)
     }
 
-    fn select_replicas_to_recheck(
+    fn add_replicas_to_recheck(
         &self,
         violations: &Violations,
         scopes: &mut BTreeSet<InvariantScope>,
@@ -92,7 +92,7 @@ impl Transition<'_> {
         }
     }
 
-    fn select_leaders_to_recheck(
+    fn add_leaders_to_recheck(
         &self,
         violations: &Violations,
         scopes: &mut BTreeSet<InvariantScope>,
@@ -111,14 +111,14 @@ impl Transition<'_> {
             let scope = InvariantScope::Leader(new.state.id);
             if has_new_scout
                 || violations.has_any_in(scope)
-                || !leader_stays_in_ballot(&old.state, &new.state)
+                || !leader_keeps_ballot_and_status(&old.state, &new.state)
             {
                 scopes.insert(scope);
             }
         }
     }
 
-    fn select_acceptors_to_recheck(
+    fn add_acceptors_to_recheck(
         &self,
         violations: &Violations,
         scopes: &mut BTreeSet<InvariantScope>,
@@ -150,7 +150,7 @@ impl Transition<'_> {
                 matches!(envelope.message, Message::P2b { .. })
                     && self
                         .after
-                        .describe_untruthful_p2b(id, &envelope.message)
+                        .check_p2b_is_truthful(id, &envelope.message)
                         .is_none()
             }
             _ => true,
@@ -191,7 +191,7 @@ fn replica_advances_correctly(old: &Replica, new: &Replica, ctx: &ProtocolContex
 
 /// Returns `true` if the leader kept its ballot, status and configurations and started no thread
 /// above that ballot, in which case D6 to D8 still hold.
-fn leader_stays_in_ballot(old: &Leader, new: &Leader) -> bool {
+fn leader_keeps_ballot_and_status(old: &Leader, new: &Leader) -> bool {
     let scouts = new.scouts.keys_changed_since(&old.scouts).copied();
     let commanders = new.commanders.keys_changed_since(&old.commanders);
     let mut ballots = scouts.chain(commanders.map(|pvalue| pvalue.ballot));

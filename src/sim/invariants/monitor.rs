@@ -29,7 +29,7 @@ impl Monitor {
     /// Creates the monitor of a run that starts in `world`, and checks that state.
     pub(crate) fn new(world: &World) -> Self {
         let mut history = History::new(world.context());
-        history.record_initial_state(world);
+        history.record_initial_scouts_and_messages(world);
         let mut monitor = Self {
             history,
             state_violations: Violations::default(),
@@ -67,7 +67,7 @@ impl Monitor {
     /// Returns one violation for each invariant that the current state or the last step violates,
     /// in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> Vec<Violation> {
-        self.merge_step_violations(self.state_violations.first_per_invariant())
+        self.first_violation_per_invariant(self.state_violations.first_per_invariant())
     }
 
     /// Like [`Self::violations`], but only for those that began with the last step.
@@ -75,7 +75,7 @@ impl Monitor {
     /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from it.
     pub fn new_violations(&self) -> Vec<Violation> {
         let newly_violated = self.newly_violated.iter();
-        let mut violations = self.merge_step_violations(
+        let mut violations = self.first_violation_per_invariant(
             newly_violated
                 .filter_map(|&(invariant, scope)| self.state_violations.get(invariant, scope)),
         );
@@ -96,7 +96,8 @@ impl Monitor {
         let old_history = self.history.clone();
         self.history.record_events(events);
         self.newly_chosen_pvalue = events.iter().find_map(accepted_pvalue).filter(|vote| {
-            self.history.is_command_chosen(*vote) && !old_history.is_command_chosen(*vote)
+            self.history.is_command_chosen_for_slot(*vote)
+                && !old_history.is_command_chosen_for_slot(*vote)
         });
 
         self.step_violations = check_step(before, after, events);
@@ -138,12 +139,12 @@ impl Monitor {
                     self.ever_violated_invariants.insert(invariant);
                 }
             }
-            self.state_violations.record_check_result(scope, found);
+            self.state_violations.replace_in_scope(scope, found);
         }
     }
 
     /// Returns the first violation of each invariant, preferring those of the last step.
-    fn merge_step_violations<'a>(
+    fn first_violation_per_invariant<'a>(
         &'a self,
         state_violations: impl Iterator<Item = &'a Violation>,
     ) -> Vec<Violation> {

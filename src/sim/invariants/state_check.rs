@@ -33,7 +33,7 @@ impl Violations {
     }
 
     /// Replaces the violations in `scope` with `found`.
-    pub(super) fn record_check_result(&mut self, scope: InvariantScope, found: Vec<Violation>) {
+    pub(super) fn replace_in_scope(&mut self, scope: InvariantScope, found: Vec<Violation>) {
         let violated = self
             .0
             .iter()
@@ -135,7 +135,7 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn chosen_commands(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
-        self.history.chosen_commands(slot).collect()
+        self.history.chosen_commands_in_slot(slot).collect()
     }
 
     /// Returns the slots that appear in the history or in a replica's decisions.
@@ -277,7 +277,7 @@ impl<'a> InvariantCheck<'a> {
         slot: Slot,
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
-        let mut decided = self.history.decided_commands(slot);
+        let mut decided = self.history.decided_commands_in_slot(slot);
         let command = decided.find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
         Some(Violation::DecidedButNotChosen { slot, command })
     }
@@ -287,7 +287,7 @@ impl<'a> InvariantCheck<'a> {
         slot: Slot,
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
-        let mut decided = self.history.decided_commands(slot);
+        let mut decided = self.history.decided_commands_in_slot(slot);
         let (commands, kind) = match *chosen {
             [(first, _), (second, _), ..] => ([first, second], ConflictKind::Chosen),
             _ => ([decided.next()?, decided.next()?], ConflictKind::Decided),
@@ -301,19 +301,19 @@ impl<'a> InvariantCheck<'a> {
 
     fn check_decided_was_requested(&self, slot: Slot) -> Option<Violation> {
         let context = self.world.context();
-        let mut decided = self.history.decided_commands(slot);
+        let mut decided = self.history.decided_commands_in_slot(slot);
         let command = decided.find(|command| context.command(*command).is_none())?;
         Some(Violation::DecidedButNotRequested { slot, command })
     }
 
     fn check_promise_reports_votes(&self, id: AcceptorId) -> Option<Violation> {
         let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.describe_untruthful_p1b(id, &envelope.message))
+        sent.find_map(|(envelope, _)| self.check_p1b_is_truthful(id, &envelope.message))
     }
 
     /// Returns the violation if `message` is a `p1b` that contradicts the acceptor's state or
     /// votes.
-    fn describe_untruthful_p1b(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
+    fn check_p1b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
         let Message::P1b {
             ballot_num: promised,
             accepted: reported,
@@ -344,11 +344,11 @@ impl<'a> InvariantCheck<'a> {
 
     fn check_reported_votes_are_real(&self, id: AcceptorId) -> Option<Violation> {
         let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.describe_untruthful_p2b(id, &envelope.message))
+        sent.find_map(|(envelope, _)| self.check_p2b_is_truthful(id, &envelope.message))
     }
 
     /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
-    pub(super) fn describe_untruthful_p2b(
+    pub(super) fn check_p2b_is_truthful(
         &self,
         id: AcceptorId,
         message: &Message,
@@ -398,7 +398,7 @@ impl<'a> InvariantCheck<'a> {
         if ballot.leader != id {
             return Some(Violation::ForeignBallot { leader: id, ballot });
         }
-        (self.history.scout_count(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
+        (self.history.scout_count_for_ballot(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
     }
 
     fn check_no_ballot_ahead_of_leader(&self, id: LeaderId) -> Option<Violation> {

@@ -35,7 +35,7 @@ impl MentionsMachines for CountBound {}
 impl<T: PredicateArg> MentionsMachines for Pattern<T> {
     fn machines(&self) -> Vec<Machine> {
         if let Self::Exact(expected) = self {
-            expected.machine().into_iter().collect()
+            expected.named_machine().into_iter().collect()
         } else {
             Vec::new()
         }
@@ -78,7 +78,7 @@ pub trait PredicateArg: FromStr + fmt::Display {
     const EXPECTED: &'static str;
 
     /// Returns the machine that this value names, if any.
-    fn machine(&self) -> Option<Machine> {
+    fn named_machine(&self) -> Option<Machine> {
         None
     }
 
@@ -97,7 +97,7 @@ macro_rules! arguments {
         $(impl PredicateArg for $type {
             const EXPECTED: &'static str = $expected;
 
-            $(fn machine(&self) -> Option<Machine> {
+            $(fn named_machine(&self) -> Option<Machine> {
                 let machine: fn(&Self) -> Machine = $machine;
                 Some(machine(self))
             })?

@@ -173,7 +173,7 @@ fn is_matching_command_chosen(
     command: &Pattern<CommandId>,
 ) -> bool {
     for known in history.used_slots() {
-        let mut chosen = history.chosen_commands(known);
+        let mut chosen = history.chosen_commands_in_slot(known);
         if slot.matches(&known) && chosen.any(|(chosen, _)| command.matches(&chosen)) {
             return true;
         }
@@ -216,18 +216,21 @@ impl Predicate {
             Self::Not(inner) => !inner.holds_in(world, history),
             Self::All(parts) => parts.iter().all(|part| part.holds_in(world, history)),
             Self::Any(parts) => parts.iter().any(|part| part.holds_in(world, history)),
-            _ => state_parts(world, history).any(|part| self.holds_for(part)),
+            _ => all_state_parts(world, history).any(|part| self.holds_for(part)),
         }
     }
 }
 
-fn state_parts<'a>(world: &'a World, history: &'a History) -> impl Iterator<Item = StatePart<'a>> {
+fn all_state_parts<'a>(
+    world: &'a World,
+    history: &'a History,
+) -> impl Iterator<Item = StatePart<'a>> {
     let processes = world
         .processes()
         .map(|(id, process)| StatePart::Process(id, process));
     let messages = world
         .network()
-        .distinct_messages()
+        .messages_with_copy_counts()
         .map(|(envelope, _)| StatePart::Message(envelope));
     processes
         .chain(messages)

@@ -42,7 +42,7 @@ pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, C
     let leader = world.leader(target).map(|node| &node.state);
     let leader = leader.filter(|leader| leader.active || leader.is_scouting());
     let ballot = leader.ok_or(CannotPreempt::NotLeading(target))?.ballot_num;
-    let takeover = LeaderTakeover {
+    let takeover = TakeoverGoal {
         target,
         ballot,
         rival: pick_rival(world, target, ballot)?,
@@ -79,13 +79,13 @@ fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderI
 }
 
 /// The goal of a plan: `rival` replaces `target`, which leads with `ballot`.
-struct LeaderTakeover {
+struct TakeoverGoal {
     target: LeaderId,
     ballot: Ballot,
     rival: LeaderId,
 }
 
-impl LeaderTakeover {
+impl TakeoverGoal {
     /// Returns the next step toward the goal, or `None` once it is reached.
     fn next_action(&self, world: &World) -> Option<Action> {
         let rival = world.leader_state(self.rival);
@@ -181,11 +181,11 @@ impl LeaderTakeover {
         if !world.can_reach(self.target, acceptor) {
             return None;
         }
-        unanswered_request(world.leader_state(self.target), acceptor)
+        request_awaiting_acceptor_reply(world.leader_state(self.target), acceptor)
     }
 }
 
-fn unanswered_request(leader: &Leader, acceptor: AcceptorId) -> Option<Message> {
+fn request_awaiting_acceptor_reply(leader: &Leader, acceptor: AcceptorId) -> Option<Message> {
     let ballot = leader.ballot_num;
     if let Some(scout) = leader.scouts.get(&ballot)
         && scout.waitfor.contains(&acceptor)

@@ -5,7 +5,7 @@ use crate::sim::{ClientRequest, World};
 
 /// Whether a schedule makes clients submit new commands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WorkloadMode {
+pub enum CommandSubmissionMode {
     /// A client submits the next command whenever none is waiting.
     Continuous,
     /// Only the caller submits commands.

@@ -42,7 +42,7 @@ impl ArrivalQueue {
     }
 
     /// Picks the delay and loss of a message sent at `now`. Local messages arrive immediately.
-    pub(super) fn add(
+    pub(super) fn schedule_arrival_or_loss(
         &mut self,
         envelope: &Envelope,
         now: Duration,

@@ -6,14 +6,14 @@ use std::time::Duration;
 use imbl::OrdSet;
 
 use crate::protocol::{LeaderId, ProcessId};
-use crate::sim::schedule::recovery::is_before_first_election;
+use crate::sim::schedule::recovery_timers::is_before_first_election;
 use crate::sim::schedule::workload::{clients_round_robin, next_op};
 use crate::sim::{Action, Envelope, Event, Machine, World};
 
 use super::arrival_queue::ArrivalQueue;
 use super::failure_detector::{FailureDetector, FailureDetectors};
 use super::metrics::Metrics;
-use super::retransmission::{RetransmissionTimers, retry_action};
+use super::retransmission::{RetransmissionTimers, action_on_timeout};
 use super::settings::{InvalidTiming, TimingSettings, truncate_to_millis};
 
 /// The virtual time, timers and metrics that belong to one state of a run.
@@ -114,7 +114,7 @@ impl Clock {
     }
 
     /// Returns the failure detector of `leader`, or `None` if it is leading or has crashed.
-    pub fn failure_detector(&self, leader: LeaderId) -> Option<FailureDetector> {
+    pub fn failure_detector_of_leader(&self, leader: LeaderId) -> Option<FailureDetector> {
         self.detectors.get(leader, &self.settings)
     }
 
@@ -139,7 +139,7 @@ impl Clock {
             .retransmissions
             .next_expiry(self.settings.retransmission_interval())
             .filter(|(due, _)| event.as_ref().is_none_or(|(time, _)| due < time))
-            .map(|(due, process)| (due, retry_action(world, process)));
+            .map(|(due, process)| (due, action_on_timeout(world, process)));
         let (time, action) = retry.or(event)?;
         Some((self.now.max(time), action))
     }
@@ -187,7 +187,7 @@ impl Clock {
             Action::Deliver(envelope) | Action::Drop(envelope) => self.arrivals.remove(envelope),
             Action::Duplicate(envelope) => self.schedule_arrival(envelope, world),
             Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
-                self.reset_timers(*machine, world);
+                self.reset_machine_timers(*machine, world);
             }
             Action::Ping(leader) => self.detectors.observe_ping(*leader, self.now),
             Action::Resend(process) => self.retransmissions.reset(*process),
@@ -199,10 +199,11 @@ impl Clock {
     }
 
     fn schedule_arrival(&mut self, envelope: &Envelope, world: &World) {
-        self.arrivals.add(envelope, self.now, &self.settings, world);
+        self.arrivals
+            .schedule_arrival_or_loss(envelope, self.now, &self.settings, world);
     }
 
-    fn reset_timers(&mut self, machine: Machine, world: &World) {
+    fn reset_machine_timers(&mut self, machine: Machine, world: &World) {
         self.arrivals.retain_in_flight(world);
         for process in machine.processes() {
             self.retransmissions.reset(process);

@@ -100,7 +100,7 @@ impl Metrics {
 
     /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
     /// before the clock started.
-    pub fn waiting_time(&self, command: CommandId, now: Duration) -> Option<Duration> {
+    pub fn command_waiting_time(&self, command: CommandId, now: Duration) -> Option<Duration> {
         Some(now.saturating_sub(*self.submitted.get(&command)?))
     }
 
@@ -172,7 +172,7 @@ impl Metrics {
         for event in events {
             match event {
                 Event::Sent(envelope) if counts_toward_message_total(envelope, world) => {
-                    self.messages += 1
+                    self.messages += 1;
                 }
                 Event::Executed { branch, .. } => self.observe_branch(now, action, branch),
                 _ => {}
@@ -198,7 +198,7 @@ impl Metrics {
     }
 
     fn record_completion(&mut self, now: Duration, command: CommandId) {
-        if let Some(latency) = self.waiting_time(command, now) {
+        if let Some(latency) = self.command_waiting_time(command, now) {
             self.submitted.remove(&command);
             *self.latencies.entry(latency).or_default() += 1;
         }

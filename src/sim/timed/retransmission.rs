@@ -7,7 +7,7 @@ use imbl::OrdMap;
 use crate::protocol::{
     Ballot, ClientId, CommandId, LeaderId, Message, PValue, ProcessId, ReplicaId, Slot,
 };
-use crate::sim::schedule::recovery::{
+use crate::sim::schedule::recovery_timers::{
     awaits_decision, can_complete_both_phases, current_leader, is_decision_lost,
     leader_retry_action,
 };
@@ -109,7 +109,7 @@ fn awaited_command(world: &World, client: ClientId) -> Option<CommandId> {
 ///
 /// Some losses can be repaired only by a new election, not by retransmission. A real system would
 /// find that out by trying; here the timer inspects the global state.
-pub(super) fn retry_action(world: &World, process: ProcessId) -> Action {
+pub(super) fn action_on_timeout(world: &World, process: ProcessId) -> Action {
     let retry = match process {
         ProcessId::Client(client) => Some(match command_to_retry(world, client) {
             Some(command) => Action::RetryRequest(client, command),

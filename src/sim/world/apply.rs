@@ -85,16 +85,16 @@ impl World {
     }
 
     fn ping_monitored_leaders(&mut self, leader: LeaderId) -> ApplyResult {
-        self.require_monitored_leader(leader)?;
+        self.require_monitoring_rival(leader)?;
         Ok(self.run_handler(leader.into(), &ProcessInput::Ping))
     }
 
     fn start_election_on_timeout(&mut self, leader: LeaderId) -> ApplyResult {
-        self.require_monitored_leader(leader)?;
+        self.require_monitoring_rival(leader)?;
         Ok(self.run_handler(leader.into(), &ProcessInput::StartElection))
     }
 
-    fn require_monitored_leader(&self, leader: LeaderId) -> Result<(), NotEnabled> {
+    fn require_monitoring_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
         self.require_up(leader.into())?;
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
         if monitored.is_empty() {
@@ -169,12 +169,12 @@ impl World {
         if !self.is_machine_up(machine) {
             return Err(NotEnabled::AlreadyDown(machine));
         }
-        Ok(self.crash_or_restart(machine, &ProcessInput::Crash))
+        Ok(self.apply_crash_or_restart_input(machine, &ProcessInput::Crash))
     }
 
     fn restart(&mut self, machine: Machine) -> ApplyResult {
         self.require_whole_machine(machine)?;
-        Ok(self.crash_or_restart(machine, &ProcessInput::Restart))
+        Ok(self.apply_crash_or_restart_input(machine, &ProcessInput::Restart))
     }
 
     fn wipe_disk_and_restart(&mut self, machine: Machine) -> ApplyResult {
@@ -187,7 +187,11 @@ impl World {
     }
 
     /// Passes `input` to every process of `machine`. Messages within the machine are lost.
-    fn crash_or_restart(&mut self, machine: Machine, input: &ProcessInput<'_>) -> Vec<Event> {
+    fn apply_crash_or_restart_input(
+        &mut self,
+        machine: Machine,
+        input: &ProcessInput<'_>,
+    ) -> Vec<Event> {
         let cluster = self.cluster();
         self.network
             .retain(|envelope| !(envelope.is_local(cluster) && machine.hosts(envelope.to)));
@@ -199,7 +203,7 @@ impl World {
     }
 
     fn set_partition(&mut self, partition: &Partition) -> ApplyResult {
-        for machine in partition.machines() {
+        for machine in partition.machines_with_cut_links() {
             self.require_whole_machine(machine)?;
         }
         self.partition = Some(partition.clone());

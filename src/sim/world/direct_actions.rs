@@ -5,7 +5,7 @@
 
 use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, ReplicaId, Slot};
 use crate::sim::process::ProcessInput;
-use crate::sim::{InitialProposal, ProposedCommand};
+use crate::sim::{DirectProposal, NewOrExistingCommand};
 
 use super::apply::ApplyResult;
 use super::{NotEnabled, World};
@@ -32,7 +32,7 @@ impl World {
         Ok(self.run_handler(ballot.leader.into(), &input))
     }
 
-    pub(super) fn propose_directly(&mut self, proposal: &InitialProposal) -> ApplyResult {
+    pub(super) fn propose_directly(&mut self, proposal: &DirectProposal) -> ApplyResult {
         self.require_up(proposal.leader.into())?;
         if self.cluster().is_reconfigurable() {
             return Err(NotEnabled::ProposalNeedsReplica);
@@ -61,11 +61,14 @@ impl World {
     }
 
     /// Returns the id of `command`, registering it as the first client's if it is new.
-    fn find_or_add_command(&mut self, command: &ProposedCommand) -> Result<CommandId, NotEnabled> {
+    fn find_or_add_command(
+        &mut self,
+        command: &NewOrExistingCommand,
+    ) -> Result<CommandId, NotEnabled> {
         match command {
-            ProposedCommand::Existing(id) if self.context.command(*id).is_some() => Ok(*id),
-            ProposedCommand::Existing(id) => Err(NotEnabled::NeverRequested(*id)),
-            ProposedCommand::New(op) => {
+            NewOrExistingCommand::Existing(id) if self.context.command(*id).is_some() => Ok(*id),
+            NewOrExistingCommand::Existing(id) => Err(NotEnabled::NeverRequested(*id)),
+            NewOrExistingCommand::New(op) => {
                 self.require_valid_new_command(op)?;
                 let client = self.cluster().clients().next();
                 let op = op.clone();

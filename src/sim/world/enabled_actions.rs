@@ -23,7 +23,7 @@ impl World {
                 actions.push(action);
             }
         };
-        for (envelope, _) in self.network.distinct_messages() {
+        for (envelope, _) in self.network.messages_with_copy_counts() {
             if self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to) {
                 add(Action::Deliver(envelope.clone()));
             }

@@ -2,7 +2,7 @@
 
 mod apply;
 mod connectivity;
-mod deviation;
+mod deviation_check;
 mod direct_actions;
 mod enabled_actions;
 mod message_relevance;
@@ -18,7 +18,8 @@ use crate::protocol::{
 
 use super::process::ProcessInput;
 use super::setup::{
-    ClientRequest, InitialProposal, ProposedCommand, Setup, SetupError, check_cluster, check_config,
+    ClientRequest, DirectProposal, NewOrExistingCommand, Setup, SetupError, check_cluster,
+    check_config,
 };
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
@@ -64,22 +65,22 @@ impl World {
             clients: setup
                 .cluster
                 .clients()
-                .map(|_| running_process(Client::default()))
+                .map(|_| new_running_process(Client::default()))
                 .collect(),
             replicas: setup
                 .cluster
                 .replicas()
-                .map(|id| running_process(Replica::new(id, &context)))
+                .map(|id| new_running_process(Replica::new(id, &context)))
                 .collect(),
             leaders: setup
                 .cluster
                 .leaders()
-                .map(|id| running_process(Leader::new(id)))
+                .map(|id| new_running_process(Leader::new(id)))
                 .collect(),
             acceptors: setup
                 .cluster
                 .acceptors()
-                .map(|_| running_process(Acceptor::default()))
+                .map(|_| new_running_process(Acceptor::default()))
                 .collect(),
             context: Arc::new(context),
             network: Network::default(),
@@ -102,8 +103,8 @@ impl World {
         Ok(world)
     }
 
-    fn add_initial_proposal(&mut self, proposal: &InitialProposal) -> Result<(), SetupError> {
-        let InitialProposal {
+    fn add_initial_proposal(&mut self, proposal: &DirectProposal) -> Result<(), SetupError> {
+        let DirectProposal {
             leader,
             slot,
             command,
@@ -117,7 +118,7 @@ impl World {
             });
         }
         let command = match command {
-            ProposedCommand::New(op) => {
+            NewOrExistingCommand::New(op) => {
                 self.check_reconfiguration_op(op)?;
                 let client = self.context.cluster.clients().next();
                 self.add_command(Command {
@@ -125,8 +126,8 @@ impl World {
                     op: op.clone(),
                 })
             }
-            ProposedCommand::Existing(id) if self.context.command(*id).is_some() => *id,
-            ProposedCommand::Existing(id) => return Err(SetupError::UnknownCommand(*id)),
+            NewOrExistingCommand::Existing(id) if self.context.command(*id).is_some() => *id,
+            NewOrExistingCommand::Existing(id) => return Err(SetupError::UnknownCommand(*id)),
         };
         let proposals = &mut self.leaders[usize::from(*leader)].state_mut().proposals;
         if proposals.insert(*slot, command).is_some() {
@@ -258,7 +259,7 @@ impl World {
     }
 }
 
-fn running_process<T>(state: T) -> Process<T> {
+fn new_running_process<T>(state: T) -> Process<T> {
     Process {
         up: true,
         state: Arc::new(state),

@@ -32,7 +32,7 @@ impl World {
     }
 
     /// Returns the slots at which a new configuration takes effect, in order.
-    pub fn reconfiguration_slots(&self) -> Vec<Slot> {
+    pub fn new_configuration_start_slots(&self) -> Vec<Slot> {
         let installed = self.installed_configurations().into_iter();
         installed.map(Configuration::first_slot).collect()
     }

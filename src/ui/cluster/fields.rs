@@ -148,7 +148,7 @@ fn styled_list_entries(
             entries.push(Span::styled(format!("+{count} older"), DIM).into());
         }
         (count, OmittedCountFormat::Bare) => {
-            entries.push(Span::styled(format!("+{count}"), DIM).into())
+            entries.push(Span::styled(format!("+{count}"), DIM).into());
         }
     }
     for (value, is_new) in &field.values[skipped..] {

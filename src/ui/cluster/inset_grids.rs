@@ -41,7 +41,7 @@ pub(super) fn draw_votes_or_metrics(model: &RunViewModel<'_>, area: Rect, buf: &
     let area = area.inner(Margin::new(1, 0));
     if model.run.clock().is_some() {
         panel::draw_compact_metrics(model, area, buf);
-    } else if let Some(table) = model.vote_table() {
+    } else if let Some(table) = model.focused_slot_vote_table() {
         let [_, area] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
         draw_lines(
             grids::vote_grid_lines(model, &table, area.as_size()),

@@ -18,7 +18,7 @@ use crate::ui::ClickAreas;
 
 use super::layout::{ClusterLayout, NodeArea};
 use super::message_labels::{ArrowSymbols, message_label};
-use super::wires::Wires;
+use super::message_wires::Wires;
 
 const ENTERING: ArrowSymbols = ArrowSymbols {
     deliverable: '▾',
@@ -55,7 +55,7 @@ pub(super) fn draw_message_lanes(
     for node in &layout.nodes {
         let capacity = node.lane.height - u16::from(node.lane.height >= MIN_ROWS_FOR_WIRE_ROW);
         let is_here = |envelope: &Envelope| lower_endpoint(layout, envelope) == Some(node.process);
-        let (messages, others) = model.split_messages_by_relevance(capacity.into(), is_here);
+        let (messages, others) = model.shown_and_overflow_messages(capacity.into(), is_here);
         left_over.extend(others.into_iter().map(|message| (message, node)));
         for (message, row) in messages.into_iter().zip(node.lane.rows().rev()) {
             lanes.draw_message(message, node, node.process, row, buf);
@@ -70,7 +70,7 @@ pub(super) fn draw_message_lanes(
         }
     }
     for (area, envelope) in lanes.labels {
-        lanes.wires.add_obstacle(area);
+        lanes.wires.hide_wires_crossing(area);
         clicks.push((area, ClickTarget::Message(envelope)));
     }
     (lanes.wires, overflow)
@@ -105,7 +105,7 @@ impl MessageLanePainter<'_> {
         let area = Rect::new(row.x + 1, row.y, line.width() as u16, 1);
         line.render(area, buf);
         self.labels.push((area, envelope.clone()));
-        if self.model.should_draw_wire_to(message)
+        if self.model.should_draw_message_wire(message)
             && let Some(upper) = upper_endpoint_box(self.layout, envelope, lower)
         {
             self.wires

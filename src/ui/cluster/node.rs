@@ -16,7 +16,7 @@ use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{display_width, draw_lines, first_fitting_text, pad_to_width, truncate};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
-use super::details::{process_status_lines, replica_detail_lines};
+use super::box_footer_lines::{process_status_lines, replica_detail_lines};
 use super::fields::field_lines;
 
 /// Minimum box width for padding inside the border.

@@ -39,7 +39,7 @@ const MAX_LIST_ENTRIES: usize = 12;
 
 /// A line of a table.
 #[derive(Clone, Copy)]
-enum TableEntry {
+enum NodeOrPartitionWall {
     Node(ProcessId),
     /// The divider between two sides of a partition.
     Wall,
@@ -64,7 +64,7 @@ impl TableBorder {
 
 /// The arrangement that all tables share.
 #[derive(Clone, Copy)]
-struct TableLayout {
+struct SharedTableStyle {
     nodes_per_line: u16,
     border: TableBorder,
 }
@@ -72,12 +72,12 @@ struct TableLayout {
 struct RoleTable<'a> {
     model: &'a RunViewModel<'a>,
     role: Role,
-    entries: Vec<TableEntry>,
+    entries: Vec<NodeOrPartitionWall>,
 }
 
 /// Returns the height of the tables with one node per line.
 pub(in crate::ui) fn tables_height(model: &RunViewModel<'_>, border: TableBorder) -> u16 {
-    TableLayout {
+    SharedTableStyle {
         nodes_per_line: 1,
         border,
     }
@@ -91,7 +91,7 @@ pub(super) fn draw(
     clicks: &mut ClickAreas,
 ) {
     let tables = role_tables(model);
-    let arrangement = TableLayout::best_fit(&tables, area);
+    let arrangement = SharedTableStyle::best_fit(&tables, area);
     let heights = tables
         .iter()
         .map(|table| Constraint::Max(arrangement.table_height(table)));
@@ -108,18 +108,18 @@ fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
         let is_listed = |process: &&ProcessId| {
             Role::from_process(**process) == Some(role) && visible.contains(process)
         };
-        let groups: Vec<Vec<TableEntry>> = sides
+        let groups: Vec<Vec<NodeOrPartitionWall>> = sides
             .iter()
             .map(|side| {
                 side.iter()
                     .filter(is_listed)
                     .copied()
-                    .map(TableEntry::Node)
+                    .map(NodeOrPartitionWall::Node)
                     .collect()
             })
             .collect();
         if groups.iter().any(|group| !group.is_empty()) {
-            let entries = groups.join(&TableEntry::Wall);
+            let entries = groups.join(&NodeOrPartitionWall::Wall);
             tables.push(RoleTable {
                 model,
                 role,
@@ -130,7 +130,7 @@ fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
     tables
 }
 
-impl TableLayout {
+impl SharedTableStyle {
     /// Returns the most spacious arrangement that fits in `area`, or else the densest.
     fn best_fit(tables: &[RoleTable<'_>], area: Rect) -> Self {
         let bordered = Self {
@@ -177,12 +177,12 @@ impl RoleTable<'_> {
 
     fn draw(
         &self,
-        arrangement: TableLayout,
+        arrangement: SharedTableStyle,
         area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
     ) {
-        let TableLayout {
+        let SharedTableStyle {
             nodes_per_line,
             border,
         } = arrangement;
@@ -204,9 +204,9 @@ impl RoleTable<'_> {
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
-                TableEntry::Node(process) => self.draw_node(*process, cell, buf, clicks),
-                TableEntry::Wall => {
-                    Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf)
+                NodeOrPartitionWall::Node(process) => self.draw_node(*process, cell, buf, clicks),
+                NodeOrPartitionWall::Wall => {
+                    Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf);
                 }
             }
         }
@@ -307,7 +307,7 @@ fn draw_most_relevant_message(
     area: Rect,
     buf: &mut Buffer,
 ) -> Option<Envelope> {
-    let (messages, others) = model.split_messages_by_relevance(1, |envelope| {
+    let (messages, others) = model.shown_and_overflow_messages(1, |envelope| {
         row_process_for_message(model, envelope) == process
     });
     let more = match others.len() {

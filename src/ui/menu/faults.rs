@@ -6,7 +6,7 @@ use ratatui::widgets::Widget;
 
 use crate::app::{ClickTarget, FaultMenu, Intent, KeyAvailability, KeyHint};
 use crate::ui::ClickAreas;
-use crate::ui::key_bar::hint_line;
+use crate::ui::key_bar::single_hint_line;
 use crate::ui::text::{heading_line, nth_row};
 use crate::ui::theme::{DIM, PLAIN, SELECTED};
 
@@ -52,7 +52,7 @@ pub(in crate::ui) fn draw_compact_fault_menu(
             columns[index % GRID_COLUMNS],
             1 + (index / GRID_COLUMNS) as u16,
         );
-        let line = hint_line(&hint);
+        let line = single_hint_line(&hint);
         let cell = Rect {
             width: cell.width.min(line.width() as u16),
             ..cell

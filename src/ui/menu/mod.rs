@@ -8,7 +8,7 @@ use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::Line;
 use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
-use crate::app::{FilterOutcome, OptionsMenu, Overlay, Picker, PickerEntry};
+use crate::app::{FilterMatchQuality, OptionsMenu, Overlay, Picker, PickerEntry};
 
 use super::text::{display_width, heading_line, markdown_lines, wrapped_paragraph};
 use super::theme::DIM;
@@ -65,20 +65,14 @@ pub(super) fn picker_needs_full_width(picker: &Picker) -> bool {
     let mut entries = picker
         .entries()
         .iter()
-        .filter(|entry| !entry.with_detail.is_empty());
+        .filter(|entry| !entry.detail.is_empty());
     entries.any(|entry| display_width(&entry.label) > MAX_SIDE_COLUMN_LABEL_WIDTH)
 }
 
 fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let list = picker_list(picker);
-    let detail = picker
-        .selected_entry()
-        .map_or("", |entry| &entry.with_detail);
-    if picker
-        .entries()
-        .iter()
-        .all(|entry| entry.with_detail.is_empty())
-    {
+    let detail = picker.selected_entry().map_or("", |entry| &entry.detail);
+    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
         list.render(area, buf, clicks);
         return;
     }
@@ -123,21 +117,17 @@ fn picker_list(picker: &Picker) -> GroupedList {
         .into_iter()
         .enumerate()
         .map(|(index, entry)| ListRow {
-            group: if picker.is_filtered() {
+            group: if picker.has_filter_matches() {
                 String::new()
             } else {
-                entry.with_group.clone()
+                entry.group.clone()
             },
-            ..ListRow::new(
-                index,
-                picker_row_label(picker, entry),
-                entry.with_status.clone(),
-            )
+            ..ListRow::new(index, picker_row_label(picker, entry), entry.status.clone())
         });
     let title = match picker.filter_outcome() {
-        FilterOutcome::Unfiltered | FilterOutcome::Matches => &picker.title,
-        FilterOutcome::PartialMatches => "Only one of the two words matches",
-        FilterOutcome::NoMatch => "No match. Try one keyword, or browse",
+        FilterMatchQuality::Unfiltered | FilterMatchQuality::Matches => &picker.title,
+        FilterMatchQuality::PartialMatches => "Only one of the two words matches",
+        FilterMatchQuality::NoMatch => "No match. Try one keyword, or browse",
     };
     GroupedList {
         title: title.to_owned(),
@@ -151,7 +141,7 @@ fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
         "▾ "
     } else if entry.is_folder() {
         "▸ "
-    } else if entry.folder.is_some() && !picker.is_filtered() {
+    } else if entry.folder.is_some() && !picker.has_filter_matches() {
         "  "
     } else {
         ""

@@ -57,29 +57,41 @@ impl<'a> TabbedPanel<'a> {
     fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
         let (model, Rect { width, height, .. }) = (self.model, area);
         let lines = match self.tab {
-            PanelTab::Events => {
-                events::step_summary_lines(model, visible_step_range(model, height, scroll), width)
-            }
+            PanelTab::Events => events::step_summary_lines(
+                model,
+                clamp_scroll_and_select_steps(model, height, scroll),
+                width,
+            ),
             PanelTab::Sequence => {
-                let steps = visible_step_range(model, height.saturating_sub(1), scroll);
+                let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
                 sequence_diagram::sequence_diagram_lines(model, steps, width)
             }
             PanelTab::Costs if model.run.clock().is_some() => {
                 return costs::draw_metrics(model, area, buf);
             }
-            PanelTab::Costs => scroll_lines(costs::cost_table_lines(model, height), height, scroll),
-            PanelTab::Code if self.size == PanelSize::Maximized => scroll_lines(
+            PanelTab::Costs => clamp_scroll_and_select_lines(
+                costs::cost_table_lines(model, height),
+                height,
+                scroll,
+            ),
+            PanelTab::Code if self.size == PanelSize::Maximized => clamp_scroll_and_select_lines(
                 code::executed_and_full_code_lines(model, width),
                 height,
                 scroll,
             ),
-            PanelTab::Code => scroll_lines(code::executed_code_lines(model, width), height, scroll),
-            PanelTab::State => scroll_lines(
+            PanelTab::Code => clamp_scroll_and_select_lines(
+                code::executed_code_lines(model, width),
+                height,
+                scroll,
+            ),
+            PanelTab::State => clamp_scroll_and_select_lines(
                 state::state_tab_lines(model, self.inspected, width),
                 height,
                 scroll,
             ),
-            PanelTab::Log => scroll_lines(log_tab_lines(model, width), height, scroll),
+            PanelTab::Log => {
+                clamp_scroll_and_select_lines(log_tab_lines(model, width), height, scroll)
+            }
         };
         draw_lines(lines, area, buf);
     }
@@ -135,7 +147,7 @@ pub(super) fn draw_log_and_vote_grids(model: &RunViewModel<'_>, area: Rect, buf:
         .areas(area)
     };
     draw_lines(grids::log_grid_lines(model, log.as_size()), log, buf);
-    let lines = match model.vote_table() {
+    let lines = match model.focused_slot_vote_table() {
         Some(table) => grids::vote_grid_lines(model, &table, votes.as_size()),
         None => vec![
             heading_line("Accepted by", votes.width),
@@ -161,7 +173,7 @@ fn draw_tab_bar(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut C
 
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
 /// Clamps `scroll` to the run.
-fn visible_step_range(
+fn clamp_scroll_and_select_steps(
     model: &RunViewModel<'_>,
     rows: u16,
     scroll: &mut isize,
@@ -175,7 +187,7 @@ fn visible_step_range(
 }
 
 /// Clamps `scroll` to `lines`, and returns the `rows` lines that are visible there.
-fn scroll_lines(
+fn clamp_scroll_and_select_lines(
     mut lines: Vec<Line<'static>>,
     rows: u16,
     scroll: &mut isize,

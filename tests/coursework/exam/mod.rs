@@ -234,10 +234,10 @@ fn skipping_after_a_mock_exam_does_not_complete_it_again() {
         let question = practice.next_question();
         practice.record_answer(&question, question.correct_index());
     }
-    assert_eq!(practice.mock_exam_score(), Some(8));
+    assert_eq!(practice.just_finished_exam_score(), Some(8));
     practice.skip(&practice.next_question());
-    assert_eq!(practice.mock_exam_score(), None);
-    assert_eq!(practice.mock_exam_position(), Some(0));
+    assert_eq!(practice.just_finished_exam_score(), None);
+    assert_eq!(practice.mock_exam_answered_count(), Some(0));
 }
 
 #[test]

@@ -117,7 +117,7 @@ proptest! {
         match check_log(log.as_bytes()) {
             Ok(summary) => {
                 let history = run.history();
-                let chosen = history.used_slots().filter(|slot| history.chosen_commands(*slot).next().is_some());
+                let chosen = history.used_slots().filter(|slot| history.chosen_commands_in_slot(*slot).next().is_some());
                 prop_assert_eq!(summary.chosen_slots, chosen.count());
             }
             // No acceptor got as far as a promise.

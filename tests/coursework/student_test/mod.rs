@@ -98,14 +98,14 @@ fn counterexample(program: Program, seed: u64) -> StudentCounterexample {
     let TestStatus::Finished(TestVerdict::Failed(found)) = status else {
         panic!("expected a failure: {}", status.headline());
     };
-    let last = found.run().last_step().unwrap();
+    let last = found.run_tree().last_step().unwrap();
     assert!(!last.before.violates_agreement(), "{found}");
     assert_eq!(
         last.after.violates_agreement(),
         found.failure().violates_agreement(),
         "{found}"
     );
-    assert_eq!(found.run().step_number(), found.step_count());
+    assert_eq!(found.run_tree().step_number(), found.step_count());
     assert!(found.step_count() <= 30, "{found}");
     *found
 }

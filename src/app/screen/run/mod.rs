@@ -16,10 +16,11 @@ use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::narration::{SpoilerLevel, StoryFraming, ViewOptions, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{
-    Action, Envelope, NotEnabled, Setup, SetupError, TimingSettings, WorkloadMode, next_request,
+    Action, CommandSubmissionMode, Envelope, NotEnabled, Setup, SetupError, TimingSettings,
+    next_request,
 };
 use crate::syntax::{FieldError, FileError, Scenario};
-use crate::timeline::{BugFreeReplay, NodeId, RunTree};
+use crate::timeline::{BugFreeReplayPlan, NodeId, RunTree};
 
 use super::interactive_run::{InteractiveRun, JumpDestination};
 use super::{ScreenHeading, TextPanel};
@@ -30,7 +31,7 @@ const MAX_STEPS_PER_TICK: usize = 200;
 
 /// A run in which Space or autoplay takes the next step, and any fault can be injected.
 pub struct RunScreen {
-    pub(super) run_tree: InteractiveRun,
+    pub(super) run: InteractiveRun,
     mode: RunScreenMode,
     playback: Playback,
     /// The settings to use when timed mode is turned on.
@@ -116,12 +117,12 @@ impl RunScreen {
     }
 
     /// Creates a demonstration of the first faulty step of `faulty` in correct Paxos.
-    pub(super) fn replay_without_bug(faulty: &InteractiveRun) -> Result<Self, InputError> {
-        let BugFreeReplay {
+    pub(super) fn new_bug_free_replay(faulty: &InteractiveRun) -> Result<Self, InputError> {
+        let BugFreeReplayPlan {
             mut run,
             actions,
             restored_rule,
-        } = BugFreeReplay::new(&faulty.tree).ok_or(InputError::NoBugToFix)?;
+        } = BugFreeReplayPlan::new(&faulty.tree).ok_or(InputError::NoBugToFix)?;
         run.queue_actions(actions)?;
         let conclusion = format!("The rule that prevents this failure: {restored_rule}.");
         let view = faulty.view.clone();
@@ -152,11 +153,11 @@ impl RunScreen {
             timing: active_timing_settings(&run.tree)
                 .cloned()
                 .unwrap_or_default(),
-            run_tree: run,
+            run,
             mode,
             playback: Playback::default(),
         };
-        screen.run_tree.next_action = screen.default_next_action();
+        screen.run.next_action = screen.default_next_action();
         screen
     }
 
@@ -173,7 +174,7 @@ impl RunScreen {
 
     /// Replays the action lines of an earlier `attempt`.
     pub(super) fn with_replayed_attempt(mut self, attempt: &[String]) -> Self {
-        self.run_tree.replay_action_lines(attempt);
+        self.run.replay_action_lines(attempt);
         self.refresh_after_state_change();
         self
     }
@@ -183,7 +184,7 @@ impl RunScreen {
 impl RunScreen {
     /// Returns the run.
     pub const fn run_tree(&self) -> &RunTree {
-        &self.run_tree.tree
+        &self.run.tree
     }
 
     /// Returns `true` unless the screen demonstrates recorded steps.
@@ -193,7 +194,7 @@ impl RunScreen {
 
     /// Returns the run with all its branches as a scenario file.
     pub fn to_scenario(&self) -> Scenario {
-        self.run_tree.to_scenario()
+        self.run.to_scenario()
     }
 
     /// Returns the view model for this run.
@@ -236,7 +237,7 @@ impl RunScreen {
     }
 
     pub(super) fn heading(&self) -> ScreenHeading {
-        let mut title = self.run_tree.title.clone();
+        let mut title = self.run.title.clone();
         if self.is_timed() {
             title += " (timed mode)";
         }
@@ -265,7 +266,7 @@ impl RunScreen {
         } else {
             SpoilerLevel::Nothing
         };
-        self.run_tree.run_scene(PresentationMode::Interactive {
+        self.run.run_scene(PresentationMode::Interactive {
             shows_digits: self.is_free_play() && !self.is_playing(),
             spoiler_level,
             now: self.playback.virtual_time(self.run_tree()),
@@ -302,7 +303,7 @@ impl RunScreen {
             other_runs.extend(&library.saved_runs);
             other_runs.retain(|run: &&SavedRun| Some(&run.file_stem) != file.stem.as_ref());
         }
-        Overlay::Picker(self.run_tree.jump_picker(&other_runs))
+        Overlay::Picker(self.run.jump_picker(&other_runs))
     }
 }
 
@@ -335,11 +336,9 @@ impl RunScreen {
             Intent::Advance if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             Intent::Retreat if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
             Intent::Step | Intent::Confirm | Intent::Advance => self.step_or_close(),
-            Intent::Digit(digit) => self.take_step(&self.run_tree.deliver_action_for_digit(digit)?),
-            Intent::Up => self
-                .run_tree
-                .cycle_selected_message(CycleDirection::Previous),
-            Intent::Down => self.run_tree.cycle_selected_message(CycleDirection::Next),
+            Intent::Digit(digit) => self.take_step(&self.run.deliver_action_for_digit(digit)?),
+            Intent::Up => self.run.cycle_selected_message(CycleDirection::Previous),
+            Intent::Down => self.run.cycle_selected_message(CycleDirection::Next),
             Intent::Back | Intent::Retreat => self.step_back_or_close(),
             Intent::Forward if self.run_tree().steps_ahead() == 0 => Err(InputError::AtLastStep),
             Intent::Forward => self.jump_in_run(JumpDestination::Next),
@@ -352,7 +351,7 @@ impl RunScreen {
                 self.jump_picker_overlay(library),
             ))),
             Intent::ReplayWithoutBug => {
-                let replay = Self::replay_without_bug(&self.run_tree)?;
+                let replay = Self::new_bug_free_replay(&self.run)?;
                 Ok(Some(AppEvent::OpenScreen(replay.into())))
             }
             Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
@@ -370,7 +369,7 @@ impl RunScreen {
             let Some(overdue) = self.playback.next_step_overdue_by(self.run_tree()) else {
                 return Ok(None);
             };
-            let Some(action) = self.run_tree.next_action.clone() else {
+            let Some(action) = self.run.next_action.clone() else {
                 self.playback.stop();
                 return Ok(None);
             };
@@ -387,14 +386,12 @@ impl RunScreen {
 
     /// Moves to `step` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, step: u32) {
-        self.run_tree
-            .tree
-            .jump_to_step(step.max(self.run_tree.first_step));
+        self.run.tree.jump_to_step(step.max(self.run.first_step));
         self.clear_queued_actions_and_refresh();
     }
 
     pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
-        self.run_tree.go_to(destination)?;
+        self.run.go_to(destination)?;
         self.clear_queued_actions_and_refresh();
         Ok(None)
     }
@@ -405,7 +402,7 @@ impl RunScreen {
     }
 
     pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(plan) = self.run_tree.plan_injection(injection)? else {
+        let Some(plan) = self.run.plan_injection(injection)? else {
             return Ok(None);
         };
         let before = self.run_tree().step_number();
@@ -413,10 +410,10 @@ impl RunScreen {
         let result = actions.try_for_each(|action| self.apply_action(action));
         // A preemption is undone step by step, just as it is played.
         if plan.queued.is_empty() {
-            self.run_tree.tree.group_steps_since(before);
+            self.run.tree.group_steps_since(before);
         }
         self.playback.queued = plan.queued.into();
-        self.refresh_after_step(result)
+        self.handle_step_result(result)
     }
 
     /// Applies `injection`, and opens this screen if that succeeds.
@@ -451,12 +448,12 @@ impl RunScreen {
     }
 
     pub(super) fn rename(&mut self, title: String) {
-        self.run_tree.title = title;
+        self.run.title = title;
         self.mark_unsaved();
     }
 
     fn step_or_close(&mut self) -> UpdateResult {
-        match (self.run_tree.next_action.clone(), &self.mode) {
+        match (self.run.next_action.clone(), &self.mode) {
             (Some(action), _) => self.take_step(&action),
             (None, RunScreenMode::Sandbox(_)) => {
                 let hint = stuck_cluster_hint(self.run_tree().world());
@@ -467,7 +464,7 @@ impl RunScreen {
     }
 
     fn step_back_or_close(&mut self) -> UpdateResult {
-        let was_at_start = !self.run_tree.is_past_first_step();
+        let was_at_start = !self.run.is_past_first_step();
         if !was_at_start {
             self.jump_in_run(JumpDestination::Previous)?;
         }
@@ -475,7 +472,7 @@ impl RunScreen {
             RunScreenMode::Sandbox(_) if was_at_start => return Err(InputError::AtFirstStep),
             RunScreenMode::Sandbox(_) => false,
             // Its first state is the one that the lesson shows.
-            RunScreenMode::Scratch => !self.run_tree.is_past_first_step(),
+            RunScreenMode::Scratch => !self.run.is_past_first_step(),
             RunScreenMode::Demo { .. } => was_at_start,
         };
         Ok(closes.then_some(AppEvent::CloseScreen(CloseReason::WentBack)))
@@ -484,8 +481,8 @@ impl RunScreen {
     /// Returns to step 0. Space then starts a new branch instead of repeating the recorded steps.
     fn reset_to_step_zero(&mut self) -> UpdateResult {
         let timing = active_timing_settings(self.run_tree()).cloned();
-        self.run_tree.tree.jump_to_start();
-        self.run_tree.tree.clear_redo();
+        self.run.tree.jump_to_start();
+        self.run.tree.clear_redo();
         self.set_timing(timing)?;
         let notice = "Reset to step 0. The earlier run is in the jump list (j).";
         Ok(Some(AppEvent::Notify(notice.to_owned())))
@@ -515,7 +512,7 @@ impl RunScreen {
     }
 
     fn set_timing(&mut self, timing: Option<TimingSettings>) -> Result<(), InputError> {
-        self.run_tree.tree.set_timing(timing)?;
+        self.run.tree.set_timing(timing)?;
         self.clear_queued_actions_and_refresh();
         Ok(())
     }
@@ -532,7 +529,7 @@ impl RunScreen {
         if scheduled.is_some() || self.is_timed() {
             return scheduled;
         }
-        let view = &self.run_tree.view;
+        let view = &self.run.view;
         if view.framing == StoryFraming::TicketOffices {
             // The story has no leaders yet, so only the buyers' requests are delivered.
             let mut deliverable = self.run_tree().world().deliverable_messages();
@@ -541,8 +538,8 @@ impl RunScreen {
             return request.cloned().map(Action::Deliver);
         }
         self.run_tree().suggested_action(match self.mode {
-            RunScreenMode::Sandbox(_) => WorkloadMode::Continuous,
-            _ => WorkloadMode::Manual,
+            RunScreenMode::Sandbox(_) => CommandSubmissionMode::Continuous,
+            _ => CommandSubmissionMode::Manual,
         })
     }
 
@@ -552,26 +549,26 @@ impl RunScreen {
         if queued.pop_front().as_ref() == Some(action) {
             let result = self.apply_action(action);
             self.playback.queued = queued;
-            return self.refresh_after_step(result);
+            return self.handle_step_result(result);
         }
         let is_due = self
             .run_tree()
             .next_timed_action()
             .is_some_and(|(_, due)| due == *action);
-        let result = if is_due && !self.run_tree.is_recorded_next_step(action) {
-            self.run_tree
+        let result = if is_due && !self.run.is_recorded_next_step(action) {
+            self.run
                 .tree
                 .step_timed()
                 .map(|_| self.clear_sandbox_redo())
         } else {
             self.apply_action(action)
         };
-        self.refresh_after_step(result)
+        self.handle_step_result(result)
     }
 
     fn apply_action(&mut self, action: &Action) -> Result<(), NotEnabled> {
-        let is_new = !self.run_tree.is_recorded_next_step(action);
-        self.run_tree
+        let is_new = !self.run.is_recorded_next_step(action);
+        self.run
             .apply_action(action, self.playback.virtual_time(self.run_tree()))?;
         self.playback.reset_step_timer(Duration::ZERO);
         if is_new {
@@ -587,13 +584,13 @@ impl RunScreen {
     /// A new step may coincide with one of an earlier run, whose continuation must not come back.
     fn clear_sandbox_redo(&mut self) {
         if matches!(self.mode, RunScreenMode::Sandbox(_)) {
-            self.run_tree.tree.clear_redo();
+            self.run.tree.clear_redo();
         }
     }
 
     /// In a scratch run, makes the processes and the kind of message of `action` visible.
     fn unhide_action_participants(&mut self, action: &Action) {
-        let view = &mut self.run_tree.view;
+        let view = &mut self.run.view;
         if !matches!(self.mode, RunScreenMode::Scratch)
             || view.framing == StoryFraming::TicketOffices
         {
@@ -607,7 +604,7 @@ impl RunScreen {
         }
     }
 
-    fn refresh_after_step(&mut self, result: Result<(), NotEnabled>) -> UpdateResult {
+    fn handle_step_result(&mut self, result: Result<(), NotEnabled>) -> UpdateResult {
         if let Err(error) = result {
             self.clear_queued_actions_and_refresh();
             return Err(error.into());
@@ -629,7 +626,7 @@ impl RunScreen {
         if let Some(action) = &next_action {
             self.unhide_action_participants(action);
         }
-        self.run_tree.next_action = next_action;
+        self.run.next_action = next_action;
     }
 
     const fn mark_unsaved(&mut self) {

@@ -20,7 +20,7 @@ impl RunTree {
     /// one is free, and loses it if a message that isn't stale would otherwise have none.
     ///
     /// The iterator is lazy: the cost depends only on how many messages the caller takes.
-    pub fn messages(&self) -> impl DoubleEndedIterator<Item = InFlightMessage> {
+    pub fn messages_in_flight(&self) -> impl DoubleEndedIterator<Item = InFlightMessage> {
         self.message_queue(self.current_node_id())
             .messages(self.world())
     }
@@ -55,11 +55,11 @@ impl RunTree {
 
     /// Returns all messages in flight, sorted by column and receiver as in the cluster diagram.
     ///
-    /// The first call in a state takes time proportional to their number. Use [`Self::messages`]
+    /// The first call in a state takes time proportional to their number. Use [`Self::messages_in_flight`]
     /// where there may be thousands.
     pub fn messages_in_display_order(&self) -> &[InFlightMessage] {
         self.in_flight_cache.get_or_init(|| {
-            let mut messages: Vec<_> = self.messages().collect();
+            let mut messages: Vec<_> = self.messages_in_flight().collect();
             messages
                 .sort_by(|a, b| (a.sent_at_step, &a.envelope).cmp(&(b.sent_at_step, &b.envelope)));
             sort_for_display(messages, |message| &message.envelope)
@@ -69,7 +69,7 @@ impl RunTree {
     /// Returns the digit assignment for a page that shows only the messages in `view` and renumbers
     /// them at `first_step`.
     ///
-    /// If that differs from the numbering of [`Self::messages`], this takes time proportional to
+    /// If that differs from the numbering of [`Self::messages_in_flight`], this takes time proportional to
     /// the number of steps since `first_step`.
     pub fn messages_by_digit_key(
         &self,
@@ -86,14 +86,14 @@ impl RunTree {
         }
         let is_shown = |envelope: &Envelope| view.shows_message(envelope);
         let first = self.ancestor_at_step(self.current_node_id(), first_step);
-        let mut queue = MessageQueue::new(&self.state_at(first).world, is_shown);
+        let mut queue = MessageQueue::new(&self.state_at_node(first).world, is_shown);
         for (node, step) in self.steps_between(first, self.current_node_id()) {
             queue = queue.after_step(self.step_number_of(node), step, is_shown);
         }
         let network = self.world().network();
         queue
             .messages_by_digit_key()
-            .map(|holder| network.get(holder?))
+            .map(|holder| network.stored_envelope(holder?))
     }
 
     /// Returns the queue of `node`. Queues are computed on first use, since most runs (those of
@@ -104,7 +104,7 @@ impl RunTree {
         while !has_queue(known) {
             known = self.node(known).parent;
         }
-        let initial = || MessageQueue::new(&self.state_at(ROOT).world, |_| true);
+        let initial = || MessageQueue::new(&self.state_at_node(ROOT).world, |_| true);
         let mut queue = self.node(known).message_queue.get_or_init(initial);
         for (id, step) in self.steps_between(known, node) {
             let node = self.node(id);

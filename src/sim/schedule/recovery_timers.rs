@@ -8,7 +8,7 @@ use crate::protocol::{
 };
 use crate::sim::{Action, World};
 
-use super::workload::{WorkloadMode, clients_round_robin, command_to_retry, next_op};
+use super::workload::{CommandSubmissionMode, clients_round_robin, command_to_retry, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
 ///
@@ -16,7 +16,7 @@ use super::workload::{WorkloadMode, clients_round_robin, command_to_retry, next_
 /// reach a quorum, or if there is nothing left to do.
 pub(crate) fn recovery_action(
     world: &World,
-    workload: WorkloadMode,
+    workload: CommandSubmissionMode,
     pinger: Option<LeaderId>,
 ) -> Option<Action> {
     let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
@@ -50,8 +50,10 @@ pub(crate) fn recovery_action(
     repair
         .or_else(|| replica_catch_up_action(world))
         .or_else(|| match workload {
-            WorkloadMode::Continuous => Some(Action::Request(next_client?, next_op(world))),
-            WorkloadMode::Manual => None,
+            CommandSubmissionMode::Continuous => {
+                Some(Action::Request(next_client?, next_op(world)))
+            }
+            CommandSubmissionMode::Manual => None,
         })
 }
 
@@ -159,7 +161,7 @@ pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Acti
 fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
     let configuration = leader
         .configurations
-        .adopted_for_slot(world.context(), slot);
+        .adopted_configuration_for_slot(world.context(), slot);
     configuration.is_some_and(|members| world.can_reach_quorum_of(leader.id, members, Phase::Two))
 }
 

@@ -5,10 +5,10 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
-use crate::app::{App, Intent, KeyHint, RunViewModel, StatusKind, StatusLine};
+use crate::app::{App, Intent, KeyHint, RunViewModel, StatusLine, StatusLineTopic};
 
 use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
-use super::key_bar::hint_line;
+use super::key_bar::single_hint_line;
 use super::layout::ScreenLayout;
 use super::text::{display_width, draw_lines, nth_row, truncate, wrap_with_indent};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
@@ -19,7 +19,7 @@ const MAX_ROWS_FROM_TEXT: u16 = 3;
 
 /// A status line, broken into rows.
 struct WrappedStatusLine {
-    kind: StatusKind,
+    kind: StatusLineTopic,
     /// The label of the first row, or an empty string.
     label: &'static str,
     rows: Vec<String>,
@@ -98,7 +98,7 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
 /// Returns the number of hidden stale messages, and the keys of a panel that has no side column,
 /// in each wording from the longest to the shortest.
 fn corner_hint_candidates(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> {
-    let key = |hint: KeyHint| hint_line(&hint).to_string();
+    let key = |hint: KeyHint| single_hint_line(&hint).to_string();
     if layout.bottom_panel.is_some() {
         let next = key(KeyHint::labeled(Intent::NextPanel, "next"));
         let close = key(KeyHint::labeled(Intent::Cancel, "close"));
@@ -142,21 +142,21 @@ fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, borrowable: 
     heights
 }
 
-const fn is_urgent(kind: StatusKind) -> bool {
+const fn is_urgent(kind: StatusLineTopic) -> bool {
     matches!(
         kind,
-        StatusKind::Notice | StatusKind::Explanation | StatusKind::Violation
+        StatusLineTopic::Notice | StatusLineTopic::Explanation | StatusLineTopic::Violation
     )
 }
 
-const fn priority_rank(kind: StatusKind) -> u8 {
+const fn priority_rank(kind: StatusLineTopic) -> u8 {
     match kind {
-        StatusKind::Notice => 0,
-        StatusKind::Explanation | StatusKind::Violation => 1,
-        StatusKind::Last | StatusKind::Chosen(_) => 2,
-        StatusKind::Note => 3,
-        StatusKind::Next => 4,
-        StatusKind::Reminder => 5,
+        StatusLineTopic::Notice => 0,
+        StatusLineTopic::Explanation | StatusLineTopic::Violation => 1,
+        StatusLineTopic::Last | StatusLineTopic::Chosen(_) => 2,
+        StatusLineTopic::Note => 3,
+        StatusLineTopic::Next => 4,
+        StatusLineTopic::Reminder => 5,
     }
 }
 
@@ -204,20 +204,20 @@ const fn label_width(label: &str) -> u16 {
 
 pub(super) fn style_status_text(
     model: &RunViewModel<'_>,
-    kind: StatusKind,
+    kind: StatusLineTopic,
     text: &str,
 ) -> Line<'static> {
     match kind {
-        StatusKind::Violation => Span::styled(text.to_owned(), VIOLATION).into(),
-        StatusKind::Chosen(command) => {
+        StatusLineTopic::Violation => Span::styled(text.to_owned(), VIOLATION).into(),
+        StatusLineTopic::Chosen(command) => {
             Span::styled(text.to_owned(), theme::command_style(command)).into()
         }
-        StatusKind::Last => highlight_notation(model, text, BOLD),
-        StatusKind::Next | StatusKind::Note | StatusKind::Reminder => {
+        StatusLineTopic::Last => highlight_notation(model, text, BOLD),
+        StatusLineTopic::Next | StatusLineTopic::Note | StatusLineTopic::Reminder => {
             highlight_notation(model, text, PLAIN)
         }
-        StatusKind::Notice => highlight_ballots_and_leaders(text, BOLD),
-        StatusKind::Explanation => highlight_ballots_and_leaders(text, PLAIN),
+        StatusLineTopic::Notice => highlight_ballots_and_leaders(text, BOLD),
+        StatusLineTopic::Explanation => highlight_ballots_and_leaders(text, PLAIN),
     }
 }
 

@@ -41,7 +41,7 @@ impl Wires {
     }
 
     /// Removes any wire that would cross `label`.
-    pub(super) fn add_obstacle(&mut self, label: Rect) {
+    pub(super) fn hide_wires_crossing(&mut self, label: Rect) {
         self.obstacles.push(label);
     }
 

@@ -14,7 +14,7 @@ use super::error::quote_user_input;
 
 /// The time of a step, and the settings that take effect with it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Timestamp {
+pub struct StepTiming {
     /// The virtual time of the step.
     pub time: Duration,
     /// The new settings, or `None` if they are those of the previous step.
@@ -23,7 +23,7 @@ pub struct Timestamp {
 
 /// The reason why a line that begins with `at` has no valid timestamp.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum TimestampError {
+pub enum StepTimingError {
     /// The time, the word `with` or the colon is missing or malformed.
     #[error("expected a time in milliseconds and a colon, as in `at 1250ms: crash L0`")]
     Malformed,
@@ -35,39 +35,39 @@ pub enum TimestampError {
     InvalidSetting(String),
 }
 
-impl Timestamp {
+impl StepTiming {
     /// Splits `line` into its timestamp, if it has one, and its action. Settings that a `with`
     /// clause leaves out have their default values.
     ///
     /// # Errors
     ///
-    /// Returns a [`TimestampError`] if `line` begins with `at`, but not with a valid timestamp.
-    pub fn split_from_line(line: &str) -> Result<(Option<Self>, &str), TimestampError> {
+    /// Returns a [`StepTimingError`] if `line` begins with `at`, but not with a valid timestamp.
+    pub fn split_from_line(line: &str) -> Result<(Option<Self>, &str), StepTimingError> {
         let Some(rest) = line.strip_prefix("at ") else {
             return Ok((None, line));
         };
-        let (prefix, action) = rest.split_once(':').ok_or(TimestampError::Malformed)?;
+        let (prefix, action) = rest.split_once(':').ok_or(StepTimingError::Malformed)?;
         let mut words = prefix.split_whitespace();
         let time = words
             .next()
             .and_then(|word| parse_millis(word.strip_suffix("ms")?));
-        let time = time.ok_or(TimestampError::Malformed)?;
+        let time = time.ok_or(StepTimingError::Malformed)?;
         let settings = match words.next() {
             None => None,
-            Some("with") => Some(parse_settings(words)?),
-            Some(_) => return Err(TimestampError::Malformed),
+            Some("with") => Some(parse_timing_settings(words)?),
+            Some(_) => return Err(StepTimingError::Malformed),
         };
         Ok((Some(Self { time, settings }), action.trim_start()))
     }
 }
 
-fn parse_settings<'a>(
+fn parse_timing_settings<'a>(
     words: impl Iterator<Item = &'a str>,
-) -> Result<TimingSettings, TimestampError> {
+) -> Result<TimingSettings, StepTimingError> {
     let mut settings = TimingSettings::default();
     for word in words {
         apply_setting(&mut settings, word)
-            .ok_or_else(|| TimestampError::InvalidSetting(quote_user_input(word)))?;
+            .ok_or_else(|| StepTimingError::InvalidSetting(quote_user_input(word)))?;
     }
     Ok(settings)
 }
@@ -93,7 +93,7 @@ fn parse_millis(number: &str) -> Option<Duration> {
 }
 
 /// Writes the prefix, including the colon.
-impl fmt::Display for Timestamp {
+impl fmt::Display for StepTiming {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "at {}ms", self.time.as_millis())?;
         if let Some(settings) = &self.settings {

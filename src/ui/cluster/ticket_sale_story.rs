@@ -45,7 +45,7 @@ pub(super) fn draw_seat_sale(
         for (row, buyer) in requests.rows().skip(1).step_by(spacing).zip(0..buyer_count) {
             draw_request_arrow(model, replica, CommandId(buyer), row, buf, clicks);
         }
-        owners.extend(seat_owner(replica));
+        owners.extend(proposed_seat_buyer(replica));
     }
     if owners.len() > 1 {
         Line::styled(" SEAT 1 IS SOLD TWICE", VIOLATION).render(banner, buf);
@@ -53,7 +53,7 @@ pub(super) fn draw_seat_sale(
 }
 
 /// Returns the first buyer that `replica` heard from, which is the one it proposes for slot 1.
-fn seat_owner(replica: &Replica) -> Option<CommandId> {
+fn proposed_seat_buyer(replica: &Replica) -> Option<CommandId> {
     replica.proposals.get(&Slot(1)).copied()
 }
 
@@ -74,7 +74,7 @@ fn draw_replica_box(model: &RunViewModel<'_>, replica: &Replica, frame: Rect, bu
     let block = block.title(title.style(Style::reset()));
     let inner = block.inner(frame);
     block.render(frame, buf);
-    let owner = match seat_owner(replica) {
+    let owner = match proposed_seat_buyer(replica) {
         Some(buyer) => buyer_name_span(model, buyer),
         None => Span::raw("free "),
     };
@@ -119,7 +119,7 @@ fn draw_request_arrow(
     let has_arrived = replica.requests.contains(&buyer)
         || replica.proposals.values().any(|command| *command == buyer);
     if has_arrived {
-        let is_first = seat_owner(replica) == Some(buyer);
+        let is_first = proposed_seat_buyer(replica) == Some(buyer);
         let (rank, style) = if is_first {
             ("first", PLAIN)
         } else {
@@ -139,7 +139,7 @@ fn draw_request_arrow(
         Span::styled(format_arrow(drawn_length, "▸"), style).render(path, buf);
         return;
     }
-    let mut steps = model.run.past_steps();
+    let mut steps = model.run.past_steps_newest_first();
     if steps.any(|(_, step)| matches!(&step.action, Action::Drop(dropped) if is_request(dropped))) {
         Span::styled(format_arrow(length / 2 + 6, "⊘ lost"), FAULT).render(path, buf);
     }

@@ -221,7 +221,12 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
         .filter(|leader| view.shows_process((*leader).into()));
     predicates.extend(leaders.map(leader_active_goal));
     let next_slot = world.replicas()[0].state.slot_out;
-    if run.history().chosen_commands(next_slot).next().is_none() {
+    if run
+        .history()
+        .chosen_commands_in_slot(next_slot)
+        .next()
+        .is_none()
+    {
         predicates.extend(commands().map(|command| command_chosen_goal(view, next_slot, command)));
     }
     predicates.retain(|(_, predicate)| !predicate.holds(run.state()));
@@ -346,8 +351,12 @@ fn explain_no_quorum(goal: &Goal, state: &State) -> Option<String> {
             Some(format!("{verdict}: {leader} cannot reach a quorum."))
         }
         Goal::Predicate(Predicate::Chosen(Pattern::Exact(slot), _))
-            if state.history().chosen_commands(*slot).next().is_none()
-                && !state.may_choose_any_command(*slot) =>
+            if state
+                .history()
+                .chosen_commands_in_slot(*slot)
+                .next()
+                .is_none()
+                && !state.may_still_choose_some_command(*slot) =>
         {
             let verdict = negative_answer_prefix(world, |process| {
                 matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
@@ -364,7 +373,7 @@ fn explain_never_chosen(
     slot: Slot,
     command: CommandId,
 ) -> Option<String> {
-    if let Some((chosen, _)) = state.history().chosen_commands(slot).next() {
+    if let Some((chosen, _)) = state.history().chosen_commands_in_slot(slot).next() {
         return Some(format!(
             "No: {} is chosen, and that is final.",
             view.command_name(chosen)

@@ -12,14 +12,14 @@ use super::view_model::RunViewModel;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StatusLine {
     /// The kind of line, which determines its label and style.
-    pub kind: StatusKind,
+    pub kind: StatusLineTopic,
     /// The text, without its label.
     pub text: String,
 }
 
 /// The kind of a [`StatusLine`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum StatusKind {
+pub enum StatusLineTopic {
     /// The last step.
     Last,
     /// The last step, which made this command chosen.
@@ -38,7 +38,7 @@ pub enum StatusKind {
     Notice,
 }
 
-impl StatusKind {
+impl StatusLineTopic {
     /// Returns the label that prefixes the line, or an empty string.
     pub const fn label(self) -> &'static str {
         match self {
@@ -51,7 +51,7 @@ impl StatusKind {
 }
 
 impl StatusLine {
-    pub(super) fn new(kind: StatusKind, text: impl Into<String>) -> Self {
+    pub(super) fn new(kind: StatusLineTopic, text: impl Into<String>) -> Self {
         Self {
             kind,
             text: text.into(),
@@ -79,7 +79,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
             }
             _ => describe_action(view, world, action),
         };
-        lines.push(StatusLine::new(StatusKind::Next, text));
+        lines.push(StatusLine::new(StatusLineTopic::Next, text));
     }
     if model.spoiler_level() == SpoilerLevel::All && view.shows_everything() {
         lines.extend(stuck_or_stale_leader_note(model));
@@ -89,7 +89,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
 
 fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(hint) = stuck_cluster_hint(model.world()) {
-        return Some(StatusLine::new(StatusKind::Note, hint));
+        return Some(StatusLine::new(StatusLineTopic::Note, hint));
     }
     let remark = stale_leader_remark(&model.view, model.world())?;
     let earlier = model
@@ -103,9 +103,9 @@ fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
             .is_some_and(|step| step.sent_messages().next().is_none());
     Some(StatusLine::new(
         if is_news {
-            StatusKind::Note
+            StatusLineTopic::Note
         } else {
-            StatusKind::Reminder
+            StatusLineTopic::Reminder
         },
         remark,
     ))
@@ -113,16 +113,16 @@ fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
 
 fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(violation) = model.describe_new_violation() {
-        return Some(StatusLine::new(StatusKind::Violation, violation));
+        return Some(StatusLine::new(StatusLineTopic::Violation, violation));
     }
     if model.is_interactive() && model.run.step_number() == 0 && model.view.shows_everything() {
         return Some(StatusLine::new(
-            StatusKind::Last,
+            StatusLineTopic::Last,
             "The cluster has just started. Press Space to take a step.",
         ));
     }
     let kind = model
         .newly_chosen_command()
-        .map_or(StatusKind::Last, StatusKind::Chosen);
+        .map_or(StatusLineTopic::Last, StatusLineTopic::Chosen);
     Some(StatusLine::new(kind, model.last_step_narration()?))
 }

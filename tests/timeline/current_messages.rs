@@ -124,10 +124,10 @@ fn digits_are_stable_and_prefer_live_messages_in_random_runs() {
             apply_random_action(&mut run, &mut schedule);
             let context = format!("seed {seed}, step {}", run.step_number());
             let world = run.world();
-            let messages: Vec<_> = run.messages().collect();
+            let messages: Vec<_> = run.messages_in_flight().collect();
             assert_eq!(
                 messages.len(),
-                world.network().distinct_messages().len(),
+                world.network().messages_with_copy_counts().len(),
                 "{context}"
             );
 
