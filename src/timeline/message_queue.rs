@@ -17,14 +17,14 @@ use super::in_flight::{InFlightMessage, sort_for_display};
 /// Number of messages that can have a digit: the keys 1 to 9.
 pub(super) const DIGIT_COUNT: usize = 9;
 
-/// A section of the queue.
+/// A section of the queue: what a message was when it was last examined.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum DeliveryStatus {
-    /// Deliverable, and live when it was last examined. It may have become stale since.
-    Live,
+    /// Deliverable. It may have become stale since, which only [`is_live`] can tell.
+    PresumedLive,
     /// Deliverable, but its receiver is not ready for it.
     Early,
-    /// Deliverable, but stale when it was last examined.
+    /// Deliverable, but stale.
     Stale,
     /// Not deliverable.
     Held,
@@ -36,7 +36,7 @@ impl DeliveryStatus {
             return Self::Held;
         }
         match world.relevance_of(envelope) {
-            MessageRelevance::Live => Self::Live,
+            MessageRelevance::Live => Self::PresumedLive,
             MessageRelevance::Early => Self::Early,
             MessageRelevance::Stale => Self::Stale,
         }
@@ -53,9 +53,9 @@ struct QueuePosition {
 }
 
 impl QueuePosition {
-    fn first_with_status(lane: DeliveryStatus, sent_at_step: u32) -> Self {
+    fn first_with_status(status: DeliveryStatus, sent_at_step: u32) -> Self {
         Self {
-            status: lane,
+            status,
             sent_at_step,
             index: 0,
         }
@@ -138,10 +138,7 @@ impl MessageQueue {
     /// are up.
     pub(super) fn newest_live(&self, world: &World) -> Option<&Envelope> {
         let newest_from = |is_up: bool| {
-            let mut live_lane = self
-                .queue
-                .range(..QueuePosition::first_with_status(DeliveryStatus::Early, 0));
-            live_lane.rfind(|(_, envelope)| {
+            self.presumed_live_since(0).rfind(|(_, envelope)| {
                 world.is_up(envelope.from) == is_up && is_live(envelope, world)
             })
         };
@@ -150,13 +147,19 @@ impl MessageQueue {
     }
 
     fn oldest_live_since(&self, step: u32, world: &World) -> Option<&Envelope> {
-        let positions = QueuePosition::first_with_status(DeliveryStatus::Live, step)
-            ..QueuePosition::first_with_status(DeliveryStatus::Early, 0);
-        let mut live_lane = self
-            .queue
-            .range(positions)
+        let mut envelopes = self
+            .presumed_live_since(step)
             .map(|(_, envelope)| envelope.as_ref());
-        live_lane.find(|envelope| is_live(envelope, world))
+        envelopes.find(|envelope| is_live(envelope, world))
+    }
+
+    fn presumed_live_since(
+        &self,
+        step: u32,
+    ) -> impl DoubleEndedIterator<Item = (&QueuePosition, &Arc<Envelope>)> {
+        let start = QueuePosition::first_with_status(DeliveryStatus::PresumedLive, step);
+        let end = QueuePosition::first_with_status(DeliveryStatus::Early, 0);
+        self.queue.range(start..end)
     }
 
     /// Describes `envelope`, which must be in the queue.
@@ -177,22 +180,19 @@ impl MessageQueue {
         digits.find_map(|(digit, holder)| (holder == Some(envelope)).then_some(digit))
     }
 
-    fn messages_with_status(&self, lane: DeliveryStatus) -> impl Iterator<Item = &Arc<Envelope>> {
+    fn messages_with_status(&self, status: DeliveryStatus) -> impl Iterator<Item = &Arc<Envelope>> {
         let rest = self
             .queue
-            .range(QueuePosition::first_with_status(lane, 0)..);
-        rest.map_while(move |(position, envelope)| (position.status == lane).then_some(envelope))
+            .range(QueuePosition::first_with_status(status, 0)..);
+        rest.map_while(move |(position, envelope)| (position.status == status).then_some(envelope))
     }
 
     fn status_of(&self, envelope: &Envelope) -> Option<DeliveryStatus> {
         self.positions.get(envelope).map(|position| position.status)
     }
 
-    fn is_live_or_early(&self, envelope: &Envelope) -> bool {
-        matches!(
-            self.status_of(envelope),
-            Some(DeliveryStatus::Live | DeliveryStatus::Early)
-        )
+    fn is_stale(&self, envelope: &Envelope) -> bool {
+        self.status_of(envelope) == Some(DeliveryStatus::Stale)
     }
 
     fn enqueue<'a>(
@@ -228,45 +228,52 @@ impl MessageQueue {
             self.queue.remove(&position);
             return;
         }
-        let lane = DeliveryStatus::classify(envelope, world);
-        if lane != position.status {
-            self.insert_or_move(
-                QueuePosition {
-                    status: lane,
-                    ..position
-                },
-                Arc::clone(queued),
-            );
+        let status = DeliveryStatus::classify(envelope, world);
+        if status != position.status {
+            self.insert_or_move(QueuePosition { status, ..position }, Arc::clone(queued));
         }
     }
 
     /// Moves messages that are no longer live away from the two positions where
     /// [`Self::newest_live`] starts its search, so that it doesn't rescan them on every call.
     fn reclassify_newest_live(&mut self, world: &World) {
-        let end = QueuePosition::first_with_status(DeliveryStatus::Early, 0);
-        let queue = self.queue.clone();
+        let before = self.clone();
         let mut stays_live = |envelope: &Envelope| {
             self.refresh_message_status(envelope, world);
-            self.status_of(envelope) == Some(DeliveryStatus::Live)
+            self.status_of(envelope) == Some(DeliveryStatus::PresumedLive)
         };
-        let Some((newest, _)) = queue
-            .range(..end)
-            .rfind(|(_, envelope)| stays_live(envelope))
-        else {
-            return;
-        };
-        for (_, envelope) in queue.range(
-            QueuePosition::first_with_status(DeliveryStatus::Live, newest.sent_at_step)..*newest,
-        ) {
+        let newest = before
+            .presumed_live_since(0)
+            .rfind(|(_, envelope)| stays_live(envelope));
+        let Some((newest, _)) = newest else { return };
+        for (_, envelope) in before.presumed_live_since(newest.sent_at_step) {
             if stays_live(envelope) {
                 break;
             }
         }
     }
 
+    /// Reclassifies the messages that are next in line for a digit, until `count` of them have
+    /// proved not to be stale.
+    fn reclassify_oldest(&mut self, mut count: usize, world: &World) {
+        let before = self.clone();
+        for envelope in before.messages_awaiting_digit_key() {
+            if count == 0 {
+                return;
+            }
+            self.refresh_message_status(envelope, world);
+            count -= usize::from(!self.is_stale(envelope));
+        }
+    }
+
     fn assign_digit_keys(&mut self, world: &World) {
         self.release_undeliverable_digit_keys(world);
-        let mut newcomers = self.oldest_needing_digit_keys(world);
+        let holders = self.messages_by_digit_key.iter().flatten();
+        let available = DIGIT_COUNT - holders.filter(|holder| !self.is_stale(holder)).count();
+        self.reclassify_oldest(available, world);
+
+        let oldest = self.messages_awaiting_digit_key().take(available);
+        let mut newcomers: Vec<_> = oldest.cloned().collect();
         self.take_keys_from_stale_messages(newcomers.len());
         let stale = self.messages_with_status(DeliveryStatus::Stale);
         let stale = stale.filter(|envelope| self.digit_key_of(envelope).is_none());
@@ -299,30 +306,11 @@ impl MessageQueue {
         }
     }
 
-    /// Returns as many live or early messages as could get a digit, in queue order. Those that turn
-    /// out to be stale are reclassified, so that later steps don't examine them again.
-    fn oldest_needing_digit_keys(&mut self, world: &World) -> Vec<Arc<Envelope>> {
-        let holders = self.messages_by_digit_key.iter().flatten();
-        let kept = holders.filter(|holder| self.is_live_or_early(holder));
-        let available = DIGIT_COUNT - kept.count();
-        let mut oldest = Vec::new();
-        let snapshot = self.clone();
-        for envelope in snapshot
-            .messages_with_status(DeliveryStatus::Live)
-            .chain(snapshot.messages_with_status(DeliveryStatus::Early))
-        {
-            if oldest.len() == available {
-                break;
-            }
-            if self.digit_key_of(envelope).is_some() {
-                continue;
-            }
-            self.refresh_message_status(envelope, world);
-            if self.is_live_or_early(envelope) {
-                oldest.push(Arc::clone(envelope));
-            }
-        }
-        oldest
+    /// Returns the deliverable messages that have no digit and are not known to be stale.
+    fn messages_awaiting_digit_key(&self) -> impl Iterator<Item = &Arc<Envelope>> {
+        self.messages_with_status(DeliveryStatus::PresumedLive)
+            .chain(self.messages_with_status(DeliveryStatus::Early))
+            .filter(|envelope| self.digit_key_of(envelope).is_none())
     }
 
     /// Reclaims digits from stale messages until `needed` are free. Otherwise stale messages, which
@@ -332,10 +320,8 @@ impl MessageQueue {
             if self.count_free_digit_keys() >= needed {
                 return;
             }
-            let lane = self.messages_by_digit_key[index]
-                .as_ref()
-                .and_then(|holder| self.status_of(holder));
-            if lane == Some(DeliveryStatus::Stale) {
+            let holder = self.messages_by_digit_key[index].as_ref();
+            if holder.is_some_and(|holder| self.is_stale(holder)) {
                 self.messages_by_digit_key[index] = None;
             }
         }
