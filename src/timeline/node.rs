@@ -36,7 +36,7 @@ pub(super) struct Node {
     pub(super) step_number: u32,
     /// `None` for the root.
     pub(super) step: Option<Arc<Step>>,
-    /// The step's line in a saved run, cached because a run is saved after every key press.
+    /// The step in the action language, cached because a run is saved after every key press.
     pub(super) line: Arc<str>,
     pub(super) undo_position: UndoGroupPosition,
     /// Number of events since the root.

@@ -12,7 +12,9 @@ use crate::syntax::{
 use super::branches::BranchInfo;
 use super::node::NodeId;
 use super::tree::RunTree;
-use super::undo_group::CONTINUATION_PREFIX;
+
+/// Marks every step of an undo group except the first.
+const CONTINUATION_PREFIX: &str = "and ";
 
 /// The reason why a line of the action language could not be applied.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -173,6 +175,12 @@ impl RunTree {
         }
     }
 
+    /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].
+    pub fn action_lines_since(&self, step: u32) -> Vec<String> {
+        let path = self.path_since(step).into_iter();
+        path.map(|node| self.saved_line(node).to_string()).collect()
+    }
+
     /// Returns the node at `position`, given the last node of each branch loaded so far.
     fn find_node_at_saved_position(
         &self,
@@ -205,6 +213,14 @@ impl RunTree {
     fn action_lines(&self, branch: &BranchInfo) -> Vec<Arc<str>> {
         let fork = self.node(branch.start).parent;
         let path = self.path_between(fork, branch.end).into_iter();
-        path.map(|node| Arc::clone(&self.node(node).line)).collect()
+        path.map(|node| self.saved_line(node)).collect()
+    }
+
+    fn saved_line(&self, node: NodeId) -> Arc<str> {
+        let line = &self.node(node).line;
+        if self.continues_undo_group(node) {
+            return format!("{CONTINUATION_PREFIX}{line}").into();
+        }
+        Arc::clone(line)
     }
 }

@@ -60,8 +60,6 @@ pub struct RunTree {
     pub(super) in_flight_cache: OnceLock<Vec<InFlightMessage>>,
     /// Caches [`Self::costs`] for the current state.
     costs_cache: OnceLock<RunCosts>,
-    /// The first node of the undo group that was undone last.
-    pub(super) last_undone_group: Option<NodeId>,
     /// Keyed by the first node of the branch.
     pub(super) branch_names: BTreeMap<NodeId, String>,
 }
@@ -84,7 +82,6 @@ impl RunTree {
             marks: Vec::new(),
             in_flight_cache: OnceLock::new(),
             costs_cache: OnceLock::new(),
-            last_undone_group: None,
             branch_names: BTreeMap::new(),
         })
     }
@@ -336,11 +333,20 @@ impl RunTree {
         self.node(*node).step.as_deref()
     }
 
-    /// Returns the virtual time of step `number` of the current branch, or `None` if it is untimed.
-    /// Time starts at zero whenever timed mode is turned on.
-    pub fn time_at_step(&self, number: u32) -> Option<Duration> {
-        let node = self.current_branch.get(number as usize)?;
-        Some(self.node(*node).clock.as_ref()?.now())
+    /// Returns the action that leads to `node`, or `None` for the initial state.
+    pub fn action_at_node(&self, node: NodeId) -> Option<&Action> {
+        self.node(node).action()
+    }
+
+    /// Returns the virtual time of the step that leads to `node`, or `None` if it is untimed. Time
+    /// starts at zero whenever timed mode is turned on.
+    pub fn time_at_node(&self, node: NodeId) -> Option<Duration> {
+        Some(self.node(node).clock.as_ref()?.now())
+    }
+
+    /// Returns the node that [`Self::forward`] would move to.
+    pub fn redo_node(&self) -> Option<NodeId> {
+        self.node(self.current_node_id).redo_child
     }
 
     /// Returns the action that [`Self::forward`] would redo.
@@ -478,11 +484,6 @@ impl RunTree {
             Some(step) => &step.after,
             None => &self.start,
         }
-    }
-
-    /// Returns the node that [`Self::forward`] moves to.
-    pub(super) fn redo_node(&self) -> Option<NodeId> {
-        self.node(self.current_node_id).redo_child
     }
 
     /// Returns the id that the next new node will get.

@@ -180,6 +180,16 @@ fn actions_on_one_line_are_undone_together() {
 }
 
 #[test]
+fn space_continues_as_before_once_a_fault_is_undone() {
+    let mut session = Session::sandbox(Cluster::default());
+    let first = session.press("space").run_tree().last_action().cloned();
+    session.press("left").apply("crash A2").press("left right");
+    assert!(!session.is_up("A2"));
+    session.press("left space");
+    assert_eq!(session.run_tree().last_action(), first.as_ref());
+}
+
+#[test]
 fn options_resize_the_cluster_and_keep_the_old_run() {
     let mut session = sandbox_after("crash A1");
     session.press("o right right").shows("A quorum is 3 of 5");

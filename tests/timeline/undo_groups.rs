@@ -3,7 +3,7 @@
 use paxoscope::narration::ViewOptions;
 use paxoscope::timeline::RunTree;
 
-use super::{apply_all, run_after};
+use super::run_after;
 
 /// An election, followed by two crashes in one group.
 fn run_with_group() -> RunTree {
@@ -17,7 +17,6 @@ fn group_is_undone_and_redone_as_a_whole() {
     let mut run = run_with_group();
     run.undo();
     assert_eq!(run.step_number(), 1);
-    assert_eq!(run.next_action_skipping_undone(), None);
     run.redo();
     assert_eq!(run.step_number(), 3);
 }
@@ -29,17 +28,4 @@ fn groups_survive_saving() {
     assert_eq!(loaded.to_scenario("", &ViewOptions::default()), saved);
     loaded.undo();
     assert_eq!(loaded.step_number(), 1);
-}
-
-#[test]
-fn run_continues_as_before_once_a_group_is_undone() {
-    let mut run = run_after("elect L0");
-    run.back();
-    let election = run.next_action().cloned();
-    apply_all(&mut run, "crash A2");
-    run.group_steps_since(0);
-    run.undo();
-    assert_eq!(run.next_action_skipping_undone(), election.as_ref());
-    assert!(run.redo());
-    assert_ne!(run.last_action(), election.as_ref());
 }

@@ -466,7 +466,8 @@ impl RunScreen {
     fn step_back_or_close(&mut self) -> UpdateResult {
         let was_at_start = !self.run.is_past_first_step();
         if !was_at_start {
-            self.jump_in_run(JumpDestination::Previous)?;
+            self.playback.undo(&mut self.run.tree);
+            self.clear_queued_actions_and_refresh();
         }
         let closes = match self.mode {
             RunScreenMode::Sandbox(_) if was_at_start => return Err(InputError::AtFirstStep),

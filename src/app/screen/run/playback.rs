@@ -5,7 +5,7 @@ use std::fmt;
 use std::time::Duration;
 
 use crate::sim::Action;
-use crate::timeline::RunTree;
+use crate::timeline::{NodeId, RunTree};
 
 /// The time between two steps at normal speed, outside timed mode.
 const STEP_INTERVAL: Duration = Duration::from_secs(1);
@@ -17,6 +17,8 @@ pub(super) struct Playback {
     pub(super) speed: AutoplaySpeed,
     /// The remaining actions of a preemption. Any other action cancels them.
     pub(super) queued: VecDeque<Action>,
+    /// The first node of the undo group that was undone last.
+    undone_group: Option<NodeId>,
     /// The time since the last step, multiplied by the speed.
     waited: Duration,
 }
@@ -24,10 +26,31 @@ pub(super) struct Playback {
 impl Playback {
     /// Returns the action that is queued, recorded or scheduled by the clock, in that order.
     pub(super) fn scheduled_action(&self, run: &RunTree) -> Option<Action> {
-        let known = self.queued.front().or(run.next_action_skipping_undone());
+        let known = self
+            .queued
+            .front()
+            .or_else(|| run.action_at_node(self.recorded_step(run)?));
         known
             .cloned()
             .or_else(|| run.next_timed_action().map(|(_, action)| action))
+    }
+
+    /// Undoes the last step or group. A group is the user's intervention, so the run will continue
+    /// as it would have without it.
+    pub(super) fn undo(&mut self, run: &mut RunTree) {
+        run.undo();
+        let group = run.redo_node().filter(|node| run.is_in_undo_group(*node));
+        self.undone_group = group.or(self.undone_group);
+    }
+
+    /// Returns the node of the recorded step to repeat.
+    fn recorded_step(&self, run: &RunTree) -> Option<NodeId> {
+        let next = run.redo_node()?;
+        if Some(next) != self.undone_group {
+            return Some(next);
+        }
+        let children = run.children_of_current_node();
+        children.filter(|node| !run.is_in_undo_group(*node)).last()
     }
 
     /// Lets `elapsed` real time pass.
@@ -59,9 +82,9 @@ impl Playback {
         let Some(clock) = run.clock() else {
             return STEP_INTERVAL;
         };
-        let due = match run.next_action_skipping_undone() {
+        let due = match self.recorded_step(run) {
             _ if !self.queued.is_empty() => None,
-            Some(_) => run.time_at_step(run.step_number() + 1),
+            Some(node) => run.time_at_node(node),
             None => run.next_timed_action().map(|(time, _)| time),
         };
         due.unwrap_or_default().saturating_sub(clock.now())
