@@ -10,7 +10,7 @@ use crate::protocol::PValue;
 use crate::sim::{Action, History, NotEnabled, RunCosts, Setup, SetupError, State, Step, World};
 
 use super::in_flight::InFlightMessage;
-use super::mark::{MarkKind, TimelineMark, marks_of};
+use super::mark::{MarkKind, MarksByPriority, TimelineMark};
 use super::node::{Node, NodeId, ROOT};
 
 /// Number of steps on either side of the current one in [`RunTree::nearby_steps`].
@@ -54,8 +54,8 @@ pub struct RunTree {
     current_node_id: NodeId,
     /// The nodes of the current branch, indexed by step number.
     current_branch: Vec<NodeId>,
-    /// The marks of the current branch, in order.
-    marks: Vec<TimelineMark>,
+    /// The marks of the current branch.
+    marks: MarksByPriority,
     /// Caches [`Self::messages_in_display_order`] for the current state.
     pub(super) in_flight_cache: OnceLock<Vec<InFlightMessage>>,
     /// Caches [`Self::costs`] for the current state.
@@ -79,7 +79,7 @@ impl RunTree {
             nodes: vec![Node::root()],
             current_node_id: ROOT,
             current_branch: vec![ROOT],
-            marks: Vec::new(),
+            marks: MarksByPriority::default(),
             in_flight_cache: OnceLock::new(),
             costs_cache: OnceLock::new(),
             branch_names: BTreeMap::new(),
@@ -294,8 +294,8 @@ impl RunTree {
 
     /// Returns the votes so far that completed a quorum for a new command, newest first.
     pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
-        let marks = self.marks_in(0..=self.step_number()).iter().rev();
-        marks.filter_map(|mark| match mark.kind {
+        let [chosen, ..] = self.marks.lists_in(0..=self.step_number());
+        chosen.iter().rev().filter_map(|mark| match mark.kind {
             MarkKind::Chosen(pvalue) => Some(pvalue),
             _ => None,
         })
@@ -362,17 +362,17 @@ impl RunTree {
     }
 
     /// Returns the marks of the current branch, in order, including those ahead.
-    pub fn marks(&self) -> &[TimelineMark] {
-        &self.marks
+    pub fn marks(&self) -> Vec<TimelineMark> {
+        let mut marks = self.marks.lists_in(0..=self.branch_length()).concat();
+        marks.sort_by_key(|mark| mark.step);
+        marks
     }
 
-    /// Returns the marks of the current branch whose step number is in `steps`.
-    pub fn marks_in(&self, steps: RangeInclusive<u32>) -> &[TimelineMark] {
-        let start = self
-            .marks
-            .partition_point(|mark| mark.step < *steps.start());
-        let rest = &self.marks[start..];
-        &rest[..rest.partition_point(|mark| mark.step <= *steps.end())]
+    /// Returns the earliest mark of the highest [priority](MarkKind::priority) in `steps` of the
+    /// current branch. Takes logarithmic time.
+    pub fn most_important_mark_in(&self, steps: RangeInclusive<u32>) -> Option<&TimelineMark> {
+        let lists = self.marks.lists_in(steps);
+        lists.into_iter().rev().find_map(|marks| marks.first())
     }
 
     /// Returns `true` if chosen commands can't change, even in the steps ahead, which may inject
@@ -458,12 +458,12 @@ impl RunTree {
     fn rebuild_branch_after(&mut self, fork: NodeId) {
         let fork_step = self.step_number_of(fork);
         self.current_branch.truncate(fork_step as usize + 1);
-        self.marks.truncate(self.marks_in(0..=fork_step).len());
+        self.marks.remove_after(fork_step);
         while let Some(next) = self.node(self.branch_end()).redo_child {
             self.current_branch.push(next);
             let node = &self.nodes[next.0];
             if let Some(step) = &node.step {
-                self.marks.extend(marks_of(node.step_number, step));
+                self.marks.add_step(node.step_number, step);
             }
         }
     }

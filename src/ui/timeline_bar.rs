@@ -1,11 +1,13 @@
 //! The timeline in the header: the current branch as a line, with marks and a dot at the current
 //! step.
 
+use std::cmp::Reverse;
 use std::ops::{Range, RangeInclusive};
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
+use ratatui::text::Span;
 use ratatui::widgets::Widget;
 
 use crate::app::RunViewModel;
@@ -14,25 +16,7 @@ use crate::timeline::MarkKind;
 use super::text::display_width;
 use super::theme::{self, BOLD, DIM, FAULT};
 
-/// Maximum number of marks examined per column. The most important one is shown.
-const MAX_MARKS_PER_COLUMN: usize = 16;
-
 pub(super) struct TimelineBar<'a>(pub(super) &'a RunViewModel<'a>);
-
-/// The importance of a mark, highest first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum MarkPriority {
-    Violation,
-    Fault,
-    Election,
-    Chosen,
-}
-
-struct MarkLabel {
-    priority: MarkPriority,
-    text: String,
-    style: Style,
-}
 
 /// Maps the steps `0..=last_step` to the columns `0..=last_column`.
 struct StepToColumnScale {
@@ -50,61 +34,50 @@ impl Widget for TimelineBar<'_> {
             last_step: run.branch_length().max(1).into(),
             last_column: (area.width - 1).into(),
         };
-        let mut labels: Vec<(u16, MarkLabel)> = (0..area.width - 1)
-            .filter_map(|column| {
-                Some((
-                    column,
-                    self.most_important_mark_label(scale.steps_in_column(column)?)?,
-                ))
-            })
+        let mut marks: Vec<_> = (0..area.width)
+            .filter_map(|column| run.most_important_mark_in(scale.steps_in_column(column)?))
             .collect();
-        labels.sort_by_key(|(_, label)| label.priority);
+        marks.sort_by_key(|mark| Reverse(mark.kind.priority()));
 
         buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
         let current = scale.column_of_step(run.step_number());
         buf.set_string(area.x + current, area.y, "●", Style::reset());
         let dot = current..current + 1;
         let mut taken = vec![dot];
-        for (column, MarkLabel { text, style, .. }) in labels {
-            let span = column..column + display_width(&text);
-            if span.end <= area.width && !taken.iter().any(|other| ranges_touch(&span, other)) {
-                buf.set_string(area.x + column, area.y, text, Style::reset().patch(style));
-                taken.push(span);
+        for mark in marks {
+            let Some(label) = self.mark_label(mark.kind) else {
+                continue;
+            };
+            let width = display_width(&label.content);
+            let Some(last_start) = area.width.checked_sub(width) else {
+                continue;
+            };
+            let start = scale.column_of_step(mark.step).min(last_start);
+            let columns = start..start + width;
+            if !taken.iter().any(|other| ranges_touch(&columns, other)) {
+                let style = Style::reset().patch(label.style);
+                buf.set_string(area.x + start, area.y, label.content, style);
+                taken.push(columns);
             }
         }
     }
 }
 
 impl TimelineBar<'_> {
-    /// Returns the label of the most important mark in `steps`.
-    fn most_important_mark_label(&self, steps: RangeInclusive<u32>) -> Option<MarkLabel> {
-        let marks = self.0.run.marks_in(steps).iter().take(MAX_MARKS_PER_COLUMN);
-        let labels = marks.filter_map(|mark| self.mark_label(&mark.kind));
-        labels.min_by_key(|label| label.priority)
-    }
-
-    fn mark_label(&self, mark: &MarkKind) -> Option<MarkLabel> {
-        let (priority, text, style) = match mark {
-            MarkKind::Violation => (MarkPriority::Violation, "!".to_owned(), FAULT.patch(BOLD)),
-            MarkKind::Crash(_) => (MarkPriority::Fault, "✗".to_owned(), FAULT),
-            MarkKind::Partition => (MarkPriority::Fault, "║".to_owned(), FAULT),
-            MarkKind::Election(ballot) => (
-                MarkPriority::Election,
-                ballot.to_string(),
-                theme::leader_style(ballot.leader),
-            ),
+    fn mark_label(&self, mark: MarkKind) -> Option<Span<'static>> {
+        Some(match mark {
+            MarkKind::Violation => Span::styled("!", FAULT.patch(BOLD)),
+            MarkKind::Crash(_) => Span::styled("✗", FAULT),
+            MarkKind::Partition => Span::styled("║", FAULT),
+            MarkKind::Election(ballot) => {
+                Span::styled(ballot.to_string(), theme::leader_style(ballot.leader))
+            }
             // A timed run chooses too many commands to mark.
             MarkKind::Chosen(_) if self.0.virtual_time().is_some() => return None,
-            MarkKind::Chosen(vote) => (
-                MarkPriority::Chosen,
+            MarkKind::Chosen(vote) => Span::styled(
                 self.0.view.command_name(vote.command),
                 theme::command_style(vote.command),
             ),
-        };
-        Some(MarkLabel {
-            priority,
-            text,
-            style,
         })
     }
 }

@@ -18,3 +18,4 @@ mod slides;
 mod snapshots;
 mod tasks;
 mod timed_mode;
+mod timeline_bar;

@@ -92,7 +92,7 @@ fn branches_are_listed_depth_first() {
 #[test]
 fn marks_follow_the_current_branch() {
     let marks = |run: &RunTree| -> Vec<String> {
-        let marks = run.marks().iter();
+        let marks = run.marks().into_iter();
         marks
             .map(|mark| match mark.kind {
                 MarkKind::Election(ballot) => format!("{} election {ballot}", mark.step),
@@ -110,7 +110,11 @@ fn marks_follow_the_current_branch() {
     let first_branch = ["1 election 0.0", "10 chosen A", "11 crash A0"];
     run.jump_to_step(9);
     assert_eq!(marks(&run), first_branch);
-    assert_eq!(run.marks_in(2..=10), &run.marks()[1..2]);
+    let most_important = |steps| run.most_important_mark_in(steps).map(|mark| mark.step);
+    assert_eq!(
+        [2..=9, 2..=10, 1..=10, 1..=11].map(most_important),
+        [None, Some(10), Some(1), Some(11)]
+    );
     assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
     assert_eq!(marks(&run), ["1 election 0.0", "10 Partition"]);
