@@ -135,30 +135,6 @@ impl Scenario {
         }
     }
 
-    /// Parses only the title, the branch names and the saved position, for listing saved runs.
-    ///
-    /// This is fast even for long runs written by [`Self::to_ron`].
-    ///
-    /// # Errors
-    ///
-    /// Returns a [`FileError`] if `text` is malformed outside its lists of actions.
-    pub fn parse_summary(file: &str, text: &str) -> Result<Self, FileError> {
-        // `to_ron` puts each action on a line of its own, so those lines can be skipped unparsed.
-        let without_actions: String = text
-            .split_inclusive('\n')
-            .filter(|line| !line.trim_start().starts_with('"'))
-            .collect();
-        let parsed: ScenarioFile = parse_ron(file, &without_actions)?;
-        let mut summary = Self {
-            title: parsed.title,
-            branches: parsed.branches,
-            at: parsed.at,
-            ..Self::default()
-        };
-        summary.sanitize_names();
-        Ok(summary)
-    }
-
     /// Returns the display settings for this scenario.
     pub fn view_options(&self) -> ViewOptions {
         ViewOptions::with_command_labels(self.labels.clone())

@@ -160,3 +160,20 @@ fn scenario_opens_up_to_its_first_invalid_action() {
         Some(2)
     );
 }
+
+#[test]
+fn saved_run_is_listed_however_its_file_is_formatted() {
+    for (fields, listed_as) in [
+        ("title:\n\"Split vote\"", "Split vote"),
+        ("title: \"Split vote\", labels: [\n\"x\"]", "Split vote"),
+        ("cluster: (acceptors: 5)", "5 acceptors"),
+    ] {
+        let dir = tempdir().unwrap();
+        let runs = dir.path().join(".data/paxoscope/runs");
+        fs::create_dir_all(&runs).unwrap();
+        let text = format!("(format: 1, {fields}, actions: [\"elect L0\"], at: (run: 0, step: 1))");
+        fs::write(runs.join("run.ron"), text).unwrap();
+        let output = with_stdin(dir.path(), &["--plain", "sandbox"], b"j\n");
+        assert!(output.out.contains(listed_as), "{}", output.out);
+    }
+}

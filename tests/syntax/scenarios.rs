@@ -40,20 +40,6 @@ fn action_positions_account_for_comments_and_a_byte_order_mark() {
 }
 
 #[test]
-fn summary_keeps_titles_and_skips_actions() {
-    let text = r#"(format: 1, title: "Two leaders", actions: ["elect L0", "elect L1"], branches: [
-        (run: 0, after: 1, title: "Early crash", actions: ["crash L0"])], at: (run: 1, step: 2))"#;
-    let run = Scenario::parse("run", text).unwrap();
-    let summary = Scenario::parse_summary("run", &run.to_ron()).unwrap();
-    assert_eq!((&summary.title, summary.at), (&run.title, run.at));
-    assert_eq!(
-        (summary.branches[0].title.as_str(), summary.actions.len()),
-        ("Early crash", 0)
-    );
-    assert!(summary.branches[0].actions.is_empty());
-}
-
-#[test]
 fn titles_in_any_script_round_trip() {
     for name in [
         "Ελλάδα",

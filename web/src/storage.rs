@@ -46,8 +46,8 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let runs = with_prefix(stored, RUN_PREFIX)
         .rev()
         .filter_map(|(name, text)| {
-            let summary = Scenario::parse_summary(name, text).ok()?;
-            Some(SavedRun::new(name.to_owned(), &summary, text.to_owned()))
+            let scenario = Scenario::parse(name, text).ok()?;
+            Some(SavedRun::new(name.to_owned(), &scenario, text.to_owned()))
         });
     let progress = with_prefix(stored, PROGRESS_PREFIX)
         .filter_map(|(id, text)| LessonProgress::parse(id, text).ok());
