@@ -6,6 +6,7 @@ mod watch;
 mod wire_format;
 
 use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -60,8 +61,8 @@ pub(crate) struct Args {
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     time_limit: u64,
     /// Run the file with this command instead of Python, to test code in another language
-    #[arg(long, value_name = "COMMAND")]
-    driver: Option<String>,
+    #[arg(last = true)]
+    driver: Vec<OsString>,
 }
 
 /// Runs `paxoscope test`.
@@ -110,8 +111,7 @@ fn test_file(
         return Err(ProgramError::Failed(reason));
     }
     let time_limit = Duration::from_secs(args.time_limit);
-    let (mut driver, defined) =
-        Driver::start(&args.file, args.driver.as_deref(), time_limit, canceled)?;
+    let (mut driver, defined) = Driver::start(&args.file, &args.driver, time_limit, canceled)?;
     let roles = match args.role {
         None => defined,
         Some(role) if defined.contains(&role) => BTreeSet::from([role]),

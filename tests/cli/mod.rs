@@ -2,6 +2,8 @@
 
 mod check_and_export;
 #[cfg(unix)]
+#[cfg(unix)]
+mod driver;
 mod file_io;
 mod help;
 #[cfg(unix)]

@@ -1,6 +1,7 @@
 //! Calls a student's program through a driver process.
 
 use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Arc;
@@ -23,7 +24,7 @@ use super::wire_format::{
 
 const PYTHON_DRIVER: &str = include_str!("../../../assets/student/driver.py");
 /// Ways to start Python, in the order in which they are tried.
-const PYTHON_COMMANDS: [&str; 3] = ["python3", "python", "py -3"];
+const PYTHON_COMMANDS: [(&str, &[&str]); 3] = [("python3", &[]), ("python", &[]), ("py", &["-3"])];
 /// Interval between checks for cancellation and for the time limit.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// A driver that leaves a line unfinished for this long has forgotten the newline.
@@ -79,17 +80,22 @@ pub(super) struct Driver {
 }
 
 impl Driver {
-    /// Starts `command`, or else the Python driver, on `file`. Returns the driver and the roles
-    /// that the file defines. Calls fail once `time_limit` has passed or `canceled` is set.
+    /// Starts `command` on `file`, or the Python driver if `command` is empty. Returns the driver
+    /// and the roles that the file defines. Calls fail once `time_limit` has passed or `canceled`
+    /// is set.
     pub(super) fn start(
         file: &Path,
-        command: Option<&str>,
+        command: &[OsString],
         time_limit: Duration,
         canceled: Arc<AtomicBool>,
     ) -> Result<(Self, BTreeSet<StudentRole>), ProgramError> {
         let mut command = match command {
-            Some(line) => parse_command(line),
-            None => python_driver_command()?,
+            [] => python_driver_command()?,
+            [program, arguments @ ..] => {
+                let mut command = Command::new(program);
+                command.args(arguments);
+                command
+            }
         };
         let process = LineProcess::spawn(command.arg(file)).map_err(|source| {
             let program = command.get_program().display().to_string();
@@ -200,17 +206,11 @@ impl StudentProgram for Driver {
     }
 }
 
-fn parse_command(line: &str) -> Command {
-    let mut words = line.split_whitespace();
-    let mut command = Command::new(words.next().unwrap_or_default());
-    command.args(words);
-    command
-}
-
 fn python_driver_command() -> Result<Command, ProgramError> {
     // On Windows, `python3` may be a stub that starts but only points to the app store.
-    let works = |line: &&str| {
-        parse_command(line)
+    let works = |(program, arguments): &(&str, &[&str])| {
+        Command::new(program)
+            .args(*arguments)
             .args([
                 "-S",
                 "-c",
@@ -220,10 +220,12 @@ fn python_driver_command() -> Result<Command, ProgramError> {
             .output()
             .is_ok_and(|output| output.status.success())
     };
-    let line = PYTHON_COMMANDS.into_iter().find(works);
-    let mut command = parse_command(line.ok_or(ProgramError::NoPython)?);
+    let python = PYTHON_COMMANDS.into_iter().find(works);
+    let (program, arguments) = python.ok_or(ProgramError::NoPython)?;
+    let mut command = Command::new(program);
     // A fixed hash seed keeps the iteration order of sets the same from one test to the next.
     command
+        .args(arguments)
         .args(["-B", "-c", PYTHON_DRIVER])
         .env("PYTHONHASHSEED", "0");
     Ok(command)

@@ -24,9 +24,11 @@ pub(super) enum ReadLineError {
     Closed,
 }
 
-/// A running process. Dropping it kills the process.
+/// A running process. Dropping it kills the process and, on Unix, its descendants.
 pub(super) struct LineProcess {
     child: Child,
+    #[cfg(unix)]
+    _group: ProcessGroup,
     stdin: Sender<Vec<u8>>,
     stdout: Receiver<Vec<u8>>,
     stderr: Receiver<Vec<u8>>,
@@ -39,6 +41,8 @@ pub(super) struct LineProcess {
 impl LineProcess {
     /// Starts `command`, with a thread for each of its pipes.
     pub(super) fn spawn(command: &mut Command) -> io::Result<Self> {
+        #[cfg(unix)]
+        let group = ProcessGroup::for_command(command)?;
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -67,6 +71,8 @@ impl LineProcess {
 
         Ok(Self {
             child,
+            #[cfg(unix)]
+            _group: group,
             stdin: stdin_sender,
             stdout: stdout_receiver,
             stderr: stderr_receiver,
@@ -135,6 +141,40 @@ impl Drop for LineProcess {
         // Both fail only if the process is already gone.
         let _ = self.child.kill();
         let _ = self.child.wait();
+    }
+}
+
+/// A process group that is killed when it is dropped, or when Paxoscope dies.
+///
+/// Ctrl-C doesn't reach a separate group, and destructors don't run after a signal. So the group's
+/// leader is a shell that kills the group as soon as its input, a pipe from Paxoscope, is closed.
+#[cfg(unix)]
+struct ProcessGroup {
+    leader: Child,
+}
+
+#[cfg(unix)]
+impl ProcessGroup {
+    /// Creates a group, which `command` joins when it is spawned.
+    fn for_command(command: &mut Command) -> io::Result<Self> {
+        use std::os::unix::process::CommandExt;
+
+        // Without the trap, a member that uses the terminal would stop the leader too.
+        let leader = Command::new("/bin/sh")
+            .args(["-c", "trap '' TTIN TTOU; read line; kill -s KILL 0"])
+            .stdin(Stdio::piped())
+            .process_group(0)
+            .spawn()?;
+        command.process_group(leader.id() as i32);
+        Ok(Self { leader })
+    }
+}
+
+#[cfg(unix)]
+impl Drop for ProcessGroup {
+    fn drop(&mut self) {
+        // Waiting closes the leader's input.
+        let _ = self.leader.wait();
     }
 }
 

@@ -276,9 +276,8 @@ fn a_slow_program_gets_no_verdict() {
 
 /// Runs `paxoscope test --once` with a driver that is given as Python `source`.
 fn expect_of_driver(source: &str, code: i32, part: &str) {
-    let driver = format!("{} driver.py", python().unwrap());
     let folder = Folder::with("").and("driver.py", source);
-    folder.expect(&["--driver", &driver], code, part);
+    folder.expect(&["--", python().unwrap(), "driver.py"], code, part);
 }
 
 fn a_custom_driver_is_tested_like_python() {
