@@ -5,7 +5,10 @@ use ron::extensions::Extensions;
 use serde::de::{DeserializeOwned, Error as _};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::error::{FileError, escape_unprintable, is_unprintable, unknown_name_message};
+use super::did_you_mean::did_you_mean;
+use super::error::{
+    FileError, escape_unprintable, is_unprintable, quote_user_input, unknown_name_message,
+};
 use super::position::Position;
 
 /// Returns the RON dialect of all Paxoscope files, in which `Some(x)` may be written as `x`, and
@@ -30,14 +33,27 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
         return Err(FileError::new(file, Some(position), message));
     }
     let parsed = ron_options().from_str(text);
-    parsed.map_err(|error| to_file_error(file, error))
+    parsed.map_err(|error| to_file_error(file, text, error))
 }
 
-/// Converts `error`, adding a spelling suggestion if it is about an unknown name.
-fn to_file_error(file: &str, error: SpannedError) -> FileError {
+/// Rewords an `error` in `text` for an author who doesn't know RON.
+fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
     // The span covers the last thing that was read, which is to blame unless the syntax is wrong.
     let Span { start, end } = error.span;
+    let expected = |what| {
+        let found = describe_text_at(text, end.into());
+        (end, format!("expected {what}, but found {found}"))
+    };
     let (position, message) = match error.code {
+        Error::NoSuchStructField {
+            found,
+            expected,
+            outer: Some(outer),
+        } if outer == "Page" && did_you_mean(&found, expected.iter().copied()).is_none() => {
+            let message = unknown_name_message("field", &found, expected.iter().copied());
+            let hint = "what happens on the page goes in `kind`, as in `kind: Demo(actions: [])`";
+            (start, format!("{message}; {hint}"))
+        }
         Error::NoSuchStructField {
             found, expected, ..
         } => (
@@ -55,9 +71,24 @@ fn to_file_error(file: &str, error: SpannedError) -> FileError {
         }
         Error::MissingStructField { field, .. } => (end, format!("the field `{field}` is missing")),
         Error::Message(message) => (start, message),
+        Error::ExpectedComma => expected("a comma"),
+        Error::ExpectedMapColon => expected("a colon"),
+        Error::ExpectedString => expected("text in double quotes"),
+        Error::ExpectedIdentifier => expected("an unquoted name"),
+        Error::ExpectedArray => expected("a list in square brackets"),
         other => (end, other.to_string()),
     };
     FileError::new(file, Some(position.into()), escape_unprintable(&message))
+}
+
+/// Quotes the rest of the line at `position`, for an error message.
+fn describe_text_at(text: &str, position: Position) -> String {
+    let line = text.lines().nth(position.line - 1).unwrap_or_default();
+    let rest: String = line.chars().skip(position.column - 1).collect();
+    match rest.trim() {
+        "" => "nothing".to_owned(),
+        rest => quote_user_input(rest),
+    }
 }
 
 /// Returns the name of the top-level struct in `text`, such as `Lesson`, if it has one.

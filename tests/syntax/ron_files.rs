@@ -61,6 +61,12 @@ fn invalid_lesson_pages_report_a_source_excerpt() {
         r#"Page(title: "x", say: "an **unclosed delimiter")"#,
         r#"Page(title: "x", hints: ["y"])"#,
         r#"Page(title: "x", kind: Task(goal: Chosn(1, _)))"#,
+        r#"Page(title: "x", ntoes: "y")"#,
+        r#"Page(title: "x" say: "y")"#,
+        r#"Page(title: "x", Demo(actions: []))"#,
+        r#"Page(title: "x", kind: (actions: []))"#,
+        r#"Page(title: "x", kind: Quiz(ask: "y"))"#,
+        r#"Page(title: "x", kind: Demo(actions: [elect L0]))"#,
     ];
     let describe = |page| {
         let text = format!(
