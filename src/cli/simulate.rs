@@ -151,16 +151,16 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         runner.crash_leader(time)?;
     }
     runner.run_until(args.seconds)?;
-    if let (Some(path), Some(run)) = (&args.save, &runner.recording) {
-        let scenario = run.to_scenario("Simulation", &ViewOptions::default());
-        output::write_new_file(path, &scenario.to_ron())?;
-    }
     let report = MetricsReport::new(&runner);
     if args.json {
         let json = serde_json::to_string_pretty(&report).expect("a report has no maps");
         output::print(&format!("{json}\n"))?;
     } else {
         output::print(&report.format_table())?;
+    }
+    if let (Some(path), Some(run)) = (&args.save, &runner.recording) {
+        let scenario = run.to_scenario("Simulation", &ViewOptions::default());
+        output::write_new_file(path, &scenario.to_ron())?;
     }
     if !report.invariants_hold {
         return Ok(ExitCode::FAILURE);
@@ -189,7 +189,8 @@ impl SimulationRunner {
         let simulation = Simulation::new(State::new(&setup)?, args.timing_settings())
             .map_err(SimulateError::from)?;
         let mut recording = None;
-        if args.save.is_some() {
+        if let Some(path) = &args.save {
+            output::reject_existing_file(path)?;
             let run = recording.insert(RunTree::new(setup)?);
             run.set_timing(Some(args.timing_settings()))
                 .map_err(SimulateError::from)?;

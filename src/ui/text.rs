@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::time::Duration;
 
-use ratatui::buffer::{Buffer, Cell};
+use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Paragraph, Tabs, Widget, Wrap};
@@ -167,7 +167,13 @@ pub fn buffer_to_string(buf: &Buffer) -> String {
     let width = usize::from(buf.area.width).max(1);
     let mut text = String::new();
     for cells in buf.content.chunks(width) {
-        let row: String = cells.iter().map(Cell::symbol).collect();
+        let mut row = String::new();
+        let mut column = 0;
+        while let Some(cell) = cells.get(column) {
+            row += cell.symbol();
+            // A wide character covers the blank cell after it.
+            column += cell.symbol().width().max(1);
+        }
         text += row.trim_end();
         text.push('\n');
     }

@@ -8,7 +8,7 @@ use crate::common::binary::with_stdin;
 fn run_plain(arguments: &[&str], lines: &str) -> String {
     let dir = tempfile::tempdir().unwrap();
     let lesson = r#"Lesson(format: 1, id: "x", title: "X", about: "x", pages: [
-        Page(title: "First", say: "Words.", kind: Demo(actions: [])),
+        Page(title: "First", say: "In 日本 too.", kind: Demo(actions: [])),
         Page(title: "Three", say: "Words.", kind: Demo(actions: ["elect L0", "deliver L0>A0", "deliver L0>A1"])),
     ])"#;
     std::fs::write(dir.path().join("x.ron"), lesson).unwrap();
@@ -99,4 +99,17 @@ fn lesson_opens_at_the_requested_page() {
         output.starts_with(lesson.pages[2].title.as_str()),
         "{output}"
     );
+}
+
+#[test]
+fn wide_characters_are_not_padded() {
+    assert_in_order(&run_plain(&["lesson", "x.ron"], ""), &["In 日本 too."]);
+}
+
+#[test]
+fn invalid_utf8_does_not_end_the_session() {
+    let dir = tempfile::tempdir().unwrap();
+    let result = with_stdin(dir.path(), &["--plain", "sandbox"], b"caf\xe9\nelect L0\n");
+    assert_eq!((result.code, result.err.as_str()), (Some(0), ""));
+    assert_in_order(&result.out, &["L0 starts an election"]);
 }

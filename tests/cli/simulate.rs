@@ -57,3 +57,22 @@ fn out_of_range_values_are_rejected_with_an_explanation() {
         assert!(output.err.contains(message), "{output:?}");
     }
 }
+
+#[test]
+fn existing_file_is_rejected_before_the_simulation() {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("run.ron"), "").unwrap();
+    // If this run started, it would fail for being too long to save.
+    let flags = "--seconds 3600 --save run.ron";
+    let output = paxoscope(directory.path(), &arguments(flags));
+    assert!(output.err.contains("already exists"), "{output:?}");
+}
+
+#[test]
+fn report_is_printed_even_if_saving_fails() {
+    let directory = tempfile::tempdir().unwrap();
+    let flags = "--seconds 1 --save missing/run.ron";
+    let output = paxoscope(directory.path(), &arguments(flags));
+    assert_eq!(output.code, Some(2));
+    assert!(output.out.contains("Elections"), "{output:?}");
+}
