@@ -6,7 +6,7 @@ use super::collections::SharedSet;
 use super::config::P2aRule;
 use super::context::ProtocolContext;
 use super::effects::Effects;
-use super::handler_branch::HandlerBranch;
+use super::handler_branch::AcceptorBranch;
 use super::message::Message;
 use super::process::ProcessId;
 use super::role::Role;
@@ -61,10 +61,10 @@ impl Acceptor {
         let before = self.ballot_num;
         if self.may_adopt(ctx, ballot) {
             self.adopt(ctx, ballot);
-            effects.record_branch(HandlerBranch::P1aAdopt { ballot, before });
+            effects.record_branch(AcceptorBranch::P1aAdopt { ballot, before });
         } else {
             let ballot_num = self.ballot_num;
-            effects.record_branch(HandlerBranch::P1aReject { ballot, ballot_num });
+            effects.record_branch(AcceptorBranch::P1aReject { ballot, ballot_num });
         }
         let p1b = Message::P1b {
             ballot_num: self.ballot_num,
@@ -88,13 +88,13 @@ impl Acceptor {
         if is_accepted {
             self.raise_ballot_num(ctx, pvalue.ballot);
             self.accepted.insert(pvalue);
-            effects.record_branch(HandlerBranch::P2aAccept { pvalue, before });
+            effects.record_branch(AcceptorBranch::P2aAccept { pvalue, before });
             if ctx.config.state_reduction {
                 self.discard_earlier_pvalues(pvalue, effects);
             }
         } else {
             let ballot_num = self.ballot_num;
-            effects.record_branch(HandlerBranch::P2aReject { pvalue, ballot_num });
+            effects.record_branch(AcceptorBranch::P2aReject { pvalue, ballot_num });
         }
         let p2b = Message::P2b {
             ballot_num: self.ballot_for_p2b(ctx, pvalue.ballot, is_accepted),
@@ -113,7 +113,7 @@ impl Acceptor {
         let earlier: Vec<PValue> = same_slot.filter(|&pvalue| pvalue != latest).collect();
         for pvalue in earlier {
             self.accepted.remove(&pvalue);
-            effects.record_branch(HandlerBranch::PValueDiscarded { pvalue });
+            effects.record_branch(AcceptorBranch::PValueDiscarded { pvalue });
         }
     }
 }

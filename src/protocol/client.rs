@@ -4,7 +4,7 @@ use super::collections::{SharedMap, SharedSet};
 use super::command::{CommandId, OpResult};
 use super::context::ProtocolContext;
 use super::effects::Effects;
-use super::handler_branch::HandlerBranch;
+use super::handler_branch::ClientBranch;
 use super::message::Message;
 use super::process::ProcessId;
 use super::role::Role;
@@ -24,7 +24,7 @@ impl Client {
         if !self.responses.contains_key(&command) {
             self.pending.insert(command);
         }
-        effects.record_branch(HandlerBranch::ClientRequest { command });
+        effects.record_branch(ClientBranch::Request { command });
         effects.broadcast(ctx.cluster.replicas(), &Message::Request { command });
     }
 
@@ -53,7 +53,7 @@ impl Role for Client {
             self.pending.remove(&command);
             self.responses.insert(command, result.clone());
         }
-        effects.record_branch(HandlerBranch::ClientResponse { command, first });
+        effects.record_branch(ClientBranch::Response { command, first });
     }
 
     /// A client has no stable storage.

@@ -9,7 +9,7 @@ use super::config::OnLowerP2b;
 use super::configuration::Configuration;
 use super::context::{Phase, ProtocolContext};
 use super::effects::Effects;
-use super::handler_branch::HandlerBranch;
+use super::handler_branch::CommanderBranch;
 use super::message::Message;
 use super::process::{AcceptorId, LeaderId};
 use super::role::ThreadStatus;
@@ -30,6 +30,7 @@ impl Commander {
         configuration: Configuration,
         effects: &mut Effects,
     ) -> Self {
+        effects.record_branch(CommanderBranch::Spawn { pvalue });
         let commander = Self {
             waitfor: Arc::new(ctx.acceptors_of(configuration)),
         };
@@ -54,14 +55,14 @@ impl Commander {
         if is_vote(ctx, pvalue.ballot, ballot_num) {
             let is_new = self.record_vote_if_new(ctx, from);
             let count = ctx.quorum_progress(Phase::Two, is_new, self.waitfor.len());
-            effects.record_branch(HandlerBranch::P2bCounted {
+            effects.record_branch(CommanderBranch::P2bCounted {
                 pvalue,
                 from,
                 ballot_num,
                 count,
             });
             if ctx.has_quorum(Phase::Two, &self.waitfor) {
-                effects.record_branch(HandlerBranch::P2bQuorum { pvalue });
+                effects.record_branch(CommanderBranch::P2bQuorum { pvalue });
                 let PValue { slot, command, .. } = pvalue;
                 effects.broadcast(ctx.cluster.replicas(), &Message::Decision { slot, command });
                 return ThreadStatus::Exited;
@@ -73,9 +74,9 @@ impl Commander {
             let exits = is_higher || ctx.config.lower_p2b == OnLowerP2b::Exit;
             effects.record_branch(if is_higher {
                 let by = ballot_num;
-                HandlerBranch::P2bPreempted { pvalue, from, by }
+                CommanderBranch::P2bPreempted { pvalue, from, by }
             } else {
-                HandlerBranch::P2bLower {
+                CommanderBranch::P2bLower {
                     pvalue,
                     from,
                     ballot_num,

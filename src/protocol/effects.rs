@@ -31,7 +31,7 @@ impl Effects {
     }
 
     /// Records that `branch` ran. This is a trace for observers; no handler reads it.
-    pub fn record_branch(&mut self, branch: HandlerBranch) {
-        self.branches.push(branch);
+    pub fn record_branch(&mut self, branch: impl Into<HandlerBranch>) {
+        self.branches.push(branch.into());
     }
 }

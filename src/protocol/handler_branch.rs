@@ -18,53 +18,102 @@ pub struct QuorumProgress {
     pub still_needed: u8,
 }
 
-/// A branch of a handler that ran, with the values that it saw.
-///
-/// Observers use these records to check invariants and to explain a step.
+/// Defines [`HandlerBranch`] as the union of the roles' branches.
+macro_rules! define_handler_branch {
+    ($($role:ident($branch:ident)),*) => {
+        /// A branch of a handler that ran, with the values that it saw.
+        ///
+        /// Observers use these records to check invariants and to explain a step.
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub enum HandlerBranch {
+            $(#[doc = concat!("See [`", stringify!($branch), "`].")] $role($branch)),*
+        }
+
+        impl HandlerBranch {
+            /// Returns the names of all branches.
+            pub fn stable_names() -> Vec<&'static str> {
+                [$($branch::VARIANTS),*].concat()
+            }
+
+            /// Returns the name of this branch, such as `acceptor.p1a_adopt`.
+            pub fn stable_name(&self) -> &'static str {
+                match self {
+                    $(Self::$role(branch) => branch.into()),*
+                }
+            }
+        }
+
+        $(impl From<$branch> for HandlerBranch {
+            fn from(branch: $branch) -> Self {
+                Self::$role(branch)
+            }
+        })*
+    };
+}
+
+define_handler_branch!(
+    Client(ClientBranch),
+    Replica(ReplicaBranch),
+    Leader(LeaderBranch),
+    Scout(ScoutBranch),
+    Commander(CommanderBranch),
+    Acceptor(AcceptorBranch)
+);
+
+/// A branch of a client's handlers (section 1).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
-pub enum HandlerBranch {
+#[strum(prefix = "client.", serialize_all = "snake_case")]
+pub enum ClientBranch {
     /// A client sends a request to all replicas.
-    #[strum(serialize = "client.request")]
-    ClientRequest {
+    Request {
         /// The requested command.
         command: CommandId,
     },
     /// A client receives a response.
-    #[strum(serialize = "client.response")]
-    ClientResponse {
+    Response {
         /// The command that was performed.
         command: CommandId,
         /// Whether this is the first response for the command.
         first: bool,
     },
+}
+
+/// A branch of a replica's handlers (Figure 1).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
+#[strum(prefix = "replica.", serialize_all = "snake_case")]
+pub enum ReplicaBranch {
     /// A replica adds a command to `requests`.
-    #[strum(serialize = "replica.request.new")]
     RequestQueued {
         /// The requested command.
         command: CommandId,
     },
     /// A replica receives a request that is already in `requests`.
-    #[strum(serialize = "replica.request.known")]
     RequestAlreadyQueued {
         /// The requested command.
         command: CommandId,
     },
     /// A replica answers a repeated request from its stored results.
-    #[strum(serialize = "replica.request.performed")]
     RequestAlreadyPerformed {
         /// The requested command.
         command: CommandId,
     },
     /// A replica sends a proposal to all leaders.
-    #[strum(serialize = "replica.propose")]
-    ReplicaPropose {
+    Propose {
         /// The slot of the proposal.
         slot: Slot,
         /// The proposed command.
         command: CommandId,
     },
+    /// A replica cannot propose a new request yet, because `slot_in` is outside its window.
+    WindowFull {
+        /// The requested command.
+        command: CommandId,
+        /// The next slot to propose in.
+        slot_in: Slot,
+        /// The next slot to perform.
+        slot_out: Slot,
+    },
     /// A replica learns a decision.
-    #[strum(serialize = "replica.decision.new")]
     DecisionNew {
         /// The decided slot.
         slot: Slot,
@@ -72,7 +121,6 @@ pub enum HandlerBranch {
         command: CommandId,
     },
     /// A replica receives a decision for a slot that already has one.
-    #[strum(serialize = "replica.decision.known")]
     DecisionKnown {
         /// The decided slot.
         slot: Slot,
@@ -82,7 +130,6 @@ pub enum HandlerBranch {
         known: CommandId,
     },
     /// A replica applies a command to its state.
-    #[strum(serialize = "replica.perform")]
     Perform {
         /// The slot performed.
         slot: Slot,
@@ -90,13 +137,11 @@ pub enum HandlerBranch {
         command: CommandId,
     },
     /// A replica performs a reconfiguration command.
-    #[strum(serialize = "replica.reconfigure")]
     Reconfigure {
         /// The configuration that the command installs.
         configuration: Configuration,
     },
     /// A replica skips a command that it has already performed.
-    #[strum(serialize = "replica.skip")]
     SkipDuplicate {
         /// The slot skipped.
         slot: Slot,
@@ -106,7 +151,6 @@ pub enum HandlerBranch {
         earlier: Slot,
     },
     /// A replica returns a proposal to `requests` because another command took its slot.
-    #[strum(serialize = "replica.displaced")]
     ProposalDisplaced {
         /// The contested slot.
         slot: Slot,
@@ -116,21 +160,24 @@ pub enum HandlerBranch {
         by: CommandId,
     },
     /// A replica is asked for a decision by another replica.
-    #[strum(serialize = "replica.learn")]
     Learn {
         /// The slot asked about.
         slot: Slot,
         /// Its decision, if the replica knows it.
         known: Option<CommandId>,
     },
+}
+
+/// A branch of a leader's handlers (Figure 7).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
+#[strum(prefix = "leader.", serialize_all = "snake_case")]
+pub enum LeaderBranch {
     /// A leader starts phase 1 for a new ballot.
-    #[strum(serialize = "leader.elect")]
     SpawnScout {
         /// The new ballot.
         ballot: Ballot,
     },
     /// A leader starts phase 1 for its current ballot in another configuration.
-    #[strum(serialize = "leader.scout_configuration")]
     ScoutConfiguration {
         /// The leader's ballot.
         ballot: Ballot,
@@ -138,7 +185,6 @@ pub enum HandlerBranch {
         configuration: Configuration,
     },
     /// An active leader records a proposal whose configuration has yet to adopt its ballot.
-    #[strum(serialize = "leader.defer")]
     ProposalDeferred {
         /// The slot of the proposal.
         slot: Slot,
@@ -146,7 +192,6 @@ pub enum HandlerBranch {
         command: CommandId,
     },
     /// A leader records a proposal.
-    #[strum(serialize = "leader.propose.new")]
     ProposeNew {
         /// The slot of the proposal.
         slot: Slot,
@@ -154,9 +199,10 @@ pub enum HandlerBranch {
         command: CommandId,
         /// Whether the leader is active.
         active: bool,
+        /// The proposal that it overwrites, which only a bug allows.
+        replaced: Option<CommandId>,
     },
     /// A leader ignores a proposal because it already has one for the slot.
-    #[strum(serialize = "leader.propose.known")]
     ProposeSlotTaken {
         /// The slot of the proposal.
         slot: Slot,
@@ -166,13 +212,11 @@ pub enum HandlerBranch {
         kept: CommandId,
     },
     /// A leader learns that its current ballot has been adopted.
-    #[strum(serialize = "leader.adopted")]
     Adopted {
         /// The adopted ballot.
         ballot: Ballot,
     },
     /// A leader updates one slot of `proposals` from `pmax`.
-    #[strum(serialize = "leader.pmax")]
     Pmax {
         /// The pvalue selected for the slot.
         accepted: PValue,
@@ -180,7 +224,6 @@ pub enum HandlerBranch {
         own: Option<CommandId>,
     },
     /// A leader ignores an adoption that comes too late, usually that of an earlier ballot.
-    #[strum(serialize = "leader.adopted.stale")]
     AdoptedStale {
         /// The adopted ballot.
         ballot: Ballot,
@@ -188,7 +231,6 @@ pub enum HandlerBranch {
         ballot_num: Ballot,
     },
     /// A leader becomes passive because of a higher ballot.
-    #[strum(serialize = "leader.preempted")]
     Preempted {
         /// The higher ballot.
         by: Option<Ballot>,
@@ -196,7 +238,6 @@ pub enum HandlerBranch {
         ballot_num: Ballot,
     },
     /// A leader ignores a preemption by a ballot that is not higher than its own.
-    #[strum(serialize = "leader.preempted.stale")]
     PreemptedStale {
         /// The ballot in the message.
         by: Option<Ballot>,
@@ -204,39 +245,28 @@ pub enum HandlerBranch {
         ballot_num: Ballot,
     },
     /// A leader pings the leader that it monitors.
-    #[strum(serialize = "leader.ping")]
     PingSent {
         /// The ballot of the monitored leader.
         rival: Ballot,
     },
     /// An idle leader does not reply to a ping.
-    #[strum(serialize = "leader.ping.ignore")]
-    PingIgnored {
-        /// The ballot in the ping.
-        ballot: Ballot,
-    },
+    PingIgnored,
     /// A leader replies to a ping.
-    #[strum(serialize = "leader.ping.answer")]
-    PingAnswered {
-        /// The ballot in the ping.
-        ballot: Ballot,
-    },
+    PingAnswered,
     /// A leader receives the reply to a ping.
-    #[strum(serialize = "leader.pong")]
     PongReceived {
         /// The ballot in the pong.
         ballot: Ballot,
         /// The ballot of the leader that it monitors now, if any.
         rival: Option<Ballot>,
     },
-    /// A leader starts phase 2 for a proposal.
-    #[strum(serialize = "leader.spawn_commander")]
-    SpawnCommander {
-        /// The commander's pvalue.
-        pvalue: PValue,
-    },
+}
+
+/// A branch of a scout's handlers (Figure 6b).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
+#[strum(prefix = "scout.", serialize_all = "snake_case")]
+pub enum ScoutBranch {
     /// A scout counts a promise.
-    #[strum(serialize = "scout.p1b.count")]
     P1bCounted {
         /// The scout's ballot.
         ballot: Ballot,
@@ -248,13 +278,8 @@ pub enum HandlerBranch {
         count: QuorumProgress,
     },
     /// A scout has a quorum of promises, reports `adopted` and exits.
-    #[strum(serialize = "scout.p1b.majority")]
-    P1bQuorum {
-        /// The scout's ballot.
-        ballot: Ballot,
-    },
+    P1bQuorum,
     /// A scout sees a higher ballot, reports `preempted` and exits.
-    #[strum(serialize = "scout.p1b.preempted")]
     P1bPreempted {
         /// The scout's ballot.
         ballot: Ballot,
@@ -264,15 +289,22 @@ pub enum HandlerBranch {
         by: Option<Ballot>,
     },
     /// A `p1b` arrives after its scout has exited.
-    #[strum(serialize = "scout.gone")]
     P1bWithoutScout {
         /// The scout's ballot.
         ballot: Ballot,
-        /// The acceptor that replied.
-        from: AcceptorId,
+    },
+}
+
+/// A branch of a commander's handlers (Figure 6a).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
+#[strum(prefix = "commander.", serialize_all = "snake_case")]
+pub enum CommanderBranch {
+    /// A commander starts phase 2 for its pvalue.
+    Spawn {
+        /// The commander's pvalue.
+        pvalue: PValue,
     },
     /// A commander counts a vote.
-    #[strum(serialize = "commander.p2b.count")]
     P2bCounted {
         /// The commander's pvalue.
         pvalue: PValue,
@@ -284,13 +316,11 @@ pub enum HandlerBranch {
         count: QuorumProgress,
     },
     /// A commander has a quorum of votes, sends the decision and exits.
-    #[strum(serialize = "commander.p2b.majority")]
     P2bQuorum {
         /// The commander's pvalue.
         pvalue: PValue,
     },
     /// A commander sees a higher ballot, reports `preempted` and exits.
-    #[strum(serialize = "commander.p2b.preempted")]
     P2bPreempted {
         /// The commander's pvalue.
         pvalue: PValue,
@@ -300,7 +330,6 @@ pub enum HandlerBranch {
         by: Option<Ballot>,
     },
     /// A commander receives a reply with a ballot below its own.
-    #[strum(serialize = "commander.p2b.lower")]
     P2bLower {
         /// The commander's pvalue.
         pvalue: PValue,
@@ -312,15 +341,17 @@ pub enum HandlerBranch {
         exits: bool,
     },
     /// A `p2b` arrives after its commander has exited.
-    #[strum(serialize = "commander.gone")]
     P2bWithoutCommander {
         /// The commander's pvalue.
         pvalue: PValue,
-        /// The acceptor that replied.
-        from: AcceptorId,
     },
+}
+
+/// A branch of an acceptor's handlers (Figure 4).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantNames)]
+#[strum(prefix = "acceptor.", serialize_all = "snake_case")]
+pub enum AcceptorBranch {
     /// An acceptor adopts a ballot.
-    #[strum(serialize = "acceptor.p1a.adopt")]
     P1aAdopt {
         /// The adopted ballot.
         ballot: Ballot,
@@ -328,7 +359,6 @@ pub enum HandlerBranch {
         before: Option<Ballot>,
     },
     /// An acceptor keeps its ballot, which is at least as high as that of the `p1a`.
-    #[strum(serialize = "acceptor.p1a.refuse")]
     P1aReject {
         /// The ballot in the `p1a`.
         ballot: Ballot,
@@ -336,7 +366,6 @@ pub enum HandlerBranch {
         ballot_num: Option<Ballot>,
     },
     /// An acceptor accepts a pvalue.
-    #[strum(serialize = "acceptor.p2a.accept")]
     P2aAccept {
         /// The accepted pvalue.
         pvalue: PValue,
@@ -344,27 +373,15 @@ pub enum HandlerBranch {
         before: Option<Ballot>,
     },
     /// An acceptor discards a pvalue because it has accepted a later one for the same slot.
-    #[strum(serialize = "acceptor.discard")]
     PValueDiscarded {
         /// The discarded pvalue.
         pvalue: PValue,
     },
     /// An acceptor rejects a pvalue.
-    #[strum(serialize = "acceptor.p2a.refuse")]
     P2aReject {
         /// The rejected pvalue.
         pvalue: PValue,
         /// The acceptor's ballot.
         ballot_num: Option<Ballot>,
     },
-}
-
-impl HandlerBranch {
-    /// The ids of all branches.
-    pub const IDS: &[&str] = Self::VARIANTS;
-
-    /// Returns the id of this branch, in the form `role.event.outcome`.
-    pub fn stable_name(&self) -> &'static str {
-        self.into()
-    }
 }

@@ -15,7 +15,7 @@ use super::config::OnPreempted;
 use super::configuration::Configuration;
 use super::context::ProtocolContext;
 use super::effects::Effects;
-use super::handler_branch::HandlerBranch;
+use super::handler_branch::{CommanderBranch, LeaderBranch, ScoutBranch};
 use super::known_configurations::KnownConfigurations;
 use super::message::Message;
 use super::process::{AcceptorId, LeaderId, ProcessId};
@@ -80,7 +80,7 @@ impl Leader {
         self.has_scouted = true;
         self.preempted_by = None;
         self.configurations.clear_adopted();
-        effects.record_branch(HandlerBranch::SpawnScout { ballot });
+        effects.record_branch(LeaderBranch::SpawnScout { ballot });
         let scout = Scout::spawn(ctx, ballot, self.configurations.latest(), effects);
         self.scouts.insert(ballot, scout);
     }
@@ -118,7 +118,7 @@ impl Leader {
     /// Pings the leaders that this one monitors.
     pub fn ping(&self, ctx: &ProtocolContext, effects: &mut Effects) {
         for rival in self.monitored_ballots(ctx) {
-            effects.record_branch(HandlerBranch::PingSent { rival });
+            effects.record_branch(LeaderBranch::PingSent { rival });
             effects.send(rival.leader, Message::Ping { ballot: rival });
         }
     }
@@ -178,17 +178,17 @@ impl Role for Leader {
                 self.route_p2b(ctx, to, acceptor, ballot_num, effects);
             }
             // If idle leaders replied, two passive leaders could wait for each other forever.
-            (&Message::Ping { ballot }, _) if self.is_idle() => {
-                effects.record_branch(HandlerBranch::PingIgnored { ballot });
+            (Message::Ping { .. }, _) if self.is_idle() => {
+                effects.record_branch(LeaderBranch::PingIgnored);
             }
             (&Message::Ping { ballot }, _) => {
-                effects.record_branch(HandlerBranch::PingAnswered { ballot });
+                effects.record_branch(LeaderBranch::PingAnswered);
                 effects.send(from, Message::Pong { ballot });
             }
             // A pong only postpones a timeout, and timers belong to the caller.
             (&Message::Pong { ballot }, _) => {
                 let rival = self.preempted_by;
-                effects.record_branch(HandlerBranch::PongReceived { ballot, rival });
+                effects.record_branch(LeaderBranch::PongReceived { ballot, rival });
             }
             _ => {}
         }
@@ -214,18 +214,19 @@ impl Leader {
         effects: &mut Effects,
     ) {
         if let Some(kept) = self.existing_proposal(ctx, slot) {
-            effects.record_branch(HandlerBranch::ProposeSlotTaken {
+            effects.record_branch(LeaderBranch::ProposeSlotTaken {
                 slot,
                 command,
                 kept,
             });
             return;
         }
-        self.proposals.insert(slot, command);
-        effects.record_branch(HandlerBranch::ProposeNew {
+        let replaced = self.proposals.insert(slot, command);
+        effects.record_branch(LeaderBranch::ProposeNew {
             slot,
             command,
             active: self.active,
+            replaced,
         });
         if !self.active {
             return;
@@ -235,7 +236,7 @@ impl Leader {
             .adopted_configuration_for_slot(ctx, slot)
         {
             Some(configuration) => self.spawn_commander(ctx, slot, command, configuration, effects),
-            None => effects.record_branch(HandlerBranch::ProposalDeferred { slot, command }),
+            None => effects.record_branch(LeaderBranch::ProposalDeferred { slot, command }),
         }
     }
 
@@ -253,10 +254,10 @@ impl Leader {
     ) {
         let ballot_num = self.ballot_num;
         if ballot != ballot_num || !self.awaits_adoption_by(configuration) {
-            effects.record_branch(HandlerBranch::AdoptedStale { ballot, ballot_num });
+            effects.record_branch(LeaderBranch::AdoptedStale { ballot, ballot_num });
             return;
         }
-        effects.record_branch(HandlerBranch::Adopted { ballot });
+        effects.record_branch(LeaderBranch::Adopted { ballot });
         // Without reconfiguration, there is one configuration and `slots` is every slot.
         self.configurations.mark_adopted(ctx, configuration);
         let slots = self.configurations.possible_slots(configuration);
@@ -279,7 +280,7 @@ impl Leader {
         for (&slot, &accepted) in pvalues_to_repropose(ctx, pvalues).range(slots) {
             if self.may_replace_proposal(ctx, slot) {
                 let own = self.proposals.insert(slot, accepted.command);
-                effects.record_branch(HandlerBranch::Pmax { accepted, own });
+                effects.record_branch(LeaderBranch::Pmax { accepted, own });
             }
         }
     }
@@ -291,14 +292,14 @@ impl Leader {
         if by > Some(ballot_num) {
             self.active = false;
             self.preempted_by = self.preempted_by.max(by);
-            effects.record_branch(HandlerBranch::Preempted { by, ballot_num });
+            effects.record_branch(LeaderBranch::Preempted { by, ballot_num });
             // Figure 7 always retries at once. Section 3 first waits for the rival to fail.
             if ctx.config.on_preempted == OnPreempted::Rescout {
                 // ballot_num := (r' + 1, self()); spawn(Scout(…, ballot_num))
                 self.run_for_office(ctx, effects);
             }
         } else {
-            effects.record_branch(HandlerBranch::PreemptedStale { by, ballot_num });
+            effects.record_branch(LeaderBranch::PreemptedStale { by, ballot_num });
         }
     }
 
@@ -334,7 +335,6 @@ impl Leader {
             ballot: self.ballot_num,
             command,
         };
-        effects.record_branch(HandlerBranch::SpawnCommander { pvalue });
         let commander = Commander::spawn(ctx, pvalue, configuration, effects);
         self.commanders.insert(pvalue, commander);
     }
@@ -377,7 +377,7 @@ impl Leader {
         if running.is_some_and(|scout| scout.configuration == configuration) {
             return;
         }
-        effects.record_branch(HandlerBranch::ScoutConfiguration {
+        effects.record_branch(LeaderBranch::ScoutConfiguration {
             ballot,
             configuration,
         });
@@ -407,7 +407,7 @@ impl Leader {
         let ballot = self.recipient_scout_ballot(ctx, to, ballot_num);
         let scout = self.scouts.get_mut(&ballot);
         let Some(scout) = scout.filter(|scout| scout.has_sent_p1a_to(ctx, from)) else {
-            effects.record_branch(HandlerBranch::P1bWithoutScout { ballot, from });
+            effects.record_branch(ScoutBranch::P1bWithoutScout { ballot });
             return;
         };
         let status = scout.on_p1b(ctx, (self.id, ballot), from, ballot_num, accepted, effects);
@@ -426,7 +426,7 @@ impl Leader {
     ) {
         let pvalue = self.recipient_commander_pvalue(ctx, to, ballot_num);
         let Some(commander) = self.commanders.get_mut(&pvalue) else {
-            effects.record_branch(HandlerBranch::P2bWithoutCommander { pvalue, from });
+            effects.record_branch(CommanderBranch::P2bWithoutCommander { pvalue });
             return;
         };
         let status = commander.on_p2b(ctx, (self.id, pvalue), from, ballot_num, effects);

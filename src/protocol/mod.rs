@@ -62,7 +62,10 @@ pub use config::{
 pub use configuration::Configuration;
 pub use context::{Phase, ProtocolContext};
 pub use effects::Effects;
-pub use handler_branch::{HandlerBranch, QuorumProgress};
+pub use handler_branch::{
+    AcceptorBranch, ClientBranch, CommanderBranch, HandlerBranch, LeaderBranch, QuorumProgress,
+    ReplicaBranch, ScoutBranch,
+};
 pub use known_configurations::KnownConfigurations;
 pub use leader::Leader;
 pub use message::{Message, MessageKind};

@@ -8,7 +8,7 @@ use super::config::OnDuplicateRequest;
 use super::configuration::Configuration;
 use super::context::ProtocolContext;
 use super::effects::Effects;
-use super::handler_branch::HandlerBranch;
+use super::handler_branch::ReplicaBranch;
 use super::message::Message;
 use super::process::{ProcessId, ReplicaId};
 use super::role::Role;
@@ -97,17 +97,25 @@ impl Replica {
         if ctx.config.duplicate_request == OnDuplicateRequest::Answer
             && self.results.contains_key(&command)
         {
-            effects.record_branch(HandlerBranch::RequestAlreadyPerformed { command });
+            effects.record_branch(ReplicaBranch::RequestAlreadyPerformed { command });
             self.respond(ctx, command, effects);
             return;
         }
-        if self.requests.contains(&command) {
-            effects.record_branch(HandlerBranch::RequestAlreadyQueued { command });
-        } else {
+        let is_new = !self.requests.contains(&command);
+        if is_new {
             self.requests.push(command);
-            effects.record_branch(HandlerBranch::RequestQueued { command });
+            effects.record_branch(ReplicaBranch::RequestQueued { command });
+        } else {
+            effects.record_branch(ReplicaBranch::RequestAlreadyQueued { command });
         }
         self.propose(ctx, effects);
+        if is_new && !self.requests.is_empty() {
+            effects.record_branch(ReplicaBranch::WindowFull {
+                command,
+                slot_in: self.slot_in,
+                slot_out: self.slot_out,
+            });
+        }
     }
 
     /// Records the decision and performs every command that is now ready.
@@ -120,21 +128,21 @@ impl Replica {
     ) {
         // By invariant R1, a second decision for a slot can only repeat the first.
         if let Some(&known) = self.decisions.get(&slot) {
-            effects.record_branch(HandlerBranch::DecisionKnown {
+            effects.record_branch(ReplicaBranch::DecisionKnown {
                 slot,
                 command,
                 known,
             });
         } else {
             self.decisions.insert(slot, command);
-            effects.record_branch(HandlerBranch::DecisionNew { slot, command });
+            effects.record_branch(ReplicaBranch::DecisionNew { slot, command });
         }
         while let Some(&decided) = self.decisions.get(&self.slot_out) {
             if let Some(proposed) = self.proposals.remove(&self.slot_out)
                 && self.must_repropose(ctx, proposed, decided)
             {
                 self.requests.push(proposed);
-                effects.record_branch(HandlerBranch::ProposalDisplaced {
+                effects.record_branch(ReplicaBranch::ProposalDisplaced {
                     slot: self.slot_out,
                     command: proposed,
                     by: decided,
@@ -155,7 +163,7 @@ impl Replica {
             if !self.decisions.contains_key(&slot) {
                 let command = self.requests.remove(0);
                 self.proposals.insert(slot, command);
-                effects.record_branch(HandlerBranch::ReplicaPropose { slot, command });
+                effects.record_branch(ReplicaBranch::Propose { slot, command });
                 self.send_proposal(ctx, slot, command, effects);
             }
             self.slot_in = slot.next();
@@ -187,7 +195,7 @@ impl Replica {
         let slot = self.slot_out;
         self.slot_out = slot.next();
         if let Some(earlier) = self.earlier_slot_deciding(ctx, slot, command) {
-            effects.record_branch(HandlerBranch::SkipDuplicate {
+            effects.record_branch(ReplicaBranch::SkipDuplicate {
                 slot,
                 command,
                 earlier,
@@ -200,9 +208,9 @@ impl Replica {
         let result = known.op.perform(&mut self.app);
         self.log.push(command);
         self.results.insert(command, result);
-        effects.record_branch(HandlerBranch::Perform { slot, command });
+        effects.record_branch(ReplicaBranch::Perform { slot, command });
         if let Some(configuration) = configuration_installed_by(ctx, slot, command) {
-            effects.record_branch(HandlerBranch::Reconfigure { configuration });
+            effects.record_branch(ReplicaBranch::Reconfigure { configuration });
         }
         self.respond(ctx, command, effects);
     }
@@ -324,7 +332,7 @@ impl Replica {
     /// Sends the decision of `slot` to the replica that asked for it, if it is known.
     fn on_learn(&self, from: ProcessId, slot: Slot, effects: &mut Effects) {
         let known = self.decisions.get(&slot).copied();
-        effects.record_branch(HandlerBranch::Learn { slot, known });
+        effects.record_branch(ReplicaBranch::Learn { slot, known });
         if let Some(command) = known {
             effects.send(from, Message::Decision { slot, command });
         }
@@ -360,10 +368,14 @@ mod tests {
             effects = Effects::default();
             replica.handle(&ctx, ClientId(0).into(), &message, &mut effects);
         }
-        let queued = HandlerBranch::RequestQueued {
-            command: CommandId(2),
+        let command = CommandId(2);
+        let queued = ReplicaBranch::RequestQueued { command };
+        let window_full = ReplicaBranch::WindowFull {
+            command,
+            slot_in: Slot(3),
+            slot_out: Slot(1),
         };
-        assert_eq!(effects.branches, [queued]);
+        assert_eq!(effects.branches, [queued.into(), window_full.into()]);
         assert_eq!(replica.requests, [CommandId(2)]);
         assert_eq!(replica.slot_in, Slot(3));
     }

@@ -10,7 +10,7 @@ use super::command::CommandId;
 use super::configuration::Configuration;
 use super::context::{Phase, ProtocolContext};
 use super::effects::Effects;
-use super::handler_branch::HandlerBranch;
+use super::handler_branch::ScoutBranch;
 use super::message::Message;
 use super::process::{AcceptorId, LeaderId};
 use super::role::ThreadStatus;
@@ -71,14 +71,14 @@ impl Scout {
             self.collect_pvalues(ctx, from, accepted);
             let is_new = Arc::make_mut(&mut self.waitfor).remove(&from);
             let count = ctx.quorum_progress(Phase::One, is_new, self.waitfor.len());
-            effects.record_branch(HandlerBranch::P1bCounted {
+            effects.record_branch(ScoutBranch::P1bCounted {
                 ballot,
                 from,
                 ballot_num,
                 count,
             });
             if ctx.has_quorum(Phase::One, &self.waitfor) {
-                effects.record_branch(HandlerBranch::P1bQuorum { ballot });
+                effects.record_branch(ScoutBranch::P1bQuorum);
                 let adopted = Message::Adopted {
                     ballot,
                     pvalues: self.pvalues.clone(),
@@ -91,7 +91,7 @@ impl Scout {
             // Figure 6b has a plain `else`, because a correct acceptor never answers a `p1a` with a
             // lower ballot. If a faulty one does, the scout keeps waiting.
             let by = ballot_num;
-            effects.record_branch(HandlerBranch::P1bPreempted { ballot, from, by });
+            effects.record_branch(ScoutBranch::P1bPreempted { ballot, from, by });
             effects.send(leader, Message::Preempted { ballot: ballot_num });
             return ThreadStatus::Exited;
         }

@@ -9,7 +9,9 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 
-use crate::protocol::{Ballot, CommandId, HandlerBranch, Message, ProcessId};
+use crate::protocol::{
+    Ballot, ClientBranch, CommandId, HandlerBranch, LeaderBranch, Message, ProcessId,
+};
 
 use super::action::Action;
 use super::event::Event;
@@ -108,16 +110,16 @@ impl RunCosts {
 
     fn record_start_or_finish(&mut self, branch: &HandlerBranch, now: u32) {
         match *branch {
-            HandlerBranch::ClientRequest { command } => {
+            HandlerBranch::Client(ClientBranch::Request { command }) => {
                 self.command_cost_mut(command).record_start_time(now);
             }
-            HandlerBranch::ClientResponse { command, .. } => {
+            HandlerBranch::Client(ClientBranch::Response { command, .. }) => {
                 self.command_cost_mut(command).record_finish_time(now);
             }
-            HandlerBranch::SpawnScout { ballot } => {
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
                 self.election_cost_mut(ballot).record_start_time(now);
             }
-            HandlerBranch::Adopted { ballot, .. } => {
+            HandlerBranch::Leader(LeaderBranch::Adopted { ballot, .. }) => {
                 self.election_cost_mut(ballot).record_finish_time(now);
             }
             _ => {}

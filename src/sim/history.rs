@@ -7,8 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, Configuration, HandlerBranch, Message, MessageKind, PValue,
-    Phase, ProcessId, ProtocolContext, SharedMap, SharedSet, Slot,
+    AcceptorBranch, AcceptorId, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
+    LeaderBranch, Message, MessageKind, PValue, Phase, ProcessId, ProtocolContext, SharedMap,
+    SharedSet, Slot,
 };
 
 use super::{Event, World};
@@ -115,17 +116,25 @@ impl History {
 
     fn record_branch(&mut self, process: ProcessId, branch: &HandlerBranch) {
         match (process, *branch) {
-            (ProcessId::Acceptor(acceptor), HandlerBranch::P2aAccept { pvalue, .. }) => {
+            (
+                ProcessId::Acceptor(acceptor),
+                HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. }),
+            ) => {
                 self.votes.entry(pvalue).or_default().insert(acceptor);
             }
-            (ProcessId::Acceptor(acceptor), HandlerBranch::P1aAdopt { ballot, .. }) => {
+            (
+                ProcessId::Acceptor(acceptor),
+                HandlerBranch::Acceptor(AcceptorBranch::P1aAdopt { ballot, .. }),
+            ) => {
                 self.promises.entry(ballot).or_default().insert(acceptor);
             }
-            (_, HandlerBranch::PValueDiscarded { .. }) => self.has_discarded_pvalues = true,
-            (_, HandlerBranch::SpawnCommander { pvalue }) => {
+            (_, HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { .. })) => {
+                self.has_discarded_pvalues = true
+            }
+            (_, HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })) => {
                 *self.commanders.entry(pvalue).or_default() += 1;
             }
-            (_, HandlerBranch::SpawnScout { ballot }) => {
+            (_, HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot })) => {
                 *self.scout_counts.entry(ballot).or_default() += 1;
             }
             _ => {}

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{Acceptor, HandlerBranch, Leader, Message, ProcessId};
+use crate::protocol::{Acceptor, AcceptorBranch, Leader, Message, ProcessId};
 
 use super::{Action, Envelope, Event, NotEnabled, State, Step, World};
 
@@ -83,13 +83,13 @@ impl World {
 
         let is_granted = reply.as_ref().and_then(Message::ballot) == request.message.ballot();
         let branch = match request.message {
-            Message::P1a { ballot } if is_granted => HandlerBranch::P1aAdopt { ballot, before },
-            Message::P1a { ballot } => HandlerBranch::P1aReject { ballot, ballot_num },
-            Message::P2a { pvalue } if is_granted => HandlerBranch::P2aAccept { pvalue, before },
-            Message::P2a { pvalue } => HandlerBranch::P2aReject { pvalue, ballot_num },
+            Message::P1a { ballot } if is_granted => AcceptorBranch::P1aAdopt { ballot, before },
+            Message::P1a { ballot } => AcceptorBranch::P1aReject { ballot, ballot_num },
+            Message::P2a { pvalue } if is_granted => AcceptorBranch::P2aAccept { pvalue, before },
+            Message::P2a { pvalue } => AcceptorBranch::P2aReject { pvalue, ballot_num },
             _ => unreachable!("acceptors receive only p1a and p2a"),
         };
-        let process = request.to;
+        let (process, branch) = (request.to, branch.into());
         let mut events = vec![Event::Executed { process, branch }];
         if let Some(message) = reply {
             let envelope = Envelope {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{Ballot, HandlerBranch, Leader, ProcessId};
+use crate::protocol::{Ballot, HandlerBranch, Leader, LeaderBranch, ProcessId};
 
 use super::invariants::violates_agreement;
 use super::{
@@ -149,7 +149,7 @@ impl Step {
     /// The ballot has not been adopted yet, and may never be.
     pub(crate) fn started_election_ballot(&self) -> Option<Ballot> {
         self.handler_branches().find_map(|branch| match branch {
-            HandlerBranch::SpawnScout { ballot } => Some(*ballot),
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => Some(*ballot),
             _ => None,
         })
     }

@@ -7,7 +7,10 @@ use paxoscope::narration::{
     HideableConcept, SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step,
     process_status_lines, summarize_step,
 };
-use paxoscope::protocol::{Ballot, CommandId, HandlerBranch, Leader, Phase, ProcessId};
+use paxoscope::protocol::{
+    Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Phase, ProcessId,
+    ScoutBranch,
+};
 use paxoscope::sim::format::comma_separated;
 use paxoscope::sim::{Action, Machine, Step, World, process_fields};
 use paxoscope::syntax::format_action;
@@ -121,8 +124,10 @@ impl Checker<'_> {
             .step
             .handler_branches()
             .find_map(|branch| match branch {
-                HandlerBranch::P1bCounted { count, .. }
-                | HandlerBranch::P2bCounted { count, .. } => Some(*count),
+                HandlerBranch::Scout(ScoutBranch::P1bCounted { count, .. })
+                | HandlerBranch::Commander(CommanderBranch::P2bCounted { count, .. }) => {
+                    Some(*count)
+                }
                 _ => None,
             });
         let Some(tally) = tally.filter(|tally| tally.is_new) else {
@@ -324,7 +329,7 @@ fn proposes_what_was_reported(step: &Step) -> bool {
     let mut reported = step
         .handler_branches()
         .filter_map(|branch| match branch {
-            HandlerBranch::Pmax { accepted, .. } => Some(accepted),
+            HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(accepted),
             _ => None,
         })
         .peekable();

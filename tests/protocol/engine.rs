@@ -175,7 +175,7 @@ fn table_covers_every_branch() {
         .flat_map(|case| event_ids(&last_step(case)))
         .map(str::to_owned)
         .collect();
-    let branches = HandlerBranch::IDS.iter().map(ToString::to_string);
+    let branches = HandlerBranch::stable_names().into_iter().map(str::to_owned);
     assert_eq!(
         covered,
         branches

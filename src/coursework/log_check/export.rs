@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{Ballot, HandlerBranch, Message, Op, PValue, Phase, ProcessId};
+use crate::protocol::{
+    AcceptorBranch, Ballot, HandlerBranch, Message, Op, PValue, Phase, ProcessId, ReplicaBranch,
+};
 use crate::sim::{Action, Envelope, Event, Step, World};
 use crate::timeline::RunTree;
 
@@ -92,7 +94,7 @@ fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Optio
     let node = process.to_string();
     Some(match branch {
         // The p2b alone won't do: a faulty acceptor may accept but reply with another ballot.
-        HandlerBranch::P2aAccept { pvalue, .. } => {
+        HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. }) => {
             let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
             LogEvent::Vote {
                 node,
@@ -101,7 +103,7 @@ fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Optio
                 command,
             }
         }
-        HandlerBranch::Perform { slot, command } => LogEvent::Apply {
+        HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => LogEvent::Apply {
             node,
             slot: slot.0.into(),
             command: command.to_string().into(),

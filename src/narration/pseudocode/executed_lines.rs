@@ -8,7 +8,8 @@ use crate::sim::{Action, Step};
 
 use super::listing::{CodeLine, Listing};
 use super::listings::{CLIENT_TIMER, ELECTION_TIMEOUT, LEADER_TIMER, LISTINGS, REPLICA_TIMER};
-use super::trace::{BlockExecution, BranchTracer, ValueAnnotation};
+use super::trace::{Trace, ValueAnnotation};
+use super::{acceptor, client, commander, leader, replica, scout};
 
 /// A loop over slots is annotated for this many iterations. An election may have thousands.
 const MAX_ITERATIONS: usize = 8;
@@ -18,6 +19,8 @@ const MAX_ITERATIONS: usize = 8;
 pub struct ExecutedLine {
     /// The line as it reads in the protocol variant in use.
     pub text: &'static str,
+    /// Whether the line opens a handler or function.
+    pub is_header: bool,
     /// Distinct values that the line compared or assigned. In a loop, only the first few are kept.
     pub annotations: Vec<ValueAnnotation>,
 }
@@ -25,19 +28,12 @@ pub struct ExecutedLine {
 /// Returns the lines that `step` executed: those of the timer that fired, if any, and then those of
 /// each listing, in the order in which the listings ran.
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    let tracer = BranchTracer { view, step };
-    let trace: Vec<BlockExecution> = match step.action {
-        // For a resend, the timer's listing already covers the code that ran.
-        Action::Resend(_) => Vec::new(),
-        _ => branches_to_annotate(step)
-            .flat_map(|branch| tracer.trace_branch(branch))
-            .collect(),
-    };
-    let first_execution = |line: &CodeLine| {
-        trace
-            .iter()
-            .position(|execution| line.block == Some(execution.block))
-    };
+    let context = step.before.world.context();
+    let mut trace = Trace::new(view, context);
+    for branch in branches_to_annotate(step) {
+        trace_branch(&mut trace, branch);
+    }
+    let first_execution = |line: &&CodeLine| trace.first_execution(line);
     let mut listings = LISTINGS;
     listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
     let handler_lines = listings.into_iter().flat_map(|listing| listing.lines);
@@ -47,8 +43,9 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     timer_lines
         .chain(handler_lines.filter(|line| first_execution(line).is_some()))
         .map(|line| ExecutedLine {
-            text: line.text(&step.before.world.context().config),
-            annotations: distinct_annotations(line, &trace),
+            text: line.text(&context.config),
+            is_header: line.is_header,
+            annotations: trace.distinct_annotations(line),
         })
         .collect()
 }
@@ -63,17 +60,15 @@ fn branches_to_annotate(step: &Step) -> impl Iterator<Item = HandlerBranch> {
     })
 }
 
-fn distinct_annotations(line: &CodeLine, trace: &[BlockExecution]) -> Vec<ValueAnnotation> {
-    let executions = trace
-        .iter()
-        .filter(|execution| line.block == Some(execution.block));
-    let mut annotations = Vec::new();
-    for annotation in executions.filter_map(|execution| execution.annotation.as_ref()) {
-        if !annotations.contains(annotation) {
-            annotations.push(annotation.clone());
-        }
+fn trace_branch(trace: &mut Trace<'_>, branch: HandlerBranch) {
+    match branch {
+        HandlerBranch::Client(branch) => client::trace_branch(trace, branch),
+        HandlerBranch::Replica(branch) => replica::trace_branch(trace, branch),
+        HandlerBranch::Leader(branch) => leader::trace_branch(trace, branch),
+        HandlerBranch::Scout(branch) => scout::trace_branch(trace, branch),
+        HandlerBranch::Commander(branch) => commander::trace_branch(trace, branch),
+        HandlerBranch::Acceptor(branch) => acceptor::trace_branch(trace, branch),
     }
-    annotations
 }
 
 fn fired_timer_listing(step: &Step) -> Option<&'static Listing> {

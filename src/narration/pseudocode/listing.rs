@@ -1,6 +1,9 @@
 //! The structure of a pseudocode listing.
 
-use crate::protocol::{OnDuplicateRequest, P2aRule, ProtocolConfig};
+use crate::protocol::ProtocolConfig;
+
+/// Id of the lesson that demonstrates the common bugs.
+pub(super) const BUGS_LESSON: &str = "common-bugs";
 
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
@@ -8,17 +11,16 @@ pub struct Listing {
     /// Heading on the pseudocode page. A listing without one is left off that page.
     pub title: Option<&'static str>,
     /// The lines, indented by two spaces per level.
-    pub lines: &'static [CodeLine],
+    pub lines: &'static [&'static CodeLine],
 }
 
 /// A line of pseudocode.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub struct CodeLine {
     pub(super) text: &'static str,
     /// The text that replaces `text` in some protocol variants.
     pub(super) variant: Option<(ConfigPredicate, &'static str)>,
-    /// `None` for a line that no message handler executes.
-    pub(super) block: Option<CodeBlock>,
+    pub(super) is_header: bool,
     /// The id of a lesson and the title of its page that shows why the line is needed. `None`
     /// means the same page as for the previous line.
     pub lesson_page: Option<(&'static str, &'static str)>,
@@ -54,104 +56,32 @@ impl CodeLine {
     }
 }
 
-/// Returns a line that belongs to no block.
-pub(super) const fn untraced_line(text: &'static str) -> CodeLine {
+/// Returns a line in the body of a handler.
+pub(super) const fn line(text: &'static str) -> CodeLine {
     CodeLine {
         text,
         variant: None,
-        block: None,
+        is_header: false,
         lesson_page: None,
     }
 }
 
-/// Returns a line that is executed whenever `block` is.
-pub(super) const fn traced_line(block: CodeBlock, text: &'static str) -> CodeLine {
+/// Returns the line that opens a handler or function.
+pub(super) const fn header(text: &'static str) -> CodeLine {
     CodeLine {
-        block: Some(block),
-        ..untraced_line(text)
+        is_header: true,
+        ..line(text)
     }
 }
 
-pub(super) fn p2a_adopts_higher_ballots(config: &ProtocolConfig) -> bool {
-    config.p2a == P2aRule::AtLeast
+/// Defines a [`Listing`], and a static for each of its lines so that a trace can refer to them.
+macro_rules! listing {
+    ($listing:ident, $title:expr, $($name:ident = $line:expr),* $(,)?) => {
+        $(static $name: super::listing::CodeLine = $line;)*
+        pub(super) static $listing: super::listing::Listing = super::listing::Listing {
+            title: $title,
+            lines: &[$(&$name),*],
+        };
+    };
 }
-
-pub(super) fn caches_results(config: &ProtocolConfig) -> bool {
-    config.duplicate_request == OnDuplicateRequest::Answer
-}
-
-/// Lines of a handler that are always executed together.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[cfg_attr(test, derive(strum::VariantArray))]
-pub(super) enum CodeBlock {
-    // Acceptor
-    OnP1a,
-    P1aCheck,
-    OnP2a,
-    P2aCheck,
-    // Leader
-    StartElection,
-    NextBallot,
-    OnPropose,
-    SlotFreeCheck,
-    RecordProposal,
-    ActiveCheck,
-    OnAdopted,
-    AdoptedCheck,
-    Pmax,
-    Activate,
-    OnPreempted,
-    PreemptedCheck,
-    Deactivate,
-    MonitorRival,
-    OnPing,
-    SendPong,
-    // Scout
-    OnP1b,
-    PromiseCheck,
-    CountPromise,
-    PromiseQuorumCheck,
-    SendAdopted,
-    HigherP1bCheck,
-    PreemptScout,
-    // Commander
-    StartCommander,
-    OnP2b,
-    VoteCheck,
-    CountVote,
-    VoteQuorumCheck,
-    SendDecision,
-    HigherP2bCheck,
-    PreemptCommander,
-    LowerP2b,
-    // Replica
-    OnRequest,
-    RequestCheck,
-    QueueRequest,
-    OnDecision,
-    DecisionCheck,
-    PerformLoop,
-    DisplacedCheck,
-    Requeue,
-    Perform,
-    DuplicateCheck,
-    Apply,
-    Propose,
-    WindowCheck,
-    UndecidedCheck,
-    AssignSlot,
-    SendProposal,
-    OnLearn,
-    // Client
-    Submit,
-    OnResponse,
-    FirstResponseCheck,
-    // State reduction
-    DiscardPValues,
-    // Reconfiguration
-    OnReconfiguration,
-    NewConfiguration,
-    UnadoptedCheck,
-    ScoutConfiguration,
-    DeferProposal,
-}
+pub(super) use listing;

@@ -4,7 +4,7 @@ use crate::narration::phrases::{
     PhraseFormatter, ReportedVotesSummary, quorum_noun, spell_count_with_noun,
 };
 use crate::narration::visibility::HideableConcept;
-use crate::protocol::{Acceptor, AcceptorId, Ballot, HandlerBranch, PValue, Phase};
+use crate::protocol::{Acceptor, AcceptorBranch, AcceptorId, Ballot, HandlerBranch, PValue, Phase};
 use crate::sim::{Step, World};
 
 use super::{
@@ -18,20 +18,24 @@ pub(super) fn describe_acceptor_step(
 ) -> StepDescription {
     let acceptor = AcceptorStepNarrator { phrases, step, id };
     match step.handler_branches().next().copied() {
-        Some(HandlerBranch::P1aAdopt { ballot, before }) if before != Some(ballot) => {
+        Some(HandlerBranch::Acceptor(AcceptorBranch::P1aAdopt { ballot, before }))
+            if before != Some(ballot) =>
+        {
             acceptor.describe_ballot_adoption(ballot)
         }
-        Some(HandlerBranch::P1aAdopt { ballot, .. }) => acceptor.describe_repeated_promise(ballot),
-        Some(HandlerBranch::P1aReject { ballot, ballot_num }) => {
+        Some(HandlerBranch::Acceptor(AcceptorBranch::P1aAdopt { ballot, .. })) => {
+            acceptor.describe_repeated_promise(ballot)
+        }
+        Some(HandlerBranch::Acceptor(AcceptorBranch::P1aReject { ballot, ballot_num })) => {
             if ballot_num == Some(ballot) {
                 return acceptor.describe_repeated_promise(ballot);
             }
             acceptor.describe_p1a_rejection(ballot, ballot_num)
         }
-        Some(HandlerBranch::P2aAccept { pvalue, .. }) => {
+        Some(HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. })) => {
             acceptor.append_discarded_pvalue(acceptor.describe_accept(pvalue))
         }
-        Some(HandlerBranch::P2aReject { pvalue, ballot_num }) => {
+        Some(HandlerBranch::Acceptor(AcceptorBranch::P2aReject { pvalue, ballot_num })) => {
             acceptor.describe_p2a_rejection(pvalue, ballot_num)
         }
         _ => StepDescription::for_ignored_message(id),
@@ -221,7 +225,7 @@ impl AcceptorStepNarrator<'_> {
             .step
             .handler_branches()
             .find_map(|branch| match *branch {
-                HandlerBranch::PValueDiscarded { pvalue } => {
+                HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { pvalue }) => {
                     Some(self.phrases.pvalue_notation(pvalue))
                 }
                 _ => None,

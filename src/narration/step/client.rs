@@ -1,7 +1,7 @@
 //! Narration of a client's steps: submitting a command and receiving its response.
 
 use crate::narration::phrases::PhraseFormatter;
-use crate::protocol::{ClientId, CommandId, HandlerBranch, Message};
+use crate::protocol::{ClientBranch, ClientId, CommandId, HandlerBranch, Message};
 use crate::sim::{Action, Step};
 
 use super::StepDescription;
@@ -12,13 +12,13 @@ pub(super) fn describe_client_step(
     id: ClientId,
 ) -> StepDescription {
     match step.handler_branches().next().copied() {
-        Some(HandlerBranch::ClientRequest { command }) => {
+        Some(HandlerBranch::Client(ClientBranch::Request { command })) => {
             describe_submission(phrases, step, id, command)
         }
-        Some(HandlerBranch::ClientResponse { command, first }) if first => {
+        Some(HandlerBranch::Client(ClientBranch::Response { command, first })) if first => {
             describe_response(phrases, step, id, command)
         }
-        Some(HandlerBranch::ClientResponse { command, .. }) => {
+        Some(HandlerBranch::Client(ClientBranch::Response { command, .. })) => {
             let name = phrases.command_name(command);
             StepDescription {
                 text: phrases.notation_or_words(

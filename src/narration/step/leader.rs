@@ -9,8 +9,8 @@ use crate::narration::phrases::{
     spell_count_with_noun, spell_number,
 };
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderId, Message, MessageKind, PValue,
-    ProcessId, QuorumProgress, Slot,
+    AcceptorId, Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, LeaderId,
+    Message, MessageKind, PValue, ProcessId, QuorumProgress, ScoutBranch, Slot,
 };
 use crate::sim::format::format_count;
 use crate::sim::{AcceptorSet, Action, Step, World};
@@ -34,8 +34,12 @@ pub(super) fn describe_leader_step(
     // A scout's or commander's reply can change the leader in the same step. That comes first.
     for branch in step.handler_branches() {
         match *branch {
-            HandlerBranch::Adopted { ballot } => return leader.describe_becoming_active(ballot),
-            HandlerBranch::Preempted { by: Some(by), .. } if leader.preemption_changed_state() => {
+            HandlerBranch::Leader(LeaderBranch::Adopted { ballot }) => {
+                return leader.describe_becoming_active(ballot);
+            }
+            HandlerBranch::Leader(LeaderBranch::Preempted { by: Some(by), .. })
+                if leader.preemption_changed_state() =>
+            {
                 return leader.describe_preemption(by);
             }
             _ => {}
@@ -64,64 +68,66 @@ struct LeaderStepNarrator<'a> {
 impl<'a> LeaderStepNarrator<'a> {
     fn describe_handler_branch(self, branch: HandlerBranch) -> StepDescription {
         match branch {
-            HandlerBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
-            HandlerBranch::ProposeNew { slot, command, .. } => {
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
+                self.describe_election_start(ballot)
+            }
+            HandlerBranch::Leader(LeaderBranch::ProposeNew { slot, command, .. }) => {
                 self.describe_new_proposal(slot, command)
             }
-            HandlerBranch::ProposeSlotTaken {
+            HandlerBranch::Leader(LeaderBranch::ProposeSlotTaken {
                 slot,
                 command,
                 kept,
-            } => self.describe_slot_already_taken(slot, command, kept),
-            HandlerBranch::P1bCounted { ballot, .. }
-            | HandlerBranch::P1bPreempted { ballot, .. }
+            }) => self.describe_slot_already_taken(slot, command, kept),
+            HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, .. })
+            | HandlerBranch::Scout(ScoutBranch::P1bPreempted { ballot, .. })
                 if ballot != self.before.ballot_num =>
             {
                 self.describe_ignored_reply(&format!("it has moved on from ballot {ballot}"))
             }
-            HandlerBranch::P1bCounted {
+            HandlerBranch::Scout(ScoutBranch::P1bCounted {
                 ballot,
                 from,
                 count,
                 ..
-            } => self.describe_counted_promise(ballot, from, count),
-            HandlerBranch::P2bCounted {
+            }) => self.describe_counted_promise(ballot, from, count),
+            HandlerBranch::Commander(CommanderBranch::P2bCounted {
                 pvalue,
                 from,
                 count,
                 ..
-            } => self.describe_counted_vote(pvalue, from, count),
-            HandlerBranch::P1bPreempted {
+            }) => self.describe_counted_vote(pvalue, from, count),
+            HandlerBranch::Scout(ScoutBranch::P1bPreempted {
                 ballot,
                 from,
                 by: Some(by),
-            } => self.describe_scout_exit(ballot, from, by),
-            HandlerBranch::P2bPreempted {
+            }) => self.describe_scout_exit(ballot, from, by),
+            HandlerBranch::Commander(CommanderBranch::P2bPreempted {
                 pvalue,
                 from,
                 by: Some(by),
-            } => self.describe_commander_exit(
+            }) => self.describe_commander_exit(
                 pvalue,
                 &self.higher_ballot_clause(from, by, pvalue.ballot),
             ),
-            HandlerBranch::P2bLower {
+            HandlerBranch::Commander(CommanderBranch::P2bLower {
                 pvalue,
                 from,
                 exits,
                 ..
-            } => self.describe_lower_ballot_p2b(pvalue, from, exits),
-            HandlerBranch::P1bWithoutScout { ballot, .. } => {
+            }) => self.describe_lower_ballot_p2b(pvalue, from, exits),
+            HandlerBranch::Scout(ScoutBranch::P1bWithoutScout { ballot }) => {
                 self.describe_ignored_reply(&format!("its scout for ballot {ballot} has exited"))
             }
-            HandlerBranch::P2bWithoutCommander { pvalue, .. } => {
+            HandlerBranch::Commander(CommanderBranch::P2bWithoutCommander { pvalue }) => {
                 let triple = self.phrases.pvalue_notation(pvalue);
                 self.describe_ignored_reply(&format!("its commander for {triple} has exited"))
             }
-            HandlerBranch::AdoptedStale { ballot_num, .. }
-            | HandlerBranch::PreemptedStale { ballot_num, .. } => {
+            HandlerBranch::Leader(LeaderBranch::AdoptedStale { ballot_num, .. })
+            | HandlerBranch::Leader(LeaderBranch::PreemptedStale { ballot_num, .. }) => {
                 self.describe_ignored_reply(&format!("its ballot_num is {ballot_num}"))
             }
-            HandlerBranch::Preempted { .. } => {
+            HandlerBranch::Leader(LeaderBranch::Preempted { .. }) => {
                 self.describe_ignored_reply("it is already preempted")
             }
             _ => self.describe_ping_or_pong(branch),
@@ -502,7 +508,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_ping_or_pong(self, branch: HandlerBranch) -> StepDescription {
         let id = self.id;
         match branch {
-            HandlerBranch::PingSent { .. } => {
+            HandlerBranch::Leader(LeaderBranch::PingSent { .. }) => {
                 let rival = monitored_leader_names(&self.step.before.world, id);
                 StepDescription {
                     text: self.phrases.notation_or_words(
@@ -512,21 +518,23 @@ impl<'a> LeaderStepNarrator<'a> {
                     summary: format!("{id} pings {rival}"),
                 }
             }
-            HandlerBranch::PingIgnored { .. } => StepDescription {
+            HandlerBranch::Leader(LeaderBranch::PingIgnored) => StepDescription {
                 text: self.phrases.notation_or_words(
                     format!("{id} ignores the ping because it is neither active nor scouting."),
                     format!("{id} doesn't answer because it isn't trying to lead."),
                 ),
                 summary: format!("{id} ignores a ping"),
             },
-            HandlerBranch::PingAnswered { .. } => StepDescription {
+            HandlerBranch::Leader(LeaderBranch::PingAnswered) => StepDescription {
                 text: self.phrases.notation_or_words(
                     format!("{id} answers the ping with a pong."),
                     format!("{id} answers that it is still there."),
                 ),
                 summary: format!("{id} answers a ping"),
             },
-            HandlerBranch::PongReceived { ballot, .. } if self.is_monitoring_ballot(ballot) => {
+            HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, .. })
+                if self.is_monitoring_ballot(ballot) =>
+            {
                 let rival = ballot.leader;
                 StepDescription {
                     text: self.phrases.notation_or_words(
@@ -536,7 +544,7 @@ impl<'a> LeaderStepNarrator<'a> {
                     summary: format!("{id} gets a pong from {rival}"),
                 }
             }
-            HandlerBranch::PongReceived { ballot, .. } => {
+            HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, .. }) => {
                 self.describe_ignored_reply(&format!("it is not waiting on ballot {ballot}"))
             }
             _ => StepDescription::for_ignored_message(id),

@@ -1,7 +1,10 @@
 //! Narration of the steps in which a replica installs a configuration or a leader learns of one.
 
 use crate::narration::phrases::PhraseFormatter;
-use crate::protocol::{Ballot, CommandId, Configuration, HandlerBranch, ProcessId, Slot};
+use crate::protocol::{
+    Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch, LeaderBranch, ProcessId,
+    ReplicaBranch, Slot,
+};
 use crate::sim::Step;
 
 use super::StepDescription;
@@ -18,27 +21,27 @@ pub(super) fn describe_reconfiguration_step(
     let narrator = ReconfigurationStepNarrator { phrases, step, id };
     let is_adopted = step
         .handler_branches()
-        .any(|branch| matches!(branch, HandlerBranch::Adopted { .. }));
+        .any(|branch| matches!(branch, HandlerBranch::Leader(LeaderBranch::Adopted { .. })));
     let begins_with_commander = matches!(
         step.handler_branches().next(),
-        Some(HandlerBranch::SpawnCommander { .. })
+        Some(HandlerBranch::Commander(CommanderBranch::Spawn { .. }))
     );
     step.handler_branches().find_map(|branch| match *branch {
-        HandlerBranch::Reconfigure { configuration } => {
+        HandlerBranch::Replica(ReplicaBranch::Reconfigure { configuration }) => {
             narrator.describe_installed_configuration(configuration)
         }
-        HandlerBranch::ScoutConfiguration {
+        HandlerBranch::Leader(LeaderBranch::ScoutConfiguration {
             ballot,
             configuration,
-        } if is_adopted => Some(narrator.describe_scout_after_adoption(ballot, configuration)),
-        HandlerBranch::ScoutConfiguration {
+        }) if is_adopted => Some(narrator.describe_scout_after_adoption(ballot, configuration)),
+        HandlerBranch::Leader(LeaderBranch::ScoutConfiguration {
             ballot,
             configuration,
-        } => Some(narrator.describe_new_configuration_scout(ballot, configuration)),
-        HandlerBranch::ProposalDeferred { slot, command } => {
+        }) => Some(narrator.describe_new_configuration_scout(ballot, configuration)),
+        HandlerBranch::Leader(LeaderBranch::ProposalDeferred { slot, command }) => {
             Some(narrator.describe_deferred_proposal(slot, command))
         }
-        HandlerBranch::SpawnCommander { pvalue } if begins_with_commander => {
+        HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) if begins_with_commander => {
             Some(narrator.describe_deferred_phase2_start(pvalue.slot))
         }
         _ => None,

@@ -2,7 +2,7 @@
 
 use crate::narration::phrases::PhraseFormatter;
 use crate::narration::view_options::StoryFraming;
-use crate::protocol::{CommandId, HandlerBranch, ReplicaId, Slot};
+use crate::protocol::{CommandId, HandlerBranch, ReplicaBranch, ReplicaId, Slot};
 use crate::sim::Step;
 use crate::sim::format::format_count;
 
@@ -17,13 +17,14 @@ pub(super) fn describe_replica_step(
 ) -> StepDescription {
     let replica = ReplicaStepNarrator::new(phrases, step, id);
     match step.handler_branches().next().copied() {
-        Some(HandlerBranch::RequestQueued { .. } | HandlerBranch::RequestAlreadyQueued { .. })
-            if !replica.proposed.is_empty() =>
-        {
-            replica.describe_proposals()
+        Some(
+            HandlerBranch::Replica(ReplicaBranch::RequestQueued { .. })
+            | HandlerBranch::Replica(ReplicaBranch::RequestAlreadyQueued { .. }),
+        ) if !replica.proposed.is_empty() => replica.describe_proposals(),
+        Some(HandlerBranch::Replica(ReplicaBranch::RequestQueued { command })) => {
+            replica.describe_queued_request(command)
         }
-        Some(HandlerBranch::RequestQueued { command }) => replica.describe_queued_request(command),
-        Some(HandlerBranch::RequestAlreadyQueued { command }) => {
+        Some(HandlerBranch::Replica(ReplicaBranch::RequestAlreadyQueued { command })) => {
             let name = phrases.command_name(command);
             StepDescription {
                 text: phrases.notation_or_words(
@@ -33,7 +34,7 @@ pub(super) fn describe_replica_step(
                 summary: format!("{id} has already queued {name}"),
             }
         }
-        Some(HandlerBranch::RequestAlreadyPerformed { command }) => {
+        Some(HandlerBranch::Replica(ReplicaBranch::RequestAlreadyPerformed { command })) => {
             let name = phrases.command_name(command);
             StepDescription {
                 text: phrases.notation_or_words(
@@ -43,15 +44,17 @@ pub(super) fn describe_replica_step(
                 summary: format!("{id} resends its response to {name}"),
             }
         }
-        Some(HandlerBranch::DecisionNew { slot, command }) => {
+        Some(HandlerBranch::Replica(ReplicaBranch::DecisionNew { slot, command })) => {
             replica.append_new_proposals(replica.describe_new_decision(slot, command))
         }
-        Some(HandlerBranch::DecisionKnown {
+        Some(HandlerBranch::Replica(ReplicaBranch::DecisionKnown {
             slot,
             command,
             known,
-        }) => replica.append_new_proposals(replica.describe_known_decision(slot, command, known)),
-        Some(HandlerBranch::Learn { slot, known }) => replica.describe_reply_to_learn(slot, known),
+        })) => replica.append_new_proposals(replica.describe_known_decision(slot, command, known)),
+        Some(HandlerBranch::Replica(ReplicaBranch::Learn { slot, known })) => {
+            replica.describe_reply_to_learn(slot, known)
+        }
         _ => StepDescription::for_ignored_message(id),
     }
 }
@@ -72,8 +75,12 @@ impl<'a> ReplicaStepNarrator<'a> {
         let mut performed = Vec::new();
         for branch in step.handler_branches() {
             match *branch {
-                HandlerBranch::ReplicaPropose { slot, command } => proposed.push((slot, command)),
-                HandlerBranch::Perform { slot, command } => performed.push((slot, command)),
+                HandlerBranch::Replica(ReplicaBranch::Propose { slot, command }) => {
+                    proposed.push((slot, command))
+                }
+                HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => {
+                    performed.push((slot, command))
+                }
                 _ => {}
             }
         }
@@ -188,7 +195,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         self.step
             .handler_branches()
             .find_map(|branch| match *branch {
-                HandlerBranch::SkipDuplicate { slot, earlier, .. } if slot == skipped => {
+                HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, earlier, .. })
+                    if slot == skipped =>
+                {
                     Some(earlier)
                 }
                 _ => None,

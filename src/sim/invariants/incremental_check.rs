@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, HandlerBranch, Leader, Message, Phase, ProcessId, ProtocolContext,
-    Replica,
+    Acceptor, AcceptorId, HandlerBranch, Leader, LeaderBranch, Message, Phase, ProcessId,
+    ProtocolContext, Replica,
 };
 use crate::sim::Event;
 
@@ -99,8 +99,12 @@ impl Transition<'_> {
     ) {
         // With a bug, the new scout may reuse the ballot of any leader (D7).
         let mut branches = self.events.iter().filter_map(Event::handler_branch);
-        let has_new_scout =
-            branches.any(|branch| matches!(branch, HandlerBranch::SpawnScout { .. }));
+        let has_new_scout = branches.any(|branch| {
+            matches!(
+                branch,
+                HandlerBranch::Leader(LeaderBranch::SpawnScout { .. })
+            )
+        });
         for (old, new) in self
             .before
             .world

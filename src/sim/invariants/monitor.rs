@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::protocol::{HandlerBranch, PValue};
+use crate::protocol::{AcceptorBranch, HandlerBranch, PValue};
 use crate::sim::{Action, Event, History, World};
 
 use super::incremental_check::Transition;
@@ -158,7 +158,7 @@ impl Monitor {
 
 fn accepted_pvalue(event: &Event) -> Option<PValue> {
     match event.handler_branch()? {
-        HandlerBranch::P2aAccept { pvalue, .. } => Some(*pvalue),
+        HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. }) => Some(*pvalue),
         _ => None,
     }
 }

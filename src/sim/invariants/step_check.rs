@@ -1,6 +1,8 @@
 //! Checks the invariants that constrain a step rather than a state: R4, R5, A1, A2 and part of D7.
 
-use crate::protocol::{HandlerBranch, ProcessId, ProtocolContext, Replica, Slot, StableField};
+use crate::protocol::{
+    AcceptorBranch, HandlerBranch, ProcessId, ProtocolContext, Replica, Slot, StableField,
+};
 use crate::sim::{Event, World};
 
 use super::Violation;
@@ -70,7 +72,7 @@ fn check_within_window(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> O
 fn check_accepts_only_promised(event: &Event, after: &World) -> Option<Violation> {
     let Event::Executed {
         process: ProcessId::Acceptor(id),
-        branch: HandlerBranch::P2aAccept { pvalue, .. },
+        branch: HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. }),
     } = *event
     else {
         return None;

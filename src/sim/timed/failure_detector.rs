@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use imbl::OrdMap;
 
-use crate::protocol::{Ballot, HandlerBranch, LeaderId, Slot};
+use crate::protocol::{Ballot, CommanderBranch, HandlerBranch, LeaderBranch, LeaderId, Slot};
 use crate::sim::{Action, World};
 
 use super::settings::{BackOff, TimingSettings};
@@ -153,7 +153,7 @@ impl FailureDetectors {
         let is_aimd = settings.back_off == BackOff::Aimd;
         let timeout = self.timeout_of(leader, settings);
         match *branch {
-            HandlerBranch::PongReceived { ballot, rival }
+            HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, rival })
                 if rival.is_none_or(|rival| rival == ballot) =>
             {
                 if let Some(watch) = self.watches.get_mut(&leader) {
@@ -161,11 +161,15 @@ impl FailureDetectors {
                     watch.last_heard = now;
                 }
             }
-            HandlerBranch::Preempted { .. } if is_aimd && !self.has_rival(leader) => {
+            HandlerBranch::Leader(LeaderBranch::Preempted { .. })
+                if is_aimd && !self.has_rival(leader) =>
+            {
                 let limit = settings.timeout * MAX_AIMD_FACTOR;
                 self.timeouts.insert(leader, limit.min(timeout * 2));
             }
-            HandlerBranch::P2bQuorum { pvalue } if Some(pvalue.slot) > self.last_chosen => {
+            HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue })
+                if Some(pvalue.slot) > self.last_chosen =>
+            {
                 self.last_chosen = Some(pvalue.slot);
                 if timeout > settings.timeout {
                     let shorter = timeout.saturating_sub(AIMD_DECREASE);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use imbl::OrdMap;
 
-use crate::protocol::{Ballot, CommandId, HandlerBranch, Message};
+use crate::protocol::{Ballot, ClientBranch, CommandId, HandlerBranch, LeaderBranch, Message};
 use crate::sim::{Action, Envelope, Event, Machine, World};
 
 /// The shortest interval over which throughput is averaged.
@@ -182,14 +182,16 @@ impl Metrics {
 
     fn observe_branch(&mut self, now: Duration, action: &Action, branch: &HandlerBranch) {
         match *branch {
-            HandlerBranch::ClientRequest { command } if matches!(action, Action::Request(..)) => {
+            HandlerBranch::Client(ClientBranch::Request { command })
+                if matches!(action, Action::Request(..)) =>
+            {
                 self.submitted.insert(command, now);
             }
-            HandlerBranch::ClientResponse {
+            HandlerBranch::Client(ClientBranch::Response {
                 command,
                 first: true,
-            } => self.record_completion(now, command),
-            HandlerBranch::SpawnScout { ballot } => {
+            }) => self.record_completion(now, command),
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
                 self.elections += 1;
                 self.record_mark(now, TimeAxisMark::Election(ballot));
             }

@@ -47,11 +47,7 @@ fn annotated_code_rows(
     line: &ExecutedLine,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let style = if line.text.starts_with(' ') {
-        PLAIN
-    } else {
-        BOLD
-    };
+    let style = if line.is_header { BOLD } else { PLAIN };
     let rows = wrap_with_indent(line.text, width, CONTINUATION_INDENT).into_iter();
     let mut rows: Vec<Line<'static>> = rows.map(|row| Span::styled(row, style).into()).collect();
     let values: Vec<String> = line

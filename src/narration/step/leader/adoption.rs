@@ -2,7 +2,9 @@
 
 use crate::narration::phrases::{quorum_noun, spell_count_with_noun, spell_number};
 use crate::narration::step::{StepDescription, first_fitting_narration};
-use crate::protocol::{Ballot, CommandId, HandlerBranch, Message, PValue, Phase, Slot};
+use crate::protocol::{
+    Ballot, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message, PValue, Phase, Slot,
+};
 use crate::sim::format::format_count;
 
 use super::LeaderStepNarrator;
@@ -23,11 +25,11 @@ impl LeaderStepNarrator<'_> {
         let mut obligations = Vec::new();
         for branch in step.handler_branches() {
             match *branch {
-                HandlerBranch::SpawnCommander { pvalue } => {
+                HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
                     proposals.push((pvalue.slot, pvalue.command));
                 }
                 // What a buggy leader picks is not what it must propose.
-                HandlerBranch::Pmax { accepted, own }
+                HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
                     if step.after.world.context().is_correct_paxos() =>
                 {
                     obligations.push(ForcedProposal { accepted, own });

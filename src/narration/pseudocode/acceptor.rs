@@ -1,0 +1,58 @@
+//! The acceptor's pseudocode (Figure 4), and the lines that each of its branches executes.
+
+use crate::protocol::{AcceptorBranch, P2aRule};
+
+use super::listing::{header, line, listing};
+use super::trace::{Relation, Trace};
+
+listing!(
+    LISTING,
+    Some("Acceptor (we add `to b` and the slot in p2b)"),
+    ON_P1A = header("on p1a(b):").with_lesson_page("acceptors", "p1a: adopting a ballot"),
+    P1A_CHECK = line("  if b > ballot_num: ballot_num := b")
+        .with_lesson_page("acceptors", "p1a with a lower ballot"),
+    SEND_P1B = line("  send p1b(ballot_num, accepted, to b)")
+        .with_lesson_page("preemption", "Try to get B chosen"),
+    ON_P2A = header("on p2a(b, s, c):").with_lesson_page("acceptors", "p2a: accepting a pvalue"),
+    P2A_CHECK = line("  if b = ballot_num: accepted += (b, s, c)")
+        .with_variant_text(
+            |config| config.p2a == P2aRule::AtLeast,
+            "  if b >= ballot_num: adopt b; accepted += (b, s, c)",
+        )
+        .with_lesson_page("acceptors", "p2a with a lower ballot"),
+    SEND_P2B = line("  send p2b(ballot_num, s, to b)")
+        .with_lesson_page("proposals", "A commander is preempted"),
+);
+
+// Section 4.1 of the paper.
+listing!(
+    STATE_REDUCTION,
+    None,
+    DISCARD_PVALUES = header("state reduction: discard slot s's other pvalues"),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: AcceptorBranch) {
+    match branch {
+        AcceptorBranch::P1aAdopt {
+            ballot,
+            before: ballot_num,
+        }
+        | AcceptorBranch::P1aReject { ballot, ballot_num } => {
+            trace.run(&[&ON_P1A, &SEND_P1B]);
+            trace.compare(&P1A_CHECK, ballot, Relation::Greater, ballot_num);
+        }
+        AcceptorBranch::P2aAccept {
+            pvalue,
+            before: ballot_num,
+        }
+        | AcceptorBranch::P2aReject { pvalue, ballot_num } => {
+            let relation = match trace.context.config.p2a {
+                P2aRule::Equal => Relation::Equal,
+                P2aRule::AtLeast => Relation::AtLeast,
+            };
+            trace.run(&[&ON_P2A, &SEND_P2B]);
+            trace.compare(&P2A_CHECK, pvalue.ballot, relation, ballot_num);
+        }
+        AcceptorBranch::PValueDiscarded { .. } => trace.run(&[&DISCARD_PVALUES]),
+    }
+}

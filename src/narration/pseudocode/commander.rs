@@ -1,0 +1,69 @@
+//! The commander's pseudocode (Figure 6a), and the lines that each of its branches executes.
+
+use crate::narration::notation::{LabelLength, pvalue_label};
+use crate::protocol::{Ballot, CommanderBranch, OnLowerP2b, Phase};
+
+use super::listing::{BUGS_LESSON, header, line, listing};
+use super::trace::{Relation, Trace};
+
+// Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
+listing!(
+    LISTING,
+    Some("Commander (we add the last line)"),
+    SEND_P2A = header("commander(b, s, c): send p2a(b, s, c) to all")
+        .with_lesson_page("proposals", "The commander"),
+    ON_P2B = header("on p2b(b', s, to b) from a:"),
+    VOTE_CHECK =
+        line("  if b' = b:").with_lesson_page(BUGS_LESSON, "Get a rejection counted as a vote"),
+    COUNT_VOTE =
+        line("    waitfor -= a").with_lesson_page(BUGS_LESSON, "Get A decided with only one vote"),
+    QUORUM_CHECK =
+        line("    if |waitfor| < n/2:").with_lesson_page(BUGS_LESSON, "Get both A and B decided"),
+    SEND_DECISION = line("      send decision(s, c) to all replicas; exit")
+        .with_lesson_page("proposals", "Accepted, chosen, decided"),
+    HIGHER_CHECK =
+        line("  else if b' > b:").with_lesson_page("proposals", "A commander is preempted"),
+    SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
+    LOWER_P2B = line("  else: ignore it (the paper exits here)")
+        .with_variant_text(
+            |config| config.lower_p2b == OnLowerP2b::Exit,
+            "  else: send preempted(b') to leader; exit",
+        )
+        .with_lesson_page(BUGS_LESSON, "Get A chosen but not decided"),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: CommanderBranch) {
+    let label = |pvalue| pvalue_label(trace.view, pvalue, LabelLength::Full);
+    match branch {
+        CommanderBranch::Spawn { pvalue } => trace.show(&SEND_P2A, label(pvalue)),
+        CommanderBranch::P2bCounted {
+            pvalue,
+            ballot_num,
+            count,
+            ..
+        } => {
+            trace.run(&[&ON_P2B, &COUNT_VOTE]);
+            trace.compare(&VOTE_CHECK, ballot_num, Relation::Equal, pvalue.ballot);
+            trace.test_quorum(&QUORUM_CHECK, Phase::Two, count);
+        }
+        CommanderBranch::P2bQuorum { .. } => trace.run(&[&SEND_DECISION]),
+        CommanderBranch::P2bPreempted { pvalue, by, .. } => {
+            trace.run(&[&ON_P2B, &SEND_PREEMPTED]);
+            compare_rejection(trace, by, pvalue.ballot);
+        }
+        CommanderBranch::P2bLower {
+            pvalue, ballot_num, ..
+        } => {
+            trace.run(&[&ON_P2B, &LOWER_P2B]);
+            compare_rejection(trace, ballot_num, pvalue.ballot);
+        }
+        CommanderBranch::P2bWithoutCommander { pvalue } => {
+            trace.show(&ON_P2B, format!("no commander for {}", label(pvalue)));
+        }
+    }
+}
+
+fn compare_rejection(trace: &mut Trace<'_>, ballot_num: Option<Ballot>, ballot: Ballot) {
+    trace.compare(&VOTE_CHECK, ballot_num, Relation::Equal, ballot);
+    trace.compare(&HIGHER_CHECK, ballot_num, Relation::Greater, ballot);
+}

@@ -1,0 +1,121 @@
+//! The leader's pseudocode (Figure 7), and the lines that each of its branches executes.
+
+use crate::protocol::{CommandId, LeaderBranch, OnPreempted, PValue};
+use crate::sim::format::{comma_separated, format_ballot_num};
+
+use super::listing::{header, line, listing};
+use super::trace::{Relation, Trace};
+
+listing!(
+    LISTING,
+    Some("Leader (the paper describes ping and pong in prose)"),
+    START_ELECTION =
+        header("to start an election:").with_lesson_page("leader-election", "The scout"),
+    NEXT_BALLOT = line("  active := false; ballot_num := next higher ballot")
+        .with_lesson_page("leader-election", "The next ballot"),
+    START_SCOUT = line("  start scout: send p1a(ballot_num) to all")
+        .with_lesson_page("leader-election", "The scout"),
+    ON_PROPOSE = header("on propose(s, c):").with_lesson_page("proposals", "The commander"),
+    SLOT_FREE_CHECK = line("  if s not in proposals:")
+        .with_lesson_page("proposals", "A second proposal for the slot"),
+    RECORD_PROPOSAL = line("    proposals[s] := c").with_lesson_page("proposals", "The commander"),
+    ACTIVE_CHECK = line("    if active: start commander(ballot_num, s, c)")
+        .with_lesson_page("roles", "A proposal reaches a passive leader"),
+    ON_ADOPTED = header("on adopted(b, pvalues):").with_lesson_page("leader-election", "The scout"),
+    ADOPTED_CHECK = line("  if b = ballot_num:"),
+    PMAX = line("    proposals := proposals <| pmax(pvalues)")
+        .with_lesson_page("preemption", "Conflicting pvalues"),
+    START_COMMANDERS = line("    start a commander for every proposal")
+        .with_lesson_page("preemption", "The pmax rule"),
+    ACTIVATE =
+        line("    active := true").with_lesson_page("leader-election", "Make both leaders active"),
+    ON_PREEMPTED =
+        header("on preempted(b):").with_lesson_page("proposals", "A commander is preempted"),
+    PREEMPTED_CHECK = line("  if b > ballot_num:"),
+    DEACTIVATE = line("    active := false"),
+    MONITOR_RIVAL = line("    rival := b; ping it until it times out")
+        .with_variant_text(
+            |config| config.on_preempted == OnPreempted::Rescout,
+            "    start an election at once",
+        )
+        .with_lesson_page("dueling-leaders", "Wait and ping"),
+    ON_PING = header("on ping(b):").with_lesson_page("dueling-leaders", "Wait and ping"),
+    SEND_PONG = line("  unless idle: reply with pong(b)"),
+);
+
+listing!(
+    RECONFIGURATION,
+    None,
+    UNADOPTED_CHECK = header("if a configuration has not adopted ballot_num:"),
+    SCOUT_CONFIGURATION = line("  start scout: send p1a(ballot_num) to its members"),
+    DEFER_PROPOSAL = line("  start no commander for its slots until it adopts"),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
+    match branch {
+        LeaderBranch::SpawnScout { ballot } => {
+            let values = match ballot.seqnum {
+                0 => format!("ballot_num = {ballot} (initial)"),
+                _ => format!("ballot_num := {ballot}"),
+            };
+            trace.run(&[&START_ELECTION, &START_SCOUT]);
+            trace.show(&NEXT_BALLOT, values);
+        }
+        LeaderBranch::ProposeNew {
+            slot,
+            active,
+            replaced,
+            ..
+        } => {
+            let entry = trace.slot_entry(slot, replaced);
+            trace.run(&[&ON_PROPOSE, &RECORD_PROPOSAL]);
+            trace.test(&SLOT_FREE_CHECK, replaced.is_none(), entry);
+            trace.test(&ACTIVE_CHECK, active, format!("active = {active}"));
+        }
+        LeaderBranch::ProposeSlotTaken { slot, kept, .. } => {
+            trace.run(&[&ON_PROPOSE]);
+            trace.test(&SLOT_FREE_CHECK, false, trace.slot_entry(slot, Some(kept)));
+        }
+        LeaderBranch::Adopted { ballot } => {
+            trace.run(&[&ON_ADOPTED, &PMAX, &START_COMMANDERS, &ACTIVATE]);
+            trace.compare(&ADOPTED_CHECK, ballot, Relation::Equal, ballot);
+        }
+        LeaderBranch::AdoptedStale { ballot, ballot_num } => {
+            trace.run(&[&ON_ADOPTED]);
+            trace.compare(&ADOPTED_CHECK, ballot, Relation::Equal, ballot_num);
+        }
+        LeaderBranch::Pmax { accepted, own } => trace_pmax(trace, accepted, own),
+        LeaderBranch::Preempted { by, ballot_num } => {
+            trace.run(&[&ON_PREEMPTED, &DEACTIVATE, &MONITOR_RIVAL]);
+            trace.compare(&PREEMPTED_CHECK, by, Relation::Greater, ballot_num);
+        }
+        LeaderBranch::PreemptedStale { by, ballot_num } => {
+            trace.run(&[&ON_PREEMPTED]);
+            trace.compare(&PREEMPTED_CHECK, by, Relation::Greater, ballot_num);
+        }
+        LeaderBranch::PingSent { rival } => trace.show(&MONITOR_RIVAL, format!("rival = {rival}")),
+        LeaderBranch::PongReceived { rival, .. } => {
+            let rival = format_ballot_num(rival);
+            trace.show(&MONITOR_RIVAL, format!("rival = {rival}"));
+        }
+        LeaderBranch::PingIgnored => trace.run(&[&ON_PING]),
+        LeaderBranch::PingAnswered => trace.run(&[&ON_PING, &SEND_PONG]),
+        LeaderBranch::ScoutConfiguration { configuration, .. } => {
+            let acceptors = comma_separated(trace.context.acceptors_of(configuration));
+            trace.run(&[&UNADOPTED_CHECK]);
+            trace.show(&SCOUT_CONFIGURATION, acceptors);
+        }
+        LeaderBranch::ProposalDeferred { .. } => trace.run(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL]),
+    }
+}
+
+fn trace_pmax(trace: &mut Trace<'_>, accepted: PValue, own: Option<CommandId>) {
+    let PValue { slot, ballot, .. } = accepted;
+    let name = trace.view.command_name(accepted.command);
+    let values = match own {
+        None => format!("slot {slot} := {name} from {ballot}"),
+        Some(own) if own == accepted.command => format!("slot {slot}: {name} from {ballot}"),
+        Some(_) => format!("{} → {name} from {ballot}", trace.slot_entry(slot, own)),
+    };
+    trace.show(&PMAX, values);
+}

@@ -1,0 +1,140 @@
+//! The replica's pseudocode (Figure 1), and the lines that each of its branches executes.
+
+use crate::protocol::{CommandId, OnDuplicateRequest, ProtocolConfig, ReplicaBranch, Slot};
+use crate::sim::format::comma_separated;
+
+use super::listing::{BUGS_LESSON, header, line, listing};
+use super::trace::Trace;
+
+listing!(
+    LISTING,
+    Some("Replica (we add learn and cached responses)"),
+    ON_REQUEST = header("on request(c):").with_lesson_page("roles", "Request and propose"),
+    REQUEST_CHECK = line("  if c not in requests: requests += c").with_variant_text(
+        caches_results,
+        "  if c was performed: resend its response; return",
+    ),
+    QUEUE_REQUEST = line("  propose()").with_variant_text(
+        caches_results,
+        "  if c not in requests: requests += c; propose()",
+    ),
+    ON_DECISION =
+        header("on decision(s, c):").with_lesson_page("log-gaps", "Decisions out of order"),
+    DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
+    PERFORM_LOOP = line("  while slot_out in decisions:"),
+    DISPLACED_CHECK = line("    if proposals[slot_out] is another command:")
+        .with_lesson_page("proposals", "Get B chosen in four deliveries"),
+    REQUEUE = line("      requests += that command")
+        .with_lesson_page(BUGS_LESSON, "Make the replicas lose command B"),
+    CALL_PERFORM =
+        line("    perform(decisions[slot_out])").with_lesson_page("log-gaps", "Why R0 must wait"),
+    CALL_PROPOSE = line("  propose()"),
+    PERFORM = header("perform(c):"),
+    DUPLICATE_CHECK = line("  if an earlier slot has c: skip it")
+        .with_lesson_page(BUGS_LESSON, "Get A performed twice"),
+    APPLY = line("  else: result[c] := apply(c); send it to client")
+        .with_lesson_page("roles", "Decision and response"),
+    NEXT_SLOT_OUT = line("  slot_out += 1"),
+    PROPOSE = header("propose():").with_lesson_page("log-gaps", "Replicas assign slots"),
+    WINDOW_CHECK = line("  while requests and slot_in < slot_out + WINDOW:")
+        .with_lesson_page("log-gaps", "The window"),
+    UNDECIDED_CHECK = line("    if slot_in not in decisions:"),
+    ASSIGN_SLOT = line("      proposals[slot_in] := pop(requests)"),
+    SEND_PROPOSAL = line("      send propose(slot_in, c) to all leaders"),
+    NEXT_SLOT_IN = line("    slot_in += 1"),
+    ON_LEARN = header("on learn(s): if s in decisions: reply with decision")
+        .with_lesson_page("log-gaps", "Fill the gap in R0's log"),
+);
+
+listing!(
+    RECONFIGURATION,
+    None,
+    ON_RECONFIGURATION = header("if c is a reconfiguration, decided in slot s:"),
+    NEW_CONFIGURATION = line("  from slot s + WINDOW: acceptors := c's acceptors"),
+);
+
+pub(super) fn caches_results(config: &ProtocolConfig) -> bool {
+    config.duplicate_request == OnDuplicateRequest::Answer
+}
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
+    let view = trace.view;
+    let name = |command| view.command_name(command);
+    match branch {
+        ReplicaBranch::RequestQueued { command } => {
+            trace_unanswered_request(trace, command, true);
+            trace.run(&[&PROPOSE, &WINDOW_CHECK]);
+        }
+        ReplicaBranch::RequestAlreadyQueued { command } => {
+            trace_unanswered_request(trace, command, false);
+        }
+        ReplicaBranch::RequestAlreadyPerformed { command } => {
+            let values = format!("{} was performed", name(command));
+            trace.run(&[&ON_REQUEST]);
+            trace.test(&REQUEST_CHECK, true, values);
+        }
+        ReplicaBranch::Propose { slot, command } => {
+            trace.run(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
+            trace.test(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
+            trace.show(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
+        }
+        ReplicaBranch::WindowFull {
+            slot_in, slot_out, ..
+        } => {
+            let window = trace.context.config.window;
+            let values = format!("{slot_in} < {slot_out} + {window}");
+            trace.test(&WINDOW_CHECK, false, values);
+        }
+        ReplicaBranch::DecisionNew { slot, command } => {
+            let values = format!("slot {slot} := {}", name(command));
+            trace.run(&[&ON_DECISION, &CALL_PROPOSE]);
+            trace.test(&DECISION_CHECK, true, values);
+        }
+        ReplicaBranch::DecisionKnown { slot, known, .. } => {
+            trace.run(&[&ON_DECISION, &CALL_PROPOSE]);
+            trace.test(&DECISION_CHECK, false, trace.slot_entry(slot, Some(known)));
+        }
+        ReplicaBranch::ProposalDisplaced { slot, command, by } => {
+            let values = format!("slot {slot}: {} ≠ {}", name(command), name(by));
+            trace.run(&[&PERFORM_LOOP, &REQUEUE]);
+            trace.test(&DISPLACED_CHECK, true, values);
+        }
+        ReplicaBranch::Perform { slot, command } => {
+            trace_perform_call(trace, slot, command);
+            trace.run(&[&APPLY]);
+        }
+        ReplicaBranch::SkipDuplicate {
+            slot,
+            command,
+            earlier,
+        } => {
+            trace_perform_call(trace, slot, command);
+            trace.test(&DUPLICATE_CHECK, true, format!("in slot {earlier}"));
+        }
+        ReplicaBranch::Reconfigure { configuration } => {
+            let slot = configuration.first_slot();
+            let acceptors = comma_separated(trace.context.acceptors_of(configuration));
+            trace.run(&[&ON_RECONFIGURATION]);
+            trace.show(&NEW_CONFIGURATION, format!("slot {slot}: {acceptors}"));
+        }
+        ReplicaBranch::Learn { slot, known } => {
+            trace.test(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
+        }
+    }
+}
+
+fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
+    let (holds, state) = match (caches_results(&trace.context.config), is_new) {
+        (true, _) => (false, "not performed"),
+        (false, true) => (true, "is new"),
+        (false, false) => (false, "is queued"),
+    };
+    let name = trace.view.command_name(command);
+    trace.run(&[&ON_REQUEST, &QUEUE_REQUEST]);
+    trace.test(&REQUEST_CHECK, holds, format!("{name} {state}"));
+}
+
+fn trace_perform_call(trace: &mut Trace<'_>, slot: Slot, command: CommandId) {
+    trace.test(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
+    trace.run(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
+}
