@@ -34,7 +34,7 @@ fn sandbox(steps: u32, keys: &str) -> App {
     let screen = RunScreen::sandbox_from_run("Sandbox", run, ViewOptions::default());
     let mut app = App::with_screen(screen);
     for key in keys.split_whitespace() {
-        app.handle_key(key.parse().expect("the key exists"));
+        _ = app.handle_key(key.parse().expect("the key exists"));
     }
     app
 }

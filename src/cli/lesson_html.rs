@@ -121,9 +121,12 @@ fn frame_text_html(frame: &LessonFrame) -> String {
 }
 
 fn choice_list_html(frame: &LessonFrame) -> String {
+    let answer_html = |choice: &QuizChoice| {
+        choice_with_feedback_html(choice, choice.is_correct && !frame.is_poll())
+    };
     let items: String = match &frame.kind {
         FrameKind::Question(choices) => choices.iter().map(choice_html).collect(),
-        FrameKind::Answer(choices) => choices.iter().map(choice_with_feedback_html).collect(),
+        FrameKind::Answer(choices) => choices.iter().map(answer_html).collect(),
         _ => return String::new(),
     };
     format!("<ol>\n{items}</ol>\n")
@@ -209,9 +212,10 @@ fn choice_html(choice: &QuizChoice) -> String {
     format!("<li>{}</li>\n", markdown_to_inline_html(&choice.text))
 }
 
-fn choice_with_feedback_html(choice: &QuizChoice) -> String {
+fn choice_with_feedback_html(choice: &QuizChoice, is_checked: bool) -> String {
+    let mark = if is_checked { " ✓" } else { "" };
     format!(
-        "<li><b>{}</b> {}</li>\n",
+        "<li><b>{}</b>{mark} {}</li>\n",
         markdown_to_inline_html(&choice.text),
         markdown_to_inline_html(&choice.feedback)
     )

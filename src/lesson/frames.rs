@@ -76,12 +76,17 @@ impl LessonFrame {
             .is_some_and(|question| question.poll)
     }
 
-    /// Returns the step number at which this frame starts. A task's run may have advanced beyond
-    /// it.
-    pub fn start_step_number(&self) -> u32 {
+    /// Returns the text of each answer or alternative that the frame offers.
+    pub fn choice_labels(&self) -> Vec<&str> {
         match &self.kind {
-            FrameKind::Task(task) => task.start_step_number(&self.run),
-            _ => self.run.step_number(),
+            FrameKind::Question(choices) | FrameKind::Answer(choices) => {
+                choices.iter().map(|choice| choice.text.as_str()).collect()
+            }
+            FrameKind::Alternative(_) => {
+                let alternatives = self.page_spec().alternatives().iter();
+                alternatives.map(|choice| choice.name.as_str()).collect()
+            }
+            _ => Vec::new(),
         }
     }
 
@@ -136,6 +141,41 @@ pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError
         frames.extend(page.build_all_frames());
     }
     Ok(frames)
+}
+
+/// Returns the frames of `page` with the learner's action lines in place of the author's solution.
+///
+/// The task's frame is at the end of `attempt`, and can redo `solution`. Lines that no longer apply
+/// or solve the task are ignored, because the lesson may have changed since they were saved.
+pub fn frames_with_learner_steps(
+    page: &[LessonFrame],
+    solution: &[String],
+    attempt: &[String],
+) -> Vec<LessonFrame> {
+    let mut frames = page.to_vec();
+    let is_task = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Task(_));
+    let start = page.iter().position(is_task).unwrap_or(page.len());
+    let [task, solved, replay @ ..] = &mut frames[start..] else {
+        return frames;
+    };
+    let mut run = task.run.clone();
+    if solution.iter().all(|line| run.apply_line(line).is_ok())
+        && matches!(&task.kind, FrameKind::Task(task) if task.is_solved(&run))
+    {
+        solved.run = run.clone();
+        let replay = replay
+            .iter_mut()
+            .filter(|frame| matches!(frame.kind, FrameKind::Read));
+        for (frame, learners) in replay.zip(bug_free_replay_frames(solved)) {
+            *frame = learners;
+        }
+        run.jump_to_step(task.run.step_number());
+        task.run = run;
+    }
+    let _ = attempt
+        .iter()
+        .try_for_each(|line| task.run.apply_line(line));
+    frames
 }
 
 /// Builds the frames of one page.
@@ -318,7 +358,7 @@ impl PageFrameBuilder<'_> {
 
 /// Returns two frames that replay the first faulty step of `faulty` without the injected bug:
 /// before the step and after it. Returns none if no step was faulty.
-pub fn bug_free_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
+fn bug_free_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
     let Some(replay) = BugFreeReplayPlan::new(&faulty.run) else {
         return Vec::new();
     };

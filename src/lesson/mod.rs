@@ -19,7 +19,7 @@ mod task_rules;
 mod validate;
 
 pub use built_in::{BuiltInLesson, built_in_lessons, built_in_sources, split_page_suffix};
-pub use frames::{FrameKind, LessonFrame, bug_free_replay_frames, lesson_frames};
+pub use frames::{FrameKind, LessonFrame, frames_with_learner_steps, lesson_frames};
 pub use progress::{FramePosition, LessonProgress};
 pub use pseudocode_page::{LinkedCodeLine, linked_pseudocode};
 pub use quiz::QuizChoice;

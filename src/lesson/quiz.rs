@@ -7,7 +7,7 @@ use crate::syntax::{ChoiceSpec, QuestionSpec};
 pub struct QuizChoice {
     /// The answer, in Markdown.
     pub text: String,
-    /// The text shown when this answer is picked.
+    /// The reason why this answer is right or wrong, in Markdown.
     pub feedback: String,
     /// Whether this is the correct answer or, in a poll, the one that the lesson continues with.
     pub is_correct: bool,
@@ -20,11 +20,7 @@ impl QuizChoice {
     pub(super) fn shuffled_choices(question: &QuestionSpec) -> Vec<Self> {
         let new = |choice: &ChoiceSpec, is_correct| Self {
             text: choice.text.to_string(),
-            feedback: if is_correct && !question.poll {
-                format!("Correct. {}", choice.why)
-            } else {
-                choice.why.to_string()
-            },
+            feedback: choice.why.to_string(),
             is_correct,
         };
         let mut choices = vec![new(&question.right, true)];

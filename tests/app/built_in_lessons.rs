@@ -59,11 +59,10 @@ fn every_question_and_task_can_be_solved() {
     for lesson in course() {
         let mut session = Session::lesson(lesson);
         for _ in 0..2_000 {
-            let Screen::Lesson(screen) = &session.app.screen_stack()[1] else {
+            let Some(Screen::Lesson(screen)) = session.app.activity_screen() else {
                 panic!("{} was left", lesson.id)
             };
-            let is_covered =
-                session.app.screen_stack().len() > 2 || session.app.overlay().is_some();
+            let is_covered = session.app.screens().count() > 2 || session.app.overlay().is_some();
             match screen.current_frame().kind.clone() {
                 FrameKind::Task(task) => solve(&mut session, &task.solution),
                 _ if is_covered => _ = session.press("page-down"),
@@ -106,9 +105,9 @@ fn solve(session: &mut Session, solution: &[Action]) {
             session.text()
         );
         let line = format_action(action, session.world());
-        session.app.handle_key(Key::Char(':'));
+        _ = session.app.handle_key(Key::Char(':'));
         session.app.paste(&line);
-        session.app.handle_key(Key::Enter);
+        _ = session.app.handle_key(Key::Enter);
     }
     assert!(
         matches!(session.frame().kind, FrameKind::TaskSolved),

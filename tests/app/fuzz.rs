@@ -74,20 +74,20 @@ fn send(session: &mut Session, input: &Input) {
     match input {
         Input::Keys(keys) => {
             for key in keys {
-                session.app.handle_key(*key);
+                _ = session.app.handle_key(*key);
             }
         }
         Input::OfferedKey(index) => press_offered_key(session, *index),
         Input::Click(index) => {
             let (_, clicks) = session.draw();
             if !clicks.is_empty() {
-                session.app.handle_click(&index.get(&clicks).1);
+                _ = session.app.handle_click(&index.get(&clicks).1);
             }
         }
         Input::Line(line) => {
-            session.app.handle_key(Key::Char(':'));
+            _ = session.app.handle_key(Key::Char(':'));
             session.app.paste(line);
-            session.app.handle_key(Key::Enter);
+            _ = session.app.handle_key(Key::Enter);
         }
         Input::Resize(width, height) => session.size = (*width, *height),
         Input::WaitMillis(millis) => _ = session.app.tick(Duration::from_millis(*millis)),
@@ -99,7 +99,7 @@ fn press_offered_key(session: &mut Session, index: Index) {
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
     session.app.notice = None;
-    session.app.handle_key(key_of(hint));
+    _ = session.app.handle_key(key_of(hint));
     assert!(!was_key_rejected(session), "{hint:?}:\n{}", session.text());
 }
 

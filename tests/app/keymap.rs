@@ -78,13 +78,9 @@ fn every_key_in_the_key_bar_has_an_effect() {
 fn escape_closes_overlays_and_never_leaves_a_screen() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
-        let depth = session.app.screen_stack().len();
+        let depth = session.app.screens().count();
         assert!(session.press("esc").app.overlay().is_none(), "{name}");
-        assert_eq!(
-            session.press("esc").app.screen_stack().len(),
-            depth,
-            "{name}"
-        );
+        assert_eq!(session.press("esc").app.screens().count(), depth, "{name}");
         assert!(!session.effects.contains(&Effect::RequestQuit), "{name}");
     }
 }
@@ -94,11 +90,11 @@ fn q_leaves_screens_and_never_closes_an_overlay() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
         let (depth, has_overlay) = (
-            session.app.screen_stack().len(),
+            session.app.screens().count(),
             session.app.overlay().is_some(),
         );
         session.press("q");
-        let has_left = session.app.screen_stack().len() + 1 == depth
+        let has_left = session.app.screens().count() + 1 == depth
             || session.effects.contains(&Effect::RequestQuit);
         assert_eq!(has_left, !has_overlay, "{name}");
         assert_eq!(session.app.overlay().is_some(), has_overlay, "{name}");

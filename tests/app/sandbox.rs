@@ -273,7 +273,7 @@ fn saved_run_reopens_at_the_same_step() {
     let mut session = sandbox();
     session.press("space space space left");
     let mut reopened = Session::home(Vec::new());
-    reopened.app.open_file_contents("run", &session.saved());
+    _ = reopened.app.open_file_contents("run", &session.saved());
     assert_eq!(reopened.text(), session.text());
     assert_eq!(
         reopened.press("right").text(),

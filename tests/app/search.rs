@@ -131,10 +131,13 @@ fn escape_cancels_a_running_search() {
         .press("/")
         .app
         .paste("two commands are chosen for one slot");
-    session.app.handle_key(Key::Enter);
+    _ = session.app.handle_key(Key::Enter);
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());
-    assert!(matches!(session.app.screen_stack(), [_, Screen::Run(_)]));
+    assert!(matches!(
+        session.app.screens().collect::<Vec<_>>()[..],
+        [_, Screen::Run(_)]
+    ));
 }
 
 /// The search says "that is final" if `are_chosen_commands_final` holds. Only a new bug may overturn that.

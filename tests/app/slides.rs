@@ -89,7 +89,7 @@ fn typed_number_jumps_to_that_slide() {
     let mut session = slides();
     for slide in 1..=lesson("slides").pages.len() {
         session.enter("j", &slide.to_string());
-        let Screen::Lesson(screen) = &session.app.screen_stack()[1] else {
+        let Some(Screen::Lesson(screen)) = session.app.activity_screen() else {
             unreachable!()
         };
         assert_eq!(screen.current_frame().page, slide);

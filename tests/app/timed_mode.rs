@@ -161,7 +161,7 @@ fn saved_timed_run_reopens_with_its_clock() {
     let mut session = steady_state();
     session.press("c enter ctrl-c");
     let mut reopened = Session::home(Vec::new());
-    reopened.app.open_file_contents("run", &session.saved());
+    _ = reopened.app.open_file_contents("run", &session.saved());
     assert_eq!(clock(&reopened).now(), clock(&session).now());
     assert_eq!(reopened.world(), session.world());
 }

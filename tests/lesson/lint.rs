@@ -115,7 +115,7 @@ fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
     let is_solved = |screen: &Session| matches!(screen.app.top_screen(), Screen::Lesson(_));
     (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {
-            screen.app.handle_key(key.parse().unwrap());
+            _ = screen.app.handle_key(key.parse().unwrap());
         }
         is_solved(&screen)
     })

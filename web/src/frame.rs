@@ -56,7 +56,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
             sandbox_size,
             slide_size,
         } => {
-            let is_sandbox = matches!(app.screen_stack().get(1), Some(Screen::Run(_)));
+            let is_sandbox = matches!(app.activity_screen(), Some(Screen::Run(_)));
             let size = if is_sandbox { sandbox_size } else { slide_size };
             (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0)
         }
@@ -90,10 +90,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
     let (toolbar, menu) = toolbar::buttons(app);
     let input = app.overlay().and_then(Overlay::text_input);
     let frame = Frame {
-        title: app
-            .screen_stack()
-            .get(1)
-            .map(|screen| screen.heading().title),
+        title: app.activity_screen().map(|screen| screen.heading().title),
         size: (grid.area.width, grid.area.height),
         grid: html::rows(&grid).map(html::spans).collect(),
         areas: areas.collect(),

@@ -268,7 +268,7 @@ impl Session {
 
     /// Responds with a link to what is on screen, or with a file if the link would be too long.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
-        let link = self.app.screen_stack().iter().rev().find_map(link_to);
+        let link = self.app.screens().rev().find_map(link_to);
         let link = link.ok_or("Open a lesson or the sandbox first. The link will lead there.")?;
         let fragment = link.to_string();
         if let Link::File(text) = link

@@ -62,6 +62,11 @@ impl InteractiveRun {
         self.tree.step_number() > self.first_step
     }
 
+    /// Returns `true` if the user's steps begin at the current step of `other`.
+    pub(super) fn starts_at(&self, other: &RunTree) -> bool {
+        self.first_step == other.step_number() && self.tree.actions().starts_with(&other.actions())
+    }
+
     pub(super) fn to_scenario(&self) -> Scenario {
         self.tree.to_scenario(&self.title, &self.view)
     }

@@ -1,6 +1,6 @@
-//! An open lesson: the frame on screen, the quiz selection, and the learner's attempts.
+//! An open lesson: its compiled frames, which never change, and the learner's progress in them.
 
-use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use crate::app::direction::CycleDirection;
@@ -11,7 +11,7 @@ use crate::app::pickers::pseudocode_line_picker;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::lesson::{
-    FrameKind, FramePosition, LessonFrame, LessonProgress, QuizChoice, bug_free_replay_frames,
+    FrameKind, FramePosition, LessonFrame, LessonProgress, QuizChoice, frames_with_learner_steps,
     lesson_frames,
 };
 use crate::narration::VisibleItems;
@@ -26,28 +26,28 @@ use super::{ChoiceRow, Screen, ScreenHeading, TextPanel};
 /// The learner's choice in a quiz, by index.
 #[derive(Clone, Copy)]
 enum QuizSelection {
-    /// Selected with the arrows, but not confirmed.
+    /// Selected, but not given as the answer.
     Highlighted(usize),
-    /// Given as the answer, so that its feedback is shown.
+    /// Given as the answer.
     Picked(usize),
 }
 
 /// An open lesson and its current frame.
 #[derive(Clone)]
 pub struct LessonScreen {
-    frames: Vec<LessonFrame>,
+    frames: Arc<[LessonFrame]>,
+    /// All of the learner's work. Its position is that of the bookmark, if there is one.
+    progress: LessonProgress,
     frame_index: usize,
+    /// The frames of the current page as `progress` makes them look. Derived by `refresh_page`.
+    page: Vec<LessonFrame>,
     choice: Option<QuizSelection>,
     /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
     is_faq_answer: bool,
     /// Whether the screen or menu on top was opened by the current frame, not by the user.
     is_showing_linked_screen: bool,
-    /// The steps of unfinished tasks and scratch runs, to be replayed when their frame is shown.
-    attempts: BTreeMap<FramePosition, Vec<String>>,
     /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
-    /// The steps that solved each task, by page title.
-    solutions: BTreeMap<String, Vec<String>>,
 }
 
 impl LessonScreen {
@@ -57,16 +57,7 @@ impl LessonScreen {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Ok(Self {
-            frames: lesson_frames(lesson)?,
-            frame_index: 0,
-            choice: None,
-            is_faq_answer: false,
-            is_showing_linked_screen: false,
-            attempts: BTreeMap::new(),
-            bookmark: None,
-            solutions: BTreeMap::new(),
-        })
+        Self::resume(lesson, None)
     }
 
     /// Resumes `lesson` from `progress`. Progress that no longer matches the lesson is ignored.
@@ -78,41 +69,58 @@ impl LessonScreen {
         lesson: &Arc<Lesson>,
         progress: Option<&LessonProgress>,
     ) -> Result<Self, FileError> {
-        let mut screen = Self::new(lesson)?;
-        let Some(progress) = progress else {
-            return Ok(screen);
-        };
-        for (page, lines) in &progress.solutions {
-            screen.restore_task_solution(page, lines);
-        }
-        let first = screen
-            .frames
-            .iter()
-            .position(|frame| frame.page_spec().title.as_str() == progress.position.page);
-        let page = screen.page_frame_range(first.unwrap_or(0));
-        screen.frame_index = (page.end - 1).min(page.start + progress.position.offset);
-        screen.attempts.clone_from(&progress.attempts);
-        Ok(screen)
+        let mut progress = progress.cloned().unwrap_or_default();
+        progress.lesson.clone_from(&lesson.id);
+        // An empty attempt would erase the one that another window has saved since.
+        progress.attempts.retain(|_, lines| !lines.is_empty());
+        Ok(Self::from_frames(lesson_frames(lesson)?, progress))
     }
 
     /// Opens only `page` (1-based), skipping the frame that poses its question.
     pub(in crate::app) fn for_faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
-        let mut screen = Self::new(&Arc::new(lesson.pruned_to_page(page - 1)))?;
-        screen.frames.retain(|frame| {
+        let mut frames = lesson_frames(&Arc::new(lesson.pruned_to_page(page - 1)))?;
+        frames.retain(|frame| {
             frame.page == page && !(frame.page_spec().is_faq_entry() && frame.text.is_empty())
         });
-        screen.is_faq_answer = true;
-        Ok(screen)
+        Ok(Self {
+            is_faq_answer: true,
+            ..Self::from_frames(frames, LessonProgress::default())
+        })
     }
 
-    /// Returns all frames.
+    fn from_frames(frames: Vec<LessonFrame>, progress: LessonProgress) -> Self {
+        let FramePosition { page, offset } = progress.position.clone();
+        let first = frames
+            .iter()
+            .position(|frame| frame.page_spec().title.as_str() == page);
+        let mut screen = Self {
+            frames: frames.into(),
+            progress,
+            frame_index: first.unwrap_or(0),
+            page: Vec::new(),
+            choice: None,
+            is_faq_answer: false,
+            is_showing_linked_screen: false,
+            bookmark: None,
+        };
+        let page = screen.page_range();
+        screen.seek_to_frame(page.start + offset.min(page.len() - 1));
+        screen
+    }
+
+    /// Returns all frames as the author wrote them.
     pub fn frames(&self) -> &[LessonFrame] {
         &self.frames
     }
 
-    /// Returns the current frame.
+    /// Returns the current frame, with the learner's steps if its page has a task.
     pub fn current_frame(&self) -> &LessonFrame {
-        &self.frames[self.frame_index]
+        &self.page[self.page_offset()]
+    }
+
+    /// Returns the progress to save, or `None` for an answer from the FAQ.
+    pub(in crate::app) fn progress(&self) -> Option<&LessonProgress> {
+        (!self.is_faq_answer).then_some(&self.progress)
     }
 
     /// Returns the index of the current frame.
@@ -122,13 +130,22 @@ impl LessonScreen {
 
     /// Moves to frame `index`, clamped to the last frame.
     pub fn seek_to_frame(&mut self, index: usize) {
-        self.set_frame(index.min(self.frames.len() - 1));
+        self.frame_index = index.min(self.frames.len() - 1);
+        self.choice = None;
+        self.refresh_page();
+        let page = self.current_frame().page;
+        self.bookmark.take_if(|_| page > 1);
+        if self.bookmark.is_none() {
+            self.progress.position = self.position();
+            self.progress.page_number = page;
+            self.progress.is_finished |= self.frame_index + 1 == self.frames.len();
+        }
     }
 
     /// Moves to `page` (1-based). Returns `false` if there is no such page.
     pub fn go_to_page(&mut self, page: usize) -> bool {
         let index = self.frames.iter().position(|frame| frame.page == page);
-        self.frame_index = index.unwrap_or(self.frame_index);
+        self.seek_to_frame(index.unwrap_or(self.frame_index));
         index.is_some()
     }
 
@@ -136,7 +153,7 @@ impl LessonScreen {
     pub fn bookmark_and_show_first_page(&mut self) {
         if self.current_frame().page > 1 {
             self.bookmark = Some(self.frame_index);
-            self.set_frame(0);
+            self.seek_to_frame(0);
         }
     }
 
@@ -166,43 +183,35 @@ impl LessonScreen {
     /// Returns the text of the current frame, with its choices.
     pub fn text_panel(&self) -> TextPanel {
         let frame = self.current_frame();
-        let (markdown, selected) = match &frame.kind {
-            FrameKind::Question(choices) => match self.choice {
-                Some(QuizSelection::Picked(index)) => (&choices[index].feedback, Some(index)),
-                Some(QuizSelection::Highlighted(index)) => (&frame.text, Some(index)),
-                None => (&frame.text, None),
-            },
-            FrameKind::Answer(choices) => {
-                let index = self.choice_index_to_explain(choices);
-                (&choices[index].feedback, Some(index))
+        let selected = self.selected_choice();
+        let was_picked = matches!(self.choice, Some(QuizSelection::Picked(_)));
+        let revealed = match &frame.kind {
+            FrameKind::Answer(choices) if !frame.is_poll() => correct_choice(choices),
+            _ => None,
+        };
+        let markdown = match (&frame.kind, selected) {
+            (FrameKind::Answer(choices), Some(index)) if selected == revealed => {
+                let reason = &choices[index].feedback;
+                if was_picked {
+                    format!("Correct. {reason}")
+                } else {
+                    format!("The answer is choice {}. {reason}", index + 1)
+                }
             }
-            FrameKind::Alternative(shown) => (&frame.text, *shown),
-            _ => (&frame.text, None),
+            (FrameKind::Answer(choices), Some(index)) => choices[index].feedback.clone(),
+            (FrameKind::Question(choices), Some(index)) if was_picked => {
+                choices[index].feedback.clone()
+            }
+            _ => frame.text.clone(),
         };
-        let reveals_answer = matches!(frame.kind, FrameKind::Answer(_)) && !frame.is_poll();
-        let texts: Vec<(&str, bool)> = match &frame.kind {
-            FrameKind::Question(choices) | FrameKind::Answer(choices) => choices
-                .iter()
-                .map(|choice| (choice.text.as_str(), choice.is_correct))
-                .collect(),
-            FrameKind::Alternative(_) => frame
-                .page_spec()
-                .alternatives()
-                .iter()
-                .map(|alternative| (alternative.name.as_str(), false))
-                .collect(),
-            _ => Vec::new(),
-        };
-        let choices = texts
-            .into_iter()
-            .enumerate()
-            .map(|(index, (text, is_correct))| ChoiceRow {
-                text: text.to_owned(),
-                is_selected: selected == Some(index),
-                is_checked: reveals_answer && is_correct,
-            });
+        let labels = frame.choice_labels().into_iter().enumerate();
+        let choices = labels.map(|(index, label)| ChoiceRow {
+            text: label.to_owned(),
+            is_selected: selected == Some(index),
+            is_checked: revealed == Some(index),
+        });
         TextPanel {
-            markdown: markdown.clone(),
+            markdown,
             choices: choices.collect(),
         }
     }
@@ -288,21 +297,19 @@ impl LessonScreen {
 
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         let kind = &self.current_frame().kind;
-        let choice_count = self.text_panel().choices.len();
+        let choice_count = self.current_frame().choice_labels().len();
         match (intent, kind) {
             (Intent::Step | Intent::Confirm, FrameKind::Question(_)) => match self.choice {
                 None => Err(InputError::NoAnswerSelected),
                 Some(QuizSelection::Highlighted(index)) => self.confirm_choice(index),
-                Some(QuizSelection::Picked(_)) => {
-                    self.go_to_frame_and_open_linked(self.frame_index + 1)
-                }
+                Some(QuizSelection::Picked(_)) => self.go_to_next_frame(),
             },
             (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
-                self.go_to_frame_and_open_linked(self.page_frame_range(self.frame_index).end)
+                self.go_to_frame_and_open_linked(self.page_range().end)
             }
             (Intent::Forward, FrameKind::Task(_)) => self.open_linked_screen(),
             (Intent::Step | Intent::Confirm | Intent::Advance | Intent::Forward, _) => {
-                self.go_to_frame_and_open_linked(self.frame_index + 1)
+                self.go_to_next_frame()
             }
             (Intent::Back | Intent::Retreat, _) => self.go_to_previous_frame(),
             (Intent::Digit(digit), _) if usize::from(digit) <= choice_count => {
@@ -322,7 +329,8 @@ impl LessonScreen {
                 }
             },
             (Intent::Last, _) => {
-                self.go_to_frame_and_open_linked(self.page_frame_range(self.frames.len() - 1).start)
+                self.go_to_page(self.frames[self.frames.len() - 1].page);
+                self.open_linked_screen()
             }
             (Intent::Jump, _) => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
                 self.page_picker(),
@@ -356,20 +364,13 @@ impl LessonScreen {
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
     /// the scratch run that was open when the user left the lesson.
     pub(in crate::app) fn open_linked_screen(&mut self) -> UpdateResult {
-        let attempt = match self.bookmark {
-            Some(_) => Vec::new(),
-            None => self
-                .attempts
-                .remove(&self.frame_position(self.frame_index))
-                .unwrap_or_default(),
-        };
-        let frame = &self.frames[self.frame_index];
+        let attempt = self.progress.attempts.get(&self.position());
+        let attempt = attempt.map_or(&[][..], Vec::as_slice);
+        let frame = &self.page[self.page_offset()];
         self.is_showing_linked_screen =
             matches!(frame.kind, FrameKind::Task(_) | FrameKind::OpenScreen(_));
         let screen = match &frame.kind {
-            FrameKind::Task(task) => {
-                Screen::Task(Box::new(TaskScreen::new(task.clone(), frame, &attempt)))
-            }
+            FrameKind::Task(task) => Screen::Task(Box::new(TaskScreen::new(task.clone(), frame))),
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
                 let list = Overlay::Picker(pseudocode_line_picker(&frame.run));
                 return Ok(Some(AppEvent::OpenOverlay(list)));
@@ -388,35 +389,37 @@ impl LessonScreen {
             _ if attempt.is_empty() => return Ok(None),
             _ => self
                 .scratch_run_screen()
-                .with_replayed_attempt(&attempt)
+                .with_replayed_attempt(attempt)
                 .into(),
         };
         Ok(Some(AppEvent::OpenScreen(screen)))
     }
 
-    /// Returns the steps on `screen` that belong to the current frame. On a task's frame, those of a
-    /// scratch run must not replace the attempt at the task.
-    fn attempt_lines_from_screen(&self, screen: &Screen) -> Option<Vec<String>> {
-        let is_at_task = matches!(self.current_frame().kind, FrameKind::Task(_));
-        match screen {
-            Screen::Task(task) => task.run.user_action_lines(),
-            Screen::Run(scratch) if !is_at_task => scratch.run.user_action_lines(),
-            _ => None,
+    /// Records the steps on `child`, the screen on top of the lesson, if they are an attempt at the
+    /// frame's task or continue the run of a frame without one.
+    pub(in crate::app) fn record_attempt(&mut self, child: &Screen) {
+        let frame = self.current_frame();
+        let run = match (child, &frame.kind) {
+            (Screen::Task(task), _) => &task.run,
+            (_, FrameKind::Task(_)) => return,
+            (Screen::Run(scratch), _) if scratch.run.starts_at(&frame.run) => &scratch.run,
+            _ => return,
+        };
+        if let Some(lines) = run.user_action_lines() {
+            self.progress.attempts.insert(self.position(), lines);
         }
     }
 
-    /// Stores the attempt if `closed` is a task. A scratch run is discarded.
-    pub(in crate::app) fn store_task_attempt(&mut self, closed: &Screen) {
-        let mut attempt = self.attempt_lines_from_screen(closed);
-        if let Screen::Task(task) = closed {
-            self.frames[self.frame_index].run = task.run_tree().clone();
-        } else if let Some(lines) = &mut attempt {
+    /// Records the attempt on `closed` if it is a task, and discards it if it is a scratch run.
+    pub(in crate::app) fn keep_or_discard_attempt(&mut self, closed: &Screen) {
+        self.record_attempt(closed);
+        if matches!(self.current_frame().kind, FrameKind::Task(_)) {
+            self.refresh_page();
+        } else if let (Screen::Run(_), Some(lines)) =
+            (closed, self.progress.attempts.get_mut(&self.position()))
+        {
             // An empty attempt, unlike a missing one, replaces the one in the saved file.
             lines.clear();
-        }
-        if let Some(lines) = attempt {
-            self.attempts
-                .insert(self.frame_position(self.frame_index), lines);
         }
     }
 
@@ -425,41 +428,17 @@ impl LessonScreen {
         let was_linked = std::mem::take(&mut self.is_showing_linked_screen);
         match (exit, &self.current_frame().kind) {
             (CloseReason::Solved, _) => {
-                self.record_task_solution(self.frame_index);
-                self.go_to_frame_and_open_linked(self.frame_index + 1)
+                if let Some((task, lines)) = self.progress.attempts.remove_entry(&self.position()) {
+                    self.progress.solutions.insert(task.page, lines);
+                }
+                self.go_to_next_frame()
             }
             (CloseReason::WentBack, _) if was_linked => self.go_to_previous_frame(),
             (CloseReason::Closed, FrameKind::OpenScreen(_)) if was_linked => {
-                self.go_to_frame_and_open_linked(self.frame_index + 1)
+                self.go_to_next_frame()
             }
             _ => Ok(None),
         }
-    }
-
-    /// Returns the progress to save, including the steps taken on the screen `on_top`.
-    pub(in crate::app) fn progress_to_save(
-        &self,
-        on_top: Option<&Screen>,
-    ) -> Option<LessonProgress> {
-        if self.is_faq_answer {
-            return None;
-        }
-        let index = self.bookmark.unwrap_or(self.frame_index);
-        let position = self.frame_position(index);
-        let attempt = on_top
-            .filter(|_| self.bookmark.is_none())
-            .and_then(|screen| self.attempt_lines_from_screen(screen));
-        let mut attempts = self.attempts.clone();
-        attempts.extend(attempt.map(|lines| (position.clone(), lines)));
-        Some(LessonProgress {
-            lesson: self.frames[index].lesson.id.clone(),
-            position,
-            page_number: self.frames[index].page,
-            is_finished: index + 1 == self.frames.len(),
-            solutions: self.solutions.clone(),
-            attempts,
-            ..LessonProgress::default()
-        })
     }
 
     pub(in crate::app) fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
@@ -469,20 +448,12 @@ impl LessonScreen {
         if index >= self.frames.len() {
             return Err(InputError::AtLastPage);
         }
-        self.set_frame(index);
-        if self.is_at_solved_task() {
-            let first_step = self.current_frame().start_step_number();
-            self.frames[index].run.jump_to_step(first_step);
-        }
+        self.seek_to_frame(index);
         self.open_linked_screen()
     }
 
-    fn set_frame(&mut self, index: usize) {
-        self.frame_index = index;
-        self.choice = None;
-        if self.current_frame().page > 1 {
-            self.bookmark = None;
-        }
+    fn go_to_next_frame(&mut self) -> UpdateResult {
+        self.go_to_frame_and_open_linked(self.frame_index + 1)
     }
 
     fn go_to_previous_frame(&mut self) -> UpdateResult {
@@ -496,31 +467,51 @@ impl LessonScreen {
             }
             return Err(InputError::AtFirstPage);
         };
-        self.set_frame(previous);
-        if !self.is_at_solved_task() {
+        self.seek_to_frame(previous);
+        let frame = self.current_frame();
+        let position = self.position();
+        if !matches!(frame.kind, FrameKind::Task(_))
+            || !self.progress.solutions.contains_key(&position.page)
+        {
             return Ok(None);
         }
         // A solved task is undone move by move.
-        self.frames[previous].run.undo();
-        self.open_linked_screen()
+        let mut run = self.page[position.offset + 1].run.clone();
+        run.undo();
+        let lines = run.action_lines_since(self.frames[previous].run.step_number());
+        self.progress.attempts.insert(position, lines);
+        self.go_to_frame_and_open_linked(previous)
     }
 
-    fn is_at_solved_task(&self) -> bool {
-        let frame = self.current_frame();
-        matches!(&frame.kind, FrameKind::Task(task) if task.is_solved(&frame.run))
+    fn refresh_page(&mut self) {
+        let title = self.position().page;
+        let page = &self.frames[self.page_range()];
+        let is_task = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Task(_));
+        let solution = self.progress.solutions.get(&title);
+        let attempt = page.iter().position(is_task).and_then(|offset| {
+            let page = title.clone();
+            self.progress.attempts.get(&FramePosition { page, offset })
+        });
+        let [solution, attempt] =
+            [solution, attempt].map(|lines| lines.map_or(&[][..], Vec::as_slice));
+        self.page = frames_with_learner_steps(page, solution, attempt);
     }
 
-    /// Returns the indices of all frames on the same page as frame `index`.
-    fn page_frame_range(&self, index: usize) -> std::ops::Range<usize> {
-        let page = self.frames[index].page;
+    /// Returns the indices of the current page's frames.
+    fn page_range(&self) -> Range<usize> {
+        let page = self.frames[self.frame_index].page;
         self.frames.partition_point(|frame| frame.page < page)
             ..self.frames.partition_point(|frame| frame.page <= page)
     }
 
-    fn frame_position(&self, index: usize) -> FramePosition {
+    fn page_offset(&self) -> usize {
+        self.frame_index - self.page_range().start
+    }
+
+    fn position(&self) -> FramePosition {
         FramePosition {
-            page: self.frames[index].page_spec().title.to_string(),
-            offset: index - self.page_frame_range(index).start,
+            page: self.frames[self.frame_index].page_spec().title.to_string(),
+            offset: self.page_offset(),
         }
     }
 
@@ -530,21 +521,24 @@ impl LessonScreen {
         if matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_)) {
             return None;
         }
-        frame.first_action_toward(self.frames.get(self.frame_index + 1)?)
+        let next = self.page.get(self.page_offset() + 1);
+        frame.first_action_toward(next.or(self.frames.get(self.frame_index + 1))?)
     }
 
-    fn choice_index_to_explain(&self, choices: &[QuizChoice]) -> usize {
-        if let Some(QuizSelection::Picked(index)) = self.choice {
-            return index;
+    fn selected_choice(&self) -> Option<usize> {
+        match (self.choice, &self.current_frame().kind) {
+            (Some(QuizSelection::Highlighted(index) | QuizSelection::Picked(index)), _) => {
+                Some(index)
+            }
+            (None, FrameKind::Answer(choices)) => correct_choice(choices),
+            (None, FrameKind::Alternative(shown)) => *shown,
+            (None, _) => None,
         }
-        let correct = choices.iter().position(|choice| choice.is_correct);
-        correct.unwrap_or(0)
     }
 
     fn cycle_selected_choice(&mut self, direction: CycleDirection) -> UpdateResult {
-        let choices = self.text_panel().choices;
-        let selected = choices.iter().position(|choice| choice.is_selected);
-        let Some(index) = direction.next_selection(selected, choices.len()) else {
+        let count = self.current_frame().choice_labels().len();
+        let Some(index) = direction.next_selection(self.selected_choice(), count) else {
             return Ok(None);
         };
         if !self.is_awaiting_answer() {
@@ -554,82 +548,40 @@ impl LessonScreen {
         Ok(None)
     }
 
-    /// Returns the index of the first frame that shows `alternative` of the current page.
-    fn frame_of_alternative(&self, alternative: usize) -> Option<usize> {
-        let mut indexes = self.page_frame_range(self.frame_index);
-        indexes.find(|&index| match self.frames[index].kind {
-            FrameKind::Alternative(shown) => shown == Some(alternative),
-            _ => false,
-        })
-    }
-
     /// Answers the question, shows the feedback on another answer, or shows an alternative.
     fn confirm_choice(&mut self, index: usize) -> UpdateResult {
         let frame = self.current_frame();
-        let result = match &frame.kind {
+        let (result, choice) = match &frame.kind {
             FrameKind::Question(choices) if choices[index].is_correct || frame.is_poll() => {
-                self.go_to_frame_and_open_linked(self.frame_index + 1)
+                (self.go_to_next_frame(), QuizSelection::Picked(index))
             }
+            FrameKind::Question(_) => (Ok(None), QuizSelection::Picked(index)),
             FrameKind::Alternative(_) => {
-                let picked = self.frame_of_alternative(index);
+                let picked = self.page_range().find(|&frame| {
+                    matches!(self.frames[frame].kind, FrameKind::Alternative(shown) if shown == Some(index))
+                });
                 return self.go_to_frame_and_open_linked(picked.unwrap_or(self.frame_index));
             }
-            _ => Ok(None),
+            _ => (Ok(None), QuizSelection::Highlighted(index)),
         };
-        self.choice = Some(QuizSelection::Picked(index));
+        self.choice = Some(choice);
         result
     }
 
-    fn restore_task_solution(&mut self, page: &str, lines: &[String]) {
-        let is_task = |frame: &LessonFrame| {
-            matches!(frame.kind, FrameKind::Task(_)) && frame.page_spec().title.as_str() == page
-        };
-        let Some(index) = self.frames.iter().position(is_task) else {
-            return;
-        };
-        let mut run = self.frames[index].run.clone();
-        if lines.iter().all(|line| run.apply_line(line).is_ok()) {
-            self.frames[index].run = run;
-            self.record_task_solution(index);
-        }
-    }
-
-    /// Makes the frames after task `index` show the learner's solution instead of the author's.
-    fn record_task_solution(&mut self, index: usize) {
-        self.attempts.remove(&self.frame_position(index));
-        let task = &self.frames[index];
-        let run = task.run.clone();
-        self.solutions.insert(
-            task.page_spec().title.to_string(),
-            run.action_lines_since(task.start_step_number()),
-        );
-        let solved = index + 1;
-        self.frames[solved].run = run;
-        if self.frames[solved]
-            .page_spec()
-            .task()
-            .is_some_and(|task| task.replay_without_bug)
-        {
-            let replay = bug_free_replay_frames(&self.frames[solved]);
-            self.frames
-                .splice(solved + 1..self.page_frame_range(solved).end, replay);
-        }
-    }
-
     fn page_picker(&self) -> Picker {
-        let first_frames =
-            (0..self.frames.len()).filter(|index| self.page_frame_range(*index).start == *index);
-        let first_frames: Vec<usize> = first_frames.collect();
-        let selected = first_frames.partition_point(|index| *index <= self.frame_index) - 1;
-        let entries = first_frames.into_iter().map(|index| {
-            let frame = &self.frames[index];
-            PickerEntry::new(
-                format!("{} {}", frame.page, frame.page_spec().title),
-                AppEvent::GoToFrame(index),
-            )
-        });
-        Picker::new("Jump to a page", entries.collect())
+        let mut entries = Vec::new();
+        let mut index = 0;
+        for page in self.frames.chunk_by(|frame, next| frame.page == next.page) {
+            let label = format!("{} {}", page[0].page, page[0].page_spec().title);
+            entries.push(PickerEntry::new(label, AppEvent::GoToFrame(index)));
+            index += page.len();
+        }
+        Picker::new("Jump to a page", entries)
             .with_filter()
-            .with_selected(selected)
+            .with_selected(self.current_frame().page - self.frames[0].page)
     }
+}
+
+fn correct_choice(choices: &[QuizChoice]) -> Option<usize> {
+    choices.iter().position(|choice| choice.is_correct)
 }

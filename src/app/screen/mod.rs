@@ -16,6 +16,7 @@ use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
 use super::library::ContentLibrary;
 use super::overlay::{HelpPage, Overlay};
+use super::save_data::SaveData;
 use super::view_model::{RunScene, RunViewModel};
 use super::{CloseReason, UpdateResult};
 
@@ -154,6 +155,20 @@ impl Screen {
     /// Returns `true` if faults can be injected, into the run itself or into a copy of it.
     pub const fn accepts_injections(&self) -> bool {
         matches!(self, Self::Lesson(_) | Self::Run(_) | Self::Task(_))
+    }
+
+    /// Returns `true` for a sandbox, a whole lesson and exam practice.
+    pub(super) fn has_save_file(&self) -> bool {
+        matches!(self, Self::Run(run) if run.autosave_file().is_some()) || self.progress().is_some()
+    }
+
+    /// Returns the lesson progress or exam history to save.
+    pub(super) fn progress(&self) -> Option<SaveData> {
+        match self {
+            Self::Lesson(lesson) => lesson.progress().cloned().map(SaveData::LessonProgress),
+            Self::Exam(exam) => Some(SaveData::ExamPractice(exam.practice_history().clone())),
+            _ => None,
+        }
     }
 
     pub(super) fn handle_intent(

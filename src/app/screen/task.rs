@@ -46,12 +46,11 @@ impl Solvability {
 }
 
 impl TaskScreen {
-    /// Opens the task of `frame`, and replays the action lines of an earlier `attempt`.
-    pub(super) fn new(task: Task, frame: &LessonFrame, attempt: &[String]) -> Self {
+    /// Opens the task of `frame`, whose run may already include the learner's steps.
+    pub(super) fn new(task: Task, frame: &LessonFrame) -> Self {
         let title = &frame.page_spec().title;
         let mut run = InteractiveRun::new(title, frame.run.clone(), frame.view.clone());
         run.first_step = task.start_step_number(&frame.run);
-        run.replay_action_lines(attempt);
         Self {
             solvability: Solvability::start_search(&task, &run.tree),
             run,

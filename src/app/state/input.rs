@@ -39,6 +39,7 @@ impl KeyToIgnore {
 
 impl App {
     /// Handles a key press.
+    #[must_use]
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
         match key {
             Key::Ctrl('c') => self.save_all_then_emit(Effect::RequestQuit),
@@ -50,6 +51,7 @@ impl App {
     }
 
     /// Handles a mouse click or a tap.
+    #[must_use]
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
         match target {
             ClickTarget::Key(key) => self.handle_key(*key),
@@ -239,8 +241,10 @@ impl App {
     }
 
     fn forward_to_screen(&mut self, intent: Intent) -> UpdateResult {
-        let top = self.screen_stack.len() - 1;
-        let event = self.screen_stack[top].handle_intent(intent, &self.library)?;
+        let event = self
+            .screens
+            .top_mut()
+            .handle_intent(intent, &self.library)?;
         if intent == Intent::Timed {
             self.show_costs_in_timed_mode();
         }

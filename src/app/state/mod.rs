@@ -2,6 +2,7 @@
 
 mod input;
 mod saving;
+mod screen_stack;
 mod update;
 
 use std::path::PathBuf;
@@ -19,6 +20,7 @@ use super::save_data::SaveData;
 use super::screen::{RunScreen, Screen};
 use super::view_model::{RunViewModel, UserViewState};
 use super::{AppEvent, UpdateResult};
+use screen_stack::ScreenStack;
 
 /// Duration of the animation that draws the next message's wire after a step.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
@@ -74,8 +76,7 @@ pub struct App {
     pub notice: Option<String>,
     /// The error message, if saving is currently failing.
     pub save_error: Option<String>,
-    /// The open screens. The first is the home screen, which is never closed.
-    screen_stack: Vec<Screen>,
+    screens: ScreenStack,
     overlay: Option<Overlay>,
     panel: PanelState,
     preferences: DisplayPreferences,
@@ -100,7 +101,7 @@ impl App {
             settings,
             notice: None,
             save_error: None,
-            screen_stack: vec![Screen::Home(Box::default())],
+            screens: ScreenStack::new(),
             overlay: None,
             panel: PanelState::default(),
             preferences: DisplayPreferences::default(),
@@ -118,25 +119,30 @@ impl App {
     /// Creates an app that shows `screen` exactly as it is, for drawing a figure.
     pub fn with_screen(screen: impl Into<Screen>) -> Self {
         let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
-        app.screen_stack.push(screen.into());
+        app.screens.push(screen.into());
         app.show_costs_in_timed_mode();
         app
     }
 
     /// Returns the screen on top.
     pub fn top_screen(&self) -> &Screen {
-        &self.screen_stack[self.screen_stack.len() - 1]
+        self.screens.top()
     }
 
     /// Returns the screen on top.
     pub fn top_screen_mut(&mut self) -> &mut Screen {
-        let top = self.screen_stack.len() - 1;
-        &mut self.screen_stack[top]
+        self.screens.top_mut()
     }
 
     /// Returns all open screens, the home screen first.
-    pub fn screen_stack(&self) -> &[Screen] {
-        &self.screen_stack
+    pub fn screens(&self) -> impl DoubleEndedIterator<Item = &Screen> {
+        self.screens.iter()
+    }
+
+    /// Returns the screen of the current activity, such as the lesson below a task, or `None` on
+    /// the home screen.
+    pub fn activity_screen(&self) -> Option<&Screen> {
+        Some(&self.screens.activity()?.owner)
     }
 
     /// Returns the open menu or prompt.
@@ -233,7 +239,7 @@ impl App {
         match &self.overlay {
             Some(overlay) => vec![overlay.key_hints()],
             None => {
-                let below = self.screen_stack.iter().nth_back(1);
+                let below = self.screens().nth_back(1);
                 self.top_screen().key_hints(below, &self.library)
             }
         }
@@ -253,6 +259,7 @@ impl App {
     }
 
     /// Advances time by `elapsed`, which drives autoplay, searches and the autosave of long runs.
+    #[must_use]
     pub fn tick(&mut self, elapsed: Duration) -> Vec<Effect> {
         self.uptime += elapsed;
         let uptime = self.uptime;
@@ -270,18 +277,18 @@ impl App {
 
     /// Advances the overlay or the screen on top. A run is paused while an overlay is open.
     fn tick_overlay_or_screen(&mut self, elapsed: Duration) -> UpdateResult {
-        match (&mut self.overlay, self.screen_stack.last_mut()) {
+        match (&mut self.overlay, self.screens.top_mut()) {
             (Some(Overlay::Search(search)), _) => Ok(search.run_time_slice().map(|found| {
                 let demo =
                     RunScreen::new_demo(&found.title, found.run, found.view, found.conclusion);
                 AppEvent::OpenScreen(demo.into())
             })),
-            (None, Some(Screen::Run(run))) => run.tick_autoplay(elapsed),
-            (None, Some(Screen::Task(task))) => {
+            (None, Screen::Run(run)) => run.tick_autoplay(elapsed),
+            (None, Screen::Task(task)) => {
                 task.advance_solvability_search();
                 Ok(None)
             }
-            (_, Some(Screen::StudentTest(test))) => {
+            (_, Screen::StudentTest(test)) => {
                 if test.poll_test_status() {
                     self.effects.push(Effect::Redraw);
                 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use crate::app::save_data::{SaveData, SaveFileKey};
 use crate::app::screen::Screen;
 
+use super::screen_stack::Activity;
 use super::{App, Effect};
 
 /// Runs up to this many steps are saved after every key press. Saving takes time linear in the
@@ -15,15 +16,21 @@ const SAVE_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub(super) struct AutosaveState {
-    /// The lesson progress or exam history as it was when it was opened or last saved.
-    baseline: Option<SaveData>,
     last_run_save: Duration,
     /// Number of run files that this window has allocated.
     run_count: usize,
 }
 
+impl AutosaveState {
+    fn new_run_file_stem(&mut self, window_id: &str) -> String {
+        self.run_count += 1;
+        format!("{window_id}-{}", self.run_count)
+    }
+}
+
 impl App {
     /// Returns the effects that save all unsaved work. Call it before the program ends.
+    #[must_use]
     pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
         self.queue_all_saves();
         self.take_effects()
@@ -31,9 +38,10 @@ impl App {
 
     /// Returns the save key of the open run, lesson or exam practice.
     pub fn current_save_key(&self) -> Option<SaveFileKey> {
-        match self.screen_stack.get(1)? {
+        let activity = self.screens.activity()?;
+        match &activity.owner {
             Screen::Run(run) => run.autosave_file()?.stem.clone().map(SaveFileKey::Run),
-            _ => self.saving.baseline.as_ref().map(SaveData::file_key),
+            _ => activity.saved_progress.as_ref().map(SaveData::file_key),
         }
     }
 
@@ -45,15 +53,17 @@ impl App {
 
     pub(super) fn queue_all_saves(&mut self) {
         self.save_run();
-        self.save_progress();
+        let activity = self.screens.activity_mut();
+        if let Some(progress) = activity.and_then(Activity::take_unsaved_progress) {
+            self.record_and_queue_save(progress);
+        }
     }
 
     pub(super) fn save_after_input(&mut self) {
-        match self.screen_stack.get(1) {
-            Some(Screen::Run(screen))
-                if screen.run_tree().branch_length() > MAX_STEPS_FOR_IMMEDIATE_SAVE => {}
-            Some(Screen::Run(_)) => self.save_run(),
-            _ => self.save_progress(),
+        let is_long_run = matches!(self.activity_screen(), Some(Screen::Run(screen))
+            if screen.run_tree().branch_length() > MAX_STEPS_FOR_IMMEDIATE_SAVE);
+        if !is_long_run {
+            self.queue_all_saves();
         }
     }
 
@@ -65,40 +75,29 @@ impl App {
 
     /// Saves the sandbox run if it has changed. Runs on top of a lesson are part of its progress.
     pub(super) fn save_run(&mut self) {
-        let Some(Screen::Run(screen)) = self.screen_stack.get_mut(1) else {
+        let Some(Screen::Run(screen)) = self.screens.activity_mut().map(|it| &mut it.owner) else {
             return;
         };
         let Some(file) = screen.autosave_file_mut().filter(|file| file.is_outdated) else {
             return;
         };
         file.is_outdated = false;
-        let stem = file.stem.get_or_insert_with(|| {
-            self.saving.run_count += 1;
-            format!("{}-{}", self.settings.window_id, self.saving.run_count)
-        });
+        let stem = file
+            .stem
+            .get_or_insert_with(|| self.saving.new_run_file_stem(&self.settings.window_id));
         let data = SaveData::Run(stem.clone(), screen.to_scenario());
         self.saving.last_run_save = self.uptime;
         self.record_and_queue_save(data);
     }
 
-    /// Saves the lesson progress or exam history if it has changed. Merely opening it is not a
-    /// change.
-    fn save_progress(&mut self) {
-        let current = match &self.screen_stack[1..] {
-            [Screen::Exam(exam), ..] => {
-                Some(SaveData::ExamPractice(exam.practice_history().clone()))
+    /// Saves the run on top so that it appears in the jump list, even if it is a scratch run.
+    pub(super) fn save_run_on_top(&mut self) {
+        match self.screens.top() {
+            Screen::Run(scratch) if scratch.autosave_file().is_none() => {
+                let stem = self.saving.new_run_file_stem(&self.settings.window_id);
+                self.record_and_queue_save(SaveData::Run(stem, scratch.to_scenario()));
             }
-            [Screen::Lesson(lesson), above @ ..] => lesson
-                .progress_to_save(above.first())
-                .map(SaveData::LessonProgress),
-            _ => None,
-        };
-        let baseline = std::mem::replace(&mut self.saving.baseline, current.clone());
-        if let (Some(current), Some(baseline)) = (current, baseline)
-            && current.file_key() == baseline.file_key()
-            && current != baseline
-        {
-            self.record_and_queue_save(current);
+            _ => self.save_run(),
         }
     }
 

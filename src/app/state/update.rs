@@ -15,26 +15,31 @@ use super::{App, Effect};
 
 impl App {
     /// Opens `screen` on top of the current one.
+    #[must_use]
     pub fn open_screen_with_effects(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
         self.run_input_handler(|app| app.open_screen(screen.into()))
     }
 
     /// Resumes exam practice where the user left off.
+    #[must_use]
     pub fn open_exam(&mut self) -> Vec<Effect> {
         self.run_input_handler(|app| app.apply_event(AppEvent::OpenExam))
     }
 
     /// Resumes `lesson` where the user left off.
+    #[must_use]
     pub fn open_lesson(&mut self, lesson: Arc<Lesson>) -> Vec<Effect> {
         self.run_input_handler(|app| app.apply_event(AppEvent::OpenLesson(lesson)))
     }
 
     /// Resumes a saved run.
+    #[must_use]
     pub fn open_saved_run(&mut self, run: SavedRun) -> Vec<Effect> {
         self.run_input_handler(|app| app.apply_event(AppEvent::OpenSavedRun(run)))
     }
 
     /// Opens `text`, the contents of the lesson or scenario file `name`, from the home screen.
+    #[must_use]
     pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
         self.save_and_close_screens();
         self.run_input_handler(|app| {
@@ -47,6 +52,7 @@ impl App {
     }
 
     /// Closes everything but the home screen.
+    #[must_use]
     pub fn go_home(&mut self) -> Vec<Effect> {
         self.save_and_close_screens();
         self.take_effects()
@@ -56,13 +62,14 @@ impl App {
     ///
     /// Any saves stay queued, and are returned with the effects of the next input or tick.
     pub fn reload_lesson(&mut self, mut lesson: Lesson) {
-        let Some(Screen::Lesson(open)) = self.screen_stack.get(1) else {
+        self.queue_all_saves();
+        let Some(Screen::Lesson(open)) = self.activity_screen() else {
             return;
         };
         // The library may have assigned an id that differs from the one in the file.
         lesson.id.clone_from(&open.current_frame().lesson.id);
         let file = lesson.file.clone();
-        match LessonScreen::resume(&Arc::new(lesson), open.progress_to_save(None).as_ref()) {
+        match LessonScreen::resume(&Arc::new(lesson), open.progress()) {
             Ok(reloaded) => {
                 self.save_and_close_screens();
                 let opened = self.open_screen(reloaded.into());
@@ -92,6 +99,11 @@ impl App {
             }
             AppEvent::OpenScreen(screen) => self.open_screen(screen),
             AppEvent::CloseScreen(exit) => self.close_screen(exit),
+            AppEvent::ReplaceRun(sandbox) => {
+                self.save_run_on_top();
+                self.screens.pop();
+                self.open_screen(sandbox)
+            }
             AppEvent::OpenOverlay(overlay) => {
                 self.overlay = Some(overlay);
                 Ok(None)
@@ -144,10 +156,13 @@ impl App {
 
     fn open_screen(&mut self, screen: Screen) -> UpdateResult {
         self.overlay = None;
-        if self.screen_stack.len() == 1 {
+        if self.activity_screen().is_none() {
             self.select_home_item_for(&screen);
         }
-        self.screen_stack.push(screen);
+        if screen.has_save_file() {
+            self.queue_all_saves();
+        }
+        self.screens.push(screen);
         self.show_costs_in_timed_mode();
         match self.top_screen_mut() {
             Screen::Lesson(lesson) => lesson.open_linked_screen(),
@@ -156,23 +171,19 @@ impl App {
     }
 
     fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
-        if self.screen_stack.len() == 1 {
+        if self.activity_screen().is_none() {
             self.effects.push(Effect::RequestQuit);
             return Ok(None);
         }
         self.save_run();
         self.panel.reset_size_and_scroll();
-        if let (Some(closed), Screen::Lesson(lesson)) =
-            (self.screen_stack.pop(), self.top_screen_mut())
-        {
-            lesson.store_task_attempt(&closed);
-        }
+        self.screens.pop();
         self.top_screen_mut().on_child_closed(exit)
     }
 
     fn save_and_close_screens(&mut self) {
         self.queue_all_saves();
-        self.screen_stack.truncate(1);
+        self.screens.return_home();
         self.overlay = None;
         self.notice = None;
     }
@@ -180,13 +191,13 @@ impl App {
     /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
     fn select_home_item_for(&mut self, screen: &Screen) {
         let item = match screen {
-            Screen::Lesson(lesson) if lesson.progress_to_save(None).is_some() => {
+            Screen::Lesson(lesson) if lesson.progress().is_some() => {
                 HomeItem::for_lesson(&lesson.current_frame().lesson)
             }
             Screen::Run(_) => HomeItem::Sandbox,
             _ => return,
         };
-        self.screen_stack[0] = Screen::Home(Box::new(HomeScreen::new(item)));
+        self.screens.home = Screen::Home(Box::new(HomeScreen::new(item)));
     }
 
     fn saved_or_new_exam_history(&self) -> PracticeHistory {
@@ -212,8 +223,6 @@ impl App {
     }
 
     fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
-        // A different cluster replaces the run.
-        self.save_run();
         self.preferences = options.preferences;
         let Screen::Run(screen) = self.top_screen_mut() else {
             return Ok(None);

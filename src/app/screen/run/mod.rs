@@ -427,7 +427,9 @@ impl RunScreen {
         let config = self.run_tree().world().context().config.clone();
         let changes = options.config_changes_from(&config);
         if self.run_tree().world().cluster() != options.cluster {
-            *self = Self::sandbox_with_config(options.cluster, config)?;
+            let mut sandbox = Self::sandbox_with_config(options.cluster, config)?;
+            sandbox.apply_options(options)?;
+            return Ok(Some(AppEvent::ReplaceRun(sandbox.into())));
         }
         self.timing = options.timing.clone();
         let timing = options.is_timed.then_some(&options.timing);
