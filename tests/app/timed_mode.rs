@@ -128,6 +128,14 @@ fn stepping_back_rewinds_the_clock_and_playing_repeats_the_run() {
 }
 
 #[test]
+fn space_repeats_recorded_steps_at_their_recorded_times() {
+    let mut session = steady_state();
+    let end = session.run_tree().current_node_id();
+    session.repeat("left", 10).repeat("space", 10);
+    assert_eq!(session.run_tree().current_node_id(), end);
+}
+
+#[test]
 fn k_cycles_through_the_back_off_policies() {
     let mut session = sandbox();
     session.press("k").shows("only in timed mode").press("t");

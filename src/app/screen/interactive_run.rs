@@ -7,7 +7,7 @@ use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::library::SavedRun;
 use crate::app::overlay::{Picker, PickerEntry};
 use crate::app::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
-use crate::app::{AppEvent, InputError, UpdateResult};
+use crate::app::{AppEvent, InputError};
 use crate::narration::{
     HideableConcept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize_step,
 };
@@ -18,15 +18,13 @@ use crate::timeline::{MarkKind, NodeId, RunTree, TimelineMark};
 /// Maximum number of events, and of other runs, in the jump list.
 const MAX_JUMP_ENTRIES: usize = 200;
 
-/// A run, the way it is displayed, and the action that the user has selected in it.
+/// A run, and the way it is displayed.
 pub(in crate::app) struct InteractiveRun {
     pub(super) title: String,
     pub(super) tree: RunTree,
     pub(super) view: ViewOptions,
     /// The earliest step that the user can rewind to.
     pub(super) first_step: u32,
-    /// The action that Space applies.
-    pub(super) next_action: Option<Action>,
 }
 
 /// A recorded state to move to.
@@ -54,7 +52,6 @@ impl InteractiveRun {
             first_step: tree.step_number(),
             tree,
             view,
-            next_action: None,
         }
     }
 
@@ -71,11 +68,15 @@ impl InteractiveRun {
         self.tree.to_scenario(&self.title, &self.view)
     }
 
-    pub(super) fn run_scene<'a>(&'a self, presentation: PresentationMode<'a>) -> RunScene<'a> {
+    pub(super) fn run_scene<'a>(
+        &'a self,
+        next_action: Option<&Action>,
+        presentation: PresentationMode<'a>,
+    ) -> RunScene<'a> {
         RunScene {
             run: &self.tree,
             view: self.view.clone(),
-            next_action: self.next_action.clone(),
+            next_action: next_action.cloned(),
             presentation,
         }
     }
@@ -101,18 +102,15 @@ impl InteractiveRun {
         self.tree.next_action() == Some(action)
     }
 
-    /// Applies `action`. In timed mode, a new step happens at the virtual time `now`.
+    /// Applies `action`. In timed mode, it happens at the virtual `time` unless that has passed.
     pub(super) fn apply_action(
         &mut self,
         action: &Action,
-        now: Option<Duration>,
+        time: Option<Duration>,
     ) -> Result<(), NotEnabled> {
-        let is_new = !self.is_recorded_next_step(action);
-        let starts_branch = is_new && self.tree.steps_ahead() > 0;
-        match now {
-            Some(now) if is_new => self.tree.apply_at_time(now, action.clone())?,
-            _ => self.tree.apply(action.clone())?,
-        }
+        let starts_branch = self.tree.steps_ahead() > 0 && !self.is_recorded_next_step(action);
+        self.tree
+            .apply_at_time(time.unwrap_or_default(), action.clone())?;
         let step = self.tree.last_step().expect("a step was just taken");
         let branch_name = starts_branch.then(|| summarize_step(&self.view, step));
         if step.started_election_ballot().is_some() {
@@ -143,7 +141,7 @@ impl InteractiveRun {
 
     /// Returns the delivery of the message that is labeled with `digit`.
     pub(super) fn deliver_action_for_digit(&self, digit: u8) -> Result<Action, InputError> {
-        let model = self.view_model_with_digits();
+        let model = self.view_model_with_digits(None);
         let mut messages = model.messages().iter();
         match messages.find(|message| message.digit == Some(digit)) {
             Some(message) => Ok(Action::Deliver(message.envelope.clone())),
@@ -151,9 +149,13 @@ impl InteractiveRun {
         }
     }
 
-    /// Makes the delivery of the previous or next message the next action.
-    pub(super) fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
-        let model = self.view_model_with_digits();
+    /// Returns the delivery of the message before or after the one that `selected` targets.
+    pub(super) fn adjacent_delivery(
+        &self,
+        selected: Option<&Action>,
+        direction: CycleDirection,
+    ) -> Result<Action, InputError> {
+        let model = self.view_model_with_digits(selected);
         let mut messages: Vec<_> = model.messages_in_flight().collect();
         messages.sort_by_key(|message| {
             let is_deliverable = message.state == MessageState::Deliverable;
@@ -165,17 +167,16 @@ impl InteractiveRun {
         let index = direction
             .next_selection(selected, messages.len())
             .ok_or(InputError::NoMessageInFlight)?;
-        self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
-        Ok(None)
+        Ok(Action::Deliver(messages[index].envelope.clone()))
     }
 
-    fn view_model_with_digits(&self) -> RunViewModel<'_> {
+    fn view_model_with_digits(&self, next_action: Option<&Action>) -> RunViewModel<'_> {
         let presentation = PresentationMode::Interactive {
             shows_digits: true,
             spoiler_level: SpoilerLevel::All,
             now: None,
         };
-        self.run_scene(presentation).into()
+        self.run_scene(next_action, presentation).into()
     }
 
     /// Returns the user's steps as action lines, or `None` if the user never took a step.

@@ -23,6 +23,8 @@ const MAX_SLICES_PER_UNDO: usize = 50;
 /// An attempt at a task. The learner picks every step, and the screen closes once it is solved.
 pub struct TaskScreen {
     pub(super) run: InteractiveRun,
+    /// The delivery that Space applies.
+    selected: Option<Action>,
     task: Task,
     instructions: String,
     hints_given: usize,
@@ -54,6 +56,7 @@ impl TaskScreen {
         Self {
             solvability: Solvability::start_search(&task, &run.tree),
             run,
+            selected: None,
             task,
             instructions: frame.text.clone(),
             hints_given: 0,
@@ -100,15 +103,18 @@ impl TaskScreen {
         } else {
             SpoilerLevel::Nothing
         };
-        self.run.run_scene(PresentationMode::Interactive {
-            shows_digits: true,
-            spoiler_level,
-            now: None,
-        })
+        self.run.run_scene(
+            self.selected.as_ref(),
+            PresentationMode::Interactive {
+                shows_digits: true,
+                spoiler_level,
+                now: None,
+            },
+        )
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let step = match self.run.next_action {
+        let step = match self.selected {
             _ if self.is_at_dead_end() => KeyHint::labeled(Intent::Step, "undo the mistake"),
             Some(_) => KeyHint::labeled(Intent::Step, "deliver"),
             None => KeyHint::new(Intent::Digit(1)),
@@ -129,8 +135,8 @@ impl TaskScreen {
         match intent {
             Intent::Step | Intent::Confirm => self.step_or_undo_dead_end(),
             Intent::Digit(digit) => self.take_step(&self.run.deliver_action_for_digit(digit)?),
-            Intent::Up => self.run.cycle_selected_message(CycleDirection::Previous),
-            Intent::Down => self.run.cycle_selected_message(CycleDirection::Next),
+            Intent::Up => self.cycle_selected_message(CycleDirection::Previous),
+            Intent::Down => self.cycle_selected_message(CycleDirection::Next),
             Intent::Back | Intent::Retreat if self.run.is_past_first_step() => {
                 self.jump_in_run(JumpDestination::Previous)
             }
@@ -208,12 +214,20 @@ impl TaskScreen {
         Ok(self.close_event_if_solved())
     }
 
+    fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
+        self.selected = Some(
+            self.run
+                .adjacent_delivery(self.selected.as_ref(), direction)?,
+        );
+        Ok(None)
+    }
+
     fn step_or_undo_dead_end(&mut self) -> UpdateResult {
         if self.is_at_dead_end() {
             self.undo_to_solvable_state();
             return Ok(None);
         }
-        let action = self.run.next_action.clone();
+        let action = self.selected.clone();
         self.take_step(&action.ok_or(InputError::NoMessageSelected)?)
     }
 
@@ -244,7 +258,7 @@ impl TaskScreen {
 
     /// Resets everything that depends on the current state.
     fn reset_selection_and_search(&mut self) {
-        self.run.next_action = None;
+        self.selected = None;
         self.solvability = Solvability::start_search(&self.task, self.run_tree());
     }
 

@@ -5,15 +5,13 @@ use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::check_intent_available;
 use crate::app::view_model::RunViewModel;
 
-use super::playback::Playback;
-
-pub(super) fn playback_key_hints(model: &RunViewModel<'_>, playback: &Playback) -> Vec<KeyHint> {
+pub(super) fn playback_key_hints(model: &RunViewModel<'_>, is_playing: bool) -> Vec<KeyHint> {
     let mut hints = vec![
         KeyHint::new(Intent::Step).available_if(model.next_action().is_some()),
         KeyHint::new(Intent::Back).available_if(model.run.step_number() > 0),
-        autoplay_hint(playback),
+        autoplay_hint(is_playing),
     ];
-    if playback.is_playing {
+    if is_playing {
         hints.push(KeyHint {
             keys: "+/-".to_owned(),
             ..KeyHint::labeled(Intent::Faster, "speed")
@@ -73,12 +71,12 @@ pub(super) fn fault_key_hints(model: &RunViewModel<'_>, quit: KeyHint) -> Vec<Ke
     ]
 }
 
-pub(super) fn demo_key_hints(model: &RunViewModel<'_>, playback: &Playback) -> Vec<KeyHint> {
+pub(super) fn demo_key_hints(model: &RunViewModel<'_>, is_playing: bool) -> Vec<KeyHint> {
     let step = model.next_action().map_or("done", |_| "step");
     vec![
         KeyHint::labeled(Intent::Step, step),
         KeyHint::new(Intent::Back),
-        autoplay_hint(playback),
+        autoplay_hint(is_playing),
         hint_relevant_if_available(Intent::ReplayWithoutBug, model),
         KeyHint::new(Intent::FaultMenu),
         KeyHint::new(Intent::NextPanel),
@@ -87,8 +85,8 @@ pub(super) fn demo_key_hints(model: &RunViewModel<'_>, playback: &Playback) -> V
     ]
 }
 
-fn autoplay_hint(playback: &Playback) -> KeyHint {
-    if playback.is_playing {
+fn autoplay_hint(is_playing: bool) -> KeyHint {
+    if is_playing {
         KeyHint::labeled(Intent::Autoplay, "pause")
     } else {
         KeyHint::new(Intent::Autoplay)

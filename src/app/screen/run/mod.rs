@@ -1,8 +1,10 @@
 //! A run that can play by itself: the sandbox, a scratch copy of a lesson's run, or a demonstration.
 
 mod key_hints;
-mod playback;
+mod scheduler;
 
+use std::collections::VecDeque;
+use std::slice;
 use std::time::Duration;
 
 use crate::app::direction::CycleDirection;
@@ -16,15 +18,14 @@ use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::narration::{SpoilerLevel, StoryFraming, ViewOptions, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{
-    Action, CommandSubmissionMode, Envelope, NotEnabled, Setup, SetupError, TimingSettings,
-    next_request,
+    Action, CommandSubmissionMode, Envelope, Setup, SetupError, TimingSettings, next_request,
 };
 use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{BugFreeReplayPlan, NodeId, RunTree};
 
 use super::interactive_run::{InteractiveRun, JumpDestination};
 use super::{ScreenHeading, TextPanel};
-use playback::{AutoplaySpeed, Playback};
+use scheduler::{AutoplaySpeed, Scheduler};
 
 /// Bounds the work of one autoplay tick, so that keys are answered even if it falls behind.
 const MAX_STEPS_PER_TICK: usize = 200;
@@ -33,17 +34,20 @@ const MAX_STEPS_PER_TICK: usize = 200;
 pub struct RunScreen {
     pub(super) run: InteractiveRun,
     mode: RunScreenMode,
-    playback: Playback,
+    scheduler: Scheduler,
+    is_playing: bool,
+    speed: AutoplaySpeed,
     /// The settings to use when timed mode is turned on.
     timing: TimingSettings,
 }
 
+/// What the screen was opened for. It never changes.
 enum RunScreenMode {
     /// Free play, in which clients keep submitting commands.
     Sandbox(AutosaveFile),
     /// Free play in a copy of a lesson's run, which closes when nothing is left to do.
     Scratch,
-    /// Recorded steps that lead to a conclusion. Any other step makes it a scratch run.
+    /// A scratch run with a recorded branch that leads to a conclusion.
     Demo {
         /// The state after the last of the steps.
         end: NodeId,
@@ -155,14 +159,16 @@ impl RunScreen {
                 .unwrap_or_default(),
             run,
             mode,
-            playback: Playback::default(),
+            scheduler: Scheduler::default(),
+            is_playing: false,
+            speed: AutoplaySpeed::default(),
         };
-        screen.run.next_action = screen.default_next_action();
+        screen.plan_next_step(VecDeque::new());
         screen
     }
 
     pub(super) const fn with_autoplay(mut self) -> Self {
-        self.playback.is_playing = true;
+        self.is_playing = true;
         self
     }
 
@@ -175,7 +181,7 @@ impl RunScreen {
     /// Replays the action lines of an earlier `attempt`.
     pub(super) fn with_replayed_attempt(mut self, attempt: &[String]) -> Self {
         self.run.replay_action_lines(attempt);
-        self.refresh_after_state_change();
+        self.on_run_changed(VecDeque::new());
         self
     }
 }
@@ -187,9 +193,9 @@ impl RunScreen {
         &self.run.tree
     }
 
-    /// Returns `true` unless the screen demonstrates recorded steps.
-    pub const fn is_free_play(&self) -> bool {
-        !matches!(self.mode, RunScreenMode::Demo { .. })
+    /// Returns `true` unless the run is on the recorded branch of a demonstration.
+    pub fn is_free_play(&self) -> bool {
+        !matches!(self.mode, RunScreenMode::Demo { end, .. } if end == self.run_tree().branch_end())
     }
 
     /// Returns the run with all its branches as a scenario file.
@@ -203,7 +209,7 @@ impl RunScreen {
     }
 
     pub(in crate::app) const fn is_playing(&self) -> bool {
-        self.playback.is_playing
+        self.is_playing
     }
 
     /// Returns the file that the run is saved to. Only a sandbox has one.
@@ -241,8 +247,8 @@ impl RunScreen {
         if self.is_timed() {
             title += " (timed mode)";
         }
-        if self.is_playing() {
-            title += &format!(" ▸ {}", self.playback.speed);
+        if self.is_playing {
+            title += &format!(" ▸ {}", self.speed);
         }
         ScreenHeading {
             title,
@@ -252,11 +258,10 @@ impl RunScreen {
 
     pub(super) fn text_panel(&self) -> Option<TextPanel> {
         match &self.mode {
-            RunScreenMode::Sandbox(_) | RunScreenMode::Scratch => None,
             RunScreenMode::Demo { conclusion, .. } if self.is_demo_over() => {
                 Some(TextPanel::from_markdown(conclusion))
             }
-            RunScreenMode::Demo { .. } => Some(TextPanel::default()),
+            _ => (!self.is_free_play()).then(TextPanel::default),
         }
     }
 
@@ -266,25 +271,28 @@ impl RunScreen {
         } else {
             SpoilerLevel::Nothing
         };
-        self.run.run_scene(PresentationMode::Interactive {
-            shows_digits: self.is_free_play() && !self.is_playing(),
+        let presentation = PresentationMode::Interactive {
+            shows_digits: self.is_free_play() && !self.is_playing,
             spoiler_level,
-            now: self.playback.virtual_time(self.run_tree()),
-        })
+            now: self.scheduler.virtual_time(self.run_tree()),
+        };
+        self.run
+            .run_scene(self.scheduler.next_action(), presentation)
     }
 
     /// Returns the rows of the key bar. `return_label` says where `q` leads from a scratch run.
     pub(super) fn key_hints(&self, return_label: &str) -> Vec<Vec<KeyHint>> {
         let model = self.view_model();
-        let quit = match self.mode {
-            RunScreenMode::Sandbox(_) => KeyHint::new(Intent::Quit),
-            RunScreenMode::Scratch => KeyHint::labeled(Intent::Quit, return_label),
-            RunScreenMode::Demo { .. } => {
-                return vec![key_hints::demo_key_hints(&model, &self.playback)];
-            }
+        if !self.is_free_play() {
+            return vec![key_hints::demo_key_hints(&model, self.is_playing)];
+        }
+        let quit = if self.is_sandbox() {
+            KeyHint::new(Intent::Quit)
+        } else {
+            KeyHint::labeled(Intent::Quit, return_label)
         };
         vec![
-            key_hints::playback_key_hints(&model, &self.playback),
+            key_hints::playback_key_hints(&model, self.is_playing),
             key_hints::fault_key_hints(&model, quit),
         ]
     }
@@ -293,8 +301,16 @@ impl RunScreen {
         self.run_tree().clock().is_some()
     }
 
+    const fn is_sandbox(&self) -> bool {
+        matches!(self.mode, RunScreenMode::Sandbox(_))
+    }
+
+    fn is_scratch_run(&self) -> bool {
+        self.is_free_play() && !self.is_sandbox()
+    }
+
     fn is_demo_over(&self) -> bool {
-        matches!(self.mode, RunScreenMode::Demo { end, .. } if end == self.run_tree().current_node_id())
+        !self.is_free_play() && self.run_tree().steps_ahead() == 0
     }
 
     fn jump_picker_overlay(&self, library: &ContentLibrary) -> Overlay {
@@ -315,13 +331,13 @@ impl RunScreen {
         library: &ContentLibrary,
     ) -> UpdateResult {
         match intent {
-            Intent::Autoplay => self.playback.is_playing ^= true,
+            Intent::Autoplay => self.is_playing ^= true,
             Intent::Timed => self.toggle_timed_mode()?,
-            Intent::Faster => return Ok(self.set_speed(self.playback.speed.doubled())),
-            Intent::Slower => return Ok(self.set_speed(self.playback.speed.halved())),
+            Intent::Faster => return Ok(self.set_speed(self.speed.doubled())),
+            Intent::Slower => return Ok(self.set_speed(self.speed.halved())),
             Intent::BackOff => return self.cycle_back_off_policy(),
             _ => {
-                self.playback.is_playing = false;
+                self.is_playing = false;
                 return self.handle_pausing_intent(intent, library);
             }
         }
@@ -331,20 +347,18 @@ impl RunScreen {
     /// Handles the intents that pause autoplay.
     fn handle_pausing_intent(&mut self, intent: Intent, library: &ContentLibrary) -> UpdateResult {
         // A timed run never ends, so the clicker returns to the lesson instead of stepping.
-        let is_endless = matches!(self.mode, RunScreenMode::Scratch) && self.is_timed();
+        let is_endless = self.is_scratch_run() && self.is_timed();
         match intent {
             Intent::Advance if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             Intent::Retreat if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
             Intent::Step | Intent::Confirm | Intent::Advance => self.step_or_close(),
             Intent::Digit(digit) => self.take_step(&self.run.deliver_action_for_digit(digit)?),
-            Intent::Up => self.run.cycle_selected_message(CycleDirection::Previous),
-            Intent::Down => self.run.cycle_selected_message(CycleDirection::Next),
+            Intent::Up => self.cycle_selected_message(CycleDirection::Previous),
+            Intent::Down => self.cycle_selected_message(CycleDirection::Next),
             Intent::Back | Intent::Retreat => self.step_back_or_close(),
             Intent::Forward if self.run_tree().steps_ahead() == 0 => Err(InputError::AtLastStep),
             Intent::Forward => self.jump_in_run(JumpDestination::Next),
-            Intent::Reset if matches!(self.mode, RunScreenMode::Sandbox(_)) => {
-                self.reset_to_step_zero()
-            }
+            Intent::Reset if self.is_sandbox() => self.reset_to_step_zero(),
             Intent::First | Intent::Reset => self.jump_in_run(JumpDestination::Start),
             Intent::Last => self.jump_in_run(JumpDestination::End),
             Intent::Jump => Ok(Some(AppEvent::OpenOverlay(
@@ -361,43 +375,43 @@ impl RunScreen {
 
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
     pub(in crate::app) fn tick_autoplay(&mut self, elapsed: Duration) -> UpdateResult {
-        if !self.is_playing() {
+        if !self.is_playing {
             return Ok(None);
         }
-        self.playback.advance_step_timer(elapsed);
+        self.scheduler.waited += elapsed.mul_f64(self.speed.factor());
         for _ in 0..MAX_STEPS_PER_TICK {
-            let Some(overdue) = self.playback.next_step_overdue_by(self.run_tree()) else {
+            let Some(overdue) = self.scheduler.next_step_overdue_by(self.run_tree()) else {
                 return Ok(None);
             };
-            let Some(action) = self.run.next_action.clone() else {
-                self.playback.stop();
-                return Ok(None);
+            let Some(action) = self.scheduler.next_action().cloned() else {
+                self.is_playing = false;
+                break;
             };
             let result = self.take_step(&action);
             if result.is_err() || self.shows_new_violation() {
-                self.playback.stop();
+                self.is_playing = false;
                 return result;
             }
-            self.playback.reset_step_timer(overdue);
+            self.scheduler.waited = overdue;
         }
-        self.playback.reset_step_timer(Duration::ZERO);
+        self.scheduler.waited = Duration::ZERO;
         Ok(None)
     }
 
     /// Moves to `step` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, step: u32) {
         self.run.tree.jump_to_step(step.max(self.run.first_step));
-        self.clear_queued_actions_and_refresh();
+        self.on_run_changed(VecDeque::new());
     }
 
     pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
         self.run.go_to(destination)?;
-        self.clear_queued_actions_and_refresh();
+        self.on_run_changed(VecDeque::new());
         Ok(None)
     }
 
     pub(super) fn deliver_message(&mut self, envelope: Envelope) -> UpdateResult {
-        self.playback.is_playing = false;
+        self.is_playing = false;
         self.take_step(&Action::Deliver(envelope))
     }
 
@@ -406,14 +420,14 @@ impl RunScreen {
             return Ok(None);
         };
         let before = self.run_tree().step_number();
-        let mut actions = plan.immediate.iter();
-        let result = actions.try_for_each(|action| self.apply_action(action));
         // A preemption is undone step by step, just as it is played.
-        if plan.queued.is_empty() {
+        let is_undo_group = plan.queued.is_empty();
+        let now = self.scheduler.virtual_time(self.run_tree());
+        let result = self.take_steps(&plan.immediate, now, plan.queued.into());
+        if is_undo_group {
             self.run.tree.group_steps_since(before);
         }
-        self.playback.queued = plan.queued.into();
-        self.handle_step_result(result)
+        result
     }
 
     /// Applies `injection`, and opens this screen if that succeeds.
@@ -454,31 +468,37 @@ impl RunScreen {
         self.mark_unsaved();
     }
 
+    fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
+        let delivery = self
+            .run
+            .adjacent_delivery(self.scheduler.next_action(), direction)?;
+        self.scheduler.selected = Some(delivery);
+        Ok(None)
+    }
+
     fn step_or_close(&mut self) -> UpdateResult {
-        match (self.run.next_action.clone(), &self.mode) {
-            (Some(action), _) => self.take_step(&action),
-            (None, RunScreenMode::Sandbox(_)) => {
+        match self.scheduler.next_action().cloned() {
+            Some(action) => self.take_step(&action),
+            None if self.is_sandbox() => {
                 let hint = stuck_cluster_hint(self.run_tree().world());
                 Err(InputError::NoNextAction { hint })
             }
-            (None, _) => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
+            None => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
         }
     }
 
     fn step_back_or_close(&mut self) -> UpdateResult {
-        let was_at_start = !self.run.is_past_first_step();
-        if !was_at_start {
-            self.playback.undo(&mut self.run.tree);
-            self.clear_queued_actions_and_refresh();
+        if self.run.is_past_first_step() {
+            self.scheduler.undo(&mut self.run.tree);
+            self.on_run_changed(VecDeque::new());
+            // The first state of a scratch run is the one that the lesson shows.
+            if self.run.is_past_first_step() || !self.is_scratch_run() {
+                return Ok(None);
+            }
+        } else if self.is_sandbox() {
+            return Err(InputError::AtFirstStep);
         }
-        let closes = match self.mode {
-            RunScreenMode::Sandbox(_) if was_at_start => return Err(InputError::AtFirstStep),
-            RunScreenMode::Sandbox(_) => false,
-            // Its first state is the one that the lesson shows.
-            RunScreenMode::Scratch => !self.run.is_past_first_step(),
-            RunScreenMode::Demo { .. } => was_at_start,
-        };
-        Ok(closes.then_some(AppEvent::CloseScreen(CloseReason::WentBack)))
+        Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)))
     }
 
     /// Returns to step 0. Space then starts a new branch instead of repeating the recorded steps.
@@ -492,14 +512,14 @@ impl RunScreen {
     }
 
     fn set_speed(&mut self, speed: AutoplaySpeed) -> Option<AppEvent> {
-        self.playback.speed = speed;
+        self.speed = speed;
         let notice = format!("Autoplay speed: {speed}. Press g to play.");
-        (!self.is_playing()).then_some(AppEvent::Notify(notice))
+        (!self.is_playing).then_some(AppEvent::Notify(notice))
     }
 
     fn toggle_timed_mode(&mut self) -> Result<(), InputError> {
         let timing = (!self.is_timed()).then(|| self.timing.clone());
-        self.playback.is_playing = timing.is_some();
+        self.is_playing = timing.is_some();
         self.set_timing(timing)
     }
 
@@ -516,120 +536,86 @@ impl RunScreen {
 
     fn set_timing(&mut self, timing: Option<TimingSettings>) -> Result<(), InputError> {
         self.run.tree.set_timing(timing)?;
-        self.clear_queued_actions_and_refresh();
+        self.on_run_changed(VecDeque::new());
         Ok(())
     }
 }
 
 /// Taking steps.
 impl RunScreen {
-    /// Returns the action that Space applies unless the user selects a message.
-    fn default_next_action(&self) -> Option<Action> {
-        if self.is_demo_over() {
-            return None;
-        }
-        let scheduled = self.playback.scheduled_action(self.run_tree());
-        if scheduled.is_some() || self.is_timed() {
-            return scheduled;
-        }
-        let view = &self.run.view;
-        if view.framing == StoryFraming::TicketOffices {
-            // The story has no leaders yet, so only the buyers' requests are delivered.
-            let mut deliverable = self.run_tree().world().deliverable_messages();
-            let request = deliverable
-                .find(|envelope| view.shows_message(envelope) && envelope.message.slot().is_none());
-            return request.cloned().map(Action::Deliver);
-        }
-        self.run_tree().suggested_action(match self.mode {
-            RunScreenMode::Sandbox(_) => CommandSubmissionMode::Continuous,
-            _ => CommandSubmissionMode::Manual,
-        })
-    }
-
-    /// Applies `action` as the next step, and keeps the queue only if `action` is its first.
     fn take_step(&mut self, action: &Action) -> UpdateResult {
-        let mut queued = std::mem::take(&mut self.playback.queued);
-        if queued.pop_front().as_ref() == Some(action) {
-            let result = self.apply_action(action);
-            self.playback.queued = queued;
-            return self.handle_step_result(result);
+        let (time, queued) = self.scheduler.time_and_queue_for(action, self.run_tree());
+        self.take_steps(slice::from_ref(action), time, queued)
+    }
+
+    /// Applies `actions` at the virtual `time`. If they all succeed, `queued` comes next.
+    fn take_steps(
+        &mut self,
+        actions: &[Action],
+        time: Option<Duration>,
+        queued: VecDeque<Action>,
+    ) -> UpdateResult {
+        for action in actions {
+            let is_new = !self.run.is_recorded_next_step(action);
+            if let Err(error) = self.run.apply_action(action, time) {
+                self.on_run_changed(VecDeque::new());
+                return Err(error.into());
+            }
+            if is_new && self.is_sandbox() {
+                // The step may coincide with one of an earlier run, which must not resume.
+                self.run.tree.clear_redo();
+            }
+            self.unhide_action_participants(action);
         }
-        let is_due = self
-            .run_tree()
-            .next_timed_action()
-            .is_some_and(|(_, due)| due == *action);
-        let result = if is_due && !self.run.is_recorded_next_step(action) {
-            self.run
-                .tree
-                .step_timed()
-                .map(|_| self.clear_sandbox_redo())
+        self.on_run_changed(queued);
+        Ok(None)
+    }
+
+    /// Updates everything that depends on the run. `queued` are the actions that must come next.
+    fn on_run_changed(&mut self, queued: VecDeque<Action>) {
+        self.mark_unsaved();
+        self.plan_next_step(queued);
+        if let Some(action) = self.scheduler.next_action().cloned() {
+            self.unhide_action_participants(&action);
+        }
+    }
+
+    fn plan_next_step(&mut self, queued: VecDeque<Action>) {
+        if self.is_demo_over() {
+            self.scheduler = Scheduler::default();
+            return;
+        }
+        let workload = if self.is_sandbox() {
+            CommandSubmissionMode::Continuous
         } else {
-            self.apply_action(action)
+            CommandSubmissionMode::Manual
         };
-        self.handle_step_result(result)
-    }
-
-    fn apply_action(&mut self, action: &Action) -> Result<(), NotEnabled> {
-        let is_new = !self.run.is_recorded_next_step(action);
-        self.run
-            .apply_action(action, self.playback.virtual_time(self.run_tree()))?;
-        self.playback.reset_step_timer(Duration::ZERO);
-        if is_new {
-            self.clear_sandbox_redo();
-        }
-        if is_new && matches!(self.mode, RunScreenMode::Demo { .. }) {
-            self.mode = RunScreenMode::Scratch;
-        }
-        self.unhide_action_participants(action);
-        Ok(())
-    }
-
-    /// A new step may coincide with one of an earlier run, whose continuation must not come back.
-    fn clear_sandbox_redo(&mut self) {
-        if matches!(self.mode, RunScreenMode::Sandbox(_)) {
-            self.run.tree.clear_redo();
-        }
+        let InteractiveRun { tree, view, .. } = &self.run;
+        self.scheduler.plan(tree, queued, || {
+            if view.framing == StoryFraming::TicketOffices {
+                // The story has no leaders yet, so only the buyers' requests are delivered.
+                let mut deliverable = tree.world().deliverable_messages();
+                let request = deliverable.find(|envelope| {
+                    view.shows_message(envelope) && envelope.message.slot().is_none()
+                });
+                return request.cloned().map(Action::Deliver);
+            }
+            tree.suggested_action(workload)
+        });
     }
 
     /// In a scratch run, makes the processes and the kind of message of `action` visible.
     fn unhide_action_participants(&mut self, action: &Action) {
-        let view = &mut self.run.view;
-        if !matches!(self.mode, RunScreenMode::Scratch)
-            || view.framing == StoryFraming::TicketOffices
-        {
+        if !self.is_scratch_run() || self.run.view.framing == StoryFraming::TicketOffices {
             return;
         }
+        let view = &mut self.run.view;
         for process in action.involved_processes() {
             view.reveal_process(process);
         }
         if let Some(envelope) = action.envelope() {
             view.hidden_messages.remove(&envelope.message.kind());
         }
-    }
-
-    fn handle_step_result(&mut self, result: Result<(), NotEnabled>) -> UpdateResult {
-        if let Err(error) = result {
-            self.clear_queued_actions_and_refresh();
-            return Err(error.into());
-        }
-        self.refresh_after_state_change();
-        Ok(None)
-    }
-
-    fn clear_queued_actions_and_refresh(&mut self) {
-        self.playback.queued.clear();
-        self.refresh_after_state_change();
-    }
-
-    /// Updates everything that depends on the current state.
-    fn refresh_after_state_change(&mut self) {
-        self.mark_unsaved();
-        self.playback.reset_step_timer(Duration::ZERO);
-        let next_action = self.default_next_action();
-        if let Some(action) = &next_action {
-            self.unhide_action_participants(action);
-        }
-        self.run.next_action = next_action;
     }
 
     const fn mark_unsaved(&mut self) {
