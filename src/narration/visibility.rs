@@ -214,6 +214,16 @@ impl VisibleItems {
         }
     }
 
+    /// Returns `true` if any state variable of any process is displayed.
+    pub fn has_fields(&self) -> bool {
+        match self {
+            Self::All => true,
+            Self::Only(items) => items
+                .iter()
+                .any(|item| !matches!(item, ViewItem::Concept(_))),
+        }
+    }
+
     /// Adds `item` to a restricted view. Has no effect on [`Self::All`].
     pub fn insert(&mut self, item: ViewItem) {
         if let Self::Only(items) = self {

@@ -15,7 +15,7 @@ use crate::app::overlay::{DisplayPreferences, Overlay, RunOptions};
 use crate::app::save_data::{AutosaveFile, DEFAULT_RUN_TITLE};
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
-use crate::narration::{SpoilerLevel, StoryFraming, ViewOptions, stuck_cluster_hint};
+use crate::narration::{SpoilerLevel, ViewOptions, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{
     Action, CommandSubmissionMode, Envelope, Setup, SetupError, TimingSettings, next_request,
@@ -142,8 +142,7 @@ impl RunScreen {
     ///
     /// If there is only one leader, a second is added to take over after a crash or preemption.
     pub(super) fn new_scratch_copy(run: &RunTree, view: ViewOptions) -> Self {
-        let needs_rival =
-            run.world().cluster().leaders == 1 && view.framing != StoryFraming::TicketOffices;
+        let needs_rival = run.world().cluster().leaders == 1;
         let with_rival = needs_rival
             .then(|| replay_with_second_leader(run))
             .flatten();
@@ -592,21 +591,20 @@ impl RunScreen {
         };
         let InteractiveRun { tree, view, .. } = &self.run;
         self.scheduler.plan(tree, queued, || {
-            if view.framing == StoryFraming::TicketOffices {
-                // The story has no leaders yet, so only the buyers' requests are delivered.
-                let mut deliverable = tree.world().deliverable_messages();
-                let request = deliverable.find(|envelope| {
-                    view.shows_message(envelope) && envelope.message.slot().is_none()
-                });
-                return request.cloned().map(Action::Deliver);
+            if view.visible.has_fields() {
+                return tree.suggested_action(workload);
             }
-            tree.suggested_action(workload)
+            // A page that shows no protocol state comes before Paxos, which must not start unseen.
+            let mut deliverable = tree.world().deliverable_messages();
+            let shown = deliverable.find(|envelope| view.shows_message(envelope));
+            shown.cloned().map(Action::Deliver)
         });
     }
 
-    /// In a scratch run, makes the processes and the kind of message of `action` visible.
+    /// Makes the processes and the kind of message of `action` visible in a scratch run, unless it
+    /// shows no protocol state at all.
     fn unhide_action_participants(&mut self, action: &Action) {
-        if !self.is_scratch_run() || self.run.view.framing == StoryFraming::TicketOffices {
+        if !self.is_scratch_run() || !self.run.view.visible.has_fields() {
             return;
         }
         let view = &mut self.run.view;
