@@ -1,14 +1,13 @@
 //! Narration of steps, in the present tense.
 //!
-//! Each role's module turns a step into a [`StepDescription`], which holds its narration and its event
-//! summary. Node names, ballots and commands are always separate words, so that the
-//! screen can color them, and no sentence begins with the article "A".
+//! Each role's module turns a step into a [`StepDescription`], which holds its narration and its
+//! event summary. Node names, ballots and commands are always separate words, so that the screen
+//! can color them, and no sentence begins with the article "A".
 
 mod acceptor;
 mod client;
 mod environment;
 mod leader;
-mod reconfiguration;
 mod replica;
 
 use unicode_width::UnicodeWidthStr;
@@ -91,9 +90,6 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
     let phrases = PhraseFormatter::new(view, &step.after.world);
-    if let Some(description) = reconfiguration::describe_reconfiguration_step(phrases, step) {
-        return description;
-    }
     match &step.action {
         Action::Request(id, _) | Action::RetryRequest(id, _) => {
             client::describe_client_step(phrases, step, *id)

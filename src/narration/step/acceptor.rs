@@ -17,28 +17,30 @@ pub(super) fn describe_acceptor_step(
     id: AcceptorId,
 ) -> StepDescription {
     let acceptor = AcceptorStepNarrator { phrases, step, id };
-    match step.handler_branches().next().copied() {
-        Some(HandlerBranch::Acceptor(AcceptorBranch::P1aAdopt { ballot, before }))
-            if before != Some(ballot) =>
-        {
-            acceptor.describe_ballot_adoption(ballot)
+    let Some(&HandlerBranch::Acceptor(branch)) = step.handler_branches().next() else {
+        return StepDescription::for_ignored_message(id);
+    };
+    match branch {
+        AcceptorBranch::P1aAdopt {
+            ballot,
+            before: ballot_num,
         }
-        Some(HandlerBranch::Acceptor(AcceptorBranch::P1aAdopt { ballot, .. })) => {
+        | AcceptorBranch::P1aReject { ballot, ballot_num }
+            if ballot_num == Some(ballot) =>
+        {
             acceptor.describe_repeated_promise(ballot)
         }
-        Some(HandlerBranch::Acceptor(AcceptorBranch::P1aReject { ballot, ballot_num })) => {
-            if ballot_num == Some(ballot) {
-                return acceptor.describe_repeated_promise(ballot);
-            }
+        AcceptorBranch::P1aAdopt { ballot, .. } => acceptor.describe_ballot_adoption(ballot),
+        AcceptorBranch::P1aReject { ballot, ballot_num } => {
             acceptor.describe_p1a_rejection(ballot, ballot_num)
         }
-        Some(HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. })) => {
+        AcceptorBranch::P2aAccept { pvalue, .. } => {
             acceptor.append_discarded_pvalue(acceptor.describe_accept(pvalue))
         }
-        Some(HandlerBranch::Acceptor(AcceptorBranch::P2aReject { pvalue, ballot_num })) => {
+        AcceptorBranch::P2aReject { pvalue, ballot_num } => {
             acceptor.describe_p2a_rejection(pvalue, ballot_num)
         }
-        _ => StepDescription::for_ignored_message(id),
+        AcceptorBranch::PValueDiscarded { .. } => unreachable!("a discard follows an accept"),
     }
 }
 

@@ -11,14 +11,15 @@ pub(super) fn describe_client_step(
     step: &Step,
     id: ClientId,
 ) -> StepDescription {
-    match step.handler_branches().next().copied() {
-        Some(HandlerBranch::Client(ClientBranch::Request { command })) => {
-            describe_submission(phrases, step, id, command)
-        }
-        Some(HandlerBranch::Client(ClientBranch::Response { command, first })) if first => {
+    let Some(&HandlerBranch::Client(branch)) = step.handler_branches().next() else {
+        return StepDescription::for_ignored_message(id);
+    };
+    match branch {
+        ClientBranch::Request { command } => describe_submission(phrases, step, id, command),
+        ClientBranch::Response { command, first } if first => {
             describe_response(phrases, step, id, command)
         }
-        Some(HandlerBranch::Client(ClientBranch::Response { command, .. })) => {
+        ClientBranch::Response { command, .. } => {
             let name = phrases.command_name(command);
             StepDescription {
                 text: phrases.notation_or_words(
@@ -28,7 +29,6 @@ pub(super) fn describe_client_step(
                 summary: format!("{id} ignores a duplicate"),
             }
         }
-        _ => StepDescription::for_ignored_message(id),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::narration::phrases::PhraseFormatter;
 use crate::narration::view_options::StoryFraming;
-use crate::protocol::{CommandId, HandlerBranch, ReplicaBranch, ReplicaId, Slot};
+use crate::protocol::{CommandId, Configuration, HandlerBranch, ReplicaBranch, ReplicaId, Slot};
 use crate::sim::Step;
 use crate::sim::format::format_count;
 
@@ -16,47 +16,19 @@ pub(super) fn describe_replica_step(
     id: ReplicaId,
 ) -> StepDescription {
     let replica = ReplicaStepNarrator::new(phrases, step, id);
-    match step.handler_branches().next().copied() {
-        Some(
-            HandlerBranch::Replica(ReplicaBranch::RequestQueued { .. })
-            | HandlerBranch::Replica(ReplicaBranch::RequestAlreadyQueued { .. }),
-        ) if !replica.proposed.is_empty() => replica.describe_proposals(),
-        Some(HandlerBranch::Replica(ReplicaBranch::RequestQueued { command })) => {
-            replica.describe_queued_request(command)
-        }
-        Some(HandlerBranch::Replica(ReplicaBranch::RequestAlreadyQueued { command })) => {
-            let name = phrases.command_name(command);
-            StepDescription {
-                text: phrases.notation_or_words(
-                    format!("{id} ignores the request because {name} is already queued."),
-                    format!("{id} ignores the request because {name} is already waiting."),
-                ),
-                summary: format!("{id} has already queued {name}"),
-            }
-        }
-        Some(HandlerBranch::Replica(ReplicaBranch::RequestAlreadyPerformed { command })) => {
-            let name = phrases.command_name(command);
-            StepDescription {
-                text: phrases.notation_or_words(
-                    format!("{id} has already performed {name} and resends the response."),
-                    format!("{id} has already dealt with {name} and answers again."),
-                ),
-                summary: format!("{id} resends its response to {name}"),
-            }
-        }
-        Some(HandlerBranch::Replica(ReplicaBranch::DecisionNew { slot, command })) => {
-            replica.append_new_proposals(replica.describe_new_decision(slot, command))
-        }
-        Some(HandlerBranch::Replica(ReplicaBranch::DecisionKnown {
-            slot,
-            command,
-            known,
-        })) => replica.append_new_proposals(replica.describe_known_decision(slot, command, known)),
-        Some(HandlerBranch::Replica(ReplicaBranch::Learn { slot, known })) => {
-            replica.describe_reply_to_learn(slot, known)
-        }
-        _ => StepDescription::for_ignored_message(id),
-    }
+    let branches = || {
+        step.handler_branches().filter_map(|branch| match *branch {
+            HandlerBranch::Replica(branch) => Some(branch),
+            _ => None,
+        })
+    };
+    // A reconfiguration matters more than the decision that brought it.
+    let reconfigurations =
+        branches().filter(|branch| matches!(branch, ReplicaBranch::Reconfigure { .. }));
+    let description = reconfigurations
+        .chain(branches())
+        .find_map(|branch| replica.describe_branch(branch));
+    description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
 struct ReplicaStepNarrator<'a> {
@@ -94,6 +66,86 @@ impl<'a> ReplicaStepNarrator<'a> {
             performed,
             slot_out: replica.state.slot_out,
         }
+    }
+
+    /// Returns `None` for a branch that is narrated as part of another.
+    fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
+        Some(match branch {
+            ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {
+                self.describe_already_queued(command)
+            }
+            ReplicaBranch::RequestAlreadyPerformed { command } => {
+                self.describe_already_performed(command)
+            }
+            ReplicaBranch::Propose { .. } => self.describe_proposals(),
+            ReplicaBranch::WindowFull { command, .. } => self.describe_queued_request(command),
+            ReplicaBranch::DecisionNew { slot, command } => {
+                self.append_new_proposals(self.describe_new_decision(slot, command))
+            }
+            ReplicaBranch::DecisionKnown {
+                slot,
+                command,
+                known,
+            } => self.append_new_proposals(self.describe_known_decision(slot, command, known)),
+            ReplicaBranch::Reconfigure { configuration } => {
+                self.describe_installed_configuration(configuration)?
+            }
+            ReplicaBranch::Learn { slot, known } => self.describe_reply_to_learn(slot, known),
+            ReplicaBranch::RequestQueued { .. }
+            | ReplicaBranch::RequestAlreadyQueued { .. }
+            | ReplicaBranch::ProposalDisplaced { .. }
+            | ReplicaBranch::Perform { .. }
+            | ReplicaBranch::SkipDuplicate { .. } => return None,
+        })
+    }
+
+    fn describe_already_queued(&self, command: CommandId) -> StepDescription {
+        let id = self.id;
+        let name = self.phrases.command_name(command);
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} ignores the request because {name} is already queued."),
+                format!("{id} ignores the request because {name} is already waiting."),
+            ),
+            summary: format!("{id} has already queued {name}"),
+        }
+    }
+
+    fn describe_already_performed(&self, command: CommandId) -> StepDescription {
+        let id = self.id;
+        let name = self.phrases.command_name(command);
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} has already performed {name} and resends the response."),
+                format!("{id} has already dealt with {name} and answers again."),
+            ),
+            summary: format!("{id} resends its response to {name}"),
+        }
+    }
+
+    fn describe_installed_configuration(
+        &self,
+        configuration: Configuration,
+    ) -> Option<StepDescription> {
+        let Configuration::Installed {
+            first_slot,
+            command,
+        } = configuration
+        else {
+            return None;
+        };
+        let id = self.id;
+        let name = self.phrases.command_name(command);
+        let members = self.step.after.world.context().acceptors_of(configuration);
+        let members = self.phrases.process_list(members, "the new acceptors");
+        let handover = format!("{members} take over at slot {first_slot}");
+        Some(StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} performs reconfiguration {name}: {handover}."),
+                format!("{id} performs {name}, so {handover}."),
+            ),
+            summary: format!("{id} reconfigures at slot {first_slot}"),
+        })
     }
 
     /// Returns `A for slot 1`, naming the slot even in the story, or `A and B for slots 1 and 2`.
@@ -137,13 +189,12 @@ impl<'a> ReplicaStepNarrator<'a> {
     fn describe_queued_request(&self, command: CommandId) -> StepDescription {
         let Self { id, slot_out, .. } = *self;
         let name = self.phrases.command_name(command);
-        let in_notation = format!(
-            "{id} queues {name}: its window is full until it learns the decision for slot {slot_out}."
-        );
-        let in_words =
-            format!("{id} holds on to {name} because it is still waiting for slot {slot_out}.");
+        let decision = format!("the decision for slot {slot_out}");
         StepDescription {
-            text: self.phrases.notation_or_words(in_notation, in_words),
+            text: self.phrases.notation_or_words(
+                format!("{id} queues {name}: its window is full until it learns {decision}."),
+                format!("{id} holds on to {name} because it is still waiting for slot {slot_out}."),
+            ),
             summary: format!("{id} queues {name}"),
         }
     }

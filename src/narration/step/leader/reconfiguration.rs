@@ -1,0 +1,75 @@
+//! Narration of the steps in which a leader learns of a configuration or waits for one.
+
+use crate::narration::step::StepDescription;
+use crate::protocol::{Ballot, CommandId, Configuration, Slot};
+
+use super::LeaderStepNarrator;
+
+impl LeaderStepNarrator<'_> {
+    /// Returns `A0, A1 and A3`, or `group` if there are too many to list.
+    fn acceptor_names(self, configuration: Configuration, group: &str) -> String {
+        let members = self.step.after.world.context().acceptors_of(configuration);
+        self.phrases.process_list(members, group)
+    }
+
+    pub(super) fn describe_new_configuration_scout(
+        self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> StepDescription {
+        let id = self.id;
+        let members = self.acceptor_names(configuration, "its acceptors");
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} learns of a new configuration and sends p1a({ballot}) to {members}."),
+                format!("{id} hears of new acceptors and asks {members} for a promise."),
+            ),
+            summary: format!("{id} scouts a new configuration"),
+        }
+    }
+
+    pub(super) fn describe_scout_after_adoption(
+        self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> StepDescription {
+        let id = self.id;
+        let members = self.acceptor_names(configuration, "their acceptors");
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!(
+                    "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
+                ),
+                format!("{id} wins. For the other slots, it asks {members} for a promise."),
+            ),
+            summary: format!("{id} becomes active"),
+        }
+    }
+
+    pub(super) fn describe_deferred_proposal(
+        self,
+        slot: Slot,
+        command: CommandId,
+    ) -> StepDescription {
+        let id = self.id;
+        let name = self.phrases.command_name(command);
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
+                format!("{id} keeps {name} until the acceptors of slot {slot} have promised."),
+            ),
+            summary: format!("{id} holds {name} for slot {slot}"),
+        }
+    }
+
+    pub(super) fn describe_deferred_phase2_start(self, slot: Slot) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} learns the configuration of slot {slot} and starts phase 2 for it."),
+                format!("{id} learns which acceptors decide slot {slot} and asks them to vote."),
+            ),
+            summary: format!("{id} starts phase 2 for slot {slot}"),
+        }
+    }
+}

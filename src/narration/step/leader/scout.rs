@@ -1,0 +1,102 @@
+//! Narration of the steps in which a leader's scout receives a `p1b`.
+
+use crate::narration::phrases::{ReportedVotesSummary, format_n_more, spell_number};
+use crate::narration::step::{StepDescription, first_fitting_narration, join_effect_and_cause};
+use crate::protocol::{AcceptorId, Ballot, QuorumProgress, ScoutBranch};
+use crate::sim::format::format_count;
+
+use super::LeaderStepNarrator;
+
+impl LeaderStepNarrator<'_> {
+    /// Returns `None` for a branch that only follows another.
+    pub(super) fn describe_scout_branch(self, branch: ScoutBranch) -> Option<StepDescription> {
+        Some(match branch {
+            ScoutBranch::P1bCounted { ballot, .. } | ScoutBranch::P1bPreempted { ballot, .. }
+                if ballot != self.before.ballot_num =>
+            {
+                self.describe_ignored_reply(&format!("it has moved on from ballot {ballot}"))
+            }
+            ScoutBranch::P1bCounted { from, count, .. } if !count.is_new => {
+                self.describe_duplicate_reply(from, "promise")
+            }
+            // Only with stepped local delivery: the leader has yet to hear from its scout.
+            ScoutBranch::P1bCounted { ballot, count, .. } if count.still_needed == 0 => {
+                self.describe_last_promise(ballot, count)
+            }
+            ScoutBranch::P1bCounted {
+                ballot,
+                from,
+                count,
+                ..
+            } => self.describe_counted_promise(ballot, from, count),
+            ScoutBranch::P1bQuorum => return None,
+            ScoutBranch::P1bPreempted { ballot, from, by } => {
+                self.describe_scout_exit(ballot, from, by?)
+            }
+            ScoutBranch::P1bWithoutScout { ballot } => {
+                self.describe_ignored_reply(&format!("its scout for ballot {ballot} has exited"))
+            }
+        })
+    }
+
+    fn describe_last_promise(self, ballot: Ballot, count: QuorumProgress) -> StepDescription {
+        let id = self.id;
+        let promisers = self.step.after.history().acceptors_that_promised(ballot);
+        let (has, promises) = self.verb_and_reply_count(count, promisers, "promise");
+        StepDescription {
+            text: self.phrases.notation_or_words(
+                format!("{id} {has} {promises}, so its scout sends adopted({ballot})."),
+                format!("{id} {has} {promises}, which is enough."),
+            ),
+            summary: format!("{id} {has} enough promises"),
+        }
+    }
+
+    fn describe_counted_promise(
+        self,
+        ballot: Ballot,
+        from: AcceptorId,
+        count: QuorumProgress,
+    ) -> StepDescription {
+        let Self { phrases, id, .. } = self;
+        let promisers = self.step.after.history().acceptors_that_promised(ballot);
+        let (has, promises) = self.verb_and_reply_count(count, promisers, "promise");
+        let missing = usize::from(count.still_needed);
+        let more = spell_number(missing);
+        let progress = format!("{id} {has} {promises} and needs {more} more.");
+        let with_report = |report| format!("{progress} {from} reports {report}.");
+        let reported = self
+            .delivered_message()
+            .map_or(ReportedVotesSummary::None, ReportedVotesSummary::from_p1b);
+        let pvalue_count = format_count(reported.count(), "pvalue", "pvalues");
+        StepDescription {
+            text: phrases.notation_or_words(
+                match reported.format_notation(phrases) {
+                    Some(pvalues) => {
+                        first_fitting_narration([pvalues, pvalue_count].map(with_report))
+                    }
+                    None => {
+                        format!("{id} {has} {promises} for ballot {ballot} and needs {more} more.")
+                    }
+                },
+                match reported.format_plain_english(phrases) {
+                    Some(votes) => with_report(votes),
+                    None => progress,
+                },
+            ),
+            summary: format!("{id} needs {}", format_n_more(missing, "promise")),
+        }
+    }
+
+    fn describe_scout_exit(self, ballot: Ballot, from: AcceptorId, by: Ballot) -> StepDescription {
+        let id = self.id;
+        let effect = self.phrases.notation_or_words(
+            format!("{id} stops its scout for ballot {ballot}"),
+            format!("{id} abandons an election"),
+        );
+        StepDescription {
+            text: join_effect_and_cause(&effect, &self.higher_ballot_clause(from, by, ballot)),
+            summary: format!("{id} abandons ballot {ballot}"),
+        }
+    }
+}
