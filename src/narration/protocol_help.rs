@@ -83,7 +83,8 @@ impl Bug {
         }
     }
 
-    /// Returns the invariants that this bug violates most directly; none if it only affects liveness.
+    /// Returns the invariants that this bug violates most directly; none if it only affects
+    /// liveness.
     pub const fn violated_invariants(self) -> &'static [Invariant] {
         match self {
             Self::Amnesia => &[Invariant::BallotNeverDecreases, Invariant::AcceptedIsKept],

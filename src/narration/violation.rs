@@ -94,7 +94,8 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             slot_out,
         } => {
             format!(
-                "{replica} has reached slot {slot}, outside the window that starts at slot {slot_out}."
+                "{replica} has reached slot {slot}, \
+                 outside the window that starts at slot {slot_out}."
             )
         }
         Violation::PromiseDecreased { acceptor, from, to } => {
@@ -198,7 +199,8 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             needed,
         } => {
             format!(
-                "{leader} is active with only {promises} of the {needed} promises that ballot {ballot} needs."
+                "{leader} is active with only {promises} of the {needed} promises \
+                 that ballot {ballot} needs."
             )
         }
         Violation::BallotDecreased { leader, from, to } => {
@@ -219,7 +221,8 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             ballot_num,
         } => {
             format!(
-                "{leader} has a scout or commander for ballot {ahead}, but its ballot_num is {ballot_num}."
+                "{leader} has a scout or commander for ballot {ahead}, \
+                 but its ballot_num is {ballot_num}."
             )
         }
         Violation::UnsafeProposal { lower, higher } => {
