@@ -16,6 +16,8 @@ pub(super) enum InputError {
     UnboundKey(Key),
     #[error("[{}] {} is not available here.", .0.binding().key_text(), .0.binding().label)]
     Unsupported(Intent),
+    #[error("That works in the sandbox, but not on this screen.")]
+    UnsupportedEvent,
     #[error("Press Esc to close this first.")]
     OverlayIsOpen,
 

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use crate::narration::{SpoilerLevel, StoryFraming, join_with_and};
 use crate::syntax::{Lesson, LessonText, PageKind};
 
-use super::AppEvent;
 use super::injection::{Injection, MessageOperation, NodeOperation};
 use super::library::ContentLibrary;
 use super::overlay::{Overlay, Picker, PickerEntry, suggested_goals};
 use super::pickers::pseudocode_line_picker;
 use super::view_model::RunViewModel;
+use super::{AppEvent, ScreenEvent};
 
 const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
@@ -99,7 +99,7 @@ fn group_into_topic_folders(mut answers: Vec<FaqAnswer<'_>>) -> Vec<PickerEntry>
 
 fn current_run_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let experiment = |question: &str, keywords: &str, injection| {
-        PickerEntry::new(question, AppEvent::Inject(injection))
+        PickerEntry::new(question, ScreenEvent::Inject(injection).into())
             .with_detail("Enter tries it on this run. Space then shows what happens next.")
             .with_keywords(keywords)
     };

@@ -8,10 +8,10 @@ use crate::sim::Action;
 use crate::syntax::{Lesson, LessonTrack};
 use crate::timeline::RunTree;
 
-use super::AppEvent;
 use super::injection::Injection;
 use super::library::ContentLibrary;
 use super::overlay::{Picker, PickerEntry};
+use super::{AppEvent, ScreenEvent};
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
@@ -77,7 +77,7 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
             (SetChange::Add(*bug), "off")
         };
         let injection = Injection::Actions(vec![Action::SetOption(OptionChange::Bugs(change))]);
-        PickerEntry::new(bug.name(), AppEvent::Inject(injection))
+        PickerEntry::new(bug.name(), ScreenEvent::Inject(injection).into())
             .with_status(status)
             .with_detail(bug.help_text())
             .with_keywords(bug.help_text())

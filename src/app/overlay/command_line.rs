@@ -2,7 +2,7 @@
 
 use crate::app::injection::{Injection, NodeOperation};
 use crate::app::key::Key;
-use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::sim::World;
 use crate::syntax::parse_actions;
 
@@ -88,18 +88,15 @@ impl CommandLine {
         match verb.to_lowercase().as_str() {
             "save" | "name" if argument.is_empty() => Err(InputError::ExpectedName),
             "save" => Ok(AppEvent::SaveRunAs(argument)),
-            "name" => Ok(AppEvent::RenameRun(argument)),
+            "name" => Ok(ScreenEvent::RenameRun(argument).into()),
             "preempt" => {
                 let leader = argument.to_uppercase().parse();
                 let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
-                Ok(AppEvent::Inject(Injection::OnNode(
-                    NodeOperation::Preempt,
-                    leader,
-                )))
+                Ok(ScreenEvent::Inject(Injection::OnNode(NodeOperation::Preempt, leader)).into())
             }
             _ => {
                 let actions = parse_actions(line, &self.world)?;
-                Ok(AppEvent::Inject(Injection::Actions(actions)))
+                Ok(ScreenEvent::Inject(Injection::Actions(actions)).into())
             }
         }
     }

@@ -7,7 +7,7 @@ use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_clien
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::view_model::{PromptTargets, RunViewModel};
-use crate::app::{AppEvent, InputError, UpdateResult};
+use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{ViewOptions, describe_action, join_with_and, preview_action_narration};
 use crate::sim::{Action, Envelope, Machine, State};
 
@@ -240,7 +240,7 @@ impl TargetPrompt {
 
     fn event_for_injection(&self, injection: Injection) -> Option<AppEvent> {
         let Injection::OnNode(NodeOperation::Inspect, machine) = injection else {
-            return Some(AppEvent::Inject(injection));
+            return Some(ScreenEvent::Inject(injection).into());
         };
         let mut processes = machine.processes();
         let process = processes.find(|process| self.state.world.cluster().contains(*process));

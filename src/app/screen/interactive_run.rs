@@ -7,7 +7,7 @@ use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::library::SavedRun;
 use crate::app::overlay::{Picker, PickerEntry};
 use crate::app::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
-use crate::app::{AppEvent, InputError};
+use crate::app::{AppEvent, InputError, ScreenEvent};
 use crate::narration::{
     HideableConcept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize_step,
 };
@@ -201,7 +201,7 @@ impl InteractiveRun {
                 .with_group(group)
                 .with_status(format!("step {step}"))
         };
-        let go_to_step = |step| AppEvent::GoTo(JumpDestination::Step(step));
+        let go_to_step = |step| ScreenEvent::GoTo(JumpDestination::Step(step)).into();
         let mut entries = vec![entry("This branch", "Start", 0, go_to_step(0))];
         for mark in self.tree.marks().iter().rev().take(MAX_JUMP_ENTRIES).rev() {
             let label = self.describe_timeline_mark(mark);
@@ -218,7 +218,7 @@ impl InteractiveRun {
             if branch.is_current {
                 label += " (current)";
             }
-            let event = AppEvent::GoTo(JumpDestination::Node(branch.end));
+            let event = ScreenEvent::GoTo(JumpDestination::Node(branch.end)).into();
             entries.push(entry("Ends of branches", &label, branch.length, event));
         }
         for &run in other_runs.iter().take(MAX_JUMP_ENTRIES) {
@@ -228,7 +228,7 @@ impl InteractiveRun {
         Picker::new("Jump to a step number or event", entries).with_entry_for_typed_number(|step| {
             PickerEntry::new(
                 format!("Step {step}"),
-                AppEvent::GoTo(JumpDestination::Step(step)),
+                ScreenEvent::GoTo(JumpDestination::Step(step)).into(),
             )
         })
     }

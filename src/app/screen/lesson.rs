@@ -4,12 +4,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use crate::app::direction::CycleDirection;
-use crate::app::injection::NodeOperation;
+use crate::app::injection::{Injection, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::pickers::pseudocode_line_picker;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
-use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::lesson::{
     FrameKind, FramePosition, LessonFrame, LessonProgress, QuizChoice, frames_with_learner_steps,
     lesson_frames,
@@ -350,8 +350,20 @@ impl LessonScreen {
         }
     }
 
+    pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
+        let injection = match event {
+            ScreenEvent::GoToFrame(index) => return self.go_to_frame_and_open_linked(index),
+            ScreenEvent::Inject(injection) => injection,
+            ScreenEvent::Deliver(envelope) => Injection::Actions(vec![Action::Deliver(envelope)]),
+            ScreenEvent::GoTo(_) | ScreenEvent::RenameRun(_) => {
+                return Err(InputError::UnsupportedEvent);
+            }
+        };
+        self.scratch_run_screen().inject_and_open(&injection)
+    }
+
     /// Returns a scratch copy of the frame's run. Except in the story, its view is unrestricted.
-    pub(super) fn scratch_run_screen(&self) -> RunScreen {
+    fn scratch_run_screen(&self) -> RunScreen {
         let frame = self.current_frame();
         let mut view = frame.view.clone();
         if !view.framing.is_story() {
@@ -441,7 +453,7 @@ impl LessonScreen {
         }
     }
 
-    pub(in crate::app) fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
+    fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
         if index >= self.frames.len() && self.is_faq_answer {
             return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)));
         }
@@ -573,7 +585,10 @@ impl LessonScreen {
         let mut index = 0;
         for page in self.frames.chunk_by(|frame, next| frame.page == next.page) {
             let label = format!("{} {}", page[0].page, page[0].page_spec().title);
-            entries.push(PickerEntry::new(label, AppEvent::GoToFrame(index)));
+            entries.push(PickerEntry::new(
+                label,
+                ScreenEvent::GoToFrame(index).into(),
+            ));
             index += page.len();
         }
         Picker::new("Jump to a page", entries)

@@ -9,16 +9,14 @@ mod run;
 mod student_test;
 mod task;
 
-use crate::sim::{Action, Envelope};
 use crate::syntax::Scenario;
 
-use super::injection::Injection;
 use super::keymap::{Intent, KeyHint};
 use super::library::ContentLibrary;
 use super::overlay::{HelpPage, Overlay};
 use super::save_data::SaveData;
 use super::view_model::{RunScene, RunViewModel};
-use super::{CloseReason, UpdateResult};
+use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
 
 pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
 pub use exam::ExamScreen;
@@ -187,12 +185,12 @@ impl Screen {
         }
     }
 
-    pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
+    pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match self {
-            Self::Lesson(lesson) => lesson.scratch_run_screen().inject_and_open(injection),
-            Self::Run(run) => run.inject(injection),
-            Self::Task(task) => task.inject(injection),
-            _ => Ok(None),
+            Self::Lesson(lesson) => lesson.handle_event(event),
+            Self::Run(run) => run.handle_event(event),
+            Self::Task(task) => task.handle_event(event),
+            _ => Err(InputError::UnsupportedEvent),
         }
     }
 
@@ -201,38 +199,6 @@ impl Screen {
         match self {
             Self::StudentTest(_) => StudentTestScreen::help_overlay(),
             _ => Overlay::Help(HelpPage::Keys),
-        }
-    }
-
-    /// Delivers a message that the user has clicked on.
-    pub(super) fn deliver_message(&mut self, envelope: Envelope) -> UpdateResult {
-        match self {
-            Self::Run(run) => run.deliver_message(envelope),
-            Self::Task(task) => task.take_step(&Action::Deliver(envelope)),
-            _ => self.inject(&Injection::Actions(vec![Action::Deliver(envelope)])),
-        }
-    }
-
-    pub(super) fn go_to_frame(&mut self, index: usize) -> UpdateResult {
-        match self {
-            Self::Lesson(lesson) => lesson.go_to_frame_and_open_linked(index),
-            _ => Ok(None),
-        }
-    }
-
-    pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
-        match self {
-            Self::Run(run) => run.jump_in_run(destination),
-            Self::Task(task) => task.jump_in_run(destination),
-            _ => Ok(None),
-        }
-    }
-
-    pub(super) fn rename_run(&mut self, title: String) {
-        match self {
-            Self::Run(run) => run.rename(title),
-            Self::Task(task) => task.run.title = title,
-            _ => {}
         }
     }
 

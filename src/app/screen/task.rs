@@ -5,7 +5,7 @@ use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOper
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::{Overlay, STEPS_PER_SLICE};
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
-use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::checker::BreadthFirstSearch;
 use crate::lesson::{LessonFrame, Task};
 use crate::narration::SpoilerLevel;
@@ -165,6 +165,19 @@ impl TaskScreen {
         }
     }
 
+    pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
+        match event {
+            ScreenEvent::GoTo(destination) => self.jump_in_run(destination),
+            ScreenEvent::Inject(injection) => self.inject(&injection),
+            ScreenEvent::Deliver(envelope) => self.take_step(&Action::Deliver(envelope)),
+            ScreenEvent::RenameRun(title) => {
+                self.run.title = title;
+                Ok(None)
+            }
+            ScreenEvent::GoToFrame(_) => Err(InputError::UnsupportedEvent),
+        }
+    }
+
     pub(in crate::app) const fn is_checking_solvability(&self) -> bool {
         matches!(self.solvability, Solvability::Searching(_))
     }
@@ -181,14 +194,14 @@ impl TaskScreen {
         }
     }
 
-    pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
+    fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
         self.run.go_to(destination)?;
         self.reset_selection_and_search();
         Ok(self.close_event_if_solved())
     }
 
     /// Applies `action` as the next step, if the task allows it.
-    pub(super) fn take_step(&mut self, action: &Action) -> UpdateResult {
+    fn take_step(&mut self, action: &Action) -> UpdateResult {
         self.task.check_allowed(self.run_tree(), action)?;
         let result = self.run.apply_action(action, None);
         self.reset_selection_and_search();
@@ -197,7 +210,7 @@ impl TaskScreen {
     }
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
-    pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
+    fn inject(&mut self, injection: &Injection) -> UpdateResult {
         let Some(plan) = self.run.plan_injection(injection)? else {
             return Ok(None);
         };

@@ -13,7 +13,7 @@ use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::pickers::bug_picker;
 use crate::app::screen::Screen;
 use crate::app::view_model::RunViewModel;
-use crate::app::{AppEvent, InputError, UpdateResult};
+use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{HideableConcept, Wording};
 use crate::sim::{Action, next_request};
 
@@ -90,12 +90,8 @@ impl App {
     }
 
     fn step_number(&self) -> Option<u32> {
-        match self.top_screen() {
-            Screen::Lesson(lesson) => Some(lesson.current_frame().run.step_number()),
-            Screen::Run(screen) => Some(screen.run_tree().step_number()),
-            Screen::Task(task) => Some(task.run_tree().step_number()),
-            _ => None,
-        }
+        let screen = Some(self.top_screen()).filter(|screen| screen.accepts_injections())?;
+        Some(screen.run_scene()?.run.step_number())
     }
 
     /// Returns `true` if `key` only ends the blanking, or belongs to the previous input.
@@ -137,7 +133,7 @@ impl App {
         }
         match target {
             ClickTarget::Message(envelope) => {
-                self.top_screen_mut().deliver_message(envelope.clone())
+                Ok(Some(ScreenEvent::Deliver(envelope.clone()).into()))
             }
             ClickTarget::Node(process) if self.top_screen().accepts_injections() => {
                 Ok(Some(AppEvent::Inspect(*process)))
@@ -227,9 +223,8 @@ impl App {
             },
             Intent::Heal => {
                 self.view_model_if_intent_available(intent)?;
-                return Ok(Some(AppEvent::Inject(Injection::Actions(vec![
-                    Action::Heal,
-                ]))));
+                let heal = Injection::Actions(vec![Action::Heal]);
+                return Ok(Some(ScreenEvent::Inject(heal).into()));
             }
             Intent::ReplayWithoutBug => {
                 self.view_model_if_intent_available(intent)?;

@@ -6,7 +6,7 @@ use crate::app::library::SavedRun;
 use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
 use crate::app::screen::{ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen};
-use crate::app::{AppEvent, CloseReason, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
 use crate::sim::rng::Rng;
 use crate::syntax::{Lesson, is_lesson_source};
@@ -127,9 +127,7 @@ impl App {
                 self.save_and_close_screens();
                 self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
             }
-            AppEvent::GoToFrame(index) => self.top_screen_mut().go_to_frame(index),
-            AppEvent::GoTo(destination) => self.top_screen_mut().jump_in_run(destination),
-            AppEvent::Inject(injection) => self.top_screen_mut().inject(&injection),
+            AppEvent::ToScreen(event) => self.top_screen_mut().handle_event(event),
             AppEvent::Inspect(process) => {
                 self.panel.inspected = Some(process);
                 self.panel.open_tab(PanelTab::State);
@@ -140,10 +138,6 @@ impl App {
                 AppEvent::OpenOverlay(Overlay::Search(Box::new(search)))
             })),
             AppEvent::ApplyOptions(options) => self.apply_options(&options),
-            AppEvent::RenameRun(title) => {
-                self.top_screen_mut().rename_run(title);
-                Ok(None)
-            }
             AppEvent::SaveRunAs(path) => {
                 if let Some(scenario) = self.top_screen().to_scenario() {
                     let contents = scenario.to_ron();
@@ -225,7 +219,7 @@ impl App {
     fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
         self.preferences = options.preferences;
         let Screen::Run(screen) = self.top_screen_mut() else {
-            return Ok(None);
+            return Err(InputError::UnsupportedEvent);
         };
         let result = screen.apply_options(options);
         self.show_costs_in_timed_mode();

@@ -14,12 +14,10 @@ use crate::app::library::{ContentLibrary, SavedRun};
 use crate::app::overlay::{DisplayPreferences, Overlay, RunOptions};
 use crate::app::save_data::{AutosaveFile, DEFAULT_RUN_TITLE};
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
-use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
+use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{SpoilerLevel, ViewOptions, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
-use crate::sim::{
-    Action, CommandSubmissionMode, Envelope, Setup, SetupError, TimingSettings, next_request,
-};
+use crate::sim::{Action, CommandSubmissionMode, Setup, SetupError, TimingSettings, next_request};
 use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{BugFreeReplayPlan, NodeId, RunTree};
 
@@ -343,6 +341,23 @@ impl RunScreen {
         Ok(None)
     }
 
+    pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
+        match event {
+            ScreenEvent::GoTo(destination) => self.jump_in_run(destination),
+            ScreenEvent::Inject(injection) => self.inject(&injection),
+            ScreenEvent::Deliver(envelope) => {
+                self.is_playing = false;
+                self.take_step(&Action::Deliver(envelope))
+            }
+            ScreenEvent::RenameRun(title) => {
+                self.run.title = title;
+                self.mark_unsaved();
+                Ok(None)
+            }
+            ScreenEvent::GoToFrame(_) => Err(InputError::UnsupportedEvent),
+        }
+    }
+
     /// Handles the intents that pause autoplay.
     fn handle_pausing_intent(&mut self, intent: Intent, library: &ContentLibrary) -> UpdateResult {
         // A timed run never ends, so the clicker returns to the lesson instead of stepping.
@@ -403,18 +418,13 @@ impl RunScreen {
         self.on_run_changed(VecDeque::new());
     }
 
-    pub(super) fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
+    fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
         self.run.go_to(destination)?;
         self.on_run_changed(VecDeque::new());
         Ok(None)
     }
 
-    pub(super) fn deliver_message(&mut self, envelope: Envelope) -> UpdateResult {
-        self.is_playing = false;
-        self.take_step(&Action::Deliver(envelope))
-    }
-
-    pub(super) fn inject(&mut self, injection: &Injection) -> UpdateResult {
+    fn inject(&mut self, injection: &Injection) -> UpdateResult {
         let Some(plan) = self.run.plan_injection(injection)? else {
             return Ok(None);
         };
@@ -460,11 +470,6 @@ impl RunScreen {
             return Ok(None);
         }
         self.inject(&Injection::Actions(actions))
-    }
-
-    pub(super) fn rename(&mut self, title: String) {
-        self.run.title = title;
-        self.mark_unsaved();
     }
 
     fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
