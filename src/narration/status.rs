@@ -1,9 +1,10 @@
 //! Status lines for a process's box: what it is counting or waiting for.
 
 use crate::protocol::{Leader, MessageKind, PValue, Phase, ProcessId, Replica, Scout};
-use crate::sim::format::format_count;
+use crate::sim::format::{comma_separated, format_count};
 use crate::sim::{ProcessRef, World};
 
+use super::notation::{LabelLength, pvalue_label};
 use super::phrases::{first_that_fits, format_n_more};
 use super::view_options::ViewOptions;
 use super::visibility::{HideableConcept, ProcessField};
@@ -101,8 +102,18 @@ impl LeaderStatus<'_> {
             scout.pvalues.iter().next()?,
             scout.pvalues.iter().next_back()?,
         );
+        if lowest.slot != highest.slot {
+            return None;
+        }
         let command = self.view.command_name(highest.command);
-        (lowest.slot == highest.slot).then(|| format!("knows of a vote for {command}"))
+        let in_words = format!("knows of a vote for {command}");
+        if self.view.is_plain_english() {
+            return Some(in_words);
+        }
+        let label = |&pvalue| pvalue_label(self.view, pvalue, LabelLength::Full);
+        let pvalues = comma_separated(scout.pvalues.iter().map(label));
+        let in_notation = format!("reported so far: {pvalues}");
+        Some(first_that_fits(self.width, [in_notation, in_words]))
     }
 
     /// Lists commanders by slot, lowest first, because replicas are waiting for that one. Those of
@@ -126,7 +137,9 @@ impl LeaderStatus<'_> {
         let [tally, short_tally] = self.replies_needed_labels(Phase::Two, waitfor_len);
         let in_full = if ballot != leader.ballot_num && view.shows_concept(HideableConcept::Ballots)
         {
-            format!("slot {slot} {tally} in {ballot}")
+            let wordings =
+                ["in ballot", "in"].map(|within| format!("slot {slot} {tally} {within} {ballot}"));
+            first_that_fits(self.width, wordings)
         } else if !view.is_plain_english() {
             format!("commander for slot {slot} {tally}")
         } else if leader.proposals.len() == 1 {

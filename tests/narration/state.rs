@@ -295,3 +295,22 @@ fn command_names_replace_the_letters_in_nested_values() {
         "[(1, Ann), (2, Bob)]"
     );
 }
+
+#[test]
+fn status_names_reported_pvalues_and_older_ballots_if_they_fit() {
+    let script = format!(
+        "{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0; elect L0; deliver L0>A0; deliver A0>L0"
+    );
+    let world = Run::new(RIVALS, &script).state.world;
+    let status = |view, width| process_status_lines(&view, &world, "L0".parse().unwrap(), width);
+    assert_eq!(
+        status(notation(), 40)[1..],
+        [
+            "reported so far: ⟨0.0, 1, A⟩",
+            "slot 1 needs 1 more vote in ballot 0.0"
+        ]
+    );
+    assert_eq!(status(notation(), 31)[2], "slot 1 needs 1 more vote in 0.0");
+    assert_eq!(status(notation(), 24)[1], "knows of a vote for A");
+    assert_eq!(status(words(), 40)[1], "knows of a vote for A");
+}

@@ -341,3 +341,19 @@ fn replica_announces_a_reconfiguration() {
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 6."
     );
 }
+
+#[test]
+fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
+    let requests = "request C0 put k v; deliver C0>R0; ".repeat(4);
+    let decide = |slot| format!("deliver R0>L0 propose({slot}); deliver L0>A0; deliver A0>L0");
+    let [first, second] = ["1, A", "2, B"].map(decide);
+    let mut run = Run::new(
+        "cluster: (acceptors: 1, leaders: 1, replicas: 1), rules: (window: 2)",
+        &format!("elect L0; deliver L0>A0; deliver A0>L0; {requests} {first}; {second}"),
+    );
+    run.play("deliver L0>R0 decision(2, B)");
+    assert_eq!(
+        run.narrate(&notation(), "deliver L0>R0 decision(1, A)"),
+        "R0 performs A, then B. It also proposes C for slot 3 and D for slot 4."
+    );
+}

@@ -1,6 +1,6 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
-use crate::narration::phrases::PhraseFormatter;
+use crate::narration::phrases::{PhraseFormatter, join_with_and};
 use crate::narration::view_options::StoryFraming;
 use crate::protocol::{CommandId, Configuration, HandlerBranch, ReplicaBranch, ReplicaId, Slot};
 use crate::sim::Step;
@@ -151,9 +151,16 @@ impl<'a> ReplicaStepNarrator<'a> {
     /// Returns `A for slot 1`, naming the slot even in the story, or `A and B for slots 1 and 2`.
     fn proposal_list(&self) -> String {
         match self.proposed[..] {
-            [(slot, command)] => format!("{} for slot {slot}", self.phrases.command_name(command)),
+            [_] => self.paired_proposal_list(),
             _ => self.phrases.proposal_list(&self.proposed),
         }
+    }
+
+    /// Returns `A for slot 1 and B for slot 2`.
+    fn paired_proposal_list(&self) -> String {
+        let pair =
+            |&(slot, command)| format!("{} for slot {slot}", self.phrases.command_name(command));
+        join_with_and(self.proposed.iter().map(pair))
     }
 
     fn describe_proposals(&self) -> StepDescription {
@@ -331,6 +338,10 @@ impl<'a> ReplicaStepNarrator<'a> {
             return description;
         }
         let proposes = self.phrases.notation_or_words("proposes", "suggests");
-        description.with_sentence(&format!("It also {proposes} {}.", self.proposal_list()))
+        let StepDescription { text, summary } = description;
+        let lists = [self.paired_proposal_list(), self.proposal_list()];
+        let texts = lists.map(|list| format!("{text} It also {proposes} {list}."));
+        let text = first_fitting_narration(texts);
+        StepDescription { text, summary }
     }
 }
