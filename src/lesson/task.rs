@@ -123,7 +123,10 @@ impl Task {
         if taken.eq(self.solution.iter().take(steps.len())) {
             return self.solution.get(steps.len()).cloned();
         }
-        match self.new_solution_search(run).advance(MAX_HINT_SEARCH_STEPS)? {
+        match self
+            .new_solution_search(run)
+            .advance(MAX_HINT_SEARCH_STEPS)?
+        {
             SearchOutcome::Found { actions } => actions.first().cloned(),
             SearchOutcome::Exhausted | SearchOutcome::LimitReached(_) => None,
         }

@@ -129,7 +129,7 @@ impl History {
                 self.promises.entry(ballot).or_default().insert(acceptor);
             }
             (_, HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { .. })) => {
-                self.has_discarded_pvalues = true
+                self.has_discarded_pvalues = true;
             }
             (_, HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })) => {
                 *self.commanders.entry(pvalue).or_default() += 1;

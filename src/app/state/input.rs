@@ -55,7 +55,7 @@ impl App {
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
         match target {
             ClickTarget::Key(key) => self.handle_key(*key),
-            _ => self.run_input_handler(|app| app.route_click(target)),
+            _ => self.run_input_handler(|app| Ok(app.route_click(target))),
         }
     }
 
@@ -123,26 +123,24 @@ impl App {
         Ok(Some(event))
     }
 
-    fn route_click(&mut self, target: &ClickTarget) -> UpdateResult {
+    fn route_click(&mut self, target: &ClickTarget) -> Option<AppEvent> {
         if let Some(overlay) = &mut self.overlay {
             let event = overlay.handle_click(target);
             if event.is_some() {
                 self.overlay = None;
             }
-            return Ok(event);
+            return event;
         }
         match target {
-            ClickTarget::Message(envelope) => {
-                Ok(Some(ScreenEvent::Deliver(envelope.clone()).into()))
-            }
+            ClickTarget::Message(envelope) => Some(ScreenEvent::Deliver(envelope.clone()).into()),
             ClickTarget::Node(process) if self.top_screen().accepts_injections() => {
-                Ok(Some(AppEvent::Inspect(*process)))
+                Some(AppEvent::Inspect(*process))
             }
             ClickTarget::Tab(tab) => {
                 self.panel.open_tab(*tab);
-                Ok(None)
+                None
             }
-            _ => Ok(None),
+            _ => None,
         }
     }
 

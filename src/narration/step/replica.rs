@@ -48,10 +48,10 @@ impl<'a> ReplicaStepNarrator<'a> {
         for branch in step.handler_branches() {
             match *branch {
                 HandlerBranch::Replica(ReplicaBranch::Propose { slot, command }) => {
-                    proposed.push((slot, command))
+                    proposed.push((slot, command));
                 }
                 HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => {
-                    performed.push((slot, command))
+                    performed.push((slot, command));
                 }
                 _ => {}
             }

@@ -53,7 +53,7 @@ impl LeaderStepNarrator<'_> {
     fn describe_counted_vote(self, pvalue: PValue, count: QuorumProgress) -> StepDescription {
         let Self { phrases, id, .. } = self;
         let voters = self.step.after.history().voters(&pvalue);
-        let (has, votes) = self.verb_and_reply_count(count, voters, "vote");
+        let (has, vote_count) = self.verb_and_reply_count(count, voters, "vote");
         let name = phrases.command_name(pvalue.command);
         let triple = phrases.pvalue_notation(pvalue);
         let proposal = self.commander_proposal_phrase(pvalue);
@@ -62,8 +62,8 @@ impl LeaderStepNarrator<'_> {
         let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
         StepDescription {
             text: phrases.notation_or_words(
-                format!("{id} {has} {votes} for {triple} and needs {more} more."),
-                format!("{id} {has} {votes} for {proposal} and needs {more} more."),
+                format!("{id} {has} {vote_count} for {triple} and needs {more} more."),
+                format!("{id} {has} {vote_count} for {proposal} and needs {more} more."),
             ),
             summary: first_fitting_summary([format!("{needs} for {name}"), needs]),
         }
@@ -72,7 +72,7 @@ impl LeaderStepNarrator<'_> {
     fn describe_decision(self, pvalue: PValue, count: QuorumProgress) -> StepDescription {
         let Self { phrases, id, .. } = self;
         let voters = self.step.after.history().voters(&pvalue);
-        let (has, votes) = self.verb_and_reply_count(count, voters, "vote");
+        let (has, vote_count) = self.verb_and_reply_count(count, voters, "vote");
         let slot = pvalue.slot;
         let name = phrases.command_name(pvalue.command);
         let triple = phrases.pvalue_notation(pvalue);
@@ -80,8 +80,10 @@ impl LeaderStepNarrator<'_> {
         let replicas = phrases.process_list(replicas, "the replicas");
         StepDescription {
             text: phrases.notation_or_words(
-                format!("{id} {has} {votes} for {triple} and sends decision({slot}, {name})."),
-                format!("{id} {has} {votes} and tells {replicas} that {name} gets slot {slot}."),
+                format!("{id} {has} {vote_count} for {triple} and sends decision({slot}, {name})."),
+                format!(
+                    "{id} {has} {vote_count} and tells {replicas} that {name} gets slot {slot}."
+                ),
             ),
             summary: format!("{id} decides {name} for slot {slot}"),
         }

@@ -42,11 +42,11 @@ impl LeaderStepNarrator<'_> {
     fn describe_last_promise(self, ballot: Ballot, count: QuorumProgress) -> StepDescription {
         let id = self.id;
         let promisers = self.step.after.history().acceptors_that_promised(ballot);
-        let (has, promises) = self.verb_and_reply_count(count, promisers, "promise");
+        let (has, promise_count) = self.verb_and_reply_count(count, promisers, "promise");
         StepDescription {
             text: self.phrases.notation_or_words(
-                format!("{id} {has} {promises}, so its scout sends adopted({ballot})."),
-                format!("{id} {has} {promises}, which is enough."),
+                format!("{id} {has} {promise_count}, so its scout sends adopted({ballot})."),
+                format!("{id} {has} {promise_count}, which is enough."),
             ),
             summary: format!("{id} {has} enough promises"),
         }
@@ -60,10 +60,10 @@ impl LeaderStepNarrator<'_> {
     ) -> StepDescription {
         let Self { phrases, id, .. } = self;
         let promisers = self.step.after.history().acceptors_that_promised(ballot);
-        let (has, promises) = self.verb_and_reply_count(count, promisers, "promise");
+        let (has, promise_count) = self.verb_and_reply_count(count, promisers, "promise");
         let missing = usize::from(count.still_needed);
         let more = spell_number(missing);
-        let progress = format!("{id} {has} {promises} and needs {more} more.");
+        let progress = format!("{id} {has} {promise_count} and needs {more} more.");
         let with_report = |report| format!("{progress} {from} reports {report}.");
         let reported = self
             .delivered_message()
@@ -76,7 +76,9 @@ impl LeaderStepNarrator<'_> {
                         first_fitting_narration([pvalues, pvalue_count].map(with_report))
                     }
                     None => {
-                        format!("{id} {has} {promises} for ballot {ballot} and needs {more} more.")
+                        format!(
+                            "{id} {has} {promise_count} for ballot {ballot} and needs {more} more."
+                        )
                     }
                 },
                 match reported.format_plain_english(phrases) {
