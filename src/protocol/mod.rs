@@ -40,7 +40,6 @@ mod handler_branch;
 mod known_configurations;
 mod leader;
 mod message;
-mod notation;
 mod process;
 mod replica;
 mod role;
@@ -69,7 +68,6 @@ pub use handler_branch::{
 pub use known_configurations::KnownConfigurations;
 pub use leader::Leader;
 pub use message::{Message, MessageKind};
-pub use notation::{BallotNum, ParseNameError};
 pub use process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 pub use replica::Replica;
 pub use role::Role;

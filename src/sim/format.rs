@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use crate::protocol::{Ballot, BallotNum};
+use crate::protocol::Ballot;
+use crate::sim::BallotNum;
 
 /// Formats a count with its noun and thousands separators: `1 step`, `12,345 steps`.
 pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> String {

@@ -3,9 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::protocol::{
-    AcceptorId, Cluster, LeaderId, ParseNameError, ProcessId, ReplicaId, ServerId,
-};
+use crate::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, ServerId};
+use crate::sim::ParseNameError;
 
 /// A machine. All processes on it crash and restart together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -20,6 +20,7 @@ mod history;
 mod invariants;
 mod machine;
 mod network;
+mod notation;
 mod partition;
 mod predicate;
 mod process;
@@ -40,6 +41,7 @@ pub(crate) use invariants::violates_agreement;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use network::{Envelope, Network};
+pub use notation::{BallotNum, ParseNameError};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
 pub use predicate::{

@@ -2,9 +2,8 @@
 
 use std::fmt;
 
-use crate::protocol::{
-    AcceptorId, Ballot, BallotNum, CommandId, KeyValueStore, PValue, SharedMap, Slot,
-};
+use crate::protocol::{AcceptorId, Ballot, CommandId, KeyValueStore, PValue, SharedMap, Slot};
+use crate::sim::BallotNum;
 
 /// A variable's name, as in the paper, and its value.
 pub type NamedField = (&'static str, FieldValue);

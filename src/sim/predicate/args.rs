@@ -8,8 +8,9 @@ use serde::de::{Error as _, Unexpected};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::protocol::{
-    AcceptorId, Ballot, BallotNum, CommandId, LeaderId, MessageKind, ProcessId, ReplicaId, Slot,
+    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, ProcessId, ReplicaId, Slot,
 };
+use crate::sim::BallotNum;
 use crate::sim::Machine;
 
 use super::MessagePattern;

@@ -3,7 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::protocol::{Message, MessageKind, ParseNameError};
+use crate::protocol::{Message, MessageKind};
+use crate::sim::ParseNameError;
 
 /// Matches either every message of a kind (`p1a`) or one with given fields (`p1a(0.0)`).
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -6,9 +6,10 @@ mod message_pattern;
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::{
-    AcceptorId, Ballot, BallotNum, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId,
-    SharedMap, Slot,
+    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId, SharedMap,
+    Slot,
 };
+use crate::sim::BallotNum;
 
 use super::{Envelope, History, Machine, ProcessRef, SetupError, State, World};
 use args::MentionsMachines;

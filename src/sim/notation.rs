@@ -6,7 +6,7 @@ use std::fmt;
 use std::num::ParseIntError;
 use std::str::FromStr;
 
-use super::{
+use crate::protocol::{
     AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, OptionChange,
     PValue, ProcessId, ReplicaId, ServerId, SetChange, SharedSet, Slot,
 };
