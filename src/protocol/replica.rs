@@ -60,7 +60,7 @@ impl Role for Replica {
         match *message {
             Message::Request { command } => self.on_request(ctx, command, effects),
             Message::Decision { slot, command } => self.on_decision(ctx, slot, command, effects),
-            Message::Learn { slot } => self.on_learn(from, slot, effects),
+            Message::Learn { slot } => self.on_learn_request(from, slot, effects),
             _ => {}
         }
     }
@@ -330,7 +330,7 @@ impl Replica {
     }
 
     /// Sends the decision of `slot` to the replica that asked for it, if it is known.
-    fn on_learn(&self, from: ProcessId, slot: Slot, effects: &mut Effects) {
+    fn on_learn_request(&self, from: ProcessId, slot: Slot, effects: &mut Effects) {
         let known = self.decisions.get(&slot).copied();
         effects.record_branch(ReplicaBranch::Learn { slot, known });
         if let Some(command) = known {

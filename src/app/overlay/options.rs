@@ -277,7 +277,7 @@ impl MenuSetting {
                 .saturating_add_signed(direction.sign())
                 .clamp(min, max.max(value))
         };
-        let millis = |value, notches| next_preset_duration(value, notches, direction);
+        let millis = |value, notches| adjacent_preset_duration(value, notches, direction);
         match self {
             Self::Acceptors | Self::Leaders | Self::Replicas if cluster.is_colocated => {
                 *cluster = Cluster::colocated(
@@ -438,7 +438,11 @@ fn cycle_to_neighbor<T: Copy>(
 }
 
 /// Returns the next preset above or below `value`. `notches` holds the presets in milliseconds.
-fn next_preset_duration(value: Duration, notches: &[u64], direction: CycleDirection) -> Duration {
+fn adjacent_preset_duration(
+    value: Duration,
+    notches: &[u64],
+    direction: CycleDirection,
+) -> Duration {
     let mut notches = notches.iter().map(|millis| Duration::from_millis(*millis));
     let next = match direction {
         CycleDirection::Previous => notches.rfind(|notch| *notch < value),
