@@ -58,7 +58,7 @@ pub(super) enum InputError {
     NoClient,
     #[error("No client is up.")]
     NoClientIsUp,
-    #[error("This run has no bug that a replay could turn off.")]
+    #[error("This run has no bug to turn off.")]
     NoBugToFix,
     #[error("Back-off applies only in timed mode. Press t to turn it on.")]
     NotTimed,

@@ -113,7 +113,7 @@ impl<'a> PhraseFormatter<'a> {
         Self { view, first_slot }
     }
 
-    /// Returns whichever of the two texts is in the view's wording.
+    /// Returns the notation or the plain-English text, depending on the view.
     pub(super) fn notation_or_words<T>(self, notation: T, words: T) -> T {
         match self.view.effective_wording() {
             Wording::Notation => notation,
