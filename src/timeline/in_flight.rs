@@ -17,7 +17,7 @@ pub struct InFlightMessage {
     pub relevance: MessageRelevance,
     /// Whether it can't be delivered now, because its receiver is down or its link is cut.
     pub is_held: bool,
-    /// The key that selects it, from 1 to 9. See [`RunTree::messages_in_flight`](super::RunTree::messages).
+    /// The key that selects it, from 1 to 9. See [`RunTree::messages_in_flight`](super::RunTree::messages_in_flight).
     pub digit: Option<u8>,
 }
 
