@@ -22,7 +22,7 @@ use super::settings::{InvalidTiming, TimingSettings};
 /// let mut simulation = Simulation::new(State::new(&Setup::default())?, settings)?;
 /// simulation.run_until(Duration::from_secs(3))?;
 /// // A command takes six message delays of 100 ms.
-/// assert_eq!(simulation.clock().metrics().command_count(), 5);
+/// assert_eq!(simulation.clock().metrics().completed_command_count(), 5);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 #[derive(Clone, Debug)]
