@@ -64,8 +64,8 @@ pub(super) enum InputError {
     NotTimed,
     #[error("A reconfiguration needs a standby acceptor and a client that is up.")]
     CannotReconfigure,
-    #[error("{remark}")]
-    AlreadyPreempted { remark: String },
+    #[error("{}", .remark.as_deref().unwrap_or("A rival has already taken over."))]
+    AlreadyPreempted { remark: Option<String> },
     #[error("{}", format_as_sentence(.0))]
     Injection(#[from] InjectionError),
     #[error("{}", format_as_sentence(.0))]

@@ -70,33 +70,40 @@ pub(super) enum InjectionError {
 }
 
 /// The actions that an injection expands to.
-#[derive(Default)]
-pub(super) struct InjectionPlan {
-    /// Applied immediately.
-    pub(super) immediate: Vec<Action>,
-    /// Applied afterward, one per step.
-    pub(super) queued: Vec<Action>,
+pub(super) enum InjectionPlan {
+    /// Actions that are applied at once, and undone together.
+    Group(Vec<Action>),
+    /// The steps of a preemption, which are played and undone one at a time. There are none if a
+    /// rival has already taken over.
+    Preemption(Vec<Action>),
 }
 
 impl Injection {
     pub(super) fn plan_actions(&self, world: &World) -> Result<InjectionPlan, InjectionError> {
-        let mut plan = InjectionPlan::default();
-        plan.immediate = match self {
-            Self::OnNode(NodeOperation::Preempt, machine) => {
-                plan.queued = plan_preemption(world, leader_on_machine(*machine)?)?;
-                let first = plan.queued.len().min(1);
-                plan.queued.drain(..first).collect()
+        use NodeOperation::{Crash, Elect, Inspect, Preempt, Resend, Restart, WipeDisk};
+        let actions = match *self {
+            Self::OnNode(Preempt, machine) => {
+                let steps = plan_preemption(world, leader_on_machine(machine)?)?;
+                return Ok(InjectionPlan::Preemption(steps));
             }
-            Self::OnNode(operation, machine) => {
-                node_operation_actions(*operation, *machine, world)?
+            Self::OnNode(Crash, machine) => vec![Action::Crash(machine)],
+            Self::OnNode(Restart, machine) if world.is_machine_up(machine) => {
+                return Err(InjectionError::NotDown(machine));
             }
-            Self::OnMessage(operation, envelope) => {
-                vec![message_operation_action(*operation, envelope, world)?]
+            Self::OnNode(Restart, machine) => vec![Action::Restart(machine)],
+            Self::OnNode(WipeDisk, machine) => vec![Action::Wipe(machine)],
+            Self::OnNode(Resend, machine) => vec![resend_or_ping_action(machine, world)?],
+            Self::OnNode(Elect, machine) => {
+                vec![Action::StartElection(leader_on_machine(machine)?)]
             }
-            Self::Isolate(side) => vec![isolate_side_action(side, world)?],
-            Self::Actions(actions) => actions.clone(),
+            Self::OnNode(Inspect, _) => Vec::new(),
+            Self::OnMessage(operation, ref envelope) => {
+                vec![message_operation_action(operation, envelope, world)?]
+            }
+            Self::Isolate(ref side) => vec![isolate_side_action(side, world)?],
+            Self::Actions(ref actions) => actions.clone(),
         };
-        Ok(plan)
+        Ok(InjectionPlan::Group(actions))
     }
 }
 
@@ -171,25 +178,6 @@ impl NodeOperation {
             Self::WipeDisk | Self::Inspect => "No such node is on screen.",
         }
     }
-}
-
-fn node_operation_actions(
-    operation: NodeOperation,
-    machine: Machine,
-    world: &World,
-) -> Result<Vec<Action>, InjectionError> {
-    let action = match operation {
-        NodeOperation::Crash => Action::Crash(machine),
-        NodeOperation::Restart if world.is_machine_up(machine) => {
-            return Err(InjectionError::NotDown(machine));
-        }
-        NodeOperation::Restart => Action::Restart(machine),
-        NodeOperation::WipeDisk => Action::Wipe(machine),
-        NodeOperation::Resend => resend_or_ping_action(machine, world)?,
-        NodeOperation::Elect => Action::StartElection(leader_on_machine(machine)?),
-        NodeOperation::Preempt | NodeOperation::Inspect => return Ok(Vec::new()),
-    };
-    Ok(vec![action])
 }
 
 fn resend_or_ping_action(machine: Machine, world: &World) -> Result<Action, InjectionError> {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::app::direction::CycleDirection;
-use crate::app::injection::{Injection, MessageOperation, NodeOperation, is_client};
+use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::view_model::{PromptTargets, RunViewModel};
@@ -332,11 +332,8 @@ impl TargetPrompt {
                 };
                 format!("cut {} off from the rest.{clients}", join_with_and(side))
             }
-            _ => match suggestion
-                .plan_actions(&self.state.world)
-                .map(|plan| plan.immediate)
-            {
-                Ok(actions) => actions
+            _ => match suggestion.plan_actions(&self.state.world) {
+                Ok(InjectionPlan::Group(actions) | InjectionPlan::Preemption(actions)) => actions
                     .iter()
                     .map(|action| self.describe_planned_action(action))
                     .collect(),

@@ -1,17 +1,15 @@
-//! A run that the user steps through, as in the sandbox or a task.
+//! A run that the user steps through: what the run screen and the task screen have in common.
 
 use std::time::Duration;
 
 use crate::app::direction::CycleDirection;
-use crate::app::injection::{Injection, InjectionPlan};
+use crate::app::keymap::Intent;
 use crate::app::library::SavedRun;
-use crate::app::overlay::{Picker, PickerEntry};
+use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
-use crate::app::{AppEvent, InputError, ScreenEvent};
-use crate::narration::{
-    HideableConcept, SpoilerLevel, ViewOptions, stale_leader_remark, summarize_step,
-};
-use crate::sim::{Action, NotEnabled};
+use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
+use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions, summarize_step};
+use crate::sim::{Action, Envelope, NotEnabled};
 use crate::syntax::Scenario;
 use crate::timeline::{MarkKind, NodeId, RunTree, TimelineMark};
 
@@ -25,6 +23,9 @@ pub(in crate::app) struct InteractiveRun {
     pub(super) view: ViewOptions,
     /// The earliest step that the user can rewind to.
     pub(super) first_step: u32,
+    /// The action that Space applies. The screen sets it whenever the run changes, and the arrow
+    /// keys replace it with a delivery.
+    pub(super) next_action: Option<Action>,
 }
 
 /// A recorded state to move to.
@@ -52,6 +53,7 @@ impl InteractiveRun {
             first_step: tree.step_number(),
             tree,
             view,
+            next_action: None,
         }
     }
 
@@ -68,17 +70,38 @@ impl InteractiveRun {
         self.tree.to_scenario(&self.title, &self.view)
     }
 
-    pub(super) fn run_scene<'a>(
-        &'a self,
-        next_action: Option<&Action>,
-        presentation: PresentationMode<'a>,
-    ) -> RunScene<'a> {
+    pub(super) fn run_scene<'a>(&'a self, presentation: PresentationMode<'a>) -> RunScene<'a> {
         RunScene {
             run: &self.tree,
             view: self.view.clone(),
-            next_action: next_action.cloned(),
+            next_action: self.next_action.clone(),
             presentation,
         }
+    }
+
+    /// Handles the keys that select a message or move through the run.
+    ///
+    /// A key that would change the run becomes a [`ScreenEvent`], so that it reaches the screen in
+    /// the same way as a click or an entry of the jump list.
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
+        let go_to = |destination| ScreenEvent::GoTo(destination).into();
+        let event = match intent {
+            Intent::Up => return self.select_adjacent_message(CycleDirection::Previous),
+            Intent::Down => return self.select_adjacent_message(CycleDirection::Next),
+            Intent::Digit(digit) => ScreenEvent::Deliver(self.message_with_digit(digit)?).into(),
+            Intent::Back | Intent::Retreat if self.is_past_first_step() => {
+                go_to(JumpDestination::Previous)
+            }
+            Intent::Back | Intent::Retreat => AppEvent::CloseScreen(CloseReason::WentBack),
+            Intent::Forward if self.tree.steps_ahead() == 0 => return Err(InputError::AtLastStep),
+            Intent::Forward => go_to(JumpDestination::Next),
+            Intent::First | Intent::Reset => go_to(JumpDestination::Start),
+            Intent::Last => go_to(JumpDestination::End),
+            Intent::Jump => self.open_jump_picker(&[]),
+            Intent::Quit => AppEvent::CloseScreen(CloseReason::Closed),
+            _ => return Err(InputError::Unsupported(intent)),
+        };
+        Ok(Some(event))
     }
 
     pub(super) fn go_to(&mut self, destination: JumpDestination) -> Result<(), InputError> {
@@ -97,18 +120,13 @@ impl InteractiveRun {
         Ok(())
     }
 
-    /// Returns `true` if `action` is the recorded next step.
-    pub(super) fn is_recorded_next_step(&self, action: &Action) -> bool {
-        self.tree.next_action() == Some(action)
-    }
-
     /// Applies `action`. In timed mode, it happens at the virtual `time` unless that has passed.
     pub(super) fn apply_action(
         &mut self,
         action: &Action,
         time: Option<Duration>,
     ) -> Result<(), NotEnabled> {
-        let starts_branch = self.tree.steps_ahead() > 0 && !self.is_recorded_next_step(action);
+        let starts_branch = self.tree.next_action().is_some_and(|next| next != action);
         self.tree
             .apply_at_time(time.unwrap_or_default(), action.clone())?;
         let step = self.tree.last_step().expect("a step was just taken");
@@ -124,38 +142,31 @@ impl InteractiveRun {
         Ok(())
     }
 
-    /// Returns the actions that carry out `injection`, or `None` if there is nothing to do.
-    pub(super) fn plan_injection(
-        &self,
-        injection: &Injection,
-    ) -> Result<Option<InjectionPlan>, InputError> {
-        let plan = injection.plan_actions(self.tree.world())?;
-        if !plan.immediate.is_empty() {
-            return Ok(Some(plan));
-        }
-        match stale_leader_remark(&self.view, self.tree.world()) {
-            Some(remark) => Err(InputError::AlreadyPreempted { remark }),
-            None => Ok(None),
-        }
+    /// Applies `actions` as one undo group, stopping at the first one that fails.
+    pub(super) fn apply_group(
+        &mut self,
+        actions: &[Action],
+        time: Option<Duration>,
+    ) -> Result<(), NotEnabled> {
+        let before = self.tree.step_number();
+        let result = actions
+            .iter()
+            .try_for_each(|action| self.apply_action(action, time));
+        self.tree.group_steps_since(before);
+        result
     }
 
-    /// Returns the delivery of the message that is labeled with `digit`.
-    pub(super) fn deliver_action_for_digit(&self, digit: u8) -> Result<Action, InputError> {
-        let model = self.view_model_with_digits(None);
+    fn message_with_digit(&self, digit: u8) -> Result<Envelope, InputError> {
+        let model = self.view_model_with_digits();
         let mut messages = model.messages().iter();
         match messages.find(|message| message.digit == Some(digit)) {
-            Some(message) => Ok(Action::Deliver(message.envelope.clone())),
+            Some(message) => Ok(message.envelope.clone()),
             None => Err(InputError::NoSuchDigit((b'0' + digit).into())),
         }
     }
 
-    /// Returns the delivery of the message before or after the one that `selected` targets.
-    pub(super) fn adjacent_delivery(
-        &self,
-        selected: Option<&Action>,
-        direction: CycleDirection,
-    ) -> Result<Action, InputError> {
-        let model = self.view_model_with_digits(selected);
+    fn select_adjacent_message(&mut self, direction: CycleDirection) -> UpdateResult {
+        let model = self.view_model_with_digits();
         let mut messages: Vec<_> = model.messages_in_flight().collect();
         messages.sort_by_key(|message| {
             let is_deliverable = message.state == MessageState::Deliverable;
@@ -167,16 +178,17 @@ impl InteractiveRun {
         let index = direction
             .next_selection(selected, messages.len())
             .ok_or(InputError::NoMessageInFlight)?;
-        Ok(Action::Deliver(messages[index].envelope.clone()))
+        self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
+        Ok(None)
     }
 
-    fn view_model_with_digits(&self, next_action: Option<&Action>) -> RunViewModel<'_> {
+    fn view_model_with_digits(&self) -> RunViewModel<'_> {
         let presentation = PresentationMode::Interactive {
             shows_digits: true,
             spoiler_level: SpoilerLevel::All,
             now: None,
         };
-        self.run_scene(next_action, presentation).into()
+        self.run_scene(presentation).into()
     }
 
     /// Returns the user's steps as action lines, or `None` if the user never took a step.
@@ -194,8 +206,12 @@ impl InteractiveRun {
         }
     }
 
-    /// Returns a picker of the events on this branch, the other branches and `other_runs`.
-    pub(super) fn jump_picker(&self, other_runs: &[&SavedRun]) -> Picker {
+    /// Opens a list of the events on this branch, the other branches and `other_runs`.
+    pub(super) fn open_jump_picker(&self, other_runs: &[&SavedRun]) -> AppEvent {
+        AppEvent::OpenOverlay(Overlay::Picker(self.jump_picker(other_runs)))
+    }
+
+    fn jump_picker(&self, other_runs: &[&SavedRun]) -> Picker {
         let entry = |group: &str, label: &str, step: u32, event| {
             PickerEntry::new(label, event)
                 .with_group(group)

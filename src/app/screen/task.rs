@@ -1,9 +1,8 @@
 //! A learner's attempt at a task of a lesson, with hints and a way out of dead ends.
 
-use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::overlay::{Overlay, STEPS_PER_SLICE};
+use crate::app::overlay::STEPS_PER_SLICE;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::checker::BreadthFirstSearch;
@@ -23,8 +22,6 @@ const MAX_SLICES_PER_UNDO: usize = 50;
 /// An attempt at a task. The learner picks every step, and the screen closes once it is solved.
 pub struct TaskScreen {
     pub(super) run: InteractiveRun,
-    /// The delivery that Space applies.
-    selected: Option<Action>,
     task: Task,
     instructions: String,
     hints_given: usize,
@@ -56,7 +53,6 @@ impl TaskScreen {
         Self {
             solvability: Solvability::start_search(&task, &run.tree),
             run,
-            selected: None,
             task,
             instructions: frame.text.clone(),
             hints_given: 0,
@@ -103,18 +99,15 @@ impl TaskScreen {
         } else {
             SpoilerLevel::Nothing
         };
-        self.run.run_scene(
-            self.selected.as_ref(),
-            PresentationMode::Interactive {
-                shows_digits: true,
-                spoiler_level,
-                now: None,
-            },
-        )
+        self.run.run_scene(PresentationMode::Interactive {
+            shows_digits: true,
+            spoiler_level,
+            now: None,
+        })
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let step = match self.selected {
+        let step = match self.run.next_action {
             _ if self.is_at_dead_end() => KeyHint::labeled(Intent::Step, "undo the mistake"),
             Some(_) => KeyHint::labeled(Intent::Step, "deliver"),
             None => KeyHint::new(Intent::Digit(1)),
@@ -134,34 +127,14 @@ impl TaskScreen {
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
             Intent::Step | Intent::Confirm => self.step_or_undo_dead_end(),
-            Intent::Digit(digit) => self.take_step(&self.run.deliver_action_for_digit(digit)?),
-            Intent::Up => self.cycle_selected_message(CycleDirection::Previous),
-            Intent::Down => self.cycle_selected_message(CycleDirection::Next),
-            Intent::Back | Intent::Retreat if self.run.is_past_first_step() => {
-                self.jump_in_run(JumpDestination::Previous)
-            }
-            Intent::Back | Intent::Retreat => {
-                Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)))
-            }
             Intent::Forward if self.run_tree().steps_ahead() == 0 => self.step_or_undo_dead_end(),
-            Intent::Forward => self.jump_in_run(JumpDestination::Next),
-            Intent::First | Intent::Reset => self.jump_in_run(JumpDestination::Start),
-            Intent::Last => self.jump_in_run(JumpDestination::End),
-            Intent::Jump => {
-                let list = Overlay::Picker(self.run.jump_picker(&[]));
-                Ok(Some(AppEvent::OpenOverlay(list)))
-            }
             Intent::Hint if self.hints_given < self.task.hints.len() => {
                 self.hints_given += 1;
                 Ok(None)
             }
             Intent::Hint | Intent::Advance => self.take_solution_step(),
-            Intent::ReplayWithoutBug => {
-                let replay = RunScreen::new_bug_free_replay(&self.run)?;
-                Ok(Some(AppEvent::OpenScreen(replay.into())))
-            }
-            Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
-            _ => Err(InputError::Unsupported(intent)),
+            Intent::ReplayWithoutBug => RunScreen::new_bug_free_replay(&self.run)?.open(),
+            _ => self.run.handle_intent(intent),
         }
     }
 
@@ -211,28 +184,14 @@ impl TaskScreen {
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
     fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(plan) = self.run.plan_injection(injection)? else {
-            return Ok(None);
-        };
-        if !self.is_single_allowed_move(&plan) {
+        let Some(actions) = self.allowed_move(injection) else {
             return RunScreen::new_scratch_copy(self.run_tree(), self.run.view.clone())
                 .inject_and_open(injection);
-        }
-        let before = self.run_tree().step_number();
-        let mut actions = plan.immediate.iter();
-        let result = actions.try_for_each(|action| self.run.apply_action(action, None));
-        self.run.tree.group_steps_since(before);
+        };
+        let result = self.run.apply_group(&actions, None);
         self.reset_selection_and_search();
         result?;
         Ok(self.close_event_if_solved())
-    }
-
-    fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
-        self.selected = Some(
-            self.run
-                .adjacent_delivery(self.selected.as_ref(), direction)?,
-        );
-        Ok(None)
     }
 
     fn step_or_undo_dead_end(&mut self) -> UpdateResult {
@@ -240,7 +199,7 @@ impl TaskScreen {
             self.undo_to_solvable_state();
             return Ok(None);
         }
-        let action = self.selected.clone();
+        let action = self.run.next_action.clone();
         self.take_step(&action.ok_or(InputError::NoMessageSelected)?)
     }
 
@@ -271,7 +230,7 @@ impl TaskScreen {
 
     /// Resets everything that depends on the current state.
     fn reset_selection_and_search(&mut self) {
-        self.selected = None;
+        self.run.next_action = None;
         self.solvability = Solvability::start_search(&self.task, self.run_tree());
     }
 
@@ -284,13 +243,18 @@ impl TaskScreen {
         matches!(self.solvability, Solvability::DeadEnd { .. })
     }
 
-    /// Returns `true` if `plan` is a single move: allowed actions that involve at most one message.
-    fn is_single_allowed_move(&self, plan: &InjectionPlan) -> bool {
-        let message = plan.immediate.first().and_then(Action::envelope);
-        let is_allowed = |action: &Action| {
-            action.envelope() == message && self.task.check_allowed(self.run_tree(), action).is_ok()
+    /// Returns the actions of `injection` if they are a single move: a group of allowed actions
+    /// that involve at most one message.
+    fn allowed_move(&self, injection: &Injection) -> Option<Vec<Action>> {
+        let run = self.run_tree();
+        let Ok(InjectionPlan::Group(actions)) = injection.plan_actions(run.world()) else {
+            return None;
         };
-        plan.queued.is_empty() && plan.immediate.iter().all(is_allowed)
+        let message = actions.first().and_then(Action::envelope);
+        let is_allowed = |action: &Action| {
+            action.envelope() == message && self.task.check_allowed(run, action).is_ok()
+        };
+        actions.iter().all(is_allowed).then_some(actions)
     }
 
     /// Returns the operations other than delivery that the task currently allows.
@@ -298,11 +262,7 @@ impl TaskScreen {
         use NodeOperation::{Crash, Elect, Resend, Restart};
         let model = RunViewModel::from(self.run_scene());
         let world = model.world();
-        let is_allowed = |injection: Injection| {
-            injection
-                .plan_actions(world)
-                .is_ok_and(|plan| self.is_single_allowed_move(&plan))
-        };
+        let is_allowed = |injection| self.allowed_move(&injection).is_some();
         let mut intents = Vec::new();
         for operation in [Elect, Crash, Restart, Resend] {
             let mut targets = operation.eligible_targets(world).into_iter();

@@ -4,20 +4,20 @@ mod key_hints;
 mod scheduler;
 
 use std::collections::VecDeque;
-use std::slice;
 use std::time::Duration;
 
-use crate::app::direction::CycleDirection;
-use crate::app::injection::Injection;
+use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::library::{ContentLibrary, SavedRun};
-use crate::app::overlay::{DisplayPreferences, Overlay, RunOptions};
+use crate::app::library::ContentLibrary;
+use crate::app::overlay::{DisplayPreferences, RunOptions};
 use crate::app::save_data::{AutosaveFile, DEFAULT_RUN_TITLE};
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
-use crate::narration::{SpoilerLevel, ViewOptions, stuck_cluster_hint};
+use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
-use crate::sim::{Action, CommandSubmissionMode, Setup, SetupError, TimingSettings, next_request};
+use crate::sim::{
+    Action, CommandSubmissionMode, NotEnabled, Setup, SetupError, TimingSettings, next_request,
+};
 use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{BugFreeReplayPlan, NodeId, RunTree};
 
@@ -31,7 +31,7 @@ const MAX_STEPS_PER_TICK: usize = 200;
 /// A run in which Space or autoplay takes the next step, and any fault can be injected.
 pub struct RunScreen {
     pub(super) run: InteractiveRun,
-    mode: RunScreenMode,
+    origin: RunOrigin,
     scheduler: Scheduler,
     is_playing: bool,
     speed: AutoplaySpeed,
@@ -39,19 +39,28 @@ pub struct RunScreen {
     timing: TimingSettings,
 }
 
-/// What the screen was opened for. It never changes.
-enum RunScreenMode {
-    /// Free play, in which clients keep submitting commands.
+/// What the screen was opened as. Its behavior follows from the [`RunMode`] derived from this.
+enum RunOrigin {
     Sandbox(AutosaveFile),
-    /// Free play in a copy of a lesson's run, which closes when nothing is left to do.
     Scratch,
-    /// A scratch run with a recorded branch that leads to a conclusion.
+    /// A demonstration of the recorded steps up to `end`.
     Demo {
-        /// The state after the last of the steps.
         end: NodeId,
-        /// The Markdown that is shown in that state.
         conclusion: String,
     },
+}
+
+/// How the screen behaves in the current state of its run.
+enum RunMode<'a> {
+    /// Free play in a run that is saved. Clients keep submitting commands, and only `q` closes it.
+    Sandbox(&'a AutosaveFile),
+    /// Free play in a copy of a lesson's run, or off the recorded branch of a demonstration. Each
+    /// step reveals what it involves, and the screen closes at either end of the run.
+    Scratch,
+    /// On the recorded branch of a demonstration, with steps still to come.
+    Demo,
+    /// At the end of that branch, where the Markdown `conclusion` is shown.
+    DemoOver { conclusion: &'a str },
 }
 
 /// Constructors.
@@ -87,7 +96,7 @@ impl RunScreen {
     pub fn sandbox_from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut run = InteractiveRun::new(title, run, view);
         run.first_step = 0;
-        Self::new(run, RunScreenMode::Sandbox(AutosaveFile::default()))
+        Self::new(run, RunOrigin::Sandbox(AutosaveFile::default()))
     }
 
     /// Loads the scenario `text` into the sandbox, at its saved step.
@@ -115,7 +124,7 @@ impl RunScreen {
     pub fn new_demo(title: &str, run: RunTree, view: ViewOptions, conclusion: String) -> Self {
         let end = run.branch_end();
         let run = InteractiveRun::new(title, run, view);
-        Self::new(run, RunScreenMode::Demo { end, conclusion })
+        Self::new(run, RunOrigin::Demo { end, conclusion })
     }
 
     /// Creates a demonstration of the first faulty step of `faulty` in correct Paxos.
@@ -146,21 +155,21 @@ impl RunScreen {
             .flatten();
         let run = with_rival.unwrap_or_else(|| run.clone());
         let run = InteractiveRun::new(DEFAULT_RUN_TITLE, run, view);
-        Self::new(run, RunScreenMode::Scratch)
+        Self::new(run, RunOrigin::Scratch)
     }
 
-    fn new(run: InteractiveRun, mode: RunScreenMode) -> Self {
+    fn new(run: InteractiveRun, origin: RunOrigin) -> Self {
         let mut screen = Self {
             timing: active_timing_settings(&run.tree)
                 .cloned()
                 .unwrap_or_default(),
             run,
-            mode,
+            origin,
             scheduler: Scheduler::default(),
             is_playing: false,
             speed: AutoplaySpeed::default(),
         };
-        screen.plan_next_step(VecDeque::new());
+        screen.run.next_action = screen.plan_next_step(VecDeque::new());
         screen
     }
 
@@ -190,9 +199,20 @@ impl RunScreen {
         &self.run.tree
     }
 
+    fn mode(&self) -> RunMode<'_> {
+        let run = self.run_tree();
+        match &self.origin {
+            RunOrigin::Sandbox(file) => RunMode::Sandbox(file),
+            RunOrigin::Scratch => RunMode::Scratch,
+            RunOrigin::Demo { end, .. } if *end != run.branch_end() => RunMode::Scratch,
+            RunOrigin::Demo { .. } if run.steps_ahead() > 0 => RunMode::Demo,
+            RunOrigin::Demo { conclusion, .. } => RunMode::DemoOver { conclusion },
+        }
+    }
+
     /// Returns `true` unless the run is on the recorded branch of a demonstration.
     pub fn is_free_play(&self) -> bool {
-        !matches!(self.mode, RunScreenMode::Demo { end, .. } if end == self.run_tree().branch_end())
+        matches!(self.mode(), RunMode::Sandbox(_) | RunMode::Scratch)
     }
 
     /// Returns the run with all its branches as a scenario file.
@@ -211,15 +231,15 @@ impl RunScreen {
 
     /// Returns the file that the run is saved to. Only a sandbox has one.
     pub(in crate::app) const fn autosave_file(&self) -> Option<&AutosaveFile> {
-        match &self.mode {
-            RunScreenMode::Sandbox(file) => Some(file),
+        match &self.origin {
+            RunOrigin::Sandbox(file) => Some(file),
             _ => None,
         }
     }
 
     pub(in crate::app) const fn autosave_file_mut(&mut self) -> Option<&mut AutosaveFile> {
-        match &mut self.mode {
-            RunScreenMode::Sandbox(file) => Some(file),
+        match &mut self.origin {
+            RunOrigin::Sandbox(file) => Some(file),
             _ => None,
         }
     }
@@ -254,39 +274,35 @@ impl RunScreen {
     }
 
     pub(super) fn text_panel(&self) -> Option<TextPanel> {
-        match &self.mode {
-            RunScreenMode::Demo { conclusion, .. } if self.is_demo_over() => {
-                Some(TextPanel::from_markdown(conclusion))
-            }
-            _ => (!self.is_free_play()).then(TextPanel::default),
+        match self.mode() {
+            RunMode::Sandbox(_) | RunMode::Scratch => None,
+            RunMode::Demo => Some(TextPanel::default()),
+            RunMode::DemoOver { conclusion } => Some(TextPanel::from_markdown(conclusion)),
         }
     }
 
     pub(super) fn run_scene(&self) -> RunScene<'_> {
-        let spoiler_level = if self.is_free_play() || self.is_demo_over() {
-            SpoilerLevel::All
-        } else {
-            SpoilerLevel::Nothing
+        let (shows_digits, spoiler_level) = match self.mode() {
+            RunMode::Sandbox(_) | RunMode::Scratch => (!self.is_playing, SpoilerLevel::All),
+            RunMode::Demo => (false, SpoilerLevel::Nothing),
+            RunMode::DemoOver { .. } => (false, SpoilerLevel::All),
         };
-        let presentation = PresentationMode::Interactive {
-            shows_digits: self.is_free_play() && !self.is_playing,
+        self.run.run_scene(PresentationMode::Interactive {
+            shows_digits,
             spoiler_level,
             now: self.scheduler.virtual_time(self.run_tree()),
-        };
-        self.run
-            .run_scene(self.scheduler.next_action(), presentation)
+        })
     }
 
     /// Returns the rows of the key bar. `return_label` says where `q` leads from a scratch run.
     pub(super) fn key_hints(&self, return_label: &str) -> Vec<Vec<KeyHint>> {
         let model = self.view_model();
-        if !self.is_free_play() {
-            return vec![key_hints::demo_key_hints(&model, self.is_playing)];
-        }
-        let quit = if self.is_sandbox() {
-            KeyHint::new(Intent::Quit)
-        } else {
-            KeyHint::labeled(Intent::Quit, return_label)
+        let quit = match self.mode() {
+            RunMode::Sandbox(_) => KeyHint::new(Intent::Quit),
+            RunMode::Scratch => KeyHint::labeled(Intent::Quit, return_label),
+            RunMode::Demo | RunMode::DemoOver { .. } => {
+                return vec![key_hints::demo_key_hints(&model, self.is_playing)];
+            }
         };
         vec![
             key_hints::playback_key_hints(&model, self.is_playing),
@@ -296,27 +312,6 @@ impl RunScreen {
 
     fn is_timed(&self) -> bool {
         self.run_tree().clock().is_some()
-    }
-
-    const fn is_sandbox(&self) -> bool {
-        matches!(self.mode, RunScreenMode::Sandbox(_))
-    }
-
-    fn is_scratch_run(&self) -> bool {
-        self.is_free_play() && !self.is_sandbox()
-    }
-
-    fn is_demo_over(&self) -> bool {
-        !self.is_free_play() && self.run_tree().steps_ahead() == 0
-    }
-
-    fn jump_picker_overlay(&self, library: &ContentLibrary) -> Overlay {
-        let mut other_runs = Vec::new();
-        if let RunScreenMode::Sandbox(file) = &self.mode {
-            other_runs.extend(&library.saved_runs);
-            other_runs.retain(|run: &&SavedRun| Some(&run.file_stem) != file.stem.as_ref());
-        }
-        Overlay::Picker(self.run.jump_picker(&other_runs))
     }
 }
 
@@ -343,7 +338,12 @@ impl RunScreen {
 
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match event {
-            ScreenEvent::GoTo(destination) => self.jump_in_run(destination),
+            ScreenEvent::GoTo(JumpDestination::Previous) => Ok(self.undo()),
+            ScreenEvent::GoTo(destination) => {
+                self.run.go_to(destination)?;
+                self.on_run_changed(VecDeque::new());
+                Ok(None)
+            }
             ScreenEvent::Inject(injection) => self.inject(&injection),
             ScreenEvent::Deliver(envelope) => {
                 self.is_playing = false;
@@ -360,30 +360,28 @@ impl RunScreen {
 
     /// Handles the intents that pause autoplay.
     fn handle_pausing_intent(&mut self, intent: Intent, library: &ContentLibrary) -> UpdateResult {
-        // A timed run never ends, so the clicker returns to the lesson instead of stepping.
-        let is_endless = self.is_scratch_run() && self.is_timed();
-        match intent {
-            Intent::Advance if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
-            Intent::Retreat if is_endless => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
-            Intent::Step | Intent::Confirm | Intent::Advance => self.step_or_close(),
-            Intent::Digit(digit) => self.take_step(&self.run.deliver_action_for_digit(digit)?),
-            Intent::Up => self.cycle_selected_message(CycleDirection::Previous),
-            Intent::Down => self.cycle_selected_message(CycleDirection::Next),
-            Intent::Back | Intent::Retreat => self.step_back_or_close(),
-            Intent::Forward if self.run_tree().steps_ahead() == 0 => Err(InputError::AtLastStep),
-            Intent::Forward => self.jump_in_run(JumpDestination::Next),
-            Intent::Reset if self.is_sandbox() => self.reset_to_step_zero(),
-            Intent::First | Intent::Reset => self.jump_in_run(JumpDestination::Start),
-            Intent::Last => self.jump_in_run(JumpDestination::End),
-            Intent::Jump => Ok(Some(AppEvent::OpenOverlay(
-                self.jump_picker_overlay(library),
-            ))),
-            Intent::ReplayWithoutBug => {
-                let replay = Self::new_bug_free_replay(&self.run)?;
-                Ok(Some(AppEvent::OpenScreen(replay.into())))
+        match (intent, self.mode()) {
+            // A timed run never ends, so the clicker returns to the lesson instead of stepping.
+            (Intent::Advance, RunMode::Scratch) if self.is_timed() => {
+                Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)))
             }
-            Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
-            _ => Err(InputError::Unsupported(intent)),
+            (Intent::Retreat, RunMode::Scratch) if self.is_timed() => {
+                Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)))
+            }
+            (Intent::Step | Intent::Confirm | Intent::Advance, _) => self.step_or_close(),
+            (Intent::Back | Intent::Retreat, RunMode::Sandbox(_))
+                if !self.run.is_past_first_step() =>
+            {
+                Err(InputError::AtFirstStep)
+            }
+            (Intent::Reset, RunMode::Sandbox(_)) => self.reset_to_step_zero(),
+            (Intent::Jump, RunMode::Sandbox(file)) => {
+                let mut other_runs: Vec<_> = library.saved_runs.iter().collect();
+                other_runs.retain(|run| Some(&run.file_stem) != file.stem.as_ref());
+                Ok(Some(self.run.open_jump_picker(&other_runs)))
+            }
+            (Intent::ReplayWithoutBug, _) => Self::new_bug_free_replay(&self.run)?.open(),
+            _ => self.run.handle_intent(intent),
         }
     }
 
@@ -397,7 +395,7 @@ impl RunScreen {
             let Some(overdue) = self.scheduler.next_step_overdue_by(self.run_tree()) else {
                 return Ok(None);
             };
-            let Some(action) = self.scheduler.next_action().cloned() else {
+            let Some(action) = self.run.next_action.clone() else {
                 self.is_playing = false;
                 break;
             };
@@ -418,31 +416,14 @@ impl RunScreen {
         self.on_run_changed(VecDeque::new());
     }
 
-    fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
-        self.run.go_to(destination)?;
-        self.on_run_changed(VecDeque::new());
-        Ok(None)
-    }
-
-    fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(plan) = self.run.plan_injection(injection)? else {
-            return Ok(None);
-        };
-        let before = self.run_tree().step_number();
-        // A preemption is undone step by step, just as it is played.
-        let is_undo_group = plan.queued.is_empty();
-        let now = self.scheduler.virtual_time(self.run_tree());
-        let result = self.take_steps(&plan.immediate, now, plan.queued.into());
-        if is_undo_group {
-            self.run.tree.group_steps_since(before);
-        }
-        result
+    pub(super) fn open(self) -> UpdateResult {
+        Ok(Some(AppEvent::OpenScreen(self.into())))
     }
 
     /// Applies `injection`, and opens this screen if that succeeds.
     pub(super) fn inject_and_open(mut self, injection: &Injection) -> UpdateResult {
         self.inject(injection)?;
-        Ok(Some(AppEvent::OpenScreen(self.into())))
+        self.open()
     }
 
     /// Applies the protocol and timing options. A different cluster starts a new sandbox.
@@ -472,37 +453,29 @@ impl RunScreen {
         self.inject(&Injection::Actions(actions))
     }
 
-    fn cycle_selected_message(&mut self, direction: CycleDirection) -> UpdateResult {
-        let delivery = self
-            .run
-            .adjacent_delivery(self.scheduler.next_action(), direction)?;
-        self.scheduler.selected = Some(delivery);
-        Ok(None)
-    }
-
     fn step_or_close(&mut self) -> UpdateResult {
-        match self.scheduler.next_action().cloned() {
-            Some(action) => self.take_step(&action),
-            None if self.is_sandbox() => {
+        match (self.run.next_action.clone(), self.mode()) {
+            (Some(action), _) => self.take_step(&action),
+            (None, RunMode::Sandbox(_)) => {
                 let hint = stuck_cluster_hint(self.run_tree().world());
                 Err(InputError::NoNextAction { hint })
             }
-            None => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
+            (None, RunMode::Scratch | RunMode::Demo | RunMode::DemoOver { .. }) => {
+                Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)))
+            }
         }
     }
 
-    fn step_back_or_close(&mut self) -> UpdateResult {
-        if self.run.is_past_first_step() {
-            self.scheduler.undo(&mut self.run.tree);
-            self.on_run_changed(VecDeque::new());
-            // The first state of a scratch run is the one that the lesson shows.
-            if self.run.is_past_first_step() || !self.is_scratch_run() {
-                return Ok(None);
+    fn undo(&mut self) -> Option<AppEvent> {
+        self.scheduler.undo(&mut self.run.tree);
+        self.on_run_changed(VecDeque::new());
+        match self.mode() {
+            // The first state of a scratch run is the one that the screen below it shows.
+            RunMode::Scratch if !self.run.is_past_first_step() => {
+                Some(AppEvent::CloseScreen(CloseReason::WentBack))
             }
-        } else if self.is_sandbox() {
-            return Err(InputError::AtFirstStep);
+            _ => None,
         }
-        Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)))
     }
 
     /// Returns to step 0. Space then starts a new branch instead of repeating the recorded steps.
@@ -549,50 +522,74 @@ impl RunScreen {
 impl RunScreen {
     fn take_step(&mut self, action: &Action) -> UpdateResult {
         let (time, queued) = self.scheduler.time_and_queue_for(action, self.run_tree());
-        self.take_steps(slice::from_ref(action), time, queued)
+        self.extend_run(|run| run.apply_action(action, time), queued)
     }
 
-    /// Applies `actions` at the virtual `time`. If they all succeed, `queued` comes next.
-    fn take_steps(
+    fn inject(&mut self, injection: &Injection) -> UpdateResult {
+        let world = self.run_tree().world();
+        let now = self.scheduler.virtual_time(self.run_tree());
+        match injection.plan_actions(world)? {
+            InjectionPlan::Group(actions) => {
+                self.extend_run(|run| run.apply_group(&actions, now), VecDeque::new())
+            }
+            InjectionPlan::Preemption(steps) => {
+                let mut steps = VecDeque::from(steps);
+                let Some(first) = steps.pop_front() else {
+                    let remark = stale_leader_remark(&self.run.view, world);
+                    return Err(InputError::AlreadyPreempted { remark });
+                };
+                self.extend_run(|run| run.apply_action(&first, now), steps)
+            }
+        }
+    }
+
+    /// Lets `take_steps` add to the run. If it succeeds, the `queued` actions come next.
+    fn extend_run(
         &mut self,
-        actions: &[Action],
-        time: Option<Duration>,
+        take_steps: impl FnOnce(&mut InteractiveRun) -> Result<(), NotEnabled>,
         queued: VecDeque<Action>,
     ) -> UpdateResult {
-        for action in actions {
-            let is_new = !self.run.is_recorded_next_step(action);
-            if let Err(error) = self.run.apply_action(action, time) {
-                self.on_run_changed(VecDeque::new());
-                return Err(error.into());
-            }
-            if is_new && self.is_sandbox() {
-                // The step may coincide with one of an earlier run, which must not resume.
+        let start = self.run_tree().step_number();
+        let recorded_end = self.run_tree().branch_end();
+        let result = take_steps(&mut self.run);
+        match self.mode() {
+            // A new step may coincide with one of an earlier run, which must not resume.
+            RunMode::Sandbox(_) if self.run_tree().branch_end() != recorded_end => {
                 self.run.tree.clear_redo();
             }
-            self.unhide_action_participants(action);
+            RunMode::Scratch => {
+                let InteractiveRun { tree, view, .. } = &mut self.run;
+                let steps = (start + 1..=tree.step_number()).filter_map(|step| tree.step_at(step));
+                steps.for_each(|step| reveal_participants(view, &step.action));
+            }
+            RunMode::Sandbox(_) | RunMode::Demo | RunMode::DemoOver { .. } => {}
         }
-        self.on_run_changed(queued);
+        self.on_run_changed(if result.is_ok() {
+            queued
+        } else {
+            VecDeque::new()
+        });
+        result?;
         Ok(None)
     }
 
     /// Updates everything that depends on the run. `queued` are the actions that must come next.
     fn on_run_changed(&mut self, queued: VecDeque<Action>) {
         self.mark_unsaved();
-        self.plan_next_step(queued);
-        if let Some(action) = self.scheduler.next_action().cloned() {
-            self.unhide_action_participants(&action);
+        self.run.next_action = self.plan_next_step(queued);
+        if let (RunMode::Scratch, Some(action)) = (self.mode(), &self.run.next_action) {
+            reveal_participants(&mut self.run.view, action);
         }
     }
 
-    fn plan_next_step(&mut self, queued: VecDeque<Action>) {
-        if self.is_demo_over() {
-            self.scheduler = Scheduler::default();
-            return;
-        }
-        let workload = if self.is_sandbox() {
-            CommandSubmissionMode::Continuous
-        } else {
-            CommandSubmissionMode::Manual
+    fn plan_next_step(&mut self, queued: VecDeque<Action>) -> Option<Action> {
+        let workload = match self.mode() {
+            RunMode::Sandbox(_) => CommandSubmissionMode::Continuous,
+            RunMode::Scratch | RunMode::Demo => CommandSubmissionMode::Manual,
+            RunMode::DemoOver { .. } => {
+                self.scheduler = Scheduler::default();
+                return None;
+            }
         };
         let InteractiveRun { tree, view, .. } = &self.run;
         self.scheduler.plan(tree, queued, || {
@@ -603,22 +600,7 @@ impl RunScreen {
             let mut deliverable = tree.world().deliverable_messages();
             let shown = deliverable.find(|envelope| view.shows_message(envelope));
             shown.cloned().map(Action::Deliver)
-        });
-    }
-
-    /// Makes the processes and the kind of message of `action` visible in a scratch run, unless it
-    /// shows no protocol state at all.
-    fn unhide_action_participants(&mut self, action: &Action) {
-        if !self.is_scratch_run() || !self.run.view.visible.has_fields() {
-            return;
-        }
-        let view = &mut self.run.view;
-        for process in action.involved_processes() {
-            view.reveal_process(process);
-        }
-        if let Some(envelope) = action.envelope() {
-            view.hidden_messages.remove(&envelope.message.kind());
-        }
+        })
     }
 
     const fn mark_unsaved(&mut self) {
@@ -631,6 +613,20 @@ impl RunScreen {
     fn shows_new_violation(&self) -> bool {
         let violations = self.run_tree().state().monitor.new_violations();
         !violations.is_empty() && self.view_model().describe_new_violation().is_some()
+    }
+}
+
+/// Makes the processes and the kind of message of `action` visible, unless `view` shows no protocol
+/// state at all.
+fn reveal_participants(view: &mut ViewOptions, action: &Action) {
+    if !view.visible.has_fields() {
+        return;
+    }
+    for process in action.involved_processes() {
+        view.reveal_process(process);
+    }
+    if let Some(envelope) = action.envelope() {
+        view.hidden_messages.remove(&envelope.message.kind());
     }
 }
 

@@ -10,11 +10,9 @@ use crate::timeline::{NodeId, RunTree};
 /// The time between two steps at normal speed, outside timed mode.
 const STEP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Chooses the action that Space or autoplay takes next.
+/// Chooses the action that Space or autoplay takes next, unless the user selects another.
 #[derive(Default)]
 pub(super) struct Scheduler {
-    /// The delivery that the user has selected instead of the planned action.
-    pub(super) selected: Option<Action>,
     /// The time that autoplay has spent in the current state, multiplied by its speed.
     pub(super) waited: Duration,
     /// The planned action, followed by the rest of a preemption if it is part of one.
@@ -26,18 +24,15 @@ pub(super) struct Scheduler {
 }
 
 impl Scheduler {
-    pub(super) fn next_action(&self) -> Option<&Action> {
-        self.selected.as_ref().or(self.planned.front())
-    }
-
-    /// Plans the step after the current state of `run`. It is the first of `queued`, or else the
-    /// recorded step, or else the clock's choice in timed mode and `untimed_action` outside it.
+    /// Plans and returns the step after the current state of `run`. It is the first of `queued`, or
+    /// else the recorded step, or else the clock's choice in timed mode and `untimed_action`
+    /// outside it.
     pub(super) fn plan(
         &mut self,
         run: &RunTree,
         mut queued: VecDeque<Action>,
         untimed_action: impl FnOnce() -> Option<Action>,
-    ) {
+    ) -> Option<Action> {
         let (due, action) = if let Some(action) = queued.pop_front() {
             (None, Some(action))
         } else if let Some(node) = self.recorded_step(run) {
@@ -47,12 +42,10 @@ impl Scheduler {
         } else {
             (None, untimed_action())
         };
-        *self = Self {
-            planned: action.into_iter().chain(queued).collect(),
-            due: due.unwrap_or_default(),
-            undone_group: self.undone_group,
-            ..Self::default()
-        };
+        self.planned = action.iter().cloned().chain(queued).collect();
+        self.due = due.unwrap_or_default();
+        self.waited = Duration::ZERO;
+        action
     }
 
     /// Returns the virtual time at which to apply `action`, and the actions that stay queued after
