@@ -1,7 +1,7 @@
 //! The lines of narration below the cluster.
 
 use crate::narration::{
-    SpoilerLevel, describe_action, preview_action_narration, stale_leader_remark,
+    HideableConcept, SpoilerLevel, describe_action, preview_action_narration, stale_leader_remark,
     stuck_cluster_hint,
 };
 use crate::protocol::CommandId;
@@ -81,7 +81,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
         };
         lines.push(StatusLine::new(StatusLineTopic::Next, text));
     }
-    if model.spoiler_level() == SpoilerLevel::All && view.shows_everything() {
+    if model.spoiler_level() == SpoilerLevel::All && view.shows_concept(HideableConcept::Remarks) {
         lines.extend(stuck_or_stale_leader_note(model));
     }
     lines
@@ -115,7 +115,8 @@ fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(violation) = model.describe_new_violation() {
         return Some(StatusLine::new(StatusLineTopic::Violation, violation));
     }
-    if model.is_interactive() && model.run.step_number() == 0 && model.view.shows_everything() {
+    let shows_remarks = model.view.shows_concept(HideableConcept::Remarks);
+    if shows_remarks && model.is_interactive() && model.run.step_number() == 0 {
         return Some(StatusLine::new(
             StatusLineTopic::Last,
             "The cluster has just started. Press Space to take a step.",

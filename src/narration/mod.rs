@@ -32,7 +32,7 @@ pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_
 pub use view_options::{SpoilerLevel, StoryFraming, ViewOptions, Wording};
 pub use violation::{SafetyStatus, describe_violation};
 pub use visibility::{
-    HideableConcept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem, VisibleItems,
+    HideableConcept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem,
 };
 pub use visible_fields::{VisibleField, visible_fields, with_command_names};
 pub use vote_table::{PValueVoteRow, VoteTable};

@@ -7,10 +7,10 @@ use serde::Deserialize;
 use crate::protocol::{Bug, CommandId, MessageKind, ProcessId, ProtocolContext, StableField};
 use crate::sim::{Envelope, Machine};
 
-use super::visibility::{HideableConcept, ProcessField, ProcessGroup, ViewItem, VisibleItems};
+use super::visibility::{HideableConcept, ProcessField, ProcessGroup, ViewItem};
 
 /// Display settings for a run. The default shows everything, in the slides' notation.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
     /// Whether the run is presented as the protocol or as the story.
     pub framing: StoryFraming,
@@ -18,7 +18,7 @@ pub struct ViewOptions {
     /// Later commands keep their letters.
     pub command_labels: Vec<String>,
     /// The concepts and fields that are displayed.
-    pub visible: VisibleItems,
+    pub visible: BTreeSet<ViewItem>,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
     /// The wording to use instead of the default; see [`Self::effective_wording`].
@@ -77,6 +77,18 @@ pub enum SpoilerLevel {
     All,
 }
 
+impl Default for ViewOptions {
+    fn default() -> Self {
+        Self {
+            framing: StoryFraming::Protocol,
+            command_labels: Vec::new(),
+            visible: ViewItem::default_view_items().collect(),
+            hidden_messages: BTreeSet::new(),
+            wording_override: None,
+        }
+    }
+}
+
 impl ViewOptions {
     /// Returns the default view for commands with these labels: the story, unless there are none.
     pub fn with_command_labels(command_labels: Vec<String>) -> Self {
@@ -114,14 +126,9 @@ impl ViewOptions {
         }
     }
 
-    /// Returns `true` if no concept or field is hidden.
-    pub fn shows_everything(&self) -> bool {
-        self.visible == VisibleItems::All
-    }
-
     /// Returns `true` if `concept` may be displayed and mentioned.
     pub fn shows_concept(&self, concept: HideableConcept) -> bool {
-        self.visible.contains(ViewItem::Concept(concept))
+        self.visible.contains(&ViewItem::Concept(concept))
     }
 
     /// Returns `true` if `field` is displayed for `process`.
@@ -130,16 +137,21 @@ impl ViewOptions {
             return self.framing == StoryFraming::TicketOffices
                 && matches!(process, ProcessId::Replica(_));
         }
-        let for_group = |group| self.visible.contains(ViewItem::GroupField(group, field));
-        self.visible.contains(ViewItem::Field(process, field))
+        let for_group = |group| self.visible.contains(&ViewItem::GroupField(group, field));
+        self.visible.contains(&ViewItem::Field(process, field))
             || ProcessGroup::of_process(process).is_some_and(for_group)
     }
 
-    /// Returns `true` if `process` is displayed. In a restricted view, at least one of its fields
-    /// must be visible.
+    /// Returns `true` if any state variable of any process is displayed.
+    pub fn shows_any_field(&self) -> bool {
+        let mut items = self.visible.iter();
+        items.any(|item| !matches!(item, ViewItem::Concept(_)))
+    }
+
+    /// Returns `true` if `process` is displayed. A replica, leader or acceptor needs a visible field.
     pub fn shows_process(&self, process: ProcessId) -> bool {
         let Some(group) = ProcessGroup::of_process(process) else {
-            return self.shows_everything();
+            return self.shows_concept(HideableConcept::Clients);
         };
         let mut fields = group.fields().iter().chain([&ProcessField::Seat]);
         fields.any(|field| self.shows_field(process, *field))
@@ -179,7 +191,7 @@ impl ViewOptions {
 
     /// Hides `concept`.
     pub fn hide_concept(&mut self, concept: HideableConcept) {
-        self.visible.remove(ViewItem::Concept(concept));
+        self.visible.remove(&ViewItem::Concept(concept));
     }
 
     /// Makes `concept` visible.
@@ -189,16 +201,20 @@ impl ViewOptions {
 
     /// Makes all fields of `process` visible.
     pub fn reveal_process(&mut self, process: ProcessId) {
-        for item in ViewItem::fields_of_process(process) {
-            self.visible.insert(item);
-        }
+        self.visible.extend(ViewItem::fields_of_process(process));
+    }
+
+    /// Makes every concept, field and message visible.
+    pub fn reveal_everything(&mut self) {
+        self.visible.extend(ViewItem::default_view_items());
+        self.hidden_messages.clear();
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::{AcceptorId, LeaderId, ReplicaId};
+    use crate::protocol::{AcceptorId, ClientId, LeaderId, ReplicaId};
 
     #[test]
     fn restricted_view_shows_only_the_listed_items() {
@@ -221,6 +237,7 @@ mod tests {
         assert!(!view.shows_concept(HideableConcept::Chosen));
         assert!(view.shows_concept(HideableConcept::Ballots));
         assert!(view.shows_process(LeaderId(4).into()));
+        assert!(view.shows_process(ClientId(0).into()));
         assert!(!view.shows_field(ReplicaId(0).into(), ProcessField::Seat));
     }
 }

@@ -1,6 +1,5 @@
 //! The parts of a run that a lesson page can show or hide.
 
-use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
@@ -17,11 +16,21 @@ pub enum HideableConcept {
     Status,
     /// The protocol rules that are turned off.
     Rules,
+    /// The clients.
+    Clients,
+    /// The tags on the fields that survive a crash.
+    Disk,
+    /// Violations of invariants other than agreement, which is always reported.
+    Invariants,
+    /// Remarks on the cluster as a whole, such as why it is stuck.
+    Remarks,
+    /// State that the slides leave out, which needs taller boxes and the panel.
+    Details,
 }
 
 impl HideableConcept {
     /// All concepts.
-    pub const ALL: [Self; 4] = [Self::Ballots, Self::Chosen, Self::Status, Self::Rules];
+    pub const ALL: [Self; 9] = [Self::Ballots, Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Disk, Self::Invariants, Self::Remarks, Self::Details];
 
     /// Returns the name used in lesson files.
     pub const fn name(self) -> &'static str {
@@ -30,6 +39,11 @@ impl HideableConcept {
             Self::Chosen => "chosen",
             Self::Status => "status",
             Self::Rules => "rules",
+            Self::Clients => "clients",
+            Self::Disk => "disk",
+            Self::Invariants => "invariants",
+            Self::Remarks => "remarks",
+            Self::Details => "details",
         }
     }
 }
@@ -156,7 +170,7 @@ impl ViewItem {
     }
 
     /// Returns the items that make up the sandbox's view, in a cluster of any size.
-    fn default_view_items() -> impl Iterator<Item = Self> {
+    pub(super) fn default_view_items() -> impl Iterator<Item = Self> {
         let concepts = HideableConcept::ALL.into_iter().map(Self::Concept);
         concepts.chain(
             ProcessGroup::ALL
@@ -192,61 +206,6 @@ impl FromStr for ViewItem {
             .chain(process.into_iter().flat_map(Self::fields_of_process))
             .find(|item| item.to_string() == text)
             .ok_or_else(|| UnknownViewItem(text.to_owned()))
-    }
-}
-
-/// The set of items that are displayed.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub enum VisibleItems {
-    /// Every concept and every protocol variable, as in the sandbox.
-    #[default]
-    All,
-    /// Only the listed items.
-    Only(BTreeSet<ViewItem>),
-}
-
-impl VisibleItems {
-    /// Returns `true` if `item` is displayed.
-    pub fn contains(&self, item: ViewItem) -> bool {
-        match self {
-            Self::All => true,
-            Self::Only(items) => items.contains(&item),
-        }
-    }
-
-    /// Returns `true` if any state variable of any process is displayed.
-    pub fn has_fields(&self) -> bool {
-        match self {
-            Self::All => true,
-            Self::Only(items) => items
-                .iter()
-                .any(|item| !matches!(item, ViewItem::Concept(_))),
-        }
-    }
-
-    /// Adds `item` to a restricted view. Has no effect on [`Self::All`].
-    pub fn insert(&mut self, item: ViewItem) {
-        if let Self::Only(items) = self {
-            items.insert(item);
-        }
-    }
-
-    /// Removes `item`, which turns [`Self::All`] into an explicit list.
-    pub fn remove(&mut self, item: ViewItem) {
-        match self {
-            Self::All => {
-                *self = ViewItem::default_view_items()
-                    .filter(|kept| *kept != item)
-                    .collect();
-            }
-            Self::Only(items) => items.retain(|kept| *kept != item),
-        }
-    }
-}
-
-impl FromIterator<ViewItem> for VisibleItems {
-    fn from_iter<I: IntoIterator<Item = ViewItem>>(items: I) -> Self {
-        Self::Only(items.into_iter().collect())
     }
 }
 

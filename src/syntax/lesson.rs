@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::narration::{StoryFraming, ViewItem, ViewOptions, VisibleItems, Wording};
+use crate::narration::{StoryFraming, ViewItem, ViewOptions, Wording};
 use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
 use crate::sim::Setup;
 
@@ -260,7 +260,7 @@ impl Lesson {
             ViewOptions::with_command_labels(labels.iter().map(LessonText::to_string).collect());
         ViewOptions {
             framing: page.framing.or(self.framing).unwrap_or(labeled.framing),
-            visible: shows.map_or(VisibleItems::All, |shows| shows.iter().copied().collect()),
+            visible: shows.map_or(labeled.visible, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
             wording_override: messages.or(self.messages),
             ..labeled

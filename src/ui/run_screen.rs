@@ -5,6 +5,7 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
 
 use crate::app::{App, Overlay, PanelSize, RunViewModel, Screen, TextPanel};
+use crate::narration::HideableConcept;
 
 use super::cluster::{ClusterDiagram, ClusterDisplayMode};
 use super::header::{self, Header};
@@ -74,8 +75,7 @@ impl<'a> RunWidget<'a> {
 
     fn panel_space_request(&self, screen_width: u16) -> PanelSpaceRequest {
         let has_side_column = side_column_width(self.model, screen_width).is_some();
-        // Lessons hide the panel by default, to keep slides uncluttered.
-        let is_lesson = self.text.is_some() || !self.model.view.shows_everything();
+        let shows_details = self.model.view.shows_concept(HideableConcept::Details);
         match (
             self.app.overlay(),
             self.app.effective_panel_tab_and_size().1,
@@ -88,7 +88,8 @@ impl<'a> RunWidget<'a> {
             _ if !self.app.top_screen().accepts_injections() => PanelSpaceRequest::Hidden,
             (_, PanelSize::Maximized) => PanelSpaceRequest::Maximized,
             (_, PanelSize::Open) => PanelSpaceRequest::Required,
-            (_, PanelSize::Automatic) if is_lesson => PanelSpaceRequest::Hidden,
+            // Keep slides and simplified views uncluttered.
+            (_, PanelSize::Automatic) if self.text.is_some() || !shows_details => PanelSpaceRequest::Hidden,
             (_, PanelSize::Automatic) => PanelSpaceRequest::IfRoom,
         }
     }

@@ -1,7 +1,5 @@
 //! Exam practice: one generated question after another, until every rule is mastered.
 
-use std::collections::BTreeSet;
-
 use crate::app::direction::CycleDirection;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint};
@@ -9,7 +7,7 @@ use crate::app::overlay::Overlay;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::{ExamQuestion, Misconception, PracticeHistory, QuestionKind};
-use crate::narration::{ViewOptions, VisibleItems};
+use crate::narration::ViewOptions;
 use crate::timeline::RunTree;
 
 use super::run::RunScreen;
@@ -280,11 +278,8 @@ impl ExamScreen {
         let mut run = self.run.clone();
         run.clear_redo();
         run.jump_to_start();
-        let view = ViewOptions {
-            visible: VisibleItems::All,
-            hidden_messages: BTreeSet::new(),
-            ..self.question.view.clone()
-        };
+        let mut view = self.question.view.clone();
+        view.reveal_everything();
         let conclusion = "This is the state shown in the question.".to_owned();
         RunScreen::new_demo("The run behind the question", run, view, conclusion)
     }

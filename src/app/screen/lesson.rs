@@ -14,7 +14,6 @@ use crate::lesson::{
     FrameKind, FramePosition, LessonFrame, LessonProgress, QuizChoice, frames_with_learner_steps,
     lesson_frames,
 };
-use crate::narration::VisibleItems;
 use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen};
 
@@ -367,8 +366,7 @@ impl LessonScreen {
         let frame = self.current_frame();
         let mut view = frame.view.clone();
         if !view.framing.is_story() {
-            view.visible = VisibleItems::All;
-            view.hidden_messages.clear();
+            view.reveal_everything();
         }
         RunScreen::new_scratch_copy(&frame.run, view)
     }

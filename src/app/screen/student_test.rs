@@ -144,11 +144,12 @@ impl StudentTestScreen {
 
     /// Returns the leaders and acceptors. Replicas play no part in a test.
     pub(super) fn run_scene(&self) -> RunScene<'_> {
+        use HideableConcept::{Ballots, Chosen, Rules, Status};
         let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
         let fields = groups.into_iter().flat_map(ProcessGroup::view_items);
         let view = ViewOptions {
             visible: fields
-                .chain(HideableConcept::ALL.map(ViewItem::Concept))
+                .chain([Ballots, Chosen, Status, Rules].map(ViewItem::Concept))
                 .collect(),
             ..ViewOptions::default()
         };

@@ -272,7 +272,8 @@ fn visible_in_flight_messages(
             ..MessageView::unnumbered(selected, MessageState::Deliverable)
         });
     }
-    if !view.shows_everything() || !view.hidden_messages.is_empty() {
+    let mut processes = run.world().cluster().processes();
+    if processes.any(|id| !view.shows_process(id)) || !view.hidden_messages.is_empty() {
         // Hidden messages must not use up the digits.
         let digits = run.messages_by_digit_key(view, 0);
         for message in &mut messages {

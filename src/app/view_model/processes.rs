@@ -71,12 +71,12 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if clients are shown, space permitting.
     pub fn shows_clients(&self) -> bool {
-        self.view.shows_everything() && self.world().cluster().clients > 0
+        self.view.shows_concept(HideableConcept::Clients) && self.world().cluster().clients > 0
     }
 
     /// Returns `true` if fields in stable storage are tagged, space permitting.
     pub fn shows_disk_tags(&self) -> bool {
-        self.is_interactive() && self.view.shows_everything()
+        self.is_interactive() && self.view.shows_concept(HideableConcept::Disk)
     }
 
     /// Returns the processes on each side of the partition, the largest side first.

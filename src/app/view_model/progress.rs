@@ -23,13 +23,12 @@ impl RunViewModel<'_> {
         (!is_hidden).then(|| narrate_step(&self.view, step))
     }
 
-    /// Describes the invariant that the last step violated. A restricted view mentions only
-    /// agreement, because it hasn't introduced the other invariants.
+    /// Describes the invariant that the last step violated, if the view may mention it.
     pub fn describe_new_violation(&self) -> Option<String> {
         self.highlighted_step()?;
         let violations = self.state().monitor.new_violations();
         let violation = violations.iter().find(|violation| {
-            self.view.shows_everything() || matches!(violation, Violation::Conflict(_))
+            self.view.shows_concept(HideableConcept::Invariants) || matches!(violation, Violation::Conflict(_))
         })?;
         Some(describe_violation(&self.view, self.world(), violation))
     }

@@ -1,7 +1,9 @@
 //! The lines of a box that follow its fields.
 
 use crate::app::{ElectionCountdown, RunViewModel};
+use crate::narration::HideableConcept;
 use crate::protocol::ProcessId;
+use crate::sim::ProcessRef;
 use crate::ui::text::format_seconds;
 
 /// No box has room for more of a replica's state.
@@ -10,12 +12,10 @@ const GAUGE_WIDTH: usize = 8;
 
 /// Returns the state of `process` that the slides leave out, the most useful line first.
 pub(super) fn replica_detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
-    let replica = match process {
-        ProcessId::Replica(id) if model.view.shows_everything() => model.world().replica(id),
-        _ => None,
-    };
-    let Some(replica) = replica.map(|node| &node.state) else {
-        return Vec::new();
+    let shows_details = model.view.shows_concept(HideableConcept::Details);
+    let replica = match model.world().process(process) {
+        Some(ProcessRef::Replica(replica)) if shows_details => &replica.state,
+        _ => return Vec::new(),
     };
     let pairs = replica.app.iter().take(MAX_KEY_VALUE_PAIRS);
     let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();

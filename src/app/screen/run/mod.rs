@@ -593,7 +593,7 @@ impl RunScreen {
         };
         let InteractiveRun { tree, view, .. } = &self.run;
         self.scheduler.plan(tree, queued, || {
-            if view.visible.has_fields() {
+            if view.shows_any_field() {
                 return tree.suggested_action(workload);
             }
             // A page that shows no protocol state comes before Paxos, which must not start unseen.
@@ -619,7 +619,7 @@ impl RunScreen {
 /// Makes the processes and the kind of message of `action` visible, unless `view` shows no protocol
 /// state at all.
 fn reveal_participants(view: &mut ViewOptions, action: &Action) {
-    if !view.visible.has_fields() {
+    if !view.shows_any_field() {
         return;
     }
     for process in action.involved_processes() {
