@@ -3,8 +3,10 @@
 //! In the paper, scouts and commanders are threads with addresses of their own. Here they are part
 //! of their leader's state, and the leader routes each reply by the request that it echoes.
 
+mod reconfiguration;
+
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::RangeBounds;
 
 use super::ballot::{Ballot, PValue, Slot, pmax, pmin};
 use super::bug::Bug;
@@ -16,15 +18,16 @@ use super::configuration::Configuration;
 use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::{CommanderBranch, LeaderBranch, ScoutBranch};
-use super::known_configurations::KnownConfigurations;
 use super::message::Message;
 use super::process::{AcceptorId, LeaderId, ProcessId};
 use super::role::{Role, ThreadStatus};
 use super::scout::Scout;
 use super::stable_field::StableField;
 
+use reconfiguration::KnownConfigurations;
+
 /// The state of a leader (Figure 7), including its scouts and commanders.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Leader {
     /// The leader's id, which is also the second component of its ballots.
     pub id: LeaderId,
@@ -45,21 +48,23 @@ pub struct Leader {
     pub scouts: SharedMap<Ballot, Scout>,
     /// The running commanders, by pvalue. Those of earlier ballots keep running until they exit.
     pub commanders: SharedMap<PValue, Commander>,
-    /// The acceptors of each slot, as far as proposals have revealed them. Not in the paper, where
-    /// a leader's acceptors never change.
-    pub configurations: KnownConfigurations,
+    /// `None` if the acceptors never change, as in Figure 7.
+    configurations: Option<Box<KnownConfigurations>>,
 }
 
 impl Leader {
     /// Creates a passive leader that has not yet spawned a scout.
-    pub fn new(id: LeaderId) -> Self {
+    pub fn new(id: LeaderId, ctx: &ProtocolContext) -> Self {
         Self {
             id,
-            ballot_num: Ballot {
-                seqnum: 0,
-                leader: id,
-            },
-            ..Self::default()
+            active: false,
+            ballot_num: initial_ballot(id),
+            has_scouted: false,
+            preempted_by: None,
+            proposals: SharedMap::new(),
+            scouts: SharedMap::new(),
+            commanders: SharedMap::new(),
+            configurations: ctx.cluster.is_reconfigurable().then(Box::default),
         }
     }
 
@@ -79,9 +84,9 @@ impl Leader {
         self.ballot_num = ballot;
         self.has_scouted = true;
         self.preempted_by = None;
-        self.configurations.clear_adopted();
+        self.forget_adoptions();
         effects.record_branch(LeaderBranch::SpawnScout { ballot });
-        let scout = Scout::spawn(ctx, ballot, self.configurations.latest(), effects);
+        let scout = Scout::spawn(ctx, ballot, self.latest_configuration(), effects);
         self.scouts.insert(ballot, scout);
     }
 
@@ -112,7 +117,7 @@ impl Leader {
             return self.preempted_by.into_iter().collect();
         }
         let peers = ctx.cluster.leaders().filter(|&peer| peer != self.id);
-        peers.map(|peer| Self::new(peer).ballot_num).collect()
+        peers.map(initial_ballot).collect()
     }
 
     /// Pings the leaders that this one monitors.
@@ -155,15 +160,8 @@ impl Role for Leader {
                 self.learn_configuration(ctx, configuration, slot, effects);
                 self.on_propose(ctx, slot, command, effects);
             }
-            (
-                Message::Adopted {
-                    ballot,
-                    pvalues,
-                    configuration,
-                },
-                _,
-            ) => {
-                self.on_adopted(ctx, *ballot, pvalues, *configuration, effects);
+            (Message::Adopted { ballot, pvalues, configuration }, _) => {
+                self.route_adopted(ctx, *ballot, pvalues, *configuration, effects);
             }
             (&Message::Preempted { ballot }, _) => self.on_preempted(ctx, ballot, effects),
             (
@@ -195,7 +193,7 @@ impl Role for Leader {
     }
 
     fn lose_volatile_state(&mut self, ctx: &ProtocolContext) {
-        let old = std::mem::replace(self, Self::new(self.id));
+        let old = std::mem::replace(self, Self::new(self.id, ctx));
         if ctx.config.survives_crash(StableField::LeaderBallotNum) {
             self.ballot_num = old.ballot_num;
             self.has_scouted = old.has_scouted;
@@ -231,10 +229,7 @@ impl Leader {
         if !self.active {
             return;
         }
-        match self
-            .configurations
-            .adopted_configuration_for_slot(ctx, slot)
-        {
+        match self.phase2_configuration(ctx, slot) {
             Some(configuration) => self.spawn_commander(ctx, slot, command, configuration, effects),
             None => effects.record_branch(LeaderBranch::ProposalDeferred { slot, command }),
         }
@@ -249,23 +244,20 @@ impl Leader {
         ctx: &ProtocolContext,
         ballot: Ballot,
         pvalues: &SharedSet<PValue>,
-        configuration: Configuration,
         effects: &mut Effects,
     ) {
         let ballot_num = self.ballot_num;
-        if ballot != ballot_num || !self.awaits_adoption_by(configuration) {
+        if ballot != ballot_num {
             effects.record_branch(LeaderBranch::AdoptedStale { ballot, ballot_num });
             return;
         }
         effects.record_branch(LeaderBranch::Adopted { ballot });
-        // Without reconfiguration, there is one configuration and `slots` is every slot.
-        self.configurations.mark_adopted(ctx, configuration);
-        let slots = self.configurations.possible_slots(configuration);
-        self.merge_pmax_into_proposals(ctx, pvalues, slots.clone(), effects);
+        self.merge_pmax_into_proposals(ctx, pvalues, .., effects);
         // ∀⟨s, c⟩ ∈ proposals : spawn(Commander(…, ⟨ballot_num, s, c⟩))
-        self.spawn_commanders(ctx, slots, configuration, effects);
+        for (slot, command) in self.proposals.clone() {
+            self.spawn_commander(ctx, slot, command, Configuration::Initial, effects);
+        }
         self.active = true;
-        self.scout_next_configuration(ctx, effects);
     }
 
     /// `proposals := proposals ◁ pmax(pvals)`, for `slots`. Invariant C2: a command that may have
@@ -274,7 +266,7 @@ impl Leader {
         &mut self,
         ctx: &ProtocolContext,
         pvalues: &SharedSet<PValue>,
-        slots: Range<Slot>,
+        slots: impl RangeBounds<Slot>,
         effects: &mut Effects,
     ) {
         for (&slot, &accepted) in pvalues_to_repropose(ctx, pvalues).range(slots) {
@@ -303,25 +295,6 @@ impl Leader {
         }
     }
 
-    /// Spawns a commander for each proposal in `slots` that `configuration` is ready to decide.
-    fn spawn_commanders(
-        &mut self,
-        ctx: &ProtocolContext,
-        slots: Range<Slot>,
-        configuration: Configuration,
-        effects: &mut Effects,
-    ) {
-        for (&slot, &command) in self.proposals.clone().range(slots) {
-            if self
-                .configurations
-                .adopted_configuration_for_slot(ctx, slot)
-                == Some(configuration)
-            {
-                self.spawn_commander(ctx, slot, command, configuration, effects);
-            }
-        }
-    }
-
     fn spawn_commander(
         &mut self,
         ctx: &ProtocolContext,
@@ -337,59 +310,6 @@ impl Leader {
         };
         let commander = Commander::spawn(ctx, pvalue, configuration, effects);
         self.commanders.insert(pvalue, commander);
-    }
-}
-
-// Reconfiguration: one ballot, and a phase 1 for each configuration. None of this has any effect in
-// a cluster without standby acceptors.
-impl Leader {
-    /// Learns from a proposal that `slot` belongs to `configuration`.
-    fn learn_configuration(
-        &mut self,
-        ctx: &ProtocolContext,
-        configuration: Configuration,
-        slot: Slot,
-        effects: &mut Effects,
-    ) {
-        if !ctx.cluster.is_reconfigurable() {
-            return;
-        }
-        let unadopted = self.configurations.latest_unadopted(ctx);
-        let newly_known = self.configurations.record_slot(ctx, configuration, slot);
-        if self.active {
-            // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
-            self.spawn_commanders(ctx, newly_known, configuration, effects);
-        }
-        if self.is_leading() && self.configurations.latest_unadopted(ctx) != unadopted {
-            self.scout_next_configuration(ctx, effects);
-        }
-    }
-
-    /// Runs phase 1 in the latest configuration that has yet to adopt `ballot_num`, replacing any
-    /// scout for an earlier one. The latest goes first because the acceptors of an earlier one may
-    /// have been shut down for good.
-    fn scout_next_configuration(&mut self, ctx: &ProtocolContext, effects: &mut Effects) {
-        let Some(configuration) = self.configurations.latest_unadopted(ctx) else {
-            return;
-        };
-        let ballot = self.ballot_num;
-        let running = self.scouts.get(&ballot);
-        if running.is_some_and(|scout| scout.configuration == configuration) {
-            return;
-        }
-        effects.record_branch(LeaderBranch::ScoutConfiguration {
-            ballot,
-            configuration,
-        });
-        let scout = Scout::spawn(ctx, ballot, configuration, effects);
-        self.scouts.insert(ballot, scout);
-    }
-
-    /// Returns `false` if `configuration` has already adopted `ballot_num`, so that commanders
-    /// would be spawned twice, or if the leader has been preempted since another one adopted it.
-    fn awaits_adoption_by(&self, configuration: Configuration) -> bool {
-        let adopted = self.configurations.adopted();
-        adopted.is_empty() || (self.active && !adopted.contains(&configuration))
     }
 }
 
@@ -501,6 +421,11 @@ impl Leader {
         }
         to
     }
+}
+
+/// `(0, λ)`
+const fn initial_ballot(leader: LeaderId) -> Ballot {
+    Ballot { seqnum: 0, leader }
 }
 
 /// `pmax(pvals)`

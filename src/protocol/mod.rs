@@ -37,7 +37,6 @@ mod configuration;
 mod context;
 mod effects;
 mod handler_branch;
-mod known_configurations;
 mod leader;
 mod message;
 mod process;
@@ -65,7 +64,6 @@ pub use handler_branch::{
     AcceptorBranch, ClientBranch, CommanderBranch, HandlerBranch, LeaderBranch, QuorumProgress,
     ReplicaBranch, ScoutBranch,
 };
-pub use known_configurations::KnownConfigurations;
 pub use leader::Leader;
 pub use message::{Message, MessageKind};
 pub use process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};

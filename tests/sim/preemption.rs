@@ -35,7 +35,7 @@ fn assert_takeover(world: &World, target: LeaderId, plan: &[Action]) -> World {
 }
 
 pub(super) fn reaches_majority(world: &World, leader: LeaderId) -> bool {
-    let configuration = world.leader(leader).unwrap().state.configurations.latest();
+    let configuration = world.leader(leader).unwrap().state.latest_configuration();
     let acceptors = world.context().acceptors_of(configuration);
     let reachable = acceptors.iter().filter(|&&acceptor| {
         world.is_up(acceptor.into()) && world.are_connected(leader.into(), acceptor.into())

@@ -199,7 +199,7 @@ fn leader_keeps_ballot_and_status(old: &Leader, new: &Leader) -> bool {
     let scouts = new.scouts.keys_changed_since(&old.scouts).copied();
     let commanders = new.commanders.keys_changed_since(&old.commanders);
     let mut ballots = scouts.chain(commanders.map(|pvalue| pvalue.ballot));
-    (old.ballot_num, old.active) == (new.ballot_num, new.active)
-        && old.configurations.adopted() == new.configurations.adopted()
+    old.ballot_num == new.ballot_num
+        && old.active_configurations().eq(new.active_configurations())
         && ballots.all(|ballot| ballot <= new.ballot_num)
 }

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, Ballot, CommandId, Configuration, KeyValueStore, LeaderId, Message,
+    Acceptor, AcceptorId, Ballot, CommandId, KeyValueStore, LeaderId, Message,
     PValue, Phase, ProtocolContext, ReplicaId, SharedMap, SharedSet, Slot,
 };
 use crate::sim::{History, World};
@@ -369,20 +369,14 @@ impl<'a> InvariantCheck<'a> {
         let leader = &self.world.leader(id)?.state;
         let ballot = leader.ballot_num;
         let quorum_size = self.world.context().quorum_size(Phase::One);
-        let promises_in = |&configuration: &Configuration| {
+        let promises_in = |configuration| {
             let members = self.world.context().acceptors_of(configuration).into_iter();
             members
                 .filter(|&id| self.world.promised_ballot(id) >= Some(ballot))
                 .count()
         };
-        let fewest = leader
-            .configurations
-            .adopted()
-            .iter()
-            .map(promises_in)
-            .min();
-        let count = fewest.unwrap_or_else(|| promises_in(&Configuration::Initial));
-        if !leader.active || count >= quorum_size {
+        let count = leader.active_configurations().map(promises_in).min()?;
+        if count >= quorum_size {
             return None;
         }
         Some(Violation::ActiveWithoutQuorum {

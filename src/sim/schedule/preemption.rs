@@ -66,7 +66,7 @@ fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderI
         return Err(CannotPreempt::NoRival(target));
     }
     rivals.retain(|&rival| {
-        let configuration = world.leader_state(rival).configurations.latest();
+        let configuration = world.leader_state(rival).latest_configuration();
         world.can_reach_quorum_of(rival, configuration, Phase::One)
     });
     let ahead = rivals

@@ -159,9 +159,7 @@ pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Acti
 /// Returns `true` if the configuration of `slot` has adopted `leader`'s ballot, and a quorum of its
 /// acceptors is reachable.
 fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
-    let configuration = leader
-        .configurations
-        .adopted_configuration_for_slot(world.context(), slot);
+    let configuration = leader.phase2_configuration(world.context(), slot);
     configuration.is_some_and(|members| world.can_reach_quorum_of(leader.id, members, Phase::Two))
 }
 

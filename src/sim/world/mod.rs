@@ -75,7 +75,7 @@ impl World {
             leaders: setup
                 .cluster
                 .leaders()
-                .map(|id| new_running_process(Leader::new(id)))
+                .map(|id| new_running_process(Leader::new(id, &context)))
                 .collect(),
             acceptors: setup
                 .cluster
