@@ -30,7 +30,17 @@ pub enum HideableConcept {
 
 impl HideableConcept {
     /// All concepts.
-    pub const ALL: [Self; 9] = [Self::Ballots, Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Disk, Self::Invariants, Self::Remarks, Self::Details];
+    pub const ALL: [Self; 9] = [
+        Self::Ballots,
+        Self::Chosen,
+        Self::Status,
+        Self::Rules,
+        Self::Clients,
+        Self::Disk,
+        Self::Invariants,
+        Self::Remarks,
+        Self::Details,
+    ];
 
     /// Returns the name used in lesson files.
     pub const fn name(self) -> &'static str {

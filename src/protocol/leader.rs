@@ -160,7 +160,14 @@ impl Role for Leader {
                 self.learn_configuration(ctx, configuration, slot, effects);
                 self.on_propose(ctx, slot, command, effects);
             }
-            (Message::Adopted { ballot, pvalues, configuration }, _) => {
+            (
+                Message::Adopted {
+                    ballot,
+                    pvalues,
+                    configuration,
+                },
+                _,
+            ) => {
                 self.route_adopted(ctx, *ballot, pvalues, *configuration, effects);
             }
             (&Message::Preempted { ballot }, _) => self.on_preempted(ctx, ballot, effects),

@@ -89,7 +89,9 @@ impl<'a> RunWidget<'a> {
             (_, PanelSize::Maximized) => PanelSpaceRequest::Maximized,
             (_, PanelSize::Open) => PanelSpaceRequest::Required,
             // Keep slides and simplified views uncluttered.
-            (_, PanelSize::Automatic) if self.text.is_some() || !shows_details => PanelSpaceRequest::Hidden,
+            (_, PanelSize::Automatic) if self.text.is_some() || !shows_details => {
+                PanelSpaceRequest::Hidden
+            }
             (_, PanelSize::Automatic) => PanelSpaceRequest::IfRoom,
         }
     }

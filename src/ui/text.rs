@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::time::Duration;
 
-use ratatui::buffer::Buffer;
+use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Paragraph, Tabs, Widget, Wrap};
@@ -161,20 +161,24 @@ pub(super) fn side_by_side_areas(
     })
 }
 
+/// Returns the text of `cells`, without the blank cell that each wide character covers.
+pub fn cells_to_string(cells: &[Cell]) -> String {
+    let mut text = String::new();
+    let mut column = 0;
+    while let Some(cell) = cells.get(column) {
+        text += cell.symbol();
+        column += cell.symbol().width().max(1);
+    }
+    text
+}
+
 /// Returns the text of `buf`, without trailing spaces or trailing empty lines. The text is already
 /// wrapped, so no-break spaces become ordinary ones.
 pub fn buffer_to_string(buf: &Buffer) -> String {
     let width = usize::from(buf.area.width).max(1);
     let mut text = String::new();
-    for cells in buf.content.chunks(width) {
-        let mut row = String::new();
-        let mut column = 0;
-        while let Some(cell) = cells.get(column) {
-            row += cell.symbol();
-            // A wide character covers the blank cell after it.
-            column += cell.symbol().width().max(1);
-        }
-        text += row.trim_end();
+    for row in buf.content.chunks(width) {
+        text += cells_to_string(row).trim_end();
         text.push('\n');
     }
     text.trim_end().replace('\u{a0}', " ")

@@ -5,7 +5,9 @@
 
 use paxoscope::app::ClickTarget;
 use paxoscope::ui::narrow_layout::NarrowSection;
-use paxoscope::ui::{CellSide, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb};
+use paxoscope::ui::{
+    CellSide, box_drawing_sides_and_weight, cells_to_string, chunk_cells_by_style, color_to_rgb,
+};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
@@ -51,7 +53,7 @@ fn span(run: &[Cell]) -> String {
         }
     }
     let classes = classes(cell).join(" ");
-    let text = escape(&run.iter().map(Cell::symbol).collect::<String>());
+    let text = escape(&cells_to_string(run));
     format!(r#"<span class="{classes}" style="{style}">{text}</span>"#)
 }
 
@@ -161,6 +163,13 @@ mod tests {
     fn markup_in_cells_is_escaped() {
         let html = spans(&Buffer::with_lines(["<b a=\"&\">"]).content);
         assert!(html.contains("&lt;b a=&quot;&amp;&quot;>"), "{html}");
+    }
+
+    #[test]
+    fn wide_character_fills_two_cells_without_padding() {
+        let html = spans(&Buffer::with_lines(["日本a"]).content);
+        let span = |cells, text| format!(r#"<span class="" style="--cells:{cells}">{text}</span>"#);
+        assert_eq!(html, span(2, "日") + &span(2, "本") + &span(1, "a"));
     }
 
     #[test]

@@ -28,7 +28,8 @@ impl RunViewModel<'_> {
         self.highlighted_step()?;
         let violations = self.state().monitor.new_violations();
         let violation = violations.iter().find(|violation| {
-            self.view.shows_concept(HideableConcept::Invariants) || matches!(violation, Violation::Conflict(_))
+            self.view.shows_concept(HideableConcept::Invariants)
+                || matches!(violation, Violation::Conflict(_))
         })?;
         Some(describe_violation(&self.view, self.world(), violation))
     }

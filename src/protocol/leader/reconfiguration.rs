@@ -25,7 +25,10 @@ impl Leader {
 
     /// Returns the configurations in which the leader is active: none if it is passive.
     pub fn active_configurations(&self) -> impl Iterator<Item = Configuration> {
-        let fixed = self.configurations.is_none().then_some(Configuration::Initial);
+        let fixed = self
+            .configurations
+            .is_none()
+            .then_some(Configuration::Initial);
         let adopted = self.configurations.iter().flat_map(|known| &known.adopted);
         adopted.copied().chain(fixed).filter(|_| self.active)
     }
@@ -58,7 +61,10 @@ impl Leader {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
             self.spawn_commanders(ctx, newly_known, configuration, effects);
         }
-        if self.is_leading() && next != previous && let Some(next) = next {
+        if self.is_leading()
+            && next != previous
+            && let Some(next) = next
+        {
             self.scout_configuration(ctx, next, effects);
         }
     }
@@ -129,7 +135,10 @@ impl Leader {
         if running.is_some_and(|scout| scout.configuration == configuration) {
             return;
         }
-        effects.record_branch(LeaderBranch::ScoutConfiguration { ballot, configuration });
+        effects.record_branch(LeaderBranch::ScoutConfiguration {
+            ballot,
+            configuration,
+        });
         let scout = Scout::spawn(ctx, ballot, configuration, effects);
         self.scouts.insert(ballot, scout);
     }
@@ -152,7 +161,8 @@ impl KnownConfigurations {
     /// Returns the next configuration to scout. The latest goes first because the acceptors of an
     /// earlier one may have been shut down for good.
     fn latest_unadopted(&self) -> Option<Configuration> {
-        self.iter_latest_first().find(|known| !self.adopted.contains(known))
+        self.iter_latest_first()
+            .find(|known| !self.adopted.contains(known))
     }
 
     /// Returns the configuration that `slot` is known to belong to.

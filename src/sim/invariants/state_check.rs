@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, Ballot, CommandId, KeyValueStore, LeaderId, Message,
-    PValue, Phase, ProtocolContext, ReplicaId, SharedMap, SharedSet, Slot,
+    Acceptor, AcceptorId, Ballot, CommandId, KeyValueStore, LeaderId, Message, PValue, Phase,
+    ProtocolContext, ReplicaId, SharedMap, SharedSet, Slot,
 };
 use crate::sim::{History, World};
 
