@@ -13,7 +13,7 @@ use paxoscope::syntax::{Scenario, format_action};
 const SCENARIO: &str = r#"Scenario(
     format: 1,
     cluster: (acceptors: 3, leaders: 2, replicas: 1),
-    rules: (bugs: [ignore_pvals]),
+    rules: (bugs: [ignore_pvalues]),
     proposals: ["L0 1 Put k1 red", "L1 1 Put k1 blue"],
 )"#;
 

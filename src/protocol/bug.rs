@@ -37,30 +37,20 @@ pub enum Bug {
     /// An acceptor clears `accepted` when it adopts a ballot (A3).
     PromiseForgets,
     /// A scout needs only one promise (D6, D9).
-    #[serde(rename = "scout_quorum_1")]
-    #[strum(serialize = "scout_quorum_1")]
     ScoutQuorum1,
     /// A commander needs only one vote (D1).
-    #[serde(rename = "cmdr_quorum_1")]
-    #[strum(serialize = "cmdr_quorum_1")]
     CommanderQuorum1,
     /// Exactly half of an even number of acceptors counts as a quorum (D6).
     HalfQuorum,
     /// A leader ignores the pvalues that its scout collected (C2, D9).
-    #[serde(rename = "ignore_pvals")]
-    #[strum(serialize = "ignore_pvals")]
     IgnorePvalues,
     /// A leader prefers its own proposals to `pmax`: the operands of `◁` are swapped (C2, D9).
-    #[serde(rename = "own_first")]
-    #[strum(serialize = "own_first")]
     PreferOwnProposal,
     /// A leader picks the pvalue with the lowest ballot in each slot (C2, D9).
     PmaxLowest,
     /// A leader picks the first pvalue reported for each slot (C2, D9).
     PmaxFirst,
     /// A leader picks the command that most acceptors report for each slot (C2, D9).
-    #[serde(rename = "pmax_most")]
-    #[strum(serialize = "pmax_most")]
     PmaxMostReported,
     /// A leader takes every slot from the acceptor with the newest pvalue, as if it were choosing
     /// a log in Raft (C2, D9).
@@ -75,24 +65,16 @@ pub enum Bug {
     AcceptNoRaise,
     /// An acceptor ignores a `p2a` if it has accepted another command for the slot. This is safe,
     /// but the slot may never be decided.
-    #[serde(rename = "keep_first")]
-    #[strum(serialize = "keep_first")]
     KeepFirstAccepted,
     /// A commander counts every `p2b` as a vote, whatever its ballot (D1).
-    #[serde(rename = "lower_p2b_is_vote")]
-    #[strum(serialize = "lower_p2b_is_vote")]
     RejectionIsVote,
     /// A commander counts `p2b` messages instead of distinct acceptors (D1).
-    #[serde(rename = "count_dups")]
-    #[strum(serialize = "count_dups")]
     CountDuplicates,
     /// Ballots do not include the leader's id, so two leaders can use the same one (D7).
     NoTiebreak,
     /// A leader loses `ballot_num` in a crash and starts again from its first ballot (D7, C1).
     ReuseBallot,
     /// A leader lets a later proposal for a slot replace the first (C1).
-    #[serde(rename = "overwrite")]
-    #[strum(serialize = "overwrite")]
     OverwriteProposal,
     /// A leader counts replies to its earlier scouts as promises for the newest one (C2).
     StaleP1b,

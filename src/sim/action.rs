@@ -158,8 +158,8 @@ pub enum ActionKind {
     Ping,
     /// A leader suspects the leaders that it monitors, and starts phase 1: `timeout L1`.
     Timeout,
-    /// An option changes: `rule window 3`. `rule bugs +ignore_pvals` enables a bug, and `rule bugs
-    /// -ignore_pvals` disables it.
+    /// An option changes: `rule window 3`. `rule bugs +amnesia` enables a bug, and
+    /// `rule bugs -amnesia` disables it.
     Rule,
 }
 

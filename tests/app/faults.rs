@@ -172,7 +172,7 @@ fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
 #[test]
 fn bug_violates_agreement_and_its_replay_does_not() {
     let mut session = sandbox();
-    session.enter("!", "ignore_pvals").shows("bug enabled");
+    session.enter("!", "ignore_pvalues").shows("bug enabled");
     session.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
     session.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
     assert_eq!(
@@ -211,7 +211,7 @@ fn bug_violates_agreement_and_its_replay_does_not() {
 #[test]
 fn autoplay_stops_at_a_violation() {
     let mut session = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a");
-    session.apply("phase2 L0 A0 A1; propose L1 1 put k b; rule bugs +ignore_pvals; elect L1");
+    session.apply("phase2 L0 A0 A1; propose L1 1 put k b; rule bugs +ignore_pvalues; elect L1");
     session.press("g").wait(60_000);
     assert!(
         !session

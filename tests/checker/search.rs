@@ -199,7 +199,7 @@ fn state_count_matches_stateright_on_a_million_states() {
 
 #[test]
 fn counterexample_is_reordered_to_show_one_leader_at_a_time() {
-    let text = std::fs::read_to_string("tests/scenarios/bugs/ignore_pvals.ron").unwrap();
+    let text = std::fs::read_to_string("tests/scenarios/bugs/ignore_pvalues.ron").unwrap();
     let (start, goal) = (State::new(&setup(&text)).unwrap(), Goal::AgreementViolated);
     let mut search = BreadthFirstSearch::new(&start, unbounded_query(goal, ""));
     let SearchOutcome::Found { actions, .. } = search.run_to_completion() else {

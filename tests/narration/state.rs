@@ -143,7 +143,7 @@ fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
 fn safety_status_escalates_to_a_safety_violation() {
     let header = |run: &Run| SafetyStatus::from_state(&run.state);
     let mut run = Run::new(
-        &format!("{RIVALS}, rules: (bugs: [ignore_pvals])"),
+        &format!("{RIVALS}, rules: (bugs: [ignore_pvalues])"),
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
     );
     assert_eq!(header(&run).label(&notation()), "invariants hold");

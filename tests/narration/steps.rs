@@ -314,7 +314,7 @@ fn seat_wording_is_used_only_in_the_ticket_office_framing() {
 
 #[test]
 fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
-    let fields = format!("{RIVALS}, rules: (bugs: [ignore_pvals])");
+    let fields = format!("{RIVALS}, rules: (bugs: [ignore_pvalues])");
     let script =
         format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
     let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();

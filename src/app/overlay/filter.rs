@@ -68,7 +68,7 @@ mod tests {
     #[test]
     fn a_term_matches_only_the_start_of_a_word() {
         assert!(matches("read", "Are Reads safe?"));
-        assert!(matches("PVAL", "ignore_pvals"));
+        assert!(matches("PVAL", "ignore_pvalues"));
         assert!(!matches("read", "already"));
         assert!(!matches("flp", "failed leader pings"));
     }
