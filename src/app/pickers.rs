@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::lesson::linked_pseudocode;
-use crate::protocol::{Bug, OptionChange, ProtocolConfig, SetChange};
-use crate::sim::Action;
+use crate::protocol::{Bug, ProtocolConfig};
+use crate::sim::{Action, OptionChange, SetChange};
 use crate::syntax::{Lesson, LessonTrack};
 use crate::timeline::RunTree;
 

@@ -139,7 +139,7 @@ impl Query {
         let mut budget = Budget::default()
             .with_limit(ActionKind::Request, None)
             .with_limit(ActionKind::Elect, Some(elections));
-        if !StableField::ALL
+        if !StableField::REQUIRED
             .iter()
             .all(|&field| config.survives_crash(field))
         {

@@ -27,7 +27,7 @@ pub(super) fn file_formats_help() -> String {
         let heading = format!("{} {}", invariant.code(), invariant.name());
         (heading, invariant.meaning())
     });
-    let stable_fields = StableField::ALL.map(|field| format!("    {}", field.name()));
+    let stable_fields = StableField::REQUIRED.map(|field| format!("    {field}"));
     TEMPLATE
         .replace("{messages}", &format_two_columns(messages))
         .replace("{stable_fields}", &stable_fields.join("\n"))

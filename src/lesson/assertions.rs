@@ -101,13 +101,13 @@ fn process_field_value(subject: &str, world: &World) -> Result<String, Assertion
         .check_exists(process)
         .map_err(AssertionError::NoSuchProcess)?;
     let fields = process_fields(world, process);
-    if let Some((_, value)) = fields.iter().find(|(name, _)| *name == field) {
+    if let Some((_, value)) = fields.iter().find(|(known, _)| known.name() == field) {
         return Ok(value.to_string());
     }
     Err(AssertionError::NoSuchField {
         process,
         field: field.to_owned(),
-        suggestion: suggestion_suffix(field, fields.iter().map(|(name, _)| *name)),
+        suggestion: suggestion_suffix(field, fields.iter().map(|(known, _)| known.name())),
     })
 }
 

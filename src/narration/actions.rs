@@ -1,7 +1,7 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
-use crate::protocol::{ClientId, CommandId, Op, OptionChange, SetChange};
-use crate::sim::{Action, Envelope, Partition, World};
+use crate::protocol::{ClientId, CommandId, Op, StableField};
+use crate::sim::{Action, Envelope, OptionChange, Partition, SetChange, World};
 
 use super::messages::label_for_sentence;
 use super::phrases::{
@@ -130,7 +130,7 @@ fn option_change_label(change: OptionChange) -> String {
         OptionChange::Bugs(SetChange::Remove(bug)) => {
             format!("Once again, {}", bug.violated_rule())
         }
-        OptionChange::Stable(SetChange::Add(field)) => {
+        OptionChange::Stable(SetChange::Add(field)) if StableField::REQUIRED.contains(&field) => {
             format!("Once again, {}", field.durability_rule())
         }
         _ => format!("The option \"{change}\" takes effect"),

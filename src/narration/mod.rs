@@ -31,6 +31,6 @@ pub use status::process_status_lines;
 pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{SpoilerLevel, StoryFraming, ViewOptions, Wording};
 pub use violation::{SafetyStatus, describe_violation};
-pub use visibility::{HideableConcept, ProcessField, ProcessGroup, UnknownViewItem, ViewItem};
+pub use visibility::{HideableConcept, ProcessGroup, UnknownViewItem, ViewItem};
 pub use visible_fields::{VisibleField, visible_fields, with_command_names};
 pub use vote_table::{PValueVoteRow, VoteTable};

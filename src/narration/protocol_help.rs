@@ -160,6 +160,7 @@ impl StableField {
             Self::ReplicaApp => "a replica's key-value state",
             Self::ReplicaSlotOut => "a replica's slot_out",
             Self::ReplicaResults => "a replica's results",
+            Self::ReplicaProposals => "a replica's proposals",
         }
     }
 
@@ -173,6 +174,7 @@ impl StableField {
             Self::ReplicaApp => "a replica's key-value state survives a crash",
             Self::ReplicaSlotOut => "a replica's slot_out survives a crash",
             Self::ReplicaResults => "a replica's results survive a crash",
+            Self::ReplicaProposals => "a replica's proposals survive a crash",
         }
     }
 }

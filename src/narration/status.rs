@@ -2,12 +2,12 @@
 
 use crate::protocol::{Leader, MessageKind, PValue, Phase, ProcessId, Replica, Scout};
 use crate::sim::format::{comma_separated, format_count};
-use crate::sim::{ProcessRef, World};
+use crate::sim::{ProcessField, ProcessRef, World};
 
 use super::notation::{LabelLength, pvalue_label};
 use super::phrases::{first_that_fits, format_n_more};
 use super::view_options::ViewOptions;
-use super::visibility::{HideableConcept, ProcessField};
+use super::visibility::HideableConcept;
 
 /// A leader's status lists at most this many commanders, and counts the rest.
 const MAX_COMMANDER_LINES: usize = 5;

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use serde::Deserialize;
 
 use crate::protocol::{Bug, CommandId, MessageKind, ProcessId, ProtocolContext, StableField};
-use crate::sim::{Envelope, Machine};
+use crate::sim::{Envelope, Machine, ProcessField};
 
-use super::visibility::{HideableConcept, ProcessField, ProcessGroup, ViewItem};
+use super::visibility::{HideableConcept, ProcessGroup, ViewItem};
 
 /// Display settings for a run. The default shows everything, in the slides' notation.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,6 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::protocol::{Cluster, ProcessId};
+use crate::sim::ProcessField;
 
 /// A concept that a lesson can hide until it has introduced it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -55,51 +56,6 @@ impl HideableConcept {
             Self::Remarks => "remarks",
             Self::Details => "details",
         }
-    }
-}
-
-/// A state variable that can be displayed in a process's box.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum ProcessField {
-    /// A replica's or a leader's proposals.
-    Proposals,
-    /// A replica's decisions.
-    Decisions,
-    /// The commands that a replica has performed.
-    Log,
-    /// Whether a leader is active.
-    Active,
-    /// A leader's or an acceptor's ballot.
-    BallotNum,
-    /// A leader's running scouts.
-    Scouts,
-    /// A leader's running commanders.
-    Commanders,
-    /// An acceptor's accepted pvalues.
-    Accepted,
-    /// The buyer of a replica's first slot, which only the ticket-office framing shows.
-    Seat,
-}
-
-impl ProcessField {
-    /// Returns the name used on screen and in lesson files.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Proposals => "proposals",
-            Self::Decisions => "decisions",
-            Self::Log => "log",
-            Self::Active => "active",
-            Self::BallotNum => "ballot_num",
-            Self::Scouts => "scouts",
-            Self::Commanders => "commanders",
-            Self::Accepted => "accepted",
-            Self::Seat => "seat 1",
-        }
-    }
-
-    /// Returns `true` if the field is a single value rather than a list.
-    pub const fn is_scalar(self) -> bool {
-        matches!(self, Self::Active | Self::BallotNum | Self::Seat)
     }
 }
 

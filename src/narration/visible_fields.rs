@@ -2,10 +2,10 @@
 
 use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, SharedMap, Slot};
 use crate::sim::format::format_ballot_num;
-use crate::sim::{FieldValue, NamedField, ProcessRef, World};
+use crate::sim::{FieldValue, NamedField, ProcessField, ProcessRef, World};
 
 use super::view_options::ViewOptions;
-use super::visibility::{HideableConcept, ProcessField};
+use super::visibility::HideableConcept;
 
 /// A formatted state variable.
 #[derive(Clone, PartialEq, Eq, Debug)]

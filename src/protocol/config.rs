@@ -11,7 +11,8 @@ use super::bug::Bug;
 use super::stable_field::StableField;
 
 /// The variant of the protocol to run. The default is correct Paxos.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct ProtocolConfig {
     /// A leader's reaction to being preempted.
     pub on_preempted: OnPreempted,
@@ -34,8 +35,6 @@ pub struct ProtocolConfig {
     pub phase1_quorum: Option<u32>,
     /// The number of votes that a commander needs. `None` means a majority.
     pub phase2_quorum: Option<u32>,
-    /// Whether a replica's `proposals` and `slot_in` survive a crash. Safety does not require it.
-    pub keeps_proposals: bool,
     /// Whether an acceptor keeps only the last pvalue that it accepted in each slot (section 4.1).
     pub state_reduction: bool,
     /// The fields in stable storage.
@@ -57,9 +56,8 @@ impl Default for ProtocolConfig {
             duplicate_request: OnDuplicateRequest::Propose,
             phase1_quorum: None,
             phase2_quorum: None,
-            keeps_proposals: false,
             state_reduction: false,
-            stable: StableField::ALL.into(),
+            stable: StableField::REQUIRED.into(),
             bugs: BTreeSet::new(),
         }
     }
@@ -77,24 +75,10 @@ impl ProtocolConfig {
         self.stable.contains(&field) && !self.bugs.iter().any(loses_field)
     }
 
-    /// Changes one option. The new value is not validated.
-    pub fn apply(&mut self, change: OptionChange) {
-        match change {
-            OptionChange::OnPreempted(value) => self.on_preempted = value,
-            OptionChange::P2a(value) => self.p2a = value,
-            OptionChange::LowerP2b(value) => self.lower_p2b = value,
-            OptionChange::FirstSlot(slot) => self.first_slot = slot,
-            OptionChange::Window(slots) => self.window = slots,
-            OptionChange::Start(value) => self.start = value,
-            OptionChange::Local(value) => self.local = value,
-            OptionChange::DuplicateRequest(value) => self.duplicate_request = value,
-            OptionChange::Phase1Quorum(size) => self.phase1_quorum = Some(size),
-            OptionChange::Phase2Quorum(size) => self.phase2_quorum = Some(size),
-            OptionChange::KeepsProposals(value) => self.keeps_proposals = value,
-            OptionChange::StateReduction(value) => self.state_reduction = value,
-            OptionChange::Stable(change) => change.apply_to(&mut self.stable),
-            OptionChange::Bugs(change) => change.apply_to(&mut self.bugs),
-        }
+    /// Returns the fields that correct Paxos keeps in stable storage, but [`Self::stable`] lacks.
+    pub fn missing_stable_fields(&self) -> impl Iterator<Item = StableField> {
+        let required = StableField::REQUIRED.into_iter();
+        required.filter(|field| !self.stable.contains(field))
     }
 }
 
@@ -178,55 +162,4 @@ pub enum OnDuplicateRequest {
     Propose,
     /// Resend the stored result, so that a client can recover from a lost response.
     Answer,
-}
-
-/// A new value for one field of [`ProtocolConfig`].
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum OptionChange {
-    /// Sets [`ProtocolConfig::on_preempted`].
-    OnPreempted(OnPreempted),
-    /// Sets [`ProtocolConfig::p2a`].
-    P2a(P2aRule),
-    /// Sets [`ProtocolConfig::lower_p2b`].
-    LowerP2b(OnLowerP2b),
-    /// Sets [`ProtocolConfig::first_slot`].
-    FirstSlot(Slot),
-    /// Sets [`ProtocolConfig::window`].
-    Window(u32),
-    /// Sets [`ProtocolConfig::start`].
-    Start(LeaderStart),
-    /// Sets [`ProtocolConfig::local`].
-    Local(LocalDelivery),
-    /// Sets [`ProtocolConfig::duplicate_request`].
-    DuplicateRequest(OnDuplicateRequest),
-    /// Sets [`ProtocolConfig::phase1_quorum`].
-    Phase1Quorum(u32),
-    /// Sets [`ProtocolConfig::phase2_quorum`].
-    Phase2Quorum(u32),
-    /// Sets [`ProtocolConfig::keeps_proposals`].
-    KeepsProposals(bool),
-    /// Sets [`ProtocolConfig::state_reduction`].
-    StateReduction(bool),
-    /// Moves a field into or out of [`ProtocolConfig::stable`].
-    Stable(SetChange<StableField>),
-    /// Enables or disables a bug in [`ProtocolConfig::bugs`].
-    Bugs(SetChange<Bug>),
-}
-
-/// The addition or removal of one element of a set.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum SetChange<T> {
-    /// Adds the element.
-    Add(T),
-    /// Removes the element.
-    Remove(T),
-}
-
-impl<T: Ord> SetChange<T> {
-    fn apply_to(self, set: &mut BTreeSet<T>) {
-        match self {
-            Self::Add(element) => set.insert(element),
-            Self::Remove(element) => set.remove(&element),
-        };
-    }
 }

@@ -9,7 +9,6 @@ use super::config::ProtocolConfig;
 use super::configuration::Configuration;
 use super::handler_branch::QuorumProgress;
 use super::process::AcceptorId;
-use super::stable_field::StableField;
 
 /// A phase of the Synod protocol (section 2.2).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -62,11 +61,11 @@ impl ProtocolContext {
         self.config.has_bug(bug)
     }
 
-    /// Returns `true` if no bug is enabled, all stable fields survive a crash, and quorums
+    /// Returns `true` if no bug is enabled, all required fields survive a crash, and quorums
     /// intersect.
     pub fn is_correct_paxos(&self) -> bool {
         self.config.bugs.is_empty()
-            && self.config.stable.len() == StableField::ALL.len()
+            && self.config.missing_stable_fields().next().is_none()
             && self.quorums_intersect()
     }
 

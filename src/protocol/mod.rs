@@ -54,8 +54,8 @@ pub use collections::{SharedMap, SharedSet};
 pub use command::{Command, CommandId, KeyValueStore, Op, OpResult};
 pub use commander::Commander;
 pub use config::{
-    LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, OptionChange, P2aRule,
-    ProtocolConfig, SetChange,
+    LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
+    ProtocolConfig,
 };
 pub use configuration::Configuration;
 pub use context::{Phase, ProtocolContext};

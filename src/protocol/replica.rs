@@ -81,7 +81,7 @@ impl Role for Replica {
         if is_stable(StableField::ReplicaResults) {
             self.results = old.results;
         }
-        if ctx.config.keeps_proposals {
+        if is_stable(StableField::ReplicaProposals) {
             self.proposals = old.proposals;
             self.slot_in = old.slot_in;
         } else {

@@ -1,11 +1,27 @@
 //! The variables that are kept in stable storage (section 4.3).
 
-use strum::{Display, IntoStaticStr, VariantNames};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
+use strum::{Display, EnumString, IntoStaticStr, VariantArray, VariantNames};
 
-/// A variable that a correct process keeps in stable storage, so that it survives a crash.
+/// A variable that a process can keep in stable storage, so that it survives a crash.
 #[derive(
-    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Display, IntoStaticStr, VariantNames,
+    Clone,
+    Copy,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Debug,
+    Display,
+    EnumString,
+    IntoStaticStr,
+    Serialize,
+    VariantArray,
+    VariantNames,
 )]
+#[serde(into = "&str")]
 pub enum StableField {
     /// An acceptor's `ballot_num`. Losing it violates invariant A1.
     #[strum(serialize = "acceptor.ballot_num")]
@@ -28,11 +44,17 @@ pub enum StableField {
     /// A replica's `results`.
     #[strum(serialize = "replica.results")]
     ReplicaResults,
+    /// A replica's `proposals`, together with its `slot_in`. Safety does not require it.
+    #[strum(serialize = "replica.proposals")]
+    ReplicaProposals,
 }
 
 impl StableField {
     /// All fields, in declaration order.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: &[Self] = <Self as VariantArray>::VARIANTS;
+
+    /// The fields that correct Paxos keeps in stable storage.
+    pub const REQUIRED: [Self; 7] = [
         Self::AcceptorBallotNum,
         Self::AcceptorAccepted,
         Self::LeaderBallotNum,
@@ -45,5 +67,14 @@ impl StableField {
     /// Returns the field's name, such as `acceptor.ballot_num`.
     pub fn name(self) -> &'static str {
         self.into()
+    }
+}
+
+// A name contains a dot, so it is serialized as a string and not as an identifier.
+impl<'de> Deserialize<'de> for StableField {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        let unknown = |_| D::Error::unknown_variant(&name, <Self as VariantNames>::VARIANTS);
+        name.parse().map_err(unknown)
     }
 }

@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 use strum::{Display, IntoStaticStr, VariantArray};
 
-use crate::protocol::{Ballot, ClientId, CommandId, LeaderId, Op, OptionChange, ProcessId};
+use crate::protocol::{Ballot, ClientId, CommandId, LeaderId, Op, ProcessId};
 
-use super::{DirectProposal, Envelope, Machine, Partition};
+use super::{DirectProposal, Envelope, Machine, OptionChange, Partition};
 
 /// The input of one step. It corresponds to one line of the action language.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

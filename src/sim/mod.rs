@@ -11,6 +11,7 @@
 //! is the seeded [`rng::Rng`].
 
 mod action;
+mod config_option;
 mod costs;
 mod event;
 mod fields;
@@ -33,9 +34,12 @@ mod timed;
 mod world;
 
 pub use action::{Action, ActionKind};
+pub use config_option::{ConfigOption, OptionChange, OptionValue, SetChange};
 pub use costs::{MessageCost, RunCosts};
 pub use event::{EnvironmentEvent, Event};
-pub use fields::{FieldChange, FieldValue, NamedField, changed_fields, process_fields};
+pub use fields::{
+    FieldChange, FieldValue, NamedField, ProcessField, changed_fields, process_fields,
+};
 pub use history::{AcceptorSet, History};
 pub(crate) use invariants::violates_agreement;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};

@@ -7,8 +7,8 @@ use std::num::ParseIntError;
 use std::str::FromStr;
 
 use crate::protocol::{
-    AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, OptionChange,
-    PValue, ProcessId, ReplicaId, ServerId, SetChange, SharedSet, Slot,
+    AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, PValue, ProcessId,
+    ReplicaId, ServerId, SharedSet, Slot,
 };
 
 /// The error returned when text is not a valid process, ballot or command name.
@@ -199,62 +199,6 @@ fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &SharedSet<PValue>) -> fmt
         fmt::Display::fmt(pvalue, f)?;
     }
     f.write_str("]")
-}
-
-impl OptionChange {
-    /// Returns the name of the option in the action language, such as `on_preempted`.
-    pub const fn option_name(self) -> &'static str {
-        match self {
-            Self::OnPreempted(_) => "on_preempted",
-            Self::P2a(_) => "p2a",
-            Self::LowerP2b(_) => "lower_p2b",
-            Self::FirstSlot(_) => "first_slot",
-            Self::Window(_) => "window",
-            Self::Start(_) => "start",
-            Self::Local(_) => "local",
-            Self::DuplicateRequest(_) => "duplicate_request",
-            Self::Phase1Quorum(_) => "phase1_quorum",
-            Self::Phase2Quorum(_) => "phase2_quorum",
-            Self::KeepsProposals(_) => "keeps_proposals",
-            Self::StateReduction(_) => "state_reduction",
-            Self::Stable(_) => "stable",
-            Self::Bugs(_) => "bugs",
-        }
-    }
-
-    /// Returns the new value as the action language writes it, such as `rescout` or `+amnesia`.
-    pub fn value_text(self) -> String {
-        match self {
-            Self::OnPreempted(value) => value.to_string(),
-            Self::P2a(value) => value.to_string(),
-            Self::LowerP2b(value) => value.to_string(),
-            Self::FirstSlot(slot) => slot.to_string(),
-            Self::Window(count) | Self::Phase1Quorum(count) | Self::Phase2Quorum(count) => {
-                count.to_string()
-            }
-            Self::Start(value) => value.to_string(),
-            Self::Local(value) => value.to_string(),
-            Self::DuplicateRequest(value) => value.to_string(),
-            Self::KeepsProposals(value) | Self::StateReduction(value) => value.to_string(),
-            Self::Stable(change) => change.to_string(),
-            Self::Bugs(change) => change.to_string(),
-        }
-    }
-}
-
-impl fmt::Display for OptionChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.option_name(), self.value_text())
-    }
-}
-
-impl<T: fmt::Display> fmt::Display for SetChange<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Add(element) => write!(f, "+{element}"),
-            Self::Remove(element) => write!(f, "-{element}"),
-        }
-    }
 }
 
 #[cfg(test)]

@@ -9,7 +9,6 @@
 //! This module works on strings and does no I/O. `paxoscope help formats` prints the reference.
 
 mod action;
-mod config_option;
 mod did_you_mean;
 mod error;
 mod field_path;
@@ -30,7 +29,6 @@ mod setup_fields;
 mod step_timing;
 
 pub use action::{format_action, parse_action};
-pub use config_option::ConfigOption;
 pub use did_you_mean::did_you_mean;
 pub(crate) use error::quote_user_input;
 pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion_suffix};

@@ -1,43 +1,72 @@
 //! The `rule` action, which changes a protocol option in the middle of a run.
 
-use crate::protocol::OptionChange;
+use std::fmt::Display;
+use std::num::NonZeroU32;
 
-use super::config_option::ConfigOption;
+use crate::protocol::{Bug, ProtocolConfig, StableField};
+use crate::sim::{ConfigOption, OptionChange, SetChange};
+
 use super::error::{ActionError, format_or_list};
 use super::lexer::Lexer;
 
 /// Parses the arguments of `rule`: the name of an option and its new value.
 pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
-    let option = parse_option_name(lexer)?;
-    let value = lexer.require_next_token(&format!("the new value of `{}`", option.name))?;
-    if let Some(change) = option.parse_value(value.text) {
-        return Ok(change);
-    }
-    let changes = option.possible_changes();
-    if changes.is_empty() {
-        return Err(value.unexpected_error(&format!("a whole number from 1 to {}", u32::MAX)));
-    }
-    let values: Vec<String> = changes.iter().map(|change| change.value_text()).collect();
-    Err(value.unknown_name_error("value", values.iter().map(String::as_str)))
-}
-
-fn parse_option_name(lexer: &mut Lexer<'_>) -> Result<&'static ConfigOption, ActionError> {
-    let changeable = ConfigOption::ALL
-        .iter()
-        .filter(|option| !option.is_fixed_at_start())
-        .map(|option| option.name);
-    let expected = format!("an option: {}", format_or_list(changeable.clone()));
-    let name = lexer.require_next_token(&expected)?;
-    let option = ConfigOption::ALL
+    let names = ConfigOption::ALL.iter().map(|option| option.name);
+    let names = names.chain(["window", "stable", "bugs"]);
+    let name =
+        lexer.require_next_token(&format!("an option: {}", format_or_list(names.clone())))?;
+    let expected = format!("the new value of `{}`", name.text);
+    if let Some(option) = ConfigOption::ALL
         .iter()
         .find(|option| option.name == name.text)
-        .ok_or_else(|| name.unknown_name_error("option", changeable))?;
-    if option.is_fixed_at_start() {
-        let message = format!(
-            "`{}` cannot change during a run; set it in the scenario's `rules`",
-            option.name
-        );
-        return Err(ActionError::new(name.column, message));
+    {
+        return parse_one_of(lexer, &expected, option.values()).map(OptionChange::Select);
     }
-    Ok(option)
+    match name.text {
+        "window" => parse_window(lexer, &expected).map(OptionChange::Window),
+        "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),
+        "bugs" => parse_set_change(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
+        fixed if is_config_field(fixed) => Err(ActionError::new(
+            name.column,
+            format!("`{fixed}` cannot change during a run; set it in the scenario's `rules`"),
+        )),
+        _ => Err(name.unknown_name_error("option", names)),
+    }
+}
+
+fn is_config_field(name: &str) -> bool {
+    serde_json::to_value(ProtocolConfig::default()).is_ok_and(|fields| fields.get(name).is_some())
+}
+
+fn parse_window(lexer: &mut Lexer<'_>, expected: &str) -> Result<u32, ActionError> {
+    let token = lexer.require_next_token(expected)?;
+    let slots = token.text.parse().map(NonZeroU32::get);
+    slots.map_err(|_| token.unexpected_error(&format!("a whole number from 1 to {}", u32::MAX)))
+}
+
+fn parse_set_change<T: Copy + Display>(
+    lexer: &mut Lexer<'_>,
+    expected: &str,
+    elements: &[T],
+) -> Result<SetChange<T>, ActionError> {
+    let add_or_remove = |&element: &T| [SetChange::Add(element), SetChange::Remove(element)];
+    parse_one_of(lexer, expected, elements.iter().flat_map(add_or_remove))
+}
+
+/// Returns the one of `values` that is displayed as the next token.
+fn parse_one_of<T: Display>(
+    lexer: &mut Lexer<'_>,
+    expected: &str,
+    values: impl Iterator<Item = T>,
+) -> Result<T, ActionError> {
+    let token = lexer.require_next_token(expected)?;
+    let mut names = Vec::new();
+    for value in values {
+        let name = value.to_string();
+        if name == token.text {
+            return Ok(value);
+        }
+        names.push(name);
+    }
+    Err(token.unknown_name_error("value", names.iter().map(String::as_str)))
 }

@@ -13,6 +13,7 @@ use super::action::{format_initial_proposal, parse_initial_proposal, parse_workl
 use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
 use super::field_path::{FieldError, FieldPath};
 use super::ron_file::{FormatVersion, parse_ron, ron_options};
+use super::setup_fields::serialize_changed_options;
 
 /// A parsed scenario file.
 ///
@@ -69,6 +70,7 @@ struct ScenarioFile {
     #[serde(default, skip_serializing_if = "is_default")]
     cluster: Cluster,
     #[serde(default, skip_serializing_if = "is_default")]
+    #[serde(serialize_with = "serialize_changed_options")]
     rules: ProtocolConfig,
     #[serde(default, skip_serializing_if = "is_default")]
     workload: Vec<String>,

@@ -2,17 +2,17 @@
 //!
 //! Missing fields take their default values, and fields with default values are not written.
 
-use std::collections::BTreeSet;
+use std::iter;
 
+use ron::ser::PrettyConfig;
+use ron::value::RawValue;
 use serde::de::Error as _;
-use serde::ser::SerializeStruct;
+use serde::ser::{self, SerializeStruct};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use strum::VariantNames;
 
-use crate::protocol::{
-    Bug, Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
-    ProtocolConfig, Slot, StableField,
-};
+use crate::protocol::{Cluster, ProtocolConfig};
+
+use super::ron_file::ron_options;
 
 /// A cluster size as the user gives it. Counts that are `None` take their default values.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
@@ -94,64 +94,26 @@ impl Serialize for Cluster {
     }
 }
 
-/// Implements both serde traits for [`ProtocolConfig`] from one list of its fields.
-macro_rules! config_fields {
-    ($($field:ident: $type:ty,)+) => {
-        #[derive(Deserialize)]
-        #[serde(remote = "ProtocolConfig", rename = "ProtocolConfig")]
-        #[serde(deny_unknown_fields, default = "ProtocolConfig::default")]
-        struct ConfigFields {
-            $($field: $type,)+
-        }
+/// Serializes the options that differ from their defaults, on one line.
+pub(super) fn serialize_changed_options<S: Serializer>(
+    config: &ProtocolConfig,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let changed = format_changed_options(config).map_err(ser::Error::custom)?;
+    changed.serialize(serializer)
+}
 
-        impl<'de> Deserialize<'de> for ProtocolConfig {
-            fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                ConfigFields::deserialize(deserializer)
-            }
-        }
-
-        impl Serialize for ProtocolConfig {
-            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                let default = Self::default();
-                let count = 0 $(+ usize::from(self.$field != default.$field))+;
-                let mut output = serializer.serialize_struct("ProtocolConfig", count)?;
-                $(if self.$field != default.$field {
-                    output.serialize_field(stringify!($field), &self.$field)?;
-                })+
-                output.end()
-            }
-        }
+fn format_changed_options(config: &ProtocolConfig) -> ron::Result<Box<RawValue>> {
+    let one_field_per_line = |config: &ProtocolConfig| {
+        ron_options().to_string_pretty(config, PrettyConfig::new().depth_limit(1))
     };
-}
-
-config_fields! {
-    on_preempted: OnPreempted,
-    p2a: P2aRule,
-    lower_p2b: OnLowerP2b,
-    first_slot: Slot,
-    window: u32,
-    start: LeaderStart,
-    local: LocalDelivery,
-    duplicate_request: OnDuplicateRequest,
-    phase1_quorum: Option<u32>,
-    phase2_quorum: Option<u32>,
-    keeps_proposals: bool,
-    state_reduction: bool,
-    stable: BTreeSet<StableField>,
-    bugs: BTreeSet<Bug>,
-}
-
-// A stable field is written as a string, because its name contains a dot.
-impl Serialize for StableField {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.name())
-    }
-}
-
-impl<'de> Deserialize<'de> for StableField {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let name = String::deserialize(deserializer)?;
-        let field = Self::ALL.into_iter().find(|field| field.name() == name);
-        field.ok_or_else(|| D::Error::unknown_variant(&name, Self::VARIANTS))
-    }
+    let fields = one_field_per_line(config)?;
+    let defaults = one_field_per_line(&ProtocolConfig::default())?;
+    let changed: Vec<&str> = iter::zip(fields.lines(), defaults.lines())
+        .filter(|(field, default)| field != default)
+        .map(|(field, _)| field.trim_matches([' ', ',']))
+        .collect();
+    Ok(RawValue::from_boxed_ron(
+        format!("({})", changed.join(", ")).into(),
+    )?)
 }

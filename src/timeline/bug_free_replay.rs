@@ -1,7 +1,7 @@
 //! Replays the first faulty step of a run with its bugs disabled, to show what correct Paxos does.
 
-use crate::protocol::{Bug, OptionChange, SetChange, StableField};
-use crate::sim::{Action, Step, World};
+use crate::protocol::Bug;
+use crate::sim::{Action, OptionChange, SetChange, Step, World};
 
 use super::tree::RunTree;
 
@@ -56,17 +56,15 @@ fn rule_broken_by_bug(faulty_step: &Step) -> Option<&'static str> {
     if let Some(bug) = config.bugs.first() {
         return Some(bug.violated_rule());
     }
-    let has_volatile_fields = config.stable.len() < StableField::ALL.len();
+    let has_volatile_fields = config.missing_stable_fields().next().is_some();
     has_volatile_fields.then_some("state that Paxos relies on is kept in stable storage")
 }
 
-/// Returns the actions that disable every bug and put every field back in stable storage.
+/// Returns the actions that disable every bug and put the required fields back in stable storage.
 fn actions_to_disable_bugs(world: &World) -> Vec<Action> {
     let config = &world.context().config;
     let bugs = config.bugs.iter().copied();
-    let volatile = StableField::ALL
-        .into_iter()
-        .filter(|field| !config.stable.contains(field));
+    let volatile = config.missing_stable_fields();
     bugs.map(|bug| OptionChange::Bugs(SetChange::Remove(bug)))
         .chain(volatile.map(|field| OptionChange::Stable(SetChange::Add(field))))
         .map(Action::SetOption)

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::app::MessageState;
 use paxoscope::narration::{ViewOptions, VoteTable};
-use paxoscope::protocol::{
-    AcceptorId, Bug, Cluster, Message, OptionChange, PValue, ProcessId, SetChange,
-};
+use paxoscope::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Envelope, MessageRelevance, Setup, Step, World};
+use paxoscope::sim::{
+    Action, Envelope, MessageRelevance, OptionChange, SetChange, Setup, Step, World,
+};
 use paxoscope::timeline::RunTree;
 use paxoscope::ui;
 use ratatui::layout::{Margin, Rect};

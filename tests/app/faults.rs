@@ -232,6 +232,6 @@ fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
         .shows("log (disk)")
         .does_not_show("proposals (disk)");
     session
-        .apply("rule keeps_proposals true")
+        .apply("rule stable +replica.proposals")
         .shows("proposals (disk)");
 }

@@ -208,6 +208,40 @@ fn escape_discards_changed_options() {
 }
 
 #[test]
+fn options_change_the_protocol() {
+    let mut session = sandbox();
+    session.resize(120, 60).press("o");
+    for row in ["window", "lower_p2b", "replica.app", "replica.proposals"] {
+        session.click_on(row).press("right");
+    }
+    let expected = sandbox_after(
+        "rule window 6; rule lower_p2b exit; rule stable -replica.app; \
+         rule stable +replica.proposals",
+    );
+    assert_eq!(session.press("enter").world(), expected.world());
+}
+
+#[test]
+fn colocating_roles_withdraws_the_request_to_replace_an_acceptor() {
+    let mut session = sandbox();
+    session.resize(120, 36).press("o");
+    session.click_on("Replace an acceptor").press("right");
+    session.click_on("Co-located roles").press("right enter");
+    assert!(session.world().cluster().is_colocated);
+}
+
+#[test]
+fn options_state_flexible_quorum_sizes() {
+    let scenario =
+        "(format: 1, cluster: (acceptors: 5), rules: (phase1_quorum: 4, phase2_quorum: 2))";
+    let mut session = Session::home(Vec::new());
+    _ = session.app.open_file_contents("run", scenario);
+    session
+        .press("o")
+        .shows("4 of 5 in phase 1, and 2 in phase 2");
+}
+
+#[test]
 fn reconfiguration_retires_an_acceptor() {
     let mut session = sandbox();
     session.resize(120, 36).press("o");

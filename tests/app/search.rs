@@ -1,9 +1,9 @@
 //! "Can it happen that…?": a yes comes with a run, and a no claims only what is certain.
 
 use paxoscope::app::{Key, Overlay, Screen};
-use paxoscope::protocol::{Bug, CommandId, OptionChange, SetChange, Slot};
+use paxoscope::protocol::{Bug, CommandId, Slot};
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Setup};
+use paxoscope::sim::{Action, OptionChange, SetChange, Setup};
 use paxoscope::timeline::RunTree;
 
 use crate::common::random_run::Schedule;

@@ -74,7 +74,8 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
     config.window = pick(rng, &[1, 5]);
     if rng.next_below(3) == 0 {
         config.stable = StableField::ALL
-            .into_iter()
+            .iter()
+            .copied()
             .filter(|_| rng.next_below(2) == 0)
             .collect();
     }
@@ -127,7 +128,7 @@ fn random_option_change(rng: &mut Rng) -> String {
         1 => format!("rule p2a {}", pick(rng, P2aRule::VARIANTS)),
         2 => format!("rule local {}", pick(rng, LocalDelivery::VARIANTS)),
         3 => format!("rule window {}", 1 + rng.next_below(5)),
-        4 => format!("rule stable {sign}{}", pick(rng, &StableField::ALL).name()),
+        4 => format!("rule stable {sign}{}", pick(rng, StableField::ALL).name()),
         5 => format!("rule bugs -{}", pick(rng, Bug::ALL).name()),
         _ => format!("rule bugs +{}", pick(rng, Bug::ALL).name()),
     }

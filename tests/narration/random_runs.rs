@@ -49,8 +49,8 @@ fn configurations() -> Vec<String> {
         "state_reduction: true",
         "stable: []",
     ];
-    let lost_fields = StableField::ALL.iter().map(|lost| {
-        let kept = StableField::ALL.iter().filter(|field| *field != lost);
+    let lost_fields = StableField::REQUIRED.iter().map(|lost| {
+        let kept = StableField::REQUIRED.iter().filter(|field| *field != lost);
         let names: Vec<String> = kept.map(|field| format!("\"{field}\"")).collect();
         format!("stable: [{}]", names.join(", "))
     });

@@ -1,13 +1,13 @@
 //! Text and tables that describe a state: status lines, hints, violations and grids.
 
 use paxoscope::narration::{
-    LogCell, LogGrid, ProcessField, SafetyStatus, ViewOptions, VoteTable, describe_violation,
+    LogCell, LogGrid, SafetyStatus, ViewOptions, VoteTable, describe_violation,
     process_status_lines, stale_leader_remark, stuck_cluster_hint, visible_fields,
     with_command_names,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::format::comma_separated;
-use paxoscope::sim::{Invariant, process_fields};
+use paxoscope::sim::{Invariant, ProcessField, process_fields};
 
 use super::{
     L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,
@@ -288,7 +288,7 @@ fn command_names_replace_the_letters_in_nested_values() {
     let fields = process_fields(&run.state.world, "R0".parse().unwrap());
     let (_, proposals) = fields
         .into_iter()
-        .find(|(name, _)| *name == "proposals")
+        .find(|(field, _)| *field == ProcessField::Proposals)
         .unwrap();
     assert_eq!(
         with_command_names(&story(), proposals).to_string(),

@@ -78,7 +78,7 @@ fn scenario(name: &str) -> Scenario {
 fn without_bugs(mut scenario: Scenario) -> Scenario {
     let config = &mut scenario.setup.config;
     config.bugs.clear();
-    config.stable = StableField::ALL.into();
+    config.stable = StableField::REQUIRED.into();
     config.lower_p2b = OnLowerP2b::Ignore;
     scenario
 }

@@ -108,7 +108,7 @@ fn change_text(change: &FieldChange) -> String {
     let (Some(before), Some(after)) = (entries(&change.before), entries(&change.after)) else {
         return format!("{change} was {}, is {}", change.before, change.after);
     };
-    if ["scouts", "commanders"].contains(&change.field) {
+    if ["scouts", "commanders"].contains(&change.field.name()) {
         // Entries look like `0.1 {A0, A1}`.
         let running: Vec<_> = after
             .iter()

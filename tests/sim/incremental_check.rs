@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::{
-    Bug, ClientId, Cluster, Op, OptionChange, ProtocolConfig, SetChange, StableField,
-};
+use paxoscope::protocol::{Bug, ClientId, Cluster, Op, ProtocolConfig, StableField};
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, ActionKind, Invariant, Machine, Monitor, Setup, State};
+use paxoscope::sim::{
+    Action, ActionKind, ConfigOption, Invariant, Machine, Monitor, OptionChange, SetChange, Setup,
+    State,
+};
 
 use crate::common::random_run::Schedule;
 use crate::rounds;
@@ -17,16 +18,17 @@ const STEPS: usize = 500;
 fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
-    let field = *rng.pick(&StableField::ALL).unwrap();
-    let quorum = 1 + rng.next_below(3) as u32;
+    let field = *rng.pick(StableField::ALL).unwrap();
+    let values: Vec<_> = ConfigOption::ALL
+        .iter()
+        .flat_map(ConfigOption::values)
+        .collect();
     Action::SetOption(match rng.next_below(15) {
         0 => OptionChange::Bugs(SetChange::Add(bug)),
         1 => OptionChange::Bugs(SetChange::Remove(bug)),
         2 | 3 => OptionChange::Stable(SetChange::Remove(field)),
         4 => OptionChange::Stable(SetChange::Add(field)),
-        5 => OptionChange::Phase1Quorum(quorum),
-        6 => OptionChange::Phase2Quorum(quorum),
-        7 => OptionChange::StateReduction(rng.next_below(2) == 0),
+        5..=7 => OptionChange::Select(*rng.pick(&values).unwrap()),
         8 | 9 => {
             let op = state.world.suggested_reconfiguration();
             return Action::Request(ClientId(0), op.unwrap_or(Op::Noop));
@@ -37,6 +39,8 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
 
 /// Compares both checks after every step of a random run, and returns the violated invariants.
 fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<Invariant> {
+    let mut rng = Rng::new(!seed);
+    let mut quorum = || with_sabotage.then(|| 1 + rng.next_below(3) as u32);
     let setup = Setup {
         cluster: Cluster {
             acceptors: if bug == Bug::HalfQuorum { 4 } else { 3 },
@@ -46,13 +50,14 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
         config: ProtocolConfig {
             bugs: [bug].into(),
             window: 2,
+            phase1_quorum: quorum(),
+            phase2_quorum: quorum(),
             ..ProtocolConfig::default()
         },
         ..Setup::default()
     };
     let mut state = State::new(&setup).unwrap();
     let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
-    let mut rng = Rng::new(!seed);
     for step in 0..STEPS {
         let action = if with_sabotage && rng.next_below(8) == 0 {
             sabotage(&state, &mut rng)

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use paxoscope::protocol::{Bug, MessageKind};
+use paxoscope::protocol::{Bug, MessageKind, ProtocolConfig};
 use paxoscope::sim::{ActionKind, Invariant, MessagePattern, Predicate};
-use paxoscope::syntax::{ConfigOption, Scenario, parse_action, parse_actions};
+use paxoscope::syntax::{Scenario, parse_action, parse_actions};
 use paxoscope::timeline::RunTree;
 
 use super::world_after;
@@ -28,14 +28,15 @@ fn format_reference_lists_every_name() {
         .lines()
         .filter_map(|line| line.split([' ', '(']).next())
         .collect();
+    let options = serde_json::to_value(ProtocolConfig::default()).unwrap();
     let names = ActionKind::all_names()
         .chain(MessageKind::ALL.iter().map(|kind| kind.name()))
-        .chain(ConfigOption::ALL.iter().map(|option| option.name))
         .chain(Bug::ALL.iter().map(|bug| bug.name()))
         .chain(Predicate::FORMS.iter().map(|predicate| predicate.name))
         .chain(Invariant::ALL.iter().map(|invariant| invariant.code()));
-    for name in names {
-        assert!(entries.contains(&name), "no entry for `{name}`");
+    let options = options.as_object().unwrap().keys().cloned();
+    for name in names.map(str::to_owned).chain(options) {
+        assert!(entries.contains(&name.as_str()), "no entry for `{name}`");
     }
 }
 

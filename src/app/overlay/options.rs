@@ -9,10 +9,9 @@ use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::Wording;
-use crate::protocol::{Cluster, OptionChange, ProtocolConfig, SetChange, StableField};
+use crate::protocol::{Cluster, ProtocolConfig, StableField};
 use crate::sim::format::format_count;
-use crate::sim::{BackOff, Machine, TimingSettings};
-use crate::syntax::ConfigOption;
+use crate::sim::{BackOff, ConfigOption, Machine, OptionChange, TimingSettings};
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
@@ -99,13 +98,8 @@ impl OptionsMenu {
             S::Timed, S::Delay, S::Jitter, S::Loss, S::SlowNode, S::BackOff, S::Timeout, S::PingInterval, S::Seed,
             S::Outcome, S::StaleMessages, S::Window,
         ];
-        settings.extend(
-            ConfigOption::ALL
-                .iter()
-                .filter(|option| is_protocol_variant_option(option))
-                .map(S::Variant),
-        );
-        settings.extend(StableField::ALL.map(S::Stable));
+        settings.extend(ConfigOption::ALL.iter().map(S::Variant));
+        settings.extend(StableField::ALL.iter().copied().map(S::Stable));
         Self {
             selected: 0,
             settings,
@@ -159,21 +153,6 @@ impl OptionsMenu {
                 .push("Enter starts a new run. The current one stays in the jump list.".to_owned());
         }
         sentences
-    }
-}
-
-impl RunOptions {
-    /// Returns the changes that turn `config` into [`Self::config`].
-    pub(in crate::app) fn config_changes_from(&self, config: &ProtocolConfig) -> Vec<OptionChange> {
-        let listed = ConfigOption::ALL
-            .iter()
-            .flat_map(ConfigOption::possible_changes);
-        let changes = listed.chain([OptionChange::Window(self.config.window)]);
-        changes
-            .filter(|change| {
-                is_change_in_effect(*change, &self.config) && !is_change_in_effect(*change, config)
-            })
-            .collect()
     }
 }
 
@@ -251,13 +230,7 @@ impl MenuSetting {
             Self::Outcome => either(preferences.shows_outcome, "shown", "hidden"),
             Self::StaleMessages => either(preferences.shows_stale_messages, "shown", "hidden"),
             Self::Window => config.window.to_string(),
-            Self::Variant(option) => {
-                let mut changes = option.possible_changes().into_iter();
-                changes
-                    .find(|change| is_change_in_effect(*change, config))
-                    .map(OptionChange::value_text)
-                    .unwrap_or_default()
-            }
+            Self::Variant(option) => option.value_in(config).to_string(),
             Self::Stable(field) => either(config.stable.contains(&field), "on disk", "lost"),
         }
     }
@@ -311,15 +284,11 @@ impl MenuSetting {
                     .into_iter()
                     .chain(Machine::all(*cluster).map(Some))
                     .collect();
-                let current = timing.slow.first().copied();
-                timing.slow =
-                    cycle_to_neighbor(&machines, |machine| *machine == current, direction)
-                        .into_iter()
-                        .collect();
+                let slow = cycle_to_neighbor(&machines, timing.slow.first().copied(), direction);
+                timing.slow = slow.into_iter().collect();
             }
             Self::BackOff => {
-                let is_current = |policy: &BackOff| *policy == timing.back_off;
-                timing.back_off = cycle_to_neighbor(BackOff::VARIANTS, is_current, direction);
+                timing.back_off = cycle_to_neighbor(BackOff::VARIANTS, timing.back_off, direction);
             }
             Self::Timeout => {
                 timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000]);
@@ -338,32 +307,22 @@ impl MenuSetting {
                     .max(1);
             }
             Self::Variant(option) => {
-                let change = cycle_to_neighbor(
-                    &option.possible_changes(),
-                    |change| is_change_in_effect(*change, config),
-                    direction,
-                );
-                config.apply(change);
+                let values: Vec<_> = option.values().collect();
+                let value = cycle_to_neighbor(&values, option.value_in(config), direction);
+                OptionChange::Select(value).apply_to(config);
             }
-            Self::Stable(field) if config.stable.contains(&field) => {
-                config.apply(OptionChange::Stable(SetChange::Remove(field)));
-            }
-            Self::Stable(field) => config.apply(OptionChange::Stable(SetChange::Add(field))),
+            Self::Stable(field) => config.stable = &config.stable ^ &[field].into(),
         }
+        *requests_reconfiguration &= cluster.standby > 0;
         timing.jitter = timing.jitter.min(timing.delay);
         timing.slow.retain(|machine| machine.exists_in(*cluster));
     }
 
     fn help_text(self, options: &RunOptions) -> String {
         let sentence = match self {
-            Self::Acceptors => {
-                let acceptors = usize::from(options.cluster.acceptors);
-                let crashes =
-                    format_count((acceptors - 1) / 2, "acceptor crash", "acceptor crashes");
-                return format!(
-                    "A quorum is {} of {acceptors}, so the cluster tolerates {crashes}.",
-                    acceptors / 2 + 1
-                );
+            Self::Acceptors => return describe_quorums(options.cluster, &options.config),
+            Self::Stable(StableField::ReplicaProposals) => {
+                "Whether a replica's proposals survive a crash. Safety does not require it."
             }
             Self::Stable(field) => {
                 return format!("In correct Paxos, {}.", field.durability_rule());
@@ -411,29 +370,21 @@ impl MenuSetting {
     }
 }
 
-/// Returns `true` if `option` has a small set of values and can be changed during a run.
-fn is_protocol_variant_option(option: &ConfigOption) -> bool {
-    let first = option.possible_changes().first().copied();
-    !option.is_fixed_at_start()
-        && !matches!(
-            first,
-            None | Some(OptionChange::Stable(_) | OptionChange::Bugs(_))
-        )
+fn describe_quorums(cluster: Cluster, config: &ProtocolConfig) -> String {
+    let acceptors = usize::from(cluster.acceptors);
+    let majority = acceptors / 2 + 1;
+    let sizes = [config.phase1_quorum, config.phase2_quorum];
+    let [phase1, phase2] = sizes.map(|size| size.map_or(majority, |size| size as usize));
+    if [phase1, phase2] != [majority; 2] {
+        return format!("A quorum is {phase1} of {acceptors} in phase 1, and {phase2} in phase 2.");
+    }
+    let crashes = format_count(acceptors - majority, "acceptor crash", "acceptor crashes");
+    format!("A quorum is {majority} of {acceptors}, so the cluster tolerates {crashes}.")
 }
 
-fn is_change_in_effect(change: OptionChange, config: &ProtocolConfig) -> bool {
-    let mut changed = config.clone();
-    changed.apply(change);
-    changed == *config
-}
-
-/// Returns the item before or after the current one in `items`, wrapping around.
-fn cycle_to_neighbor<T: Copy>(
-    items: &[T],
-    is_current: impl Fn(&T) -> bool,
-    direction: CycleDirection,
-) -> T {
-    let index = items.iter().position(is_current).unwrap_or(0);
+/// Returns the item before or after `current` in `items`, wrapping around.
+fn cycle_to_neighbor<T: Copy + PartialEq>(items: &[T], current: T, direction: CycleDirection) -> T {
+    let index = items.iter().position(|item| *item == current).unwrap_or(0);
     items[direction.neighbor_index(index, items.len())]
 }
 

@@ -13,8 +13,9 @@ use crate::coursework::build_paxos::{
     BUYER_NAMES, Example, Flaw, Outcome, ParseRuleSetError, RULE_COUNT, RuleSet, paxos_example,
     paxos_example_run, rules,
 };
-use crate::narration::{HideableConcept, ProcessField, ProcessGroup, ViewItem, ViewOptions};
+use crate::narration::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
 use crate::protocol::MessageKind;
+use crate::sim::ProcessField;
 
 use super::run::RunScreen;
 

@@ -2,11 +2,9 @@
 
 use std::time::Duration;
 
-use crate::narration::{
-    HideableConcept, ProcessField, VisibleField, process_status_lines, visible_fields,
-};
-use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId, StableField};
-use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine};
+use crate::narration::{HideableConcept, VisibleField, process_status_lines, visible_fields};
+use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId};
+use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine, ProcessField};
 
 use super::RunViewModel;
 use super::scene::PresentationMode;
@@ -155,28 +153,10 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if `field` of `process` survives a crash.
     pub fn is_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
-        let variable = match field {
-            ProcessField::Seat => ProcessField::Proposals,
-            field => field,
-        };
-        self.is_variable_on_disk(process, variable.name())
-    }
-
-    /// Like [`Self::is_on_disk`], for any variable that [`crate::sim::process_fields`] lists.
-    pub fn is_variable_on_disk(&self, process: ProcessId, name: &str) -> bool {
-        use ProcessId::{Acceptor, Leader, Replica};
         let config = &self.world().context().config;
-        config.survives_crash(match (process, name) {
-            (Acceptor(_), "ballot_num") => StableField::AcceptorBallotNum,
-            (Acceptor(_), "accepted") => StableField::AcceptorAccepted,
-            (Leader(_), "ballot_num") => StableField::LeaderBallotNum,
-            (Replica(_), "decisions") => StableField::ReplicaDecisions,
-            (Replica(_), "app" | "log") => StableField::ReplicaApp,
-            (Replica(_), "slot_out") => StableField::ReplicaSlotOut,
-            (Replica(_), "results") => StableField::ReplicaResults,
-            (Replica(_), "proposals" | "slot_in") => return config.keeps_proposals,
-            _ => return false,
-        })
+        field
+            .stable_field(process)
+            .is_some_and(|field| config.survives_crash(field))
     }
 
     /// Returns `true` if `process` handled the last step.

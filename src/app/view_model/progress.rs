@@ -1,10 +1,10 @@
 //! The progress of the run: the last step, the votes and the chosen commands.
 
 use crate::narration::{
-    HideableConcept, ProcessField, VoteTable, describe_violation, join_with_and, narrate_step,
+    HideableConcept, VoteTable, describe_violation, join_with_and, narrate_step,
 };
 use crate::protocol::{CommandId, MessageKind, Slot};
-use crate::sim::{Action, Violation};
+use crate::sim::{Action, ProcessField, Violation};
 
 use super::RunViewModel;
 

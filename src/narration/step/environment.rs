@@ -7,9 +7,9 @@ use crate::narration::cluster_remarks::too_few_acceptors_hint;
 use crate::narration::messages::label_for_sentence;
 use crate::narration::phrases::{PhraseFormatter, join_with_and, machines_with_is_or_are};
 use crate::narration::visibility::HideableConcept;
-use crate::protocol::{OptionChange, ProcessId, SetChange, StableField};
+use crate::protocol::{ProcessId, StableField};
 use crate::sim::format::format_count;
-use crate::sim::{Envelope, Machine, Partition, Step, World};
+use crate::sim::{Envelope, Machine, OptionChange, Partition, SetChange, Step, World};
 
 use super::{StepDescription, first_fitting_narration, first_fitting_summary};
 

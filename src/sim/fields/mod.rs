@@ -1,5 +1,6 @@
 //! The variables of each process by name, for display and comparison.
 
+mod process_field;
 mod value;
 
 use std::fmt;
@@ -8,11 +9,12 @@ use crate::protocol::{Acceptor, Client, Leader, ProcessId, Replica};
 
 use super::{ProcessRef, World};
 
+pub use process_field::ProcessField;
 pub use value::{FieldValue, NamedField};
 
 /// Returns the variables of `process` in a fixed order, starting with `up`. The result is empty if
 /// the process doesn't exist.
-pub fn process_fields(world: &World, process: ProcessId) -> Vec<NamedField> {
+pub fn process_fields(world: &World, process: ProcessId) -> Vec<(ProcessField, FieldValue)> {
     let role_fields = match world.process(process) {
         None => return Vec::new(),
         Some(ProcessRef::Client(process)) => client_fields(&process.state),
@@ -20,19 +22,22 @@ pub fn process_fields(world: &World, process: ProcessId) -> Vec<NamedField> {
         Some(ProcessRef::Leader(process)) => leader_fields(&process.state),
         Some(ProcessRef::Acceptor(process)) => acceptor_fields(&process.state),
     };
-    let mut fields = vec![("up", FieldValue::Bool(world.is_up(process)))];
+    let mut fields = vec![(ProcessField::Up, FieldValue::Bool(world.is_up(process)))];
     fields.extend(role_fields);
     fields
 }
 
-fn acceptor_fields(state: &Acceptor) -> Vec<NamedField> {
+fn acceptor_fields(state: &Acceptor) -> Vec<(ProcessField, FieldValue)> {
     vec![
-        ("ballot_num", state.ballot_num.into()),
-        ("accepted", FieldValue::from_items(state.accepted.iter())),
+        (ProcessField::BallotNum, state.ballot_num.into()),
+        (
+            ProcessField::Accepted,
+            FieldValue::from_items(state.accepted.iter()),
+        ),
     ]
 }
 
-fn leader_fields(state: &Leader) -> Vec<NamedField> {
+fn leader_fields(state: &Leader) -> Vec<(ProcessField, FieldValue)> {
     let mut scouts = Vec::new();
     for (ballot, scout) in &state.scouts {
         scouts.push(FieldValue::Thread {
@@ -52,35 +57,47 @@ fn leader_fields(state: &Leader) -> Vec<NamedField> {
         });
     }
     vec![
-        ("active", FieldValue::Bool(state.active)),
-        ("ballot_num", state.ballot_num.into()),
-        ("ran", FieldValue::Bool(state.has_scouted)),
+        (ProcessField::Active, FieldValue::Bool(state.active)),
+        (ProcessField::BallotNum, state.ballot_num.into()),
+        (ProcessField::Ran, FieldValue::Bool(state.has_scouted)),
         (
-            "rival",
+            ProcessField::Rival,
             state.preempted_by.map_or(FieldValue::None, Into::into),
         ),
-        ("proposals", FieldValue::from_slot_map(&state.proposals)),
-        ("scouts", FieldValue::from_items(scouts)),
-        ("commanders", FieldValue::from_items(commanders)),
+        (
+            ProcessField::Proposals,
+            FieldValue::from_slot_map(&state.proposals),
+        ),
+        (ProcessField::Scouts, FieldValue::from_items(scouts)),
+        (ProcessField::Commanders, FieldValue::from_items(commanders)),
     ]
 }
 
-fn replica_fields(state: &Replica) -> Vec<NamedField> {
+fn replica_fields(state: &Replica) -> Vec<(ProcessField, FieldValue)> {
     vec![
-        ("slot_in", state.slot_in.into()),
-        ("slot_out", state.slot_out.into()),
+        (ProcessField::SlotIn, state.slot_in.into()),
+        (ProcessField::SlotOut, state.slot_out.into()),
         (
-            "requests",
+            ProcessField::Requests,
             FieldValue::from_items(state.requests.iter().copied()),
         ),
-        ("proposals", FieldValue::from_slot_map(&state.proposals)),
-        ("decisions", FieldValue::from_slot_map(&state.decisions)),
-        ("log", FieldValue::from_items(state.log.iter().copied())),
-        ("app", FieldValue::Map(state.app.clone())),
+        (
+            ProcessField::Proposals,
+            FieldValue::from_slot_map(&state.proposals),
+        ),
+        (
+            ProcessField::Decisions,
+            FieldValue::from_slot_map(&state.decisions),
+        ),
+        (
+            ProcessField::Log,
+            FieldValue::from_items(state.log.iter().copied()),
+        ),
+        (ProcessField::App, FieldValue::Map(state.app.clone())),
     ]
 }
 
-fn client_fields(state: &Client) -> Vec<NamedField> {
+fn client_fields(state: &Client) -> Vec<(ProcessField, FieldValue)> {
     let responses = state.responses.iter().map(|(command, result)| {
         FieldValue::Tuple(vec![
             ("command", (*command).into()),
@@ -89,10 +106,10 @@ fn client_fields(state: &Client) -> Vec<NamedField> {
     });
     vec![
         (
-            "pending",
+            ProcessField::Pending,
             FieldValue::from_items(state.pending.iter().copied()),
         ),
-        ("responses", FieldValue::from_items(responses)),
+        (ProcessField::Responses, FieldValue::from_items(responses)),
     ]
 }
 
@@ -101,8 +118,8 @@ fn client_fields(state: &Client) -> Vec<NamedField> {
 pub struct FieldChange {
     /// The process that has the variable.
     pub process: ProcessId,
-    /// The variable's name.
-    pub field: &'static str,
+    /// The variable.
+    pub field: ProcessField,
     /// The old value.
     pub before: FieldValue,
     /// The new value.

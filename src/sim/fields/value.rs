@@ -5,7 +5,7 @@ use std::fmt;
 use crate::protocol::{AcceptorId, Ballot, CommandId, KeyValueStore, PValue, SharedMap, Slot};
 use crate::sim::BallotNum;
 
-/// A variable's name, as in the paper, and its value.
+/// The name and value of one component of a tuple.
 pub type NamedField = (&'static str, FieldValue);
 
 /// The value of a process variable.

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{ClientId, Command, CommandId, LeaderId, Op, OptionChange, ProcessId};
+use crate::protocol::{ClientId, Command, CommandId, LeaderId, Op, ProcessId};
 use crate::sim::process::ProcessInput;
 use crate::sim::setup::check_config;
-use crate::sim::{Action, Envelope, EnvironmentEvent, Event, Machine, Partition};
+use crate::sim::{Action, Envelope, EnvironmentEvent, Event, Machine, OptionChange, Partition};
 
 use super::{NotEnabled, World};
 
@@ -227,7 +227,7 @@ impl World {
 
     fn set_option(&mut self, change: OptionChange) -> ApplyResult {
         let mut config = self.context.config.clone();
-        config.apply(change);
+        change.apply_to(&mut config);
         check_config(self.cluster(), &config)?;
         let has_fixed_window =
             self.cluster().is_reconfigurable() && !self.context.commands.is_empty();

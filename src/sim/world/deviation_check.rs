@@ -25,12 +25,12 @@ impl World {
         correct_events != events || !correct.processes().eq(actual.processes())
     }
 
-    /// Returns a copy with no bugs, all fields in stable storage, and quorums that intersect.
+    /// Returns a copy with no bugs, the required fields in stable storage, and intersecting quorums.
     pub(crate) fn without_bugs(&self) -> Self {
         let mut world = self.clone();
         let context = Arc::make_mut(&mut world.context);
         context.config.bugs.clear();
-        context.config.stable = StableField::ALL.into();
+        context.config.stable.extend(StableField::REQUIRED);
         // The quorums don't intersect, so fall back to majorities.
         if !context.is_correct_paxos() {
             (context.config.phase1_quorum, context.config.phase2_quorum) = (None, None);

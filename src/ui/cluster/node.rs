@@ -8,10 +8,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
 use crate::app::{NodeBadge, PromptTargets, RunViewModel};
-use crate::narration::{ProcessField, VisibleField};
+use crate::narration::VisibleField;
 use crate::protocol::ProcessId;
-use crate::sim::Machine;
 use crate::sim::format::format_count;
+use crate::sim::{Machine, ProcessField};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{display_width, draw_lines, first_fitting_text, pad_to_width, truncate};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};

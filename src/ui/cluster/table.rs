@@ -7,9 +7,8 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::{ClickTarget, NodeBadge, RunViewModel};
-use crate::narration::ProcessField;
 use crate::protocol::ProcessId;
-use crate::sim::Envelope;
+use crate::sim::{Envelope, ProcessField};
 use crate::ui::ClickAreas;
 use crate::ui::text::{heading_line, nth_row};
 use crate::ui::theme::{BOLD, DIM, FAULT, rounded_block};

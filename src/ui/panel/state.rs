@@ -28,15 +28,15 @@ pub(super) fn state_tab_lines(
     let wrap = |text: &str| wrap_with_indent(text, width, "  ");
 
     let mut lines = vec![heading_line(&format!("{process} ([i] select node)"), width)];
-    for (name, value) in process_fields(world, process) {
+    for (field, value) in process_fields(world, process) {
         let value = format_abbreviated_value(with_command_names(&model.view, value));
-        let tag = if model.is_variable_on_disk(process, name) {
+        let tag = if model.is_on_disk(process, field) {
             " (disk)"
         } else {
             ""
         };
         lines.extend(
-            wrap(&format!("{name}{tag}: {value}"))
+            wrap(&format!("{field}{tag}: {value}"))
                 .iter()
                 .map(|row| highlight_notation(model, row, PLAIN)),
         );

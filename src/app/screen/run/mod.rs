@@ -16,7 +16,8 @@ use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark, stuck_cluster_hint};
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{
-    Action, CommandSubmissionMode, NotEnabled, Setup, SetupError, TimingSettings, next_request,
+    Action, CommandSubmissionMode, NotEnabled, OptionChange, Setup, SetupError, TimingSettings,
+    next_request,
 };
 use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{BugFreeReplayPlan, NodeId, RunTree};
@@ -429,7 +430,7 @@ impl RunScreen {
     /// Applies the protocol and timing options. A different cluster starts a new sandbox.
     pub(in crate::app) fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
         let config = self.run_tree().world().context().config.clone();
-        let changes = options.config_changes_from(&config);
+        let changes = OptionChange::between(&config, &options.config);
         if self.run_tree().world().cluster() != options.cluster {
             let mut sandbox = Self::sandbox_with_config(options.cluster, config)?;
             sandbox.apply_options(options)?;
