@@ -151,8 +151,8 @@ mod long_run {
         black_box((run.state(), run.last_step(), run.branch_length()));
         black_box(run.most_important_mark_in(0..=run.branch_length()));
         black_box((run.costs(), run.state().monitor.violations()));
-        black_box(run.messages_in_flight().take(20).collect::<Vec<_>>());
-        black_box(run.nearby_steps().collect::<Vec<_>>());
+        black_box(run.messages_in_flight().collect::<Vec<_>>());
+        black_box(run.digit_keys(&ViewOptions::default()));
         if let Some(slot) = run.history().last_slot() {
             black_box(
                 run.history()
@@ -202,6 +202,13 @@ mod long_run {
             run.jump_to_step(black_box(length / 2));
             run.jump_to_end();
         });
+    }
+
+    /// Replays a saved run, and prepares its first frame.
+    #[divan::bench(args = LENGTHS, sample_count = 3)]
+    fn load(bencher: Bencher<'_, '_>, length: u32) {
+        let scenario = run_of_length(length).to_scenario("", &ViewOptions::default());
+        bencher.bench_local(|| RunTree::from_scenario(&scenario).inspect(query_frame));
     }
 
     /// The part of saving that can't move to a background thread. It copies a pointer per step.

@@ -82,13 +82,6 @@ impl Network {
         self.copy_counts.contains_key(envelope)
     }
 
-    /// Returns the network's own copy of `envelope`, if it is in flight.
-    pub fn stored_envelope(&self, envelope: &Envelope) -> Option<&Envelope> {
-        self.copy_counts
-            .get_key_value(envelope)
-            .map(|(stored, _)| stored.as_ref())
-    }
-
     /// Returns the number of copies of `envelope` in flight.
     pub fn copy_count(&self, envelope: &Envelope) -> u32 {
         self.copy_counts.get(envelope).copied().unwrap_or(0)

@@ -1,9 +1,10 @@
 //! The default schedule: the step that the sandbox takes when the user does not pick one.
 
 use crate::protocol::{LeaderId, Message};
-use crate::sim::{Action, CommandSubmissionMode, Envelope, recovery_action};
+use crate::sim::{Action, CommandSubmissionMode, Envelope, MessageRelevance, recovery_action};
 
-use super::RunTree;
+use super::message_queue::InFlightMessage;
+use super::tree::RunTree;
 
 impl RunTree {
     /// Returns the next step of the default schedule, regardless of any recorded steps ahead.
@@ -20,6 +21,27 @@ impl RunTree {
             Some(envelope) => Some(Action::Deliver(envelope.clone())),
             None => recovery_action(self.world(), workload, self.sender_of_latest_ping()),
         }
+    }
+
+    /// Returns the first live message of the latest step that sent one, preferring senders that
+    /// are up.
+    fn newest_live_message(&self) -> Option<&Envelope> {
+        let world = self.world();
+        let is_live = |message: &InFlightMessage<'_>| {
+            !world.is_held(message.envelope)
+                && world.relevance_of(message.envelope) == MessageRelevance::Live
+        };
+        let newest_from = |is_up: bool| {
+            self.messages_in_flight()
+                .rfind(|message| world.is_up(message.envelope.from) == is_up && is_live(message))
+        };
+        let step = newest_from(true)
+            .or_else(|| newest_from(false))?
+            .sent_at_step;
+        let first = self
+            .messages_in_flight()
+            .find(|message| message.sent_at_step == step && is_live(message))?;
+        Some(first.envelope)
     }
 
     /// Returns the leader that sent the latest ping, if only pings have been handled since.

@@ -6,9 +6,8 @@
 
 mod branches;
 mod bug_free_replay;
-mod current_messages;
 mod default_schedule;
-mod in_flight;
+mod digit_keys;
 mod mark;
 mod message_queue;
 mod node;
@@ -19,9 +18,9 @@ mod undo_group;
 
 pub use branches::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
-pub use current_messages::MessagesByDigitKey;
-pub use in_flight::InFlightMessage;
+pub use digit_keys::DigitKeys;
 pub use mark::{MarkKind, TimelineMark};
+pub use message_queue::InFlightMessage;
 pub use node::NodeId;
 pub use serialize::ApplyLineError;
 pub use tree::RunTree;

@@ -1,9 +1,9 @@
 //! A node of the run tree.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
-use crate::sim::{Action, Clock, RunCosts, Step};
+use crate::sim::{Action, Clock, RunCosts, Step, World};
 use crate::syntax::{StepTiming, format_action};
 
 use super::message_queue::MessageQueue;
@@ -47,11 +47,11 @@ pub(super) struct Node {
     pub(super) clock: Option<Arc<Clock>>,
     /// The clock for new steps from this node. Equal to `clock` unless the timing was changed here.
     pub(super) next_clock: Option<Arc<Clock>>,
-    pub(super) message_queue: OnceLock<MessageQueue>,
+    pub(super) message_queue: MessageQueue,
 }
 
 impl Node {
-    pub(super) fn root() -> Self {
+    pub(super) fn root(world: &World) -> Self {
         Self {
             parent: ROOT,
             children: Vec::new(),
@@ -64,7 +64,7 @@ impl Node {
             costs_checkpoint: Some(Arc::default()),
             clock: None,
             next_clock: None,
-            message_queue: OnceLock::new(),
+            message_queue: MessageQueue::new(world),
         }
     }
 
@@ -87,7 +87,7 @@ impl Node {
             costs_checkpoint: None,
             next_clock: clock.clone(),
             clock,
-            message_queue: OnceLock::new(),
+            message_queue: self.message_queue.after_step(self.step_number + 1, &step),
             step: Some(step),
         }
     }

@@ -84,8 +84,6 @@ impl RunTree {
         let current = tree.find_node_at_saved_position(&root.field("at"), &ends, position)?;
         tree.jump(ends[position.run]);
         tree.clear_redo();
-        // Computed now, so that no later jump along the branch has to wait for it.
-        tree.message_queue(tree.current_node_id());
         tree.jump(current);
         Ok((tree, None))
     }

@@ -1,20 +1,23 @@
 //! The run tree and navigation in it.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::iter;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use crate::narration::ViewOptions;
 use crate::protocol::PValue;
 use crate::sim::{Action, History, NotEnabled, RunCosts, Setup, SetupError, State, Step, World};
 
-use super::in_flight::InFlightMessage;
+use super::digit_keys::DigitKeys;
 use super::mark::{MarkKind, MarksByPriority, TimelineMark};
+use super::message_queue::InFlightMessage;
 use super::node::{Node, NodeId, ROOT};
 
-/// Number of steps on either side of the current one in [`RunTree::nearby_steps`].
-const NEARBY_STEPS: u32 = 100;
+/// Maximum number of steps that are replayed to assign the digits of a state.
+const MAX_DIGIT_REPLAY_STEPS: usize = 100;
 
 /// The number of steps between two nodes that store their costs.
 const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
@@ -56,8 +59,8 @@ pub struct RunTree {
     current_branch: Vec<NodeId>,
     /// The marks of the current branch.
     marks: MarksByPriority,
-    /// Caches [`Self::messages_in_display_order`] for the current state.
-    pub(super) in_flight_cache: OnceLock<Vec<InFlightMessage>>,
+    /// The results of [`Self::digit_keys`] for the view that it was last called with.
+    known_digit_keys: RefCell<(ViewOptions, BTreeMap<NodeId, DigitKeys>)>,
     /// Caches [`Self::costs`] for the current state.
     costs_cache: OnceLock<RunCosts>,
     /// Keyed by the first node of the branch.
@@ -73,17 +76,21 @@ impl RunTree {
     /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
     pub fn new(setup: Setup) -> Result<Self, SetupError> {
         let start = State::new(&setup)?;
-        Ok(Self {
+        Ok(Self::starting_in(setup, start))
+    }
+
+    fn starting_in(setup: Setup, start: State) -> Self {
+        Self {
             setup,
+            nodes: vec![Node::root(&start.world)],
             start,
-            nodes: vec![Node::root()],
             current_node_id: ROOT,
             current_branch: vec![ROOT],
             marks: MarksByPriority::default(),
-            in_flight_cache: OnceLock::new(),
+            known_digit_keys: RefCell::default(),
             costs_cache: OnceLock::new(),
             branch_names: BTreeMap::new(),
-        })
+        }
     }
 
     /// Creates a tree whose only run is `steps`, positioned at its end. Use this for steps that
@@ -93,10 +100,10 @@ impl RunTree {
     ///
     /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
     pub fn from_steps(setup: Setup, steps: Vec<Step>) -> Result<Self, SetupError> {
-        let mut tree = Self::new(setup)?;
-        if let Some(first) = steps.first() {
-            tree.start = first.before.clone();
-        }
+        let mut tree = match steps.first() {
+            Some(first) => Self::starting_in(setup, first.before.clone()),
+            None => Self::new(setup)?,
+        };
         for step in steps {
             tree.push_step(Duration::ZERO, Arc::new(step));
         }
@@ -223,6 +230,42 @@ impl RunTree {
     /// Returns the votes and decisions up to the current state.
     pub fn history(&self) -> &History {
         self.state().history()
+    }
+
+    /// Returns the distinct messages in flight, oldest first.
+    ///
+    /// So that long runs stay fast, stale messages other than the newest 128 are dropped from this
+    /// list every 64 steps. They remain in the network, where an action can still name them.
+    pub fn messages_in_flight(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
+        self.node(self.current_node_id).message_queue.oldest_first()
+    }
+
+    /// Returns the digits of the messages that `view` shows.
+    ///
+    /// Each state's digits are derived from those of the state before it. After a jump of more than
+    /// 100 steps to a new state, the numbering starts afresh 100 steps earlier.
+    pub fn digit_keys(&self, view: &ViewOptions) -> DigitKeys {
+        let (known_view, known) = &mut *self.known_digit_keys.borrow_mut();
+        if known_view != view {
+            known_view.clone_from(view);
+            known.clear();
+        }
+        let mut digits = DigitKeys::default();
+        let mut unknown = Vec::new();
+        let run = &self.current_branch[..=self.step_number() as usize];
+        for &node in run.iter().rev().take(MAX_DIGIT_REPLAY_STEPS) {
+            if let Some(found) = known.get(&node) {
+                digits.clone_from(found);
+                break;
+            }
+            unknown.push(node);
+        }
+        for node in unknown.into_iter().rev() {
+            let world = &self.state_at_node(node).world;
+            digits.reassign(&self.node(node).message_queue, world, view);
+            known.insert(node, digits.clone());
+        }
+        digits
     }
 
     /// Returns the messages and message delays spent up to the current state.
@@ -354,13 +397,6 @@ impl RunTree {
         self.node(self.redo_node()?).action()
     }
 
-    /// Returns up to 100 steps on either side of the current state, in order, with their numbers.
-    pub fn nearby_steps(&self) -> impl Iterator<Item = (u32, &Step)> {
-        let first = self.step_number().saturating_sub(NEARBY_STEPS) + 1;
-        let last = self.step_number() + NEARBY_STEPS;
-        (first..=last).map_while(|number| Some((number, self.step_at(number)?)))
-    }
-
     /// Returns the marks of the current branch, in order, including those ahead.
     pub fn marks(&self) -> Vec<TimelineMark> {
         let mut marks = self.marks.lists_in(0..=self.branch_length()).concat();
@@ -432,7 +468,6 @@ impl RunTree {
             self.switch_branch(target);
         }
         self.current_node_id = target;
-        self.in_flight_cache.take();
         self.costs_cache.take();
     }
 

@@ -253,7 +253,7 @@ fn going_back_restores_the_clock_and_replays_the_same_steps() {
 fn delivering_early_does_not_advance_the_clock() {
     let mut run = timed_run(no_jitter());
     advance(&mut run, ms(0));
-    let envelope = run.oldest_live_message().unwrap().clone();
+    let envelope = run.messages_in_flight().next().unwrap().envelope.clone();
     assert_eq!(run.clock().unwrap().arrival_time(&envelope), Some(ms(100)));
     run.apply(Action::Deliver(envelope.clone())).unwrap();
     let clock = run.clock().unwrap();

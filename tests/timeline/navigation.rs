@@ -134,8 +134,6 @@ fn steps_are_found_by_number_and_by_node() {
     let end = run.current_node_id();
     run.jump_to_step(120);
     let middle = run.current_node_id();
-    let nearby: Vec<_> = run.nearby_steps().map(|(number, _)| number).collect();
-    assert_eq!(nearby, (21..=220).collect::<Vec<_>>());
     assert_eq!(run.step_at(250).map(|step| &step.action), actions.last());
     assert!(run.step_at(0).is_none() && run.step_at(251).is_none());
     assert!(run.steps_since(end).is_none());

@@ -165,12 +165,12 @@ impl HomeScreen {
     pub fn preview_view_model(&self) -> RunViewModel<'_> {
         let (run, view) = &self.preview;
         let just_sent = run.messages_in_flight().find(|message| {
-            message.sent_at_step == run.step_number() && view.shows_message(&message.envelope)
+            message.sent_at_step == run.step_number() && view.shows_message(message.envelope)
         });
         RunViewModel::from(RunScene {
             run,
             view: view.clone(),
-            next_action: just_sent.map(|message| Action::Deliver(message.envelope)),
+            next_action: just_sent.map(|message| Action::Deliver(message.envelope.clone())),
             presentation: PresentationMode::Preview,
         })
     }

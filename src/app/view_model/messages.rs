@@ -4,15 +4,15 @@ use std::time::Duration;
 
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::protocol::MessageKind;
-use crate::sim::{Action, Envelope, MessageRelevance};
+use crate::sim::{Action, Envelope, MessageRelevance, World};
 use crate::timeline::{InFlightMessage, RunTree};
 
 use super::RunViewModel;
 use super::scene::{PresentationMode, RunScene, UserViewState};
 
-/// Maximum number of messages to draw. No screen fits more, and an election in a long run can send
-/// thousands.
-const MAX_MESSAGES: usize = 120;
+/// Number of oldest and of newest messages to draw. No screen fits more, and an election in a long
+/// run can send thousands.
+const MAX_MESSAGES_AT_EACH_END: usize = 90;
 
 /// A message to draw.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -53,16 +53,19 @@ impl MessageView {
         )
     }
 
-    fn from_in_flight_message(message: InFlightMessage) -> Self {
-        let state = match message.relevance {
-            _ if message.is_held => MessageState::Held,
-            MessageRelevance::Stale => MessageState::Stale,
-            MessageRelevance::Live | MessageRelevance::Early => MessageState::Deliverable,
+    fn in_flight(message: InFlightMessage<'_>, digit: Option<u8>, world: &World) -> Self {
+        let envelope = message.envelope;
+        let state = if world.is_held(envelope) {
+            MessageState::Held
+        } else if world.relevance_of(envelope) == MessageRelevance::Stale {
+            MessageState::Stale
+        } else {
+            MessageState::Deliverable
         };
         Self {
-            envelope: message.envelope,
-            copies: message.copies,
-            digit: message.digit,
+            envelope: envelope.clone(),
+            copies: world.network().copy_count(envelope),
+            digit,
             sent_at_step: message.sent_at_step,
             state,
         }
@@ -251,17 +254,20 @@ fn visible_in_flight_messages(
     view: &ViewOptions,
     selected: Option<&Envelope>,
 ) -> Vec<MessageView> {
-    let is_displayed = |message: &InFlightMessage| {
+    let is_displayed = |message: &InFlightMessage<'_>| {
         let to = message.envelope.to;
-        view.shows_message(&message.envelope) && (view.shows_process(to) || run.world().is_up(to))
+        view.shows_message(message.envelope) && (view.shows_process(to) || run.world().is_up(to))
     };
-    // The deliverable messages come first and the held ones last, with any number of stale ones between.
-    let mut all = run.messages_in_flight();
-    let mut sample: Vec<InFlightMessage> = all.by_ref().take(MAX_MESSAGES).collect();
-    sample.extend(all.rev().take(MAX_MESSAGES / 2));
-    let displayed = sample.into_iter().filter(is_displayed);
-    let mut messages: Vec<MessageView> =
-        displayed.map(MessageView::from_in_flight_message).collect();
+    let displayed: Vec<_> = run.messages_in_flight().filter(is_displayed).collect();
+    let middle = MAX_MESSAGES_AT_EACH_END..displayed.len().saturating_sub(MAX_MESSAGES_AT_EACH_END);
+    let digit_keys = run.digit_keys(view);
+    let mut messages = Vec::new();
+    for (index, message) in displayed.into_iter().enumerate() {
+        let digit = digit_keys.digit_of(message.envelope);
+        if digit.is_some() || !middle.contains(&index) {
+            messages.push(MessageView::in_flight(message, digit, run.world()));
+        }
+    }
     if let Some(selected) = selected
         && view.shows_message(selected)
         && run.world().network().contains(selected)
@@ -272,18 +278,5 @@ fn visible_in_flight_messages(
             ..MessageView::unnumbered(selected, MessageState::Deliverable)
         });
     }
-    let mut processes = run.world().cluster().processes();
-    if processes.any(|id| !view.shows_process(id)) || !view.hidden_messages.is_empty() {
-        // Hidden messages must not use up the digits.
-        let digits = run.messages_by_digit_key(view, 0);
-        for message in &mut messages {
-            let index = digits
-                .iter()
-                .position(|numbered| *numbered == Some(&message.envelope));
-            let index = index.filter(|_| message.state != MessageState::Held);
-            message.digit = index.map(|index| index as u8 + 1);
-        }
-    }
-    messages.sort_by_key(|message| message.sent_at_step);
     messages
 }

@@ -134,6 +134,11 @@ impl World {
         Ok(())
     }
 
+    /// Returns `true` if `envelope` has to wait, because its receiver is down or its link is cut.
+    pub fn is_held(&self, envelope: &Envelope) -> bool {
+        !self.is_up(envelope.to) || !self.are_connected(envelope.from, envelope.to)
+    }
+
     fn drop_message(&mut self, envelope: &Envelope) -> ApplyResult {
         self.check_droppable(envelope)?;
         self.network.remove_one(envelope);
