@@ -131,9 +131,13 @@ impl ContentLibrary {
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 
-    /// Returns the progress from which `lesson` resumes, or `None` if it starts over.
-    pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<&LessonProgress> {
-        self.resume_page(lesson).and(self.lesson_progress(lesson))
+    /// Returns the progress with which `lesson` opens, or `None` if it was never opened.
+    pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<LessonProgress> {
+        let progress = self.lesson_progress(lesson)?;
+        Some(match self.resume_page(lesson) {
+            Some(_) => progress.clone(),
+            None => progress.restarted(),
+        })
     }
 
     /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise
@@ -157,8 +161,8 @@ impl ContentLibrary {
         self.saved_runs.iter().find(|run| run.step > 0)
     }
 
-    /// Merges the previously known progress into `data`, and records the result.
-    pub(super) fn merge_and_record_save(&mut self, data: &mut SaveData) {
+    /// Records that `data` is being saved. The lesson progress that it replaces becomes its base.
+    pub(super) fn record_save(&mut self, data: &mut SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
                 self.saved_runs.retain(|run| run.file_stem != *file_stem);
@@ -167,13 +171,10 @@ impl ContentLibrary {
                     SavedRun::new(file_stem.clone(), scenario, scenario.to_ron()),
                 );
             }
-            SaveData::LessonProgress(progress) => {
-                if let Some(known) = self.lesson_progress.remove(&progress.lesson) {
-                    progress.carry_over_from(known);
-                }
-                self.latest_lesson = Some(progress.lesson.clone());
-                self.lesson_progress
-                    .insert(progress.lesson.clone(), progress.clone());
+            SaveData::LessonProgress { progress, base } => {
+                let id = &progress.lesson;
+                self.latest_lesson = Some(id.clone());
+                *base = self.lesson_progress.insert(id.clone(), progress.clone());
             }
             SaveData::ExamPractice(history) => self.exam_history = Some(history.clone()),
         }

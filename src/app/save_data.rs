@@ -16,7 +16,12 @@ pub enum SaveData {
     /// A run, with its file stem.
     Run(String, Scenario),
     /// The progress in one lesson.
-    LessonProgress(LessonProgress),
+    LessonProgress {
+        /// The progress to save.
+        progress: LessonProgress,
+        /// The progress that this window last loaded or saved, if any.
+        base: Option<LessonProgress>,
+    },
     /// The answers to exam questions.
     ExamPractice(PracticeHistory),
 }
@@ -32,21 +37,26 @@ pub enum SaveFileKey {
     ExamPractice,
 }
 
-/// The file to which a sandbox run is saved.
-#[derive(Default)]
-pub(super) struct AutosaveFile {
-    /// The name without directory or extension, or `None` until the run is first saved.
-    pub(super) stem: Option<String>,
-    /// Whether the run has changed since it was opened or last saved.
-    pub(super) is_outdated: bool,
-}
-
 impl SaveData {
+    /// The number of actions up to which a run is saved after every key press.
+    pub const MAX_IMMEDIATE_ACTIONS: usize = 1000;
+
+    /// Returns `true` for a run that takes too long to save between two key presses.
+    pub fn is_large(&self) -> bool {
+        let Self::Run(_, run) = self else {
+            return false;
+        };
+        let in_branches: usize = run.branches.iter().map(|branch| branch.actions.len()).sum();
+        run.actions.len() + in_branches > Self::MAX_IMMEDIATE_ACTIONS
+    }
+
     /// Returns the key of the file that stores this data.
     pub fn file_key(&self) -> SaveFileKey {
         match self {
             Self::Run(file, _) => SaveFileKey::Run(file.clone()),
-            Self::LessonProgress(progress) => SaveFileKey::LessonProgress(progress.lesson.clone()),
+            Self::LessonProgress { progress, .. } => {
+                SaveFileKey::LessonProgress(progress.lesson.clone())
+            }
             Self::ExamPractice(_) => SaveFileKey::ExamPractice,
         }
     }
@@ -55,7 +65,7 @@ impl SaveData {
     pub fn to_ron(&self) -> String {
         match self {
             Self::Run(_, run) => run.to_ron(),
-            Self::LessonProgress(progress) => progress.to_ron(),
+            Self::LessonProgress { progress, .. } => progress.to_ron(),
             Self::ExamPractice(history) => history.to_ron(),
         }
     }
@@ -75,10 +85,9 @@ impl SaveData {
                 }
                 Some(merged.to_ron())
             }
-            Self::LessonProgress(progress) => {
-                let mut merged = progress.clone();
-                merged.merge(LessonProgress::parse(&progress.lesson, saved).ok()?);
-                Some(merged.to_ron())
+            Self::LessonProgress { progress, base } => {
+                let saved = LessonProgress::parse(&progress.lesson, saved).ok()?;
+                Some(progress.merged_with(saved, base.as_ref()).to_ron())
             }
             Self::ExamPractice(history) => {
                 let mut merged = history.clone();

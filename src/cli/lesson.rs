@@ -68,9 +68,10 @@ fn open_lesson(
 ) -> Result<ExitCode, CliError> {
     let mut library = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
+    let progress = library.lesson_progress(&lesson);
     let screen = match page {
-        Some(page) => load::open_at_page(&lesson, page)?,
-        None => LessonScreen::resume(&lesson, library.lesson_progress(&lesson))?,
+        Some(page) => load::open_at_page(&lesson, progress, page)?,
+        None => LessonScreen::resume(&lesson, progress)?,
     };
     interactive::run_app(library, |app| app.open_screen_with_effects(screen), options)
 }

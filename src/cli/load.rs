@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::app::{ContentLibrary, LessonScreen, RunScreen, Screen};
-use crate::lesson::split_page_suffix;
+use crate::lesson::{LessonProgress, split_page_suffix};
 use crate::syntax::{FileError, Lesson, did_you_mean, is_lesson_source};
 
 use super::output::{CliError, print_error};
@@ -50,9 +50,13 @@ pub(crate) fn find_or_load_lesson(
     Err(CliError::Usage(message))
 }
 
-/// Opens `lesson` at `page`, counted from 1.
-pub(crate) fn open_at_page(lesson: &Arc<Lesson>, page: usize) -> Result<LessonScreen, CliError> {
-    let mut screen = LessonScreen::new(lesson)?;
+/// Opens `lesson` with `progress`, but at `page`, counted from 1.
+pub(crate) fn open_at_page(
+    lesson: &Arc<Lesson>,
+    progress: Option<&LessonProgress>,
+    page: usize,
+) -> Result<LessonScreen, CliError> {
+    let mut screen = LessonScreen::resume(lesson, progress)?;
     if !screen.go_to_page(page) {
         let (id, count) = (&lesson.id, lesson.pages.len());
         let message = format!("`{id}` has no page {page}: expected 1 to {count}");
@@ -83,7 +87,7 @@ pub(crate) fn load_run_or_lesson_lenient(
     }
     let (id, page) = split_page_suffix(name);
     let lesson = find_or_load_lesson(&mut load_library(), id)?;
-    let screen = open_at_page(&lesson, page.unwrap_or(1))?;
+    let screen = open_at_page(&lesson, None, page.unwrap_or(1))?;
     Ok((screen.into(), None))
 }
 

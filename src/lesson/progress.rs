@@ -37,12 +37,8 @@ pub struct LessonProgress {
     pub is_finished: bool,
     /// The actions that solved each task, by page title.
     pub solutions: BTreeMap<String, Vec<String>>,
-    /// The learner's own actions, by the frame that they start from. An empty list means that the
-    /// learner undid them all.
+    /// The learner's unfinished tasks and experiments, by the frame that they start from.
     pub attempts: BTreeMap<FramePosition, Vec<String>>,
-    /// The position that this window last loaded or saved; set by [`Self::carry_over_from`].
-    #[serde(skip)]
-    pub previous_position: Option<FramePosition>,
 }
 
 impl LessonProgress {
@@ -68,45 +64,49 @@ impl LessonProgress {
         format!("{FILE_HEADER}\n{text}\n")
     }
 
-    /// Makes this the successor of `previous`, the progress that the same window had before.
-    ///
-    /// The position stays as it is. Solutions and attempts are carried over.
-    pub fn carry_over_from(&mut self, previous: Self) {
-        self.previous_position = Some(previous.position.clone());
-        self.merge_solutions_and_attempts(previous);
+    /// Returns the progress with which to read the lesson again, from its first frame.
+    #[must_use]
+    pub fn restarted(&self) -> Self {
+        Self {
+            position: FramePosition::default(),
+            solutions: BTreeMap::new(),
+            ..self.clone()
+        }
     }
 
-    /// Combines this progress with `saved`, which another window may have written.
+    /// Replaces the attempt that starts at `position`. One without actions is no attempt.
+    pub fn set_attempt(&mut self, position: FramePosition, actions: Vec<String>) {
+        if actions.is_empty() {
+            self.attempts.remove(&position);
+        } else {
+            self.attempts.insert(position, actions);
+        }
+    }
+
+    /// Returns the three-way merge of this progress with `saved`, the contents of its file.
     ///
-    /// If another window has moved the saved position, the later of the two positions wins, so a
-    /// stale window can't set the learner back. Otherwise this position wins, even if it is
-    /// earlier.
-    pub fn merge(&mut self, saved: Self) {
-        let was_moved_elsewhere = self.previous_position.as_ref() != Some(&saved.position);
+    /// `base` is what this window last loaded or saved. Whatever `saved` still has in common with
+    /// it is replaced, so the learner can go back or discard an attempt. The rest is another
+    /// window's work, and is kept. Of two new positions, the later one wins.
+    #[must_use]
+    pub fn merged_with(&self, saved: Self, base: Option<&Self>) -> Self {
+        let mut merged = self.clone();
+        let was_moved_elsewhere = base.is_none_or(|base| base.position != saved.position);
         let order = |progress: &Self| (progress.page_number, progress.position.offset);
         if was_moved_elsewhere && order(&saved) > order(self) {
-            self.position.clone_from(&saved.position);
-            self.page_number = saved.page_number;
+            merged.position = saved.position;
+            merged.page_number = saved.page_number;
         }
-        self.merge_solutions_and_attempts(saved);
-    }
-
-    /// Adds the solutions and attempts of `other`, except where `self` has its own.
-    ///
-    /// Attempts that are empty or belong to a solved task are dropped, except for the current one.
-    fn merge_solutions_and_attempts(&mut self, other: Self) {
-        self.is_finished |= other.is_finished;
-        for (page, actions) in other.solutions {
-            self.solutions.entry(page).or_insert(actions);
+        merged.is_finished |= saved.is_finished;
+        for (page, actions) in saved.solutions {
+            merged.solutions.entry(page).or_insert(actions);
         }
-        let current_attempt = self.attempts.remove_entry(&self.position);
-        for (position, actions) in other.attempts {
-            self.attempts.entry(position).or_insert(actions);
+        for (position, actions) in saved.attempts {
+            if base.is_none_or(|base| base.attempts.get(&position) != Some(&actions)) {
+                merged.attempts.entry(position).or_insert(actions);
+            }
         }
-        self.attempts.retain(|position, actions| {
-            !actions.is_empty() && !self.solutions.contains_key(&position.page)
-        });
-        self.attempts.extend(current_attempt);
+        merged
     }
 }
 
@@ -125,36 +125,40 @@ mod tests {
         }
     }
 
-    fn moved(from: usize, to: usize) -> LessonProgress {
-        let mut progress = at_page(to);
-        progress.carry_over_from(at_page(from));
+    fn with_attempt(page: usize, action: &str) -> LessonProgress {
+        let mut progress = at_page(page);
+        progress.set_attempt(progress.position.clone(), vec![action.to_owned()]);
         progress
     }
 
     #[test]
     fn stale_window_does_not_move_the_saved_position_back() {
-        let mut stale = moved(1, 2);
-        let actions = vec!["elect L0".to_owned()];
-        stale.attempts.insert(at_page(2).position, actions.clone());
-        stale.merge(at_page(8));
+        let stale = with_attempt(2, "elect L0");
+        let merged = stale.merged_with(at_page(8), Some(&at_page(1)));
         assert_eq!(
-            (stale.position.page.as_str(), stale.page_number),
+            (merged.position.page.as_str(), merged.page_number),
             ("Page 8", 8)
         );
-        assert_eq!(stale.attempts, [(at_page(2).position, actions)].into());
+        assert_eq!(merged.attempts, stale.attempts);
     }
 
     #[test]
     fn most_recent_window_can_save_an_earlier_position() {
-        let mut progress = moved(8, 7);
-        progress.merge(at_page(8));
-        assert_eq!(progress.position.page, "Page 7");
+        let merged = at_page(7).merged_with(at_page(8), Some(&at_page(8)));
+        assert_eq!(merged.position.page, "Page 7");
     }
 
     #[test]
     fn window_that_is_further_ahead_updates_the_saved_position() {
-        let mut progress = moved(2, 9);
-        progress.merge(at_page(8));
-        assert_eq!(progress.position.page, "Page 9");
+        let merged = at_page(9).merged_with(at_page(8), Some(&at_page(2)));
+        assert_eq!(merged.position.page, "Page 9");
+    }
+
+    #[test]
+    fn discarding_an_attempt_does_not_discard_that_of_another_window() {
+        let (ours, theirs) = (with_attempt(2, "elect L0"), with_attempt(2, "elect L1"));
+        let discarded = at_page(2);
+        assert_eq!(discarded.merged_with(ours.clone(), Some(&ours)), discarded);
+        assert_eq!(discarded.merged_with(theirs.clone(), Some(&ours)), theirs);
     }
 }

@@ -64,7 +64,8 @@ mod tests {
 
     #[test]
     fn missing_run_forks_from_the_last_shared_step_and_is_added_once() {
-        let ours = scenario(r#"actions: ["a", "b"], branches: [(run: 0, after: 1, actions: ["c"])]"#);
+        let ours =
+            scenario(r#"actions: ["a", "b"], branches: [(run: 0, after: 1, actions: ["c"])]"#);
         let theirs = scenario(r#"actions: ["a", "c", "d"]"#);
         let merged = ours.merged_with_runs_of(&theirs);
         let added = scenario(r#"actions: [], branches: [(run: 1, after: 2, actions: ["d"])]"#);

@@ -6,7 +6,7 @@ use paxoscope::app::{App, Key, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
 use paxoscope::narration::StoryFraming;
 use paxoscope::sim::{Action, plan_preemption};
-use paxoscope::syntax::{Lesson, format_action};
+use paxoscope::syntax::{Lesson, LinkedScreen, format_action};
 
 use crate::common::screen::Session;
 use crate::rounds;
@@ -36,6 +36,11 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
         for index in (0..count).step_by(stride.div_ceil(rounds(1) as usize)) {
             if let Screen::Lesson(screen) = session.app.top_screen_mut() {
                 screen.seek_to_frame(index);
+                // The user only ever sees the screen that such a frame opens.
+                let kind = &screen.current_frame().kind;
+                if matches!(kind, FrameKind::OpenScreen(linked) if *linked != LinkedScreen::Costs) {
+                    continue;
+                }
             }
             let model = session.app.view_model().unwrap();
             if model.has_visible_processes() && model.view.framing != StoryFraming::TicketOffices {

@@ -1,6 +1,6 @@
 //! The sandbox: stepping, branches, autoplay, the command line, options, panels and saving.
 
-use paxoscope::app::{Effect, PanelSize, PanelTab, Screen};
+use paxoscope::app::{Effect, PanelSize, PanelTab, SaveData, Screen};
 use paxoscope::protocol::{Cluster, Phase};
 
 use crate::common::screen::Session;
@@ -328,7 +328,7 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
 #[test]
 fn long_run_is_saved_within_a_second_and_on_quitting() {
     let mut run = sandbox().run_tree().clone();
-    for _ in 0..200 {
+    for _ in 0..SaveData::MAX_IMMEDIATE_ACTIONS {
         run.apply_line("crash A0; restart A0").unwrap();
     }
     let mut session = Session::run(&run);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use paxoscope::app::{
     App, ClickTarget, ContentLibrary, Effect, LaunchSettings, LessonScreen, Overlay, RunScreen,
-    Screen,
+    SaveData, Screen,
 };
 use paxoscope::lesson::{LessonFrame, LessonProgress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
@@ -88,8 +88,12 @@ impl Session {
 
     /// Returns the text that was saved last.
     pub(crate) fn saved(&self) -> String {
+        self.last_save().to_ron()
+    }
+
+    pub(crate) fn last_save(&self) -> &SaveData {
         let saved = self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::Save(data) => Some(data.to_ron()),
+            Effect::Save(data) => Some(data),
             _ => None,
         });
         saved.expect("nothing was saved")

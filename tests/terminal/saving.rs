@@ -160,6 +160,22 @@ fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
 }
 
 #[test]
+fn opening_a_lesson_at_a_page_keeps_the_saved_attempts() {
+    let data = tempdir().unwrap();
+    write_five_page_lesson(data.path());
+    let mut terminal = open_lesson(data.path());
+    terminal.type_keys(":crash A2\r");
+    terminal.wait_for("A2 crashes");
+    terminal.kill();
+    let third_page = format!("{}/3", data.path().join("own.ron").display());
+    let mut terminal = Terminal::start(data.path(), &["lesson", &third_page]);
+    terminal.wait_for("Page 3");
+    page_down(&mut terminal);
+    terminal.wait_for("Page 4");
+    assert!(saved_files(data.path())["lesson-own.ron"].contains("crash A2"));
+}
+
+#[test]
 fn idle_window_does_not_overwrite_progress() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());

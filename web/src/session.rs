@@ -246,7 +246,7 @@ impl Session {
         let Some(page) = page else {
             return Ok(self.app.open_lesson(lesson));
         };
-        let mut screen = LessonScreen::new(&lesson)?;
+        let mut screen = LessonScreen::resume(&lesson, self.app.library.lesson_progress(&lesson))?;
         if !screen.go_to_page(page) {
             let count = lesson.pages.len();
             return Err(format!("`{id}` has no page {page}: expected 1 to {count}.").into());

@@ -91,18 +91,16 @@ impl SaveQueue {
         for data in self.pending.drain(..) {
             let key = entry_key(&data.file_key());
             let mut text = data.to_ron();
-            let mut existing = stored.get(&key);
+            let mut existing = writes.get(&key).or_else(|| stored.get(&key)).cloned();
             if matches!(data, SaveData::Run(..)) {
                 // Autoplay saves every second. A run that only this tab wrote needs no merging.
                 let previous = self.last_run.replace(text.clone());
                 existing = existing.filter(|existing| previous.as_ref() != Some(existing));
             }
             if let Some(existing) = existing {
-                match data.to_ron_merged_with(existing) {
+                match data.to_ron_merged_with(&existing) {
                     Some(merged) => text = merged,
-                    None => {
-                        _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing.clone())
-                    }
+                    None => _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing),
                 }
             }
             writes.insert(key, text);

@@ -229,7 +229,7 @@ impl HomeScreen {
             Intent::Reset => match self.selected_item.lesson(library) {
                 Some(lesson) => {
                     let mut screen =
-                        LessonScreen::resume(lesson, library.progress_to_resume(lesson))?;
+                        LessonScreen::resume(lesson, library.progress_to_resume(lesson).as_ref())?;
                     screen.bookmark_and_show_first_page();
                     Ok(Some(AppEvent::OpenScreen(screen.into())))
                 }

@@ -61,11 +61,6 @@ impl InteractiveRun {
         self.tree.step_number() > self.first_step
     }
 
-    /// Returns `true` if the user's steps begin at the current step of `other`.
-    pub(super) fn starts_at(&self, other: &RunTree) -> bool {
-        self.first_step == other.step_number() && self.tree.actions().starts_with(&other.actions())
-    }
-
     pub(super) fn to_scenario(&self) -> Scenario {
         self.tree.to_scenario(&self.title, &self.view)
     }
@@ -191,10 +186,9 @@ impl InteractiveRun {
         self.run_scene(presentation).into()
     }
 
-    /// Returns the user's steps as action lines, or `None` if the user never took a step.
-    pub(super) fn user_action_lines(&self) -> Option<Vec<String>> {
-        (self.is_past_first_step() || self.tree.steps_ahead() > 0)
-            .then(|| self.tree.action_lines_since(self.first_step))
+    /// Returns the user's steps as action lines.
+    pub(super) fn user_action_lines(&self) -> Vec<String> {
+        self.tree.action_lines_since(self.first_step)
     }
 
     /// Replays the action `lines` from the first step, stopping at the first one that fails.

@@ -31,11 +31,20 @@ enum QuizSelection {
     Picked(usize),
 }
 
+/// The learner's action lines on a screen that a lesson has opened.
+pub(in crate::app) enum Attempt {
+    /// Steps toward the goal of the frame's task. They are kept when the screen closes.
+    Task(Vec<String>),
+    /// Steps in a scratch copy of the frame's run. They are saved only while the screen is open.
+    Experiment(Vec<String>),
+}
+
 /// An open lesson and its current frame.
 #[derive(Clone)]
 pub struct LessonScreen {
     frames: Arc<[LessonFrame]>,
-    /// All of the learner's work. Its position is that of the bookmark, if there is one.
+    /// The learner's work, except for the [`Attempt`] that is open. Its position is that of the
+    /// bookmark, if there is one.
     progress: LessonProgress,
     frame_index: usize,
     /// The frames of the current page as `progress` makes them look. Derived by `refresh_page`.
@@ -43,14 +52,12 @@ pub struct LessonScreen {
     choice: Option<QuizSelection>,
     /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
     is_faq_answer: bool,
-    /// Whether the screen or menu on top was opened by the current frame, not by the user.
-    is_showing_linked_screen: bool,
     /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
 }
 
 impl LessonScreen {
-    /// Opens `lesson` at its first frame.
+    /// Opens `lesson` for a learner who has no progress in it.
     ///
     /// # Errors
     ///
@@ -70,8 +77,6 @@ impl LessonScreen {
     ) -> Result<Self, FileError> {
         let mut progress = progress.cloned().unwrap_or_default();
         progress.lesson.clone_from(&lesson.id);
-        // An empty attempt would erase the one that another window has saved since.
-        progress.attempts.retain(|_, lines| !lines.is_empty());
         Ok(Self::from_frames(lesson_frames(lesson)?, progress))
     }
 
@@ -99,7 +104,6 @@ impl LessonScreen {
             page: Vec::new(),
             choice: None,
             is_faq_answer: false,
-            is_showing_linked_screen: false,
             bookmark: None,
         };
         let page = screen.page_range();
@@ -117,9 +121,22 @@ impl LessonScreen {
         &self.page[self.page_offset()]
     }
 
-    /// Returns the progress to save, or `None` for an answer from the FAQ.
-    pub(in crate::app) fn progress(&self) -> Option<&LessonProgress> {
-        (!self.is_faq_answer).then_some(&self.progress)
+    pub(in crate::app) const fn is_faq_answer(&self) -> bool {
+        self.is_faq_answer
+    }
+
+    /// Returns the progress to save while `open_attempt` is on top of the lesson.
+    pub(super) fn progress_with(&self, open_attempt: Option<Attempt>) -> LessonProgress {
+        let mut progress = self.progress.clone();
+        match (open_attempt, &self.current_frame().kind) {
+            // These frames reopen with a screen of their own, not with an experiment.
+            (Some(Attempt::Experiment(_)), FrameKind::Task(_) | FrameKind::OpenScreen(_))
+            | (None, _) => {}
+            (Some(Attempt::Task(lines) | Attempt::Experiment(lines)), _) => {
+                progress.set_attempt(self.position(), lines);
+            }
+        }
+        progress
     }
 
     /// Returns the index of the current frame.
@@ -374,11 +391,7 @@ impl LessonScreen {
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
     /// the scratch run that was open when the user left the lesson.
     pub(in crate::app) fn open_linked_screen(&mut self) -> UpdateResult {
-        let attempt = self.progress.attempts.get(&self.position());
-        let attempt = attempt.map_or(&[][..], Vec::as_slice);
-        let frame = &self.page[self.page_offset()];
-        self.is_showing_linked_screen =
-            matches!(frame.kind, FrameKind::Task(_) | FrameKind::OpenScreen(_));
+        let frame = self.current_frame();
         let screen = match &frame.kind {
             FrameKind::Task(task) => Screen::Task(Box::new(TaskScreen::new(task.clone(), frame))),
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
@@ -391,64 +404,48 @@ impl LessonScreen {
             FrameKind::OpenScreen(LinkedScreen::Timed) => {
                 self.scratch_run_screen().with_timed_autoplay()?.into()
             }
-            FrameKind::OpenScreen(LinkedScreen::Costs) => {
-                // The panel is part of this frame, not something that closes.
-                self.is_showing_linked_screen = false;
-                return Ok(None);
-            }
-            _ if attempt.is_empty() => return Ok(None),
-            _ => self
-                .scratch_run_screen()
-                .with_replayed_attempt(attempt)
-                .into(),
+            _ => match self.progress.attempts.remove(&self.position()) {
+                Some(lines) => self
+                    .scratch_run_screen()
+                    .with_replayed_attempt(&lines)
+                    .into(),
+                None => return Ok(None),
+            },
         };
         Ok(Some(AppEvent::OpenScreen(screen)))
     }
 
-    /// Records the steps on `child`, the screen on top of the lesson, if they are an attempt at the
-    /// frame's task or continue the run of a frame without one.
-    pub(in crate::app) fn record_attempt(&mut self, child: &Screen) {
-        let frame = self.current_frame();
-        let run = match (child, &frame.kind) {
-            (Screen::Task(task), _) => &task.run,
-            (_, FrameKind::Task(_)) => return,
-            (Screen::Run(scratch), _) if scratch.run.starts_at(&frame.run) => &scratch.run,
-            _ => return,
-        };
-        if let Some(lines) = run.user_action_lines() {
-            self.progress.attempts.insert(self.position(), lines);
+    /// Resumes the lesson after the screen or menu on top of it has closed with `attempt`.
+    pub(super) fn on_child_closed(
+        &mut self,
+        exit: CloseReason,
+        attempt: Option<Attempt>,
+    ) -> UpdateResult {
+        if let Some(Attempt::Task(lines)) = attempt {
+            return self.on_task_closed(exit, lines);
         }
-    }
-
-    /// Records the attempt on `closed` if it is a task, and discards it if it is a scratch run.
-    pub(in crate::app) fn keep_or_discard_attempt(&mut self, closed: &Screen) {
-        self.record_attempt(closed);
-        if matches!(self.current_frame().kind, FrameKind::Task(_)) {
-            self.refresh_page();
-        } else if let (Screen::Run(_), Some(lines)) =
-            (closed, self.progress.attempts.get_mut(&self.position()))
-        {
-            // An empty attempt, unlike a missing one, replaces the one in the saved file.
-            lines.clear();
-        }
-    }
-
-    /// Resumes the lesson after the screen or menu on top of it closes.
-    pub(in crate::app) fn on_child_closed(&mut self, exit: CloseReason) -> UpdateResult {
-        let was_linked = std::mem::take(&mut self.is_showing_linked_screen);
-        match (exit, &self.current_frame().kind) {
-            (CloseReason::Solved, _) => {
-                if let Some((task, lines)) = self.progress.attempts.remove_entry(&self.position()) {
-                    self.progress.solutions.insert(task.page, lines);
-                }
-                self.go_to_next_frame()
-            }
-            (CloseReason::WentBack, _) if was_linked => self.go_to_previous_frame(),
-            (CloseReason::Closed, FrameKind::OpenScreen(_)) if was_linked => {
-                self.go_to_next_frame()
-            }
+        // A frame that stands for another screen is left along with it. The costs are only a panel.
+        match (&self.current_frame().kind, exit) {
+            (FrameKind::OpenScreen(LinkedScreen::Costs), _) => Ok(None),
+            (FrameKind::OpenScreen(_), CloseReason::WentBack) => self.go_to_previous_frame(),
+            (FrameKind::OpenScreen(_), _) => self.go_to_next_frame(),
             _ => Ok(None),
         }
+    }
+
+    fn on_task_closed(&mut self, exit: CloseReason, lines: Vec<String>) -> UpdateResult {
+        let position = self.position();
+        if exit == CloseReason::Solved {
+            self.progress.attempts.remove(&position);
+            self.progress.solutions.insert(position.page, lines);
+            return self.go_to_next_frame();
+        }
+        self.progress.set_attempt(position, lines);
+        self.refresh_page();
+        if exit == CloseReason::WentBack {
+            return self.go_to_previous_frame();
+        }
+        Ok(None)
     }
 
     fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
@@ -489,7 +486,7 @@ impl LessonScreen {
         let mut run = self.page[position.offset + 1].run.clone();
         run.undo();
         let lines = run.action_lines_since(self.frames[previous].run.step_number());
-        self.progress.attempts.insert(position, lines);
+        self.progress.set_attempt(position, lines);
         self.go_to_frame_and_open_linked(previous)
     }
 

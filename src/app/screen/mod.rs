@@ -22,6 +22,7 @@ pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
 pub use exam::ExamScreen;
 pub use home::{HomeItem, HomeScreen};
 pub(super) use interactive_run::JumpDestination;
+use lesson::Attempt;
 pub use lesson::LessonScreen;
 pub use run::RunScreen;
 pub use student_test::StudentTestScreen;
@@ -155,16 +156,27 @@ impl Screen {
         matches!(self, Self::Lesson(_) | Self::Run(_) | Self::Task(_))
     }
 
-    /// Returns `true` for a sandbox, a whole lesson and exam practice.
-    pub(super) fn has_save_file(&self) -> bool {
-        matches!(self, Self::Run(run) if run.autosave_file().is_some()) || self.progress().is_some()
+    /// Returns the work of a sandbox, a whole lesson or exam practice. `child` is the screen that
+    /// is open directly on top of this one.
+    pub(super) fn save_data(&self, child: Option<&Self>) -> Option<SaveData> {
+        Some(match self {
+            Self::Run(run) => SaveData::Run(run.file_stem()?.to_owned(), run.to_scenario()),
+            Self::Lesson(lesson) if !lesson.is_faq_answer() => SaveData::LessonProgress {
+                progress: lesson.progress_with(child.and_then(Self::attempt)),
+                base: None,
+            },
+            Self::Exam(exam) => SaveData::ExamPractice(exam.practice_history().clone()),
+            _ => return None,
+        })
     }
 
-    /// Returns the lesson progress or exam history to save.
-    pub(super) fn progress(&self) -> Option<SaveData> {
+    /// Returns the learner's steps on a task or a scratch run, for the lesson below it.
+    pub(super) fn attempt(&self) -> Option<Attempt> {
         match self {
-            Self::Lesson(lesson) => lesson.progress().cloned().map(SaveData::LessonProgress),
-            Self::Exam(exam) => Some(SaveData::ExamPractice(exam.practice_history().clone())),
+            Self::Task(task) => Some(Attempt::Task(task.run.user_action_lines())),
+            Self::Run(scratch) if scratch.is_scratch_copy() => {
+                Some(Attempt::Experiment(scratch.run.user_action_lines()))
+            }
             _ => None,
         }
     }
@@ -202,10 +214,14 @@ impl Screen {
         }
     }
 
-    /// Resumes the screen after the screen or overlay on top of it has closed.
-    pub(super) fn on_child_closed(&mut self, exit: CloseReason) -> UpdateResult {
+    /// Resumes the screen after the screen or overlay on top of it has closed with `attempt`.
+    pub(super) fn on_child_closed(
+        &mut self,
+        exit: CloseReason,
+        attempt: Option<Attempt>,
+    ) -> UpdateResult {
         match self {
-            Self::Lesson(lesson) => lesson.on_child_closed(exit),
+            Self::Lesson(lesson) => lesson.on_child_closed(exit, attempt),
             _ => Ok(None),
         }
     }

@@ -42,8 +42,8 @@ impl App {
     #[must_use]
     pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
         match key {
-            Key::Ctrl('c') => self.save_all_then_emit(Effect::RequestQuit),
-            Key::Ctrl('z') => self.save_all_then_emit(Effect::Suspend),
+            Key::Ctrl('c') => self.save_then_emit(Effect::RequestQuit),
+            Key::Ctrl('z') => self.save_then_emit(Effect::Suspend),
             Key::Ctrl('l') => vec![Effect::RepaintAll],
             _ if self.consume_ignored_key(key) => Vec::new(),
             _ => self.run_input_handler(|app| app.route_key(key)),

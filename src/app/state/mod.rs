@@ -119,8 +119,7 @@ impl App {
     /// Creates an app that shows `screen` exactly as it is, for drawing a figure.
     pub fn with_screen(screen: impl Into<Screen>) -> Self {
         let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
-        app.screens.push(screen.into());
-        app.show_costs_in_timed_mode();
+        app.push_screen(screen.into());
         app
     }
 
@@ -265,9 +264,11 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
+        self.saving.is_deferred |=
+            matches!(self.activity_screen(), Some(Screen::Run(run)) if run.is_playing());
         let result = self.tick_overlay_or_screen(elapsed);
         self.apply_event_chain(result);
-        self.save_run_if_due();
+        self.save_if_due();
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
             self.effects.push(Effect::PollFiles);

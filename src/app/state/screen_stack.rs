@@ -15,8 +15,8 @@ pub(super) struct Activity {
     pub(super) owner: Screen,
     /// Tasks, scratch runs, demonstrations and FAQ answers, none of which has a file of its own.
     children: Vec<Screen>,
-    /// The lesson progress or exam history as it was when it was opened or last saved.
-    pub(super) saved_progress: Option<SaveData>,
+    /// The work as it was when it was opened or last saved. `None` if the owner saves nothing.
+    pub(super) snapshot: Option<SaveData>,
 }
 
 impl ScreenStack {
@@ -55,25 +55,20 @@ impl ScreenStack {
 
     /// Opens `screen`. If it has a file of its own, it starts an activity at any depth.
     pub(super) fn push(&mut self, screen: Screen) {
-        match self.activities.last_mut() {
-            Some(activity) if !screen.has_save_file() => activity.children.push(screen),
-            _ => self.activities.push(Activity {
-                saved_progress: screen.progress(),
+        match (self.activities.last_mut(), screen.save_data(None)) {
+            (Some(activity), None) => activity.children.push(screen),
+            (_, snapshot) => self.activities.push(Activity {
                 owner: screen,
                 children: Vec::new(),
+                snapshot,
             }),
         }
     }
 
-    /// Closes the screen on top, unless it is the home screen.
-    pub(super) fn pop(&mut self) {
-        let Some(child) = self.activity_mut().and_then(|it| it.children.pop()) else {
-            self.activities.pop();
-            return;
-        };
-        if let Screen::Lesson(lesson) = self.top_mut() {
-            lesson.keep_or_discard_attempt(&child);
-        }
+    /// Removes and returns the screen on top, unless it is the home screen.
+    pub(super) fn pop(&mut self) -> Option<Screen> {
+        let child = self.activities.last_mut()?.children.pop();
+        child.or_else(|| Some(self.activities.pop()?.owner))
     }
 
     pub(super) fn return_home(&mut self) {
@@ -82,16 +77,13 @@ impl ScreenStack {
 }
 
 impl Activity {
-    /// Returns the lesson progress or exam history if it has changed, and marks it as saved.
-    pub(super) fn take_unsaved_progress(&mut self) -> Option<SaveData> {
-        if let (Screen::Lesson(lesson), Some(child)) = (&mut self.owner, self.children.first()) {
-            lesson.record_attempt(child);
-        }
-        let progress = self.owner.progress();
-        if progress == self.saved_progress {
+    /// Takes a new snapshot of the work, and returns it if it differs from the last one.
+    pub(super) fn take_changes(&mut self) -> Option<SaveData> {
+        let current = self.owner.save_data(self.children.first());
+        if current == self.snapshot {
             return None;
         }
-        self.saved_progress.clone_from(&progress);
-        progress
+        self.snapshot.clone_from(&current);
+        current
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::app::library::SavedRun;
 use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
+use crate::app::save_data::SaveData;
 use crate::app::screen::{ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
@@ -62,14 +63,14 @@ impl App {
     ///
     /// Any saves stay queued, and are returned with the effects of the next input or tick.
     pub fn reload_lesson(&mut self, mut lesson: Lesson) {
-        self.queue_all_saves();
-        let Some(Screen::Lesson(open)) = self.activity_screen() else {
+        self.save_changes();
+        let Some(SaveData::LessonProgress { progress, .. }) = self.last_snapshot() else {
             return;
         };
         // The library may have assigned an id that differs from the one in the file.
-        lesson.id.clone_from(&open.current_frame().lesson.id);
+        lesson.id.clone_from(&progress.lesson);
         let file = lesson.file.clone();
-        match LessonScreen::resume(&Arc::new(lesson), open.progress()) {
+        match LessonScreen::resume(&Arc::new(lesson), Some(progress)) {
             Ok(reloaded) => {
                 self.save_and_close_screens();
                 let opened = self.open_screen(reloaded.into());
@@ -99,22 +100,18 @@ impl App {
             }
             AppEvent::OpenScreen(screen) => self.open_screen(screen),
             AppEvent::CloseScreen(exit) => self.close_screen(exit),
-            AppEvent::ReplaceRun(sandbox) => {
-                self.save_run_on_top();
-                self.screens.pop();
-                self.open_screen(sandbox)
-            }
+            AppEvent::ReplaceRun(sandbox) => self.replace_run(sandbox),
             AppEvent::OpenOverlay(overlay) => {
                 self.overlay = Some(overlay);
                 Ok(None)
             }
             AppEvent::CloseOverlay(exit) => {
                 self.overlay = None;
-                self.top_screen_mut().on_child_closed(exit)
+                self.top_screen_mut().on_child_closed(exit, None)
             }
             AppEvent::OpenLesson(lesson) => {
                 let progress = self.library.progress_to_resume(&lesson);
-                self.open_screen(LessonScreen::resume(&lesson, progress)?.into())
+                self.open_screen(LessonScreen::resume(&lesson, progress.as_ref())?.into())
             }
             AppEvent::OpenFaqAnswer(lesson, page) => {
                 self.open_screen(LessonScreen::for_faq_answer(&lesson, page)?.into())
@@ -153,30 +150,57 @@ impl App {
         if self.activity_screen().is_none() {
             self.select_home_item_for(&screen);
         }
-        if screen.has_save_file() {
-            self.queue_all_saves();
-        }
-        self.screens.push(screen);
-        self.show_costs_in_timed_mode();
+        self.save_if_deferred();
+        self.push_screen(screen);
         match self.top_screen_mut() {
             Screen::Lesson(lesson) => lesson.open_linked_screen(),
             _ => Ok(None),
         }
     }
 
+    /// Puts `screen` on top. A sandbox that doesn't come from a saved run gets a new file.
+    pub(super) fn push_screen(&mut self, mut screen: Screen) {
+        if let Screen::Run(run) = &mut screen
+            && run.file_stem().is_none()
+        {
+            run.set_file_stem(self.new_run_file_stem());
+        }
+        self.screens.push(screen);
+        self.show_costs_in_timed_mode();
+    }
+
     fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
-        if self.activity_screen().is_none() {
+        self.save_if_deferred();
+        let Some(closed) = self.screens.pop() else {
             self.effects.push(Effect::RequestQuit);
             return Ok(None);
-        }
-        self.save_run();
+        };
         self.panel.reset_size_and_scroll();
-        self.screens.pop();
-        self.top_screen_mut().on_child_closed(exit)
+        self.top_screen_mut()
+            .on_child_closed(exit, closed.attempt())
+    }
+
+    /// Replaces the run on top with `sandbox`. Both are then in the jump list.
+    fn replace_run(&mut self, sandbox: Screen) -> UpdateResult {
+        self.save_if_deferred();
+        if let Some(Screen::Run(replaced)) = self.screens.pop()
+            && replaced.file_stem().is_none()
+        {
+            let stem = self.new_run_file_stem();
+            self.save(SaveData::Run(stem, replaced.to_scenario()));
+            // The lesson below no longer has this run as an experiment.
+            self.save_changes();
+        }
+        self.open_screen(sandbox)?;
+        // The options that it starts with are already the user's work.
+        if let Some(data) = self.last_snapshot() {
+            self.save(data.clone());
+        }
+        Ok(None)
     }
 
     fn save_and_close_screens(&mut self) {
-        self.queue_all_saves();
+        self.save_changes();
         self.screens.return_home();
         self.overlay = None;
         self.notice = None;
@@ -185,7 +209,7 @@ impl App {
     /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
     fn select_home_item_for(&mut self, screen: &Screen) {
         let item = match screen {
-            Screen::Lesson(lesson) if lesson.progress().is_some() => {
+            Screen::Lesson(lesson) if !lesson.is_faq_answer() => {
                 HomeItem::for_lesson(&lesson.current_frame().lesson)
             }
             Screen::Run(_) => HomeItem::Sandbox,
@@ -209,8 +233,8 @@ impl App {
     /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
         let (mut run, error) = RunScreen::load_scenario(name, text)?;
-        if let (Some(file), None) = (run.autosave_file_mut(), &error) {
-            file.stem = file_stem.map(str::to_owned);
+        if let (Some(stem), None) = (file_stem, &error) {
+            run.set_file_stem(stem.to_owned());
         }
         self.notice = error.map(|error| error.to_string());
         self.open_screen(run.into())

@@ -10,7 +10,7 @@ use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::library::ContentLibrary;
 use crate::app::overlay::{DisplayPreferences, RunOptions};
-use crate::app::save_data::{AutosaveFile, DEFAULT_RUN_TITLE};
+use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{SpoilerLevel, ViewOptions, stale_leader_remark, stuck_cluster_hint};
@@ -42,7 +42,10 @@ pub struct RunScreen {
 
 /// What the screen was opened as. Its behavior follows from the [`RunMode`] derived from this.
 enum RunOrigin {
-    Sandbox(AutosaveFile),
+    Sandbox {
+        /// The name of the run's file. The app assigns it when it opens the screen.
+        file_stem: Option<String>,
+    },
     Scratch,
     /// A demonstration of the recorded steps up to `end`.
     Demo {
@@ -54,7 +57,7 @@ enum RunOrigin {
 /// How the screen behaves in the current state of its run.
 enum RunMode<'a> {
     /// Free play in a run that is saved. Clients keep submitting commands, and only `q` closes it.
-    Sandbox(&'a AutosaveFile),
+    Sandbox,
     /// Free play in a copy of a lesson's run, or off the recorded branch of a demonstration. Each
     /// step reveals what it involves, and the screen closes at either end of the run.
     Scratch,
@@ -97,7 +100,7 @@ impl RunScreen {
     pub fn sandbox_from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut run = InteractiveRun::new(title, run, view);
         run.first_step = 0;
-        Self::new(run, RunOrigin::Sandbox(AutosaveFile::default()))
+        Self::new(run, RunOrigin::Sandbox { file_stem: None })
     }
 
     /// Loads the scenario `text` into the sandbox, at its saved step.
@@ -203,7 +206,7 @@ impl RunScreen {
     fn mode(&self) -> RunMode<'_> {
         let run = self.run_tree();
         match &self.origin {
-            RunOrigin::Sandbox(file) => RunMode::Sandbox(file),
+            RunOrigin::Sandbox { .. } => RunMode::Sandbox,
             RunOrigin::Scratch => RunMode::Scratch,
             RunOrigin::Demo { end, .. } if *end != run.branch_end() => RunMode::Scratch,
             RunOrigin::Demo { .. } if run.steps_ahead() > 0 => RunMode::Demo,
@@ -213,7 +216,7 @@ impl RunScreen {
 
     /// Returns `true` unless the run is on the recorded branch of a demonstration.
     pub fn is_free_play(&self) -> bool {
-        matches!(self.mode(), RunMode::Sandbox(_) | RunMode::Scratch)
+        matches!(self.mode(), RunMode::Sandbox | RunMode::Scratch)
     }
 
     /// Returns the run with all its branches as a scenario file.
@@ -230,19 +233,23 @@ impl RunScreen {
         self.is_playing
     }
 
-    /// Returns the file that the run is saved to. Only a sandbox has one.
-    pub(in crate::app) const fn autosave_file(&self) -> Option<&AutosaveFile> {
+    /// Returns the name of the file that the run is saved to. Only an open sandbox has one.
+    pub(in crate::app) fn file_stem(&self) -> Option<&str> {
         match &self.origin {
-            RunOrigin::Sandbox(file) => Some(file),
+            RunOrigin::Sandbox { file_stem } => file_stem.as_deref(),
             _ => None,
         }
     }
 
-    pub(in crate::app) const fn autosave_file_mut(&mut self) -> Option<&mut AutosaveFile> {
-        match &mut self.origin {
-            RunOrigin::Sandbox(file) => Some(file),
-            _ => None,
+    /// Names the file that the run is saved to, if it is a sandbox.
+    pub(in crate::app) fn set_file_stem(&mut self, stem: String) {
+        if let RunOrigin::Sandbox { file_stem } = &mut self.origin {
+            *file_stem = Some(stem);
         }
+    }
+
+    pub(super) const fn is_scratch_copy(&self) -> bool {
+        matches!(self.origin, RunOrigin::Scratch)
     }
 
     pub(in crate::app) fn current_options(&self, preferences: DisplayPreferences) -> RunOptions {
@@ -276,7 +283,7 @@ impl RunScreen {
 
     pub(super) fn text_panel(&self) -> Option<TextPanel> {
         match self.mode() {
-            RunMode::Sandbox(_) | RunMode::Scratch => None,
+            RunMode::Sandbox | RunMode::Scratch => None,
             RunMode::Demo => Some(TextPanel::default()),
             RunMode::DemoOver { conclusion } => Some(TextPanel::from_markdown(conclusion)),
         }
@@ -284,7 +291,7 @@ impl RunScreen {
 
     pub(super) fn run_scene(&self) -> RunScene<'_> {
         let (shows_digits, spoiler_level) = match self.mode() {
-            RunMode::Sandbox(_) | RunMode::Scratch => (!self.is_playing, SpoilerLevel::All),
+            RunMode::Sandbox | RunMode::Scratch => (!self.is_playing, SpoilerLevel::All),
             RunMode::Demo => (false, SpoilerLevel::Nothing),
             RunMode::DemoOver { .. } => (false, SpoilerLevel::All),
         };
@@ -299,7 +306,7 @@ impl RunScreen {
     pub(super) fn key_hints(&self, return_label: &str) -> Vec<Vec<KeyHint>> {
         let model = self.view_model();
         let quit = match self.mode() {
-            RunMode::Sandbox(_) => KeyHint::new(Intent::Quit),
+            RunMode::Sandbox => KeyHint::new(Intent::Quit),
             RunMode::Scratch => KeyHint::labeled(Intent::Quit, return_label),
             RunMode::Demo | RunMode::DemoOver { .. } => {
                 return vec![key_hints::demo_key_hints(&model, self.is_playing)];
@@ -352,7 +359,6 @@ impl RunScreen {
             }
             ScreenEvent::RenameRun(title) => {
                 self.run.title = title;
-                self.mark_unsaved();
                 Ok(None)
             }
             ScreenEvent::GoToFrame(_) => Err(InputError::UnsupportedEvent),
@@ -370,15 +376,15 @@ impl RunScreen {
                 Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)))
             }
             (Intent::Step | Intent::Confirm | Intent::Advance, _) => self.step_or_close(),
-            (Intent::Back | Intent::Retreat, RunMode::Sandbox(_))
+            (Intent::Back | Intent::Retreat, RunMode::Sandbox)
                 if !self.run.is_past_first_step() =>
             {
                 Err(InputError::AtFirstStep)
             }
-            (Intent::Reset, RunMode::Sandbox(_)) => self.reset_to_step_zero(),
-            (Intent::Jump, RunMode::Sandbox(file)) => {
+            (Intent::Reset, RunMode::Sandbox) => self.reset_to_step_zero(),
+            (Intent::Jump, RunMode::Sandbox) => {
                 let mut other_runs: Vec<_> = library.saved_runs.iter().collect();
-                other_runs.retain(|run| Some(&run.file_stem) != file.stem.as_ref());
+                other_runs.retain(|run| Some(run.file_stem.as_str()) != self.file_stem());
                 Ok(Some(self.run.open_jump_picker(&other_runs)))
             }
             (Intent::ReplayWithoutBug, _) => Self::new_bug_free_replay(&self.run)?.open(),
@@ -457,7 +463,7 @@ impl RunScreen {
     fn step_or_close(&mut self) -> UpdateResult {
         match (self.run.next_action.clone(), self.mode()) {
             (Some(action), _) => self.take_step(&action),
-            (None, RunMode::Sandbox(_)) => {
+            (None, RunMode::Sandbox) => {
                 let hint = stuck_cluster_hint(self.run_tree().world());
                 Err(InputError::NoNextAction { hint })
             }
@@ -555,7 +561,7 @@ impl RunScreen {
         let result = take_steps(&mut self.run);
         match self.mode() {
             // A new step may coincide with one of an earlier run, which must not resume.
-            RunMode::Sandbox(_) if self.run_tree().branch_end() != recorded_end => {
+            RunMode::Sandbox if self.run_tree().branch_end() != recorded_end => {
                 self.run.tree.clear_redo();
             }
             RunMode::Scratch => {
@@ -563,7 +569,7 @@ impl RunScreen {
                 let steps = (start + 1..=tree.step_number()).filter_map(|step| tree.step_at(step));
                 steps.for_each(|step| reveal_participants(view, &step.action));
             }
-            RunMode::Sandbox(_) | RunMode::Demo | RunMode::DemoOver { .. } => {}
+            RunMode::Sandbox | RunMode::Demo | RunMode::DemoOver { .. } => {}
         }
         self.on_run_changed(if result.is_ok() {
             queued
@@ -576,7 +582,6 @@ impl RunScreen {
 
     /// Updates everything that depends on the run. `queued` are the actions that must come next.
     fn on_run_changed(&mut self, queued: VecDeque<Action>) {
-        self.mark_unsaved();
         self.run.next_action = self.plan_next_step(queued);
         if let (RunMode::Scratch, Some(action)) = (self.mode(), &self.run.next_action) {
             reveal_participants(&mut self.run.view, action);
@@ -585,7 +590,7 @@ impl RunScreen {
 
     fn plan_next_step(&mut self, queued: VecDeque<Action>) -> Option<Action> {
         let workload = match self.mode() {
-            RunMode::Sandbox(_) => CommandSubmissionMode::Continuous,
+            RunMode::Sandbox => CommandSubmissionMode::Continuous,
             RunMode::Scratch | RunMode::Demo => CommandSubmissionMode::Manual,
             RunMode::DemoOver { .. } => {
                 self.scheduler = Scheduler::default();
@@ -602,12 +607,6 @@ impl RunScreen {
             let shown = deliverable.find(|envelope| view.shows_message(envelope));
             shown.cloned().map(Action::Deliver)
         })
-    }
-
-    const fn mark_unsaved(&mut self) {
-        if let Some(file) = self.autosave_file_mut() {
-            file.is_outdated = true;
-        }
     }
 
     /// A restricted view doesn't mention every invariant, and must not pause for no visible reason.
