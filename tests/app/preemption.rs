@@ -132,3 +132,11 @@ fn impossible_preemption_is_rejected_with_a_reason() {
         assert_eq!(session.press(keys).shows(reason).step_number(), step);
     }
 }
+
+#[test]
+fn preempting_an_isolated_scout_that_was_overtaken_says_so() {
+    let mut session = sandbox_after("elect L0; partition L0; elect L1; phase1 L1 A0 A1");
+    let step = session.step_number();
+    session.press("p 0").shows("A rival has already taken over");
+    assert_eq!(session.step_number(), step);
+}

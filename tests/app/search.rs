@@ -59,6 +59,16 @@ fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
 }
 
 #[test]
+fn fault_turns_a_demo_into_free_play_until_it_is_undone() {
+    let mut session = sandbox();
+    ask(&mut session, "L1");
+    assert!(!session.press("space").run_screen().is_free_play());
+    assert!(session.press("c A 2").run_screen().is_free_play());
+    assert!(!session.press("left space").run_screen().is_free_play());
+    session.repeat("space", 3).shows("So it can happen");
+}
+
+#[test]
 fn chosen_command_is_final_across_a_restart() {
     let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
     assert_answer(
