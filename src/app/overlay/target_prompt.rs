@@ -26,10 +26,23 @@ enum PendingOperation {
     Node(NodeOperation, Vec<Machine>),
     /// The targets are the messages with their digits.
     Message(MessageOperation, Vec<(Envelope, Option<u8>)>),
-    Side {
-        candidates: Vec<Machine>,
-        members: BTreeSet<Machine>,
-    },
+    Side(PartitionSide),
+}
+
+/// The side of a partition that the user is picking.
+struct PartitionSide {
+    candidates: Vec<Machine>,
+    members: BTreeSet<Machine>,
+}
+
+impl PartitionSide {
+    /// Returns the members picked so far, or else the candidate at `index` alone.
+    fn members_or_candidate(&self, index: usize) -> BTreeSet<Machine> {
+        if self.members.is_empty() {
+            return [self.candidates[index]].into();
+        }
+        self.members.clone()
+    }
 }
 
 impl TargetPrompt {
@@ -63,11 +76,11 @@ impl TargetPrompt {
     pub(in crate::app) fn for_partition(model: &RunViewModel<'_>) -> Self {
         let mut candidates = NodeOperation::Crash.eligible_targets(model.world());
         candidates.extend(NodeOperation::Restart.eligible_targets(model.world()));
-        let request = PendingOperation::Side {
+        let side = PartitionSide {
             candidates: sort_visible_machines_first(candidates, &model.view),
             members: BTreeSet::new(),
         };
-        Self::new(request, model)
+        Self::new(PendingOperation::Side(side), model)
     }
 
     fn new(request: PendingOperation, model: &RunViewModel<'_>) -> Self {
@@ -90,9 +103,12 @@ impl TargetPrompt {
             PendingOperation::Message(_, targets) => {
                 PromptTargets::Message(targets[self.selected].0.clone())
             }
-            PendingOperation::Side { candidates, .. } => PromptTargets::Machines {
-                candidates: candidates.clone(),
-                selected: self.selected_partition_side().into_iter().collect(),
+            PendingOperation::Side(side) => PromptTargets::Machines {
+                candidates: side.candidates.clone(),
+                selected: side
+                    .members_or_candidate(self.selected)
+                    .into_iter()
+                    .collect(),
             },
         }
     }
@@ -110,7 +126,7 @@ impl TargetPrompt {
             Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.pick_typed_node(),
             Key::Enter => return Ok(self.event_for_injection(self.selected_injection())),
             Key::SPACE => {}
-            Key::Char(',') if matches!(self.request, PendingOperation::Side { .. }) => {}
+            Key::Char(',') if matches!(self.request, PendingOperation::Side(_)) => {}
             Key::Backspace => _ = self.typed.pop(),
             Key::Char(symbol) if symbol != 'q' => return self.handle_typed_char(symbol),
             _ => return Err(InputError::OverlayIsOpen),
@@ -127,11 +143,8 @@ impl TargetPrompt {
 
     fn target_count(&self) -> usize {
         match &self.request {
-            PendingOperation::Node(_, machines)
-            | PendingOperation::Side {
-                candidates: machines,
-                ..
-            } => machines.len(),
+            PendingOperation::Node(_, machines) => machines.len(),
+            PendingOperation::Side(side) => side.candidates.len(),
             PendingOperation::Message(_, messages) => messages.len(),
         }
     }
@@ -202,27 +215,13 @@ impl TargetPrompt {
                 };
                 self.event_for_injection(Injection::OnNode(operation, target))
             }
-            PendingOperation::Side {
-                ref mut members, ..
-            } => {
-                if !members.remove(&host) {
-                    members.insert(host);
+            PendingOperation::Side(ref mut side) => {
+                if !side.members.remove(&host) {
+                    side.members.insert(host);
                 }
                 None
             }
             PendingOperation::Message(..) => None,
-        }
-    }
-
-    /// Returns the partition side typed so far, defaulting to the suggested node.
-    fn selected_partition_side(&self) -> BTreeSet<Machine> {
-        match &self.request {
-            PendingOperation::Side {
-                candidates,
-                members,
-            } if members.is_empty() => [candidates[self.selected]].into(),
-            PendingOperation::Side { members, .. } => members.clone(),
-            _ => BTreeSet::new(),
         }
     }
 
@@ -234,7 +233,9 @@ impl TargetPrompt {
             PendingOperation::Message(operation, targets) => {
                 Injection::OnMessage(*operation, targets[self.selected].0.clone())
             }
-            PendingOperation::Side { .. } => Injection::Isolate(self.selected_partition_side()),
+            PendingOperation::Side(side) => {
+                Injection::Isolate(side.members_or_candidate(self.selected))
+            }
         }
     }
 
@@ -251,7 +252,7 @@ impl TargetPrompt {
         match self.request {
             PendingOperation::Node(operation, _) => Intent::OnNode(operation),
             PendingOperation::Message(operation, _) => Intent::OnMessage(operation),
-            PendingOperation::Side { .. } => Intent::Partition,
+            PendingOperation::Side(_) => Intent::Partition,
         }
     }
 
@@ -300,7 +301,7 @@ impl TargetPrompt {
             PendingOperation::Message(MessageOperation::CutLink, _) => {
                 "Cut or restore which message's link? Type its digit."
             }
-            PendingOperation::Side { .. } => {
+            PendingOperation::Side(_) => {
                 "Type the nodes on one side, such as L0 A0, then press Enter."
             }
         };
