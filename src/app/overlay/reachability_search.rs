@@ -50,19 +50,31 @@ pub(in crate::app) struct DescribedGoal {
 pub struct ReachabilitySearch {
     /// The goal as a clause, such as "L1 becomes active".
     goal_text: String,
-    /// The final answer, if the search ended without finding a run.
-    answer: Option<String>,
     run: RunTree,
     view: ViewOptions,
+    stage: SearchStage,
     breadth_first: BreadthFirstSearch,
-    /// The unrestricted search to fall back on after the election-only search.
-    fallback: Option<BreadthFirstSearch>,
-    random_walk: RandomWalk,
-    random_walks_left: usize,
-    /// The reason the protocol makes the goal unreachable, if it does.
-    unreachable_reason: Option<String>,
-    /// The prefix of a negative answer, such as "No" or "Not while A1 is down".
-    negative_verdict: String,
+    prospect: GoalProspect,
+}
+
+enum SearchStage {
+    /// A leader is to become active, so a much smaller search of elections alone comes first.
+    ElectionsOnly(Box<BreadthFirstSearch>),
+    /// The unrestricted search is running.
+    AllActions,
+    /// The search has ended without a run to show.
+    Answered(String),
+}
+
+/// What is known about the goal before the search starts.
+enum GoalProspect {
+    /// The protocol makes the goal unreachable. A short search only illustrates the `reason`.
+    RuledOut { reason: String },
+    /// Random walks look for runs that are too long for the breadth-first search.
+    Open {
+        random_walk: Box<RandomWalk>,
+        walks_left: usize,
+    },
 }
 
 /// A run that reaches the goal. Its steps are recorded ahead of its current state.
@@ -75,105 +87,102 @@ pub(in crate::app) struct WitnessRun {
 
 impl ReachabilitySearch {
     pub(in crate::app) fn new(goal: DescribedGoal, run: RunTree, view: ViewOptions) -> Self {
-        let DescribedGoal {
-            text: goal_text,
-            goal,
-        } = goal;
-        let start = run
-            .state()
-            .clone()
-            .with_workload(client_requests_for_search(run.world()));
-        let unreachable_reason = explain_unreachable_goal(&goal, &run, &view);
-        let limits = SearchLimits {
+        let workload = client_requests_for_search(run.world());
+        let start = run.state().clone().with_workload(workload);
+        let mut query = Query::new(&start, goal.goal);
+        query.limits = SearchLimits {
             max_states: Some(MAX_STATES),
             ..SearchLimits::default()
         };
-        let mut query = Query {
-            limits,
-            ..Query::new(&start, goal)
+        let prospect = match explain_unreachable_goal(&query.goal, &run, &view) {
+            Some(reason) => {
+                query.budget = Budget::default().with_limit(ActionKind::Elect, Some(1));
+                query.limits.max_states = Some(MAX_STATES / 4);
+                GoalProspect::RuledOut { reason }
+            }
+            None => GoalProspect::Open {
+                random_walk: Box::new(RandomWalk::new(&start, &query)),
+                walks_left: MAX_RANDOM_WALKS,
+            },
         };
-        if unreachable_reason.is_some() {
-            // The search only illustrates the reason, so it should end quickly.
-            query.budget = Budget::default().with_limit(ActionKind::Elect, Some(1));
-            query.limits.max_states = Some(MAX_STATES / 4);
-        }
-        let may_restart = query.budget.allows(ActionKind::Restart);
-        let negative_verdict = negative_answer_prefix(run.world(), |_| !may_restart);
-        let random_walk = RandomWalk::new(&start, &query);
-        let mut breadth_first = BreadthFirstSearch::new(&start, query.clone());
-        let mut fallback = None;
-        if matches!(query.goal, Goal::Predicate(Predicate::Active(_))) {
-            query.budget = query.budget.with_limit(ActionKind::Request, Some(0));
-            let elections_only = BreadthFirstSearch::new(&start, query)
-                .with_blocked_kinds(NON_ELECTION_MESSAGES.into());
-            fallback = Some(std::mem::replace(&mut breadth_first, elections_only));
-        }
+        let stage = match query.goal {
+            Goal::Predicate(Predicate::Active(_)) => {
+                SearchStage::ElectionsOnly(Box::new(election_search(&start, query.clone())))
+            }
+            _ => SearchStage::AllActions,
+        };
         Self {
-            goal_text,
-            answer: None,
+            goal_text: goal.text,
             run,
             view,
-            breadth_first,
-            fallback,
-            random_walk,
-            random_walks_left: if unreachable_reason.is_some() {
-                0
-            } else {
-                MAX_RANDOM_WALKS
-            },
-            unreachable_reason,
-            negative_verdict,
+            stage,
+            breadth_first: BreadthFirstSearch::new(&start, query),
+            prospect,
         }
     }
 
     /// Returns `true` while the search is in progress.
     pub const fn is_running(&self) -> bool {
-        self.answer.is_none()
+        !matches!(self.stage, SearchStage::Answered(_))
     }
 
     pub(super) fn progress_or_answer_lines(&self) -> Vec<String> {
-        let searching = || format!("Can it happen that {}? Searching…", self.goal_text);
-        vec![self.answer.clone().unwrap_or_else(searching)]
+        vec![match &self.stage {
+            SearchStage::Answered(answer) => answer.clone(),
+            _ => format!("Can it happen that {}? Searching…", self.goal_text),
+        }]
     }
 
     /// Runs the search for one time slice. Returns a witness as soon as one is found.
     pub(in crate::app) fn run_time_slice(&mut self) -> Option<WitnessRun> {
-        if !self.is_running() {
-            return None;
-        }
+        let actions = match &mut self.stage {
+            SearchStage::ElectionsOnly(search) => {
+                let SearchOutcome::Found { actions } = search.advance(STEPS_PER_SLICE)? else {
+                    self.stage = SearchStage::AllActions;
+                    return None;
+                };
+                actions.clone()
+            }
+            SearchStage::AllActions => self.advance_unrestricted_search()?,
+            SearchStage::Answered(_) => return None,
+        };
+        self.build_witness_or_answer(actions)
+    }
+
+    /// Returns the actions that reach the goal, if this time slice finds them.
+    fn advance_unrestricted_search(&mut self) -> Option<Vec<Action>> {
         let outcome = self.breadth_first.advance(STEPS_PER_SLICE).cloned();
-        if let Some(SearchOutcome::Found { actions }) = outcome {
-            return self.build_witness_or_answer(actions);
-        }
-        if outcome.is_some()
-            && let Some(fallback) = self.fallback.take()
-        {
-            self.breadth_first = fallback;
-            return None;
-        }
-        let is_inconclusive = matches!(outcome, Some(SearchOutcome::LimitReached(_)));
-        let is_deep =
-            is_inconclusive || self.breadth_first.state_count() > STATES_BEFORE_RANDOM_WALKS;
-        if is_deep && self.fallback.is_none() && self.random_walks_left > 0 {
-            self.random_walks_left -= RANDOM_WALKS_PER_SLICE;
-            let actions = (0..RANDOM_WALKS_PER_SLICE).find_map(|_| self.random_walk.run_once());
-            if actions.is_some() || is_inconclusive {
-                return self.build_witness_or_answer(actions?);
+        let is_deep = self.breadth_first.state_count() > STATES_BEFORE_RANDOM_WALKS;
+        match (outcome, &mut self.prospect) {
+            (Some(SearchOutcome::Found { actions }), _) => Some(actions),
+            (None, _) if !is_deep => None,
+            (
+                None | Some(SearchOutcome::LimitReached(_)),
+                GoalProspect::Open {
+                    random_walk,
+                    walks_left: walks_left @ 1..,
+                },
+            ) => {
+                *walks_left = walks_left.saturating_sub(RANDOM_WALKS_PER_SLICE);
+                (0..RANDOM_WALKS_PER_SLICE).find_map(|_| random_walk.run_once())
+            }
+            (None, _) => None,
+            (Some(outcome), _) => {
+                self.stage = SearchStage::Answered(self.describe_not_found(&outcome));
+                None
             }
         }
-        self.answer = Some(self.describe_not_found(&outcome?));
-        None
     }
 
     fn build_witness_or_answer(&mut self, actions: Vec<Action>) -> Option<WitnessRun> {
         if actions.is_empty() {
-            self.answer = Some("Yes: that is already the case.".to_owned());
+            self.stage = SearchStage::Answered("Yes: that is already the case.".to_owned());
             return None;
         }
         let steps = format_count(actions.len(), "step", "steps");
         let mut run = self.run.clone();
         if let Err(error) = run.queue_actions(actions) {
-            self.answer = Some(error.to_string());
+            self.stage = SearchStage::Answered(error.to_string());
             return None;
         }
         Some(WitnessRun {
@@ -185,12 +194,11 @@ impl ReachabilitySearch {
     }
 
     fn describe_not_found(&self, outcome: &SearchOutcome) -> String {
-        let Some(reason) = &self.unreachable_reason else {
-            return describe_unsuccessful_search(
-                &self.breadth_first,
-                outcome,
-                &self.negative_verdict,
-            );
+        let GoalProspect::RuledOut { reason } = &self.prospect else {
+            let budget = self.breadth_first.query().budget;
+            let may_restart = budget.allows(ActionKind::Restart);
+            let verdict = negative_answer_prefix(self.run.world(), |_| !may_restart);
+            return describe_unsuccessful_search(&self.breadth_first, outcome, &verdict);
         };
         let states = format_count(self.breadth_first.state_count(), "state", "states");
         let extent = if *outcome == SearchOutcome::Exhausted {
@@ -200,6 +208,11 @@ impl ReachabilitySearch {
         };
         format!("{reason} {extent} search of {states} found no such run.")
     }
+}
+
+fn election_search(start: &State, mut query: Query) -> BreadthFirstSearch {
+    query.budget = query.budget.with_limit(ActionKind::Request, Some(0));
+    BreadthFirstSearch::new(start, query).with_blocked_kinds(NON_ELECTION_MESSAGES.into())
 }
 
 /// Returns the goals to offer in the current state of `run`.
