@@ -3,7 +3,7 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::Widget;
+use ratatui::widgets::{Row, Table, Widget};
 
 use crate::app::{BINDINGS, HelpPage, KeyGroup};
 
@@ -30,154 +30,67 @@ pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
 const KEYS_FOOTER: &str =
     "Action first, then its target: c A2 crashes A2, and d 3 drops message 3.";
 
+#[rustfmt::skip]
 const LEGEND: &[(&str, &str)] = &[
     ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
-    (
-        "0.1",
-        "A ballot: round 0 of leader L1, drawn in L1's color.",
-    ),
-    (
-        "2▾ L1→A0 p2a",
-        "A message entering the box below it. Its digit delivers it.",
-    ),
+    ("0.1", "A ballot: round 0 of leader L1, drawn in L1's color."),
+    ("2▾ L1→A0 p2a", "A message entering the box below it. Its digit delivers it."),
     ("3▴ A0→L1 p2b", "A message leaving the box below it."),
     ("▼ ▲", "The selected message, which Space delivers."),
-    (
-        "▿ ▵",
-        "A held message: its receiver is down or its link is cut.",
-    ),
+    ("▿ ▵", "A held message: its receiver is down or its link is cut."),
     ("⊘", "A message that the network has dropped."),
     ("+2▾", "Two more messages, hidden for lack of space."),
-    (
-        "ACTIVE",
-        "The leader believes its ballot is adopted (heavy border).",
-    ),
+    ("ACTIVE", "The leader believes its ballot is adopted (heavy border)."),
     ("PHASE 1", "The leader is collecting promises."),
-    (
-        "✗ CRASHED",
-        "The node is down. Its box shows what is on disk.",
-    ),
+    ("✗ CRASHED", "The node is down. Its box shows what is on disk."),
     ("║", "A partition."),
     ("bold text", "A value that the last step changed."),
-    (
-        "A  (A)  A?",
-        "In the log: performed, decided behind a gap, proposed but not learned.",
-    ),
+    ("A  (A)  A?", "In the log: performed, decided behind a gap, only proposed."),
     ("✓ ·", "In the vote grid: has accepted, has not accepted."),
-    (
-        "─0.1──A──✗─●",
-        "The timeline: an election, a command chosen, a crash, now.",
-    ),
-    (
-        "──!",
-        "In the sequence diagram: a request that is rejected.",
-    ),
+    ("─0.1──A──✗─●", "The timeline: an election, a command chosen, a crash, now."),
+    ("──!", "In the sequence diagram: a request that is rejected."),
     ("● ? ✗", "In a narrow table: active, in phase 1, crashed."),
 ];
 
+#[rustfmt::skip]
 const GLOSSARY: &[(&str, &str)] = &[
-    (
-        "replica",
-        "Keeps the log, performs its commands and answers clients.",
-    ),
-    (
-        "leader",
-        "Gets a ballot adopted, then gets commands accepted.",
-    ),
-    (
-        "acceptor",
-        "Adopts ballots and accepts pvalues: the protocol's memory.",
-    ),
+    ("replica", "Keeps the log, performs its commands and answers clients."),
+    ("leader", "Gets a ballot adopted, then gets commands accepted."),
+    ("acceptor", "Adopts ballots and accepts pvalues: the protocol's memory."),
     ("slot", "A position in the replicated log."),
-    (
-        "ballot",
-        "A round and a leader's id. Higher ballots preempt lower ones.",
-    ),
-    (
-        "quorum",
-        "Enough acceptors, usually a majority. Any two quorums overlap.",
-    ),
+    ("ballot", "A round and a leader's id. Higher ballots preempt lower ones."),
+    ("quorum", "Enough acceptors, usually a majority. Any two quorums overlap."),
     ("scout", "Runs phase 1, the election, for one ballot."),
     ("commander", "Runs phase 2 for one pvalue."),
-    (
-        "p1a, p1b",
-        "A request to adopt a ballot, and the promise or rejection.",
-    ),
-    (
-        "p2a, p2b",
-        "A request to accept a pvalue, and the vote or rejection.",
-    ),
-    (
-        "ballot_num",
-        "The highest ballot an acceptor has adopted, or a leader's own.",
-    ),
+    ("p1a, p1b", "A request to adopt a ballot, and the promise or rejection."),
+    ("p2a, p2b", "A request to accept a pvalue, and the vote or rejection."),
+    ("ballot_num", "The highest ballot an acceptor has adopted, or a leader's own."),
     ("accepted", "The pvalues that an acceptor has accepted."),
-    (
-        "proposals",
-        "The command that a replica or leader wants in each slot.",
-    ),
-    (
-        "pmax",
-        "For each slot, the reported pvalue with the highest ballot.",
-    ),
-    (
-        "chosen",
-        "Accepted by a quorum in one ballot, even if no node knows it.",
-    ),
-    (
-        "decided",
-        "Known to be chosen, and announced to the replicas.",
-    ),
-    (
-        "preempted",
-        "Stopped by a reply that carries a higher ballot.",
-    ),
-    (
-        "agreement",
-        "The safety property: at most one command is chosen per slot.",
-    ),
-    (
-        "stale",
-        "A message whose delivery can no longer change anything.",
-    ),
+    ("proposals", "The command that a replica or leader wants in each slot."),
+    ("pmax", "For each slot, the reported pvalue with the highest ballot."),
+    ("chosen", "Accepted by a quorum in one ballot, even if no node knows it."),
+    ("decided", "Known to be chosen, and announced to the replicas."),
+    ("preempted", "Stopped by a reply that carries a higher ballot."),
+    ("agreement", "The safety property: at most one command is chosen per slot."),
+    ("stale", "A message whose delivery can no longer change anything."),
 ];
 
+#[rustfmt::skip]
 const ACTIONS: &[(&str, &str)] = &[
     ("put k1 v1", "Submit a command. Also: get k1, append k1 v2."),
     ("request C1 get k1", "Submit a command from a given client."),
-    (
-        "elect L1",
-        "Start an election. elect L1 5.1 picks the ballot.",
-    ),
-    (
-        "preempt L0",
-        "Let a rival take over; Space steps through it.",
-    ),
-    (
-        "deliver L0>A1",
-        "Deliver a message. deliver all empties the network.",
-    ),
-    (
-        "phase1 L1 A0 A1",
-        "Deliver the p1a to these acceptors, and their replies.",
-    ),
-    (
-        "phase2 L1 A0 A1",
-        "Deliver the p2a to these acceptors, and their replies.",
-    ),
+    ("elect L1", "Start an election. elect L1 5.1 picks the ballot."),
+    ("preempt L0", "Let a rival take over; Space steps through it."),
+    ("deliver L0>A1", "Deliver a message. deliver all empties the network."),
+    ("phase1 L1 A0 A1", "Deliver the p1a to A0 and A1, and their replies."),
+    ("phase2 L1 A0 A1", "Deliver the p2a to A0 and A1, and their replies."),
     ("drop L0>A1", "Drop a message."),
     ("duplicate L0>A1", "Duplicate a message."),
     ("crash A2", "Crash a node. restart A2 starts it again."),
-    (
-        "partition L0 A0 | L1 A1",
-        "Cut the links between groups. heal restores them.",
-    ),
+    ("partition L0 A0 | L1 A1", "Cut the links between groups. heal restores them."),
     ("resend L0", "Send unanswered requests again."),
     ("ping L1", "Ping the rival. timeout L1 gives up on it."),
-    (
-        "reconfigure A0 A1 A3",
-        "Change the acceptors. Add a standby with [o].",
-    ),
+    ("reconfigure A0 A1 A3", "Change the acceptors. Add a standby with [o]."),
     ("save run.ron", "Write the run to a file."),
     ("name My run", "Give the run a title."),
 ];
@@ -196,13 +109,13 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
     tab_bar_widget(&page, 2).render(tab_bar, buf);
     match page {
         HelpPage::Keys => draw_keys(body, buf),
-        HelpPage::Legend => draw_lines(definition_lines(LEGEND), body, buf),
-        HelpPage::Glossary => draw_lines(definition_lines(GLOSSARY), body, buf),
-        HelpPage::Actions => draw_lines(
-            definition_lines(ACTIONS).chain([Line::default(), ACTIONS_FOOTER.into()]),
-            body,
-            buf,
-        ),
+        HelpPage::Legend => definition_table(LEGEND).render(body, buf),
+        HelpPage::Glossary => definition_table(GLOSSARY).render(body, buf),
+        HelpPage::Actions => {
+            let [table, footer] = Layout::vertical([ACTIONS.len() as u16 + 1, 1]).areas(body);
+            definition_table(ACTIONS).render(table, buf);
+            ACTIONS_FOOTER.render(footer, buf);
+        }
     }
 }
 
@@ -219,7 +132,7 @@ fn draw_keys(area: Rect, buf: &mut Buffer) {
     for (groups, column) in KEY_COLUMNS.into_iter().zip(columns) {
         draw_lines(key_binding_lines(groups, column.width), column, buf);
     }
-    draw_lines([Line::from(KEYS_FOOTER)], footer, buf);
+    KEYS_FOOTER.render(footer, buf);
 }
 
 fn key_binding_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
@@ -250,16 +163,38 @@ fn key_binding_lines(groups: &[KeyGroup], width: u16) -> Vec<Line<'static>> {
     lines
 }
 
-fn definition_lines(entries: &'static [(&str, &str)]) -> impl Iterator<Item = Line<'static>> {
-    let width = entries
-        .iter()
-        .map(|(term, _)| term.chars().count())
-        .max()
-        .unwrap_or(0)
-        + 1;
-    entries.iter().map(move |(term, meaning)| {
-        let mut line = highlight_ballots_and_leaders(&format!("{term:<width$}"), BOLD);
-        line.extend(highlight_ballots_and_leaders(meaning, PLAIN));
-        line
-    })
+fn definition_table(entries: &[(&str, &str)]) -> Table<'static> {
+    let term_width = entries.iter().map(|(term, _)| display_width(term)).max();
+    let rows = entries.iter().map(|(term, meaning)| {
+        Row::new([
+            highlight_ballots_and_leaders(term, BOLD),
+            highlight_ballots_and_leaders(meaning, PLAIN),
+        ])
+    });
+    let widths = [
+        Constraint::Length(term_width.unwrap_or(0)),
+        Constraint::Fill(1),
+    ];
+    Table::new(rows, widths)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_definition_is_cut_off_in_the_narrow_layout() {
+        for (page, entries) in [
+            (HelpPage::Legend, LEGEND),
+            (HelpPage::Glossary, GLOSSARY),
+            (HelpPage::Actions, ACTIONS),
+        ] {
+            let mut buf = Buffer::empty(Rect::new(0, 0, MIN_WIDTH_FOR_COLUMNS - 1, 22));
+            draw(page, buf.area, &mut buf);
+            let text = crate::ui::buffer_to_string(&buf);
+            for (_, meaning) in entries {
+                assert!(text.contains(meaning), "{meaning}\n{text}");
+            }
+        }
+    }
 }
