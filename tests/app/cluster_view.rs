@@ -374,3 +374,23 @@ fn narrow_box_shows_its_newest_pvalue_instead_of_the_field_name() {
     });
     session.shows("[⟨0.0, 1, A⟩]").does_not_show("[+1]");
 }
+
+fn cluster_text(session: &Session, size: (u16, u16)) -> String {
+    let model = session.app.view_model().unwrap();
+    let figure = ui::render_cluster(&model, ui::DisplayOptions::default(), size);
+    ui::buffer_to_string(&figure)
+}
+
+#[test]
+fn wide_table_with_two_nodes_per_line_has_titles_above_both() {
+    let text = cluster_text(&sandbox(), (160, 8));
+    let titles = text.lines().find(|line| line.contains("Acceptors"));
+    assert_eq!(titles.unwrap().matches("ballot_num").count(), 2, "{text}");
+}
+
+#[test]
+fn short_table_does_not_count_a_partition_wall_as_a_node() {
+    // Each table has room for one entry, so two acceptors and the wall are left out.
+    let text = cluster_text(&sandbox_after("partition L0 A0"), (50, 6));
+    assert!(text.contains("Acceptors (+2 not shown)"), "{text}");
+}

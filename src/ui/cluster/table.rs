@@ -61,6 +61,15 @@ impl TableBorder {
     }
 }
 
+/// How much a table says about each node.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CellFormat {
+    /// Column titles, and badges in words.
+    Wide,
+    /// A single heading, and badges as symbols. A field may take the room of a missing message.
+    Narrow,
+}
+
 /// The arrangement that all tables share.
 #[derive(Clone, Copy)]
 struct SharedTableStyle {
@@ -107,16 +116,11 @@ fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
         let is_listed = |process: &&ProcessId| {
             Role::from_process(**process) == Some(role) && visible.contains(process)
         };
-        let groups: Vec<Vec<NodeOrPartitionWall>> = sides
-            .iter()
-            .map(|side| {
-                side.iter()
-                    .filter(is_listed)
-                    .copied()
-                    .map(NodeOrPartitionWall::Node)
-                    .collect()
-            })
-            .collect();
+        let nodes_on_side = |side: &Vec<ProcessId>| -> Vec<_> {
+            let listed = side.iter().filter(is_listed).copied();
+            listed.map(NodeOrPartitionWall::Node).collect()
+        };
+        let groups: Vec<_> = sides.iter().map(nodes_on_side).collect();
         if groups.iter().any(|group| !group.is_empty()) {
             let entries = groups.join(&NodeOrPartitionWall::Wall);
             tables.push(RoleTable {
@@ -194,16 +198,23 @@ impl RoleTable<'_> {
             .spacing(1)
             .split(area);
         let capacity = usize::from(rows * nodes_per_line);
-        if cells[0].width >= MIN_WIDE_CELL_WIDTH {
-            self.draw_column_titles(nth_row(area, 0), buf);
+        let format = if cells.iter().all(|cell| cell.width >= MIN_WIDE_CELL_WIDTH) {
+            heading_line("", area.width).render(nth_row(area, 0), buf);
+            for cell in cells.iter() {
+                self.draw_column_titles(nth_row(*cell, 0), buf);
+            }
+            CellFormat::Wide
         } else {
-            heading_line(&self.narrow_heading_text(capacity), area.width)
-                .render(nth_row(area, 0), buf);
-        }
+            let heading = heading_line(&self.narrow_heading_text(capacity), area.width);
+            heading.render(nth_row(area, 0), buf);
+            CellFormat::Narrow
+        };
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
-                NodeOrPartitionWall::Node(process) => self.draw_node(*process, cell, buf, clicks),
+                NodeOrPartitionWall::Node(process) => {
+                    self.draw_node(*process, format, cell, buf, clicks)
+                }
                 NodeOrPartitionWall::Wall => {
                     Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf);
                 }
@@ -215,7 +226,11 @@ impl RoleTable<'_> {
     fn narrow_heading_text(&self, capacity: usize) -> String {
         let (title, fields) = self.title_and_fields();
         let [first, second] = fields.map(ProcessField::name);
-        match self.entries.len().saturating_sub(capacity) {
+        let omitted = self.entries.iter().skip(capacity);
+        match omitted
+            .filter(|entry| matches!(entry, NodeOrPartitionWall::Node(_)))
+            .count()
+        {
             0 => format!("{title}: {first}, {second}"),
             omitted => format!("{title} (+{omitted} not shown): {first}, {second}"),
         }
@@ -223,9 +238,11 @@ impl RoleTable<'_> {
 
     fn draw_column_titles(&self, row: Rect, buf: &mut Buffer) {
         let (title, [first, second]) = self.title_and_fields();
-        heading_line("", row.width).render(row, buf);
         let titles = [title, first.name(), second.name(), "in flight"];
-        for (title, cell) in titles.into_iter().zip(self.column_areas(row)) {
+        for (title, cell) in titles
+            .into_iter()
+            .zip(self.column_areas(CellFormat::Wide, row))
+        {
             // The space before a title goes in the gap between the columns.
             let area = cell.union(cell - Offset::new(1, 0));
             Span::styled(format!(" {title} "), Style::reset().patch(BOLD)).render(area, buf);
@@ -233,59 +250,47 @@ impl RoleTable<'_> {
     }
 
     /// Splits a line into the name, the two fields and the messages.
-    fn column_areas(&self, cell: Rect) -> [Rect; 4] {
-        let widths = match self.role {
-            _ if cell.width >= MIN_WIDE_CELL_WIDTH => [
-                Constraint::Length(13),
-                Constraint::Length(11),
-                Constraint::Fill(4),
-                Constraint::Fill(5),
-            ],
-            Role::Replica => [
-                Constraint::Length(5),
-                Constraint::Length(7),
-                Constraint::Fill(2),
-                Constraint::Length(14),
-            ],
-            _ => [
-                Constraint::Length(5),
-                Constraint::Length(5),
-                Constraint::Fill(2),
-                Constraint::Length(14),
-            ],
+    fn column_areas(&self, format: CellFormat, cell: Rect) -> [Rect; 4] {
+        use Constraint::{Fill, Length};
+        let widths = match (format, self.role) {
+            (CellFormat::Wide, _) => [Length(13), Length(11), Fill(4), Fill(5)],
+            (CellFormat::Narrow, Role::Replica) => [Length(5), Length(7), Fill(1), Length(14)],
+            (CellFormat::Narrow, _) => [Length(5), Length(5), Fill(1), Length(14)],
         };
         Layout::horizontal(widths).spacing(1).areas(cell)
     }
 
-    fn draw_node(&self, process: ProcessId, cell: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    fn draw_node(
+        &self,
+        process: ProcessId,
+        format: CellFormat,
+        cell: Rect,
+        buf: &mut Buffer,
+        clicks: &mut ClickAreas,
+    ) {
         let model = self.model;
-        let [name_area, first_area, mut second_area, message_area] = self.column_areas(cell);
+        let [name_area, first_area, mut second_area, message_area] =
+            self.column_areas(format, cell);
         if let Some(message) = draw_most_relevant_message(model, process, message_area, buf) {
             clicks.push((message_area, ClickTarget::Message(message)));
-        } else if cell.width < MIN_WIDE_CELL_WIDTH {
+        } else if format == CellFormat::Narrow {
             second_area = second_area.union(message_area);
         }
         let badge = model.status_badge(process);
         let mut name = Line::from(process_name_span(model, process));
         if let Some(badge) = badge {
-            let mut span = badge_span(badge, process);
-            if cell.width < MIN_WIDE_CELL_WIDTH {
-                span.content = badge_symbol(badge).into();
-            } else {
-                name.push_span(" ");
+            let span = badge_span(badge, process);
+            match format {
+                CellFormat::Wide => name.extend([Span::raw(" "), span]),
+                CellFormat::Narrow => name.push_span(span.content(badge_symbol(badge))),
             }
-            name.push_span(span);
         }
         name.render(name_area, buf);
         clicks.push((name_area, ClickTarget::Node(process)));
 
         let fields = model.visible_fields(process, MAX_LIST_ENTRIES);
-        for (wanted, area) in self
-            .title_and_fields()
-            .1
-            .into_iter()
-            .zip([first_area, second_area])
-        {
+        let (_, columns) = self.title_and_fields();
+        for (wanted, area) in columns.into_iter().zip([first_area, second_area]) {
             let Some(field) = fields.iter().find(|field| field.field == wanted) else {
                 continue;
             };
