@@ -43,7 +43,7 @@ fn join_with_conjunction<T: ToString>(
 }
 
 /// Returns the first of `candidates` that fits in `width` columns, or else the last.
-pub(super) fn first_that_fits<const N: usize>(width: usize, candidates: [String; N]) -> String {
+pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String>) -> String {
     let mut text = String::new();
     for candidate in candidates {
         text = candidate;

@@ -10,6 +10,7 @@ use ratatui::widgets::{Paragraph, Tabs, Widget, Wrap};
 use strum::VariantArray;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+use crate::narration::first_that_fits;
 use crate::syntax::{Emphasis, parse_markdown};
 
 use super::highlight::highlight_ballots_and_leaders;
@@ -47,14 +48,7 @@ pub(super) fn first_fitting_text(
     candidates: impl IntoIterator<Item = String>,
     width: u16,
 ) -> String {
-    let mut last = String::new();
-    for candidate in candidates {
-        if display_width(&candidate) <= width {
-            return candidate;
-        }
-        last = candidate;
-    }
-    truncate(&last, width)
+    truncate(&first_that_fits(width.into(), candidates), width)
 }
 
 /// Appends spaces to `line` until it is `width` columns wide.
@@ -132,9 +126,7 @@ pub(super) fn draw_lines<'a>(
     area: Rect,
     buf: &mut Buffer,
 ) {
-    for (line, row) in lines.into_iter().zip(area.rows()) {
-        line.render(row, buf);
-    }
+    Text::from_iter(lines).render(area, buf);
 }
 
 /// Returns row `index` of `area`. The result is empty if `area` has no such row.
