@@ -2,14 +2,15 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use ratatui::widgets::StatefulWidget;
+use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::{App, RunViewModel};
 
 use super::cluster::ClusterDiagram;
 use super::display_options::DisplayOptions;
+use super::grids::VoteGrid;
+use super::sequence_diagram;
 use super::text::draw_lines;
-use super::{grids, sequence_diagram};
 
 /// Maximum number of steps in a sequence diagram. The newest are kept.
 const MAX_DIAGRAM_STEPS: u32 = 200;
@@ -34,14 +35,11 @@ pub fn render_cluster(
 
 /// Returns the vote grid, or `None` if [`RunViewModel::focused_slot_vote_table`] has none.
 pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
-    let table = model.focused_slot_vote_table()?;
-    let size = grids::vote_grid_size(model, &table);
-    let lines = grids::vote_grid_lines(model, &table, size);
-    Some(render_cropped(
-        display,
-        (size.width, size.height),
-        |area, buf| draw_lines(lines, area, buf),
-    ))
+    let grid = VoteGrid::for_focused_slot(model)?;
+    let size = grid.size().into();
+    Some(render_cropped(display, size, |area, buf| {
+        grid.render(area, buf)
+    }))
 }
 
 /// Returns the sequence diagram of the steps so far, at most `width` columns wide.

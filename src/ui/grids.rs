@@ -1,15 +1,17 @@
 //! The log grid (slots by replica) and the vote grid (ballots by acceptor).
 
-use ratatui::layout::Size;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
 
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteTable};
 use crate::protocol::CommandId;
 
 use super::highlight::highlight_notation;
-use super::text::{display_width, heading_line, pad_to_width, truncate};
+use super::text::{display_width, draw_lines, heading_line, pad_to_width, truncate};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LOG_LABEL_WIDTH: u16 = 7;
@@ -27,49 +29,68 @@ const RECONFIGURATION_MARK: char = '▸';
 /// The heading and the row of acceptor names.
 const VOTE_HEADER_ROWS: u16 = 2;
 
-/// Returns the log grid, or as much of it as fits in `size`.
-pub(super) fn log_grid_lines(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static>> {
-    let cell_width = log_cell_width(model);
-    let grid = log_grid_for_width(model, size.width);
-    let cell = |text: String, style| centered_cell(&text, cell_width, style);
+/// The lines of the log grid.
+pub(super) struct LogGridLines {
+    slots: Line<'static>,
+    chosen: Option<Line<'static>>,
+    replicas: Vec<Line<'static>>,
+    legend: Option<Line<'static>>,
+}
 
-    let mut header = log_row_label("Log", BOLD);
-    let reconfigurations = model.world().new_configuration_start_slots();
-    for slot in &grid.slots {
-        header.extend(if reconfigurations.contains(slot) {
-            cell(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
-        } else {
-            cell(slot.to_string(), PLAIN)
+impl LogGridLines {
+    /// Formats the newest slots that fit in `width` columns.
+    pub(super) fn new(model: &RunViewModel<'_>, width: u16) -> Self {
+        let cell_width = log_cell_width(model);
+        let slot_count = width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
+        let grid = LogGrid::following_log_end(model.state(), slot_count.max(1).into());
+        let reconfigurations = model.world().new_configuration_start_slots();
+        let slots = grid.slots.iter().map(|slot| {
+            if reconfigurations.contains(slot) {
+                Span::styled(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
+            } else {
+                Span::raw(slot.to_string())
+            }
         });
-    }
-    let mut chosen = log_row_label("chosen", DIM);
-    for commands in &grid.chosen {
-        chosen.extend(match commands.as_slice() {
-            [] => cell("·".to_owned(), DIM),
-            [command] => cell(
-                model.view.command_name(*command),
-                theme::command_style(*command),
-            ),
-            _ => cell("!!".to_owned(), VIOLATION),
+        let chosen = grid.chosen.iter().map(|commands| match commands[..] {
+            [] => log_cell_span(model, LogCell::Empty),
+            [command] => log_cell_span(model, LogCell::Performed(command)),
+            _ => Span::styled("!!", VIOLATION),
         });
-    }
-    let mut lines = vec![header];
-    if usize::from(size.height) > grid.rows.len() + 1
-        && model.view.shows_concept(HideableConcept::Chosen)
-    {
-        lines.push(chosen);
-    }
-    for row in &grid.rows {
-        let mut line = log_row_label(&row.replica.to_string(), BOLD);
-        for log_cell in &row.cells {
-            let (text, style) = log_cell_text(model, *log_cell);
-            line.extend(cell(text, style));
+        let replicas = grid.rows.iter().map(|row| {
+            let label = Span::styled(row.replica.to_string(), BOLD);
+            let cells = row.cells.iter().map(|cell| log_cell_span(model, *cell));
+            log_row(label, cells, cell_width)
+        });
+        let shows_chosen = model.view.shows_concept(HideableConcept::Chosen);
+        Self {
+            slots: log_row(Span::styled("Log", BOLD), slots, cell_width),
+            chosen: shows_chosen.then(|| log_row(Span::styled("chosen", DIM), chosen, cell_width)),
+            replicas: replicas.collect(),
+            legend: reconfiguration_legend(model, &grid).or_else(|| cell_legend(model, &grid)),
         }
-        lines.push(line);
     }
-    lines.extend(log_legend(model, size.width));
-    lines.truncate(size.height.into());
-    lines
+
+    pub(super) fn without_chosen_row(self) -> Self {
+        Self {
+            chosen: None,
+            ..self
+        }
+    }
+
+    pub(super) fn into_lines(self) -> impl Iterator<Item = Line<'static>> {
+        let header = [self.slots].into_iter().chain(self.chosen);
+        header.chain(self.replicas).chain(self.legend)
+    }
+}
+
+impl Widget for LogGridLines {
+    fn render(mut self, area: Rect, buf: &mut Buffer) {
+        // The replicas matter more than the `chosen` row.
+        if usize::from(area.height) < self.replicas.len() + 2 {
+            self.chosen = None;
+        }
+        draw_lines(self.into_lines(), area, buf);
+    }
 }
 
 /// Returns the height of the log grid, including its `chosen` line and its legend.
@@ -87,39 +108,28 @@ fn log_cell_width(model: &RunViewModel<'_>) -> u16 {
     (widest + 3).clamp(MIN_LOG_CELL_WIDTH, MAX_LOG_CELL_WIDTH)
 }
 
-fn log_cell_text(model: &RunViewModel<'_>, cell: LogCell) -> (String, Style) {
+fn log_cell_span(model: &RunViewModel<'_>, cell: LogCell) -> Span<'static> {
     let name = |command| model.view.command_name(command);
     match cell {
-        LogCell::Empty => ("·".to_owned(), DIM),
-        LogCell::Proposed(command) => (format!("{}?", name(command)), PLAIN),
-        LogCell::Decided(command) => (format!("({})", name(command)), BOLD),
-        LogCell::Performed(command) => (name(command), theme::command_style(command)),
+        LogCell::Empty => Span::styled("·", DIM),
+        LogCell::Proposed(command) => Span::raw(format!("{}?", name(command))),
+        LogCell::Decided(command) => Span::styled(format!("({})", name(command)), BOLD),
+        LogCell::Performed(command) => Span::styled(name(command), theme::command_style(command)),
     }
 }
 
-fn log_grid_for_width(model: &RunViewModel<'_>, width: u16) -> LogGrid {
-    let slots = width.saturating_sub(LOG_LABEL_WIDTH) / log_cell_width(model);
-    LogGrid::following_log_end(model.state(), slots.max(1).into())
-}
-
-/// Returns a legend for the first non-obvious cell in a log grid of `width` columns.
-pub(super) fn log_legend(model: &RunViewModel<'_>, width: u16) -> Option<Line<'static>> {
-    let grid = log_grid_for_width(model, width);
-    if let Some(legend) = reconfiguration_legend(model, &grid) {
-        return Some(legend);
-    }
-    grid.rows
-        .iter()
-        .flat_map(|row| &row.cells)
-        .find_map(|cell| {
-            let meaning = match cell {
-                LogCell::Proposed(_) => "not yet learned",
-                LogCell::Decided(_) => "behind a gap",
-                LogCell::Empty | LogCell::Performed(_) => return None,
-            };
-            let (text, _) = log_cell_text(model, *cell);
-            Some(Line::styled(format!("{text} = {meaning}"), DIM))
-        })
+/// Explains the first cell of `grid` that isn't obvious.
+fn cell_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Line<'static>> {
+    let mut cells = grid.rows.iter().flat_map(|row| &row.cells);
+    cells.find_map(|cell| {
+        let meaning = match cell {
+            LogCell::Proposed(_) => "not yet learned",
+            LogCell::Decided(_) => "behind a gap",
+            LogCell::Empty | LogCell::Performed(_) => return None,
+        };
+        let text = log_cell_span(model, *cell);
+        Some(Line::styled(format!("{text} = {meaning}"), DIM))
+    })
 }
 
 /// Names the acceptors of the first configuration that starts within or after `grid`.
@@ -137,9 +147,14 @@ fn reconfiguration_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Li
     Some(Line::styled(legend, BOLD))
 }
 
-fn log_row_label(text: &str, style: Style) -> Line<'static> {
-    let mut line = Line::from(Span::styled(text.to_owned(), style));
+fn log_row(
+    label: Span<'static>,
+    cells: impl Iterator<Item = Span<'static>>,
+    cell_width: u16,
+) -> Line<'static> {
+    let mut line = Line::from(label);
     pad_to_width(&mut line, LOG_LABEL_WIDTH);
+    line.extend(cells.flat_map(|cell| centered_cell(&cell.content, cell_width, cell.style)));
     line
 }
 
@@ -150,108 +165,106 @@ fn centered_cell(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
     [Span::styled(text, style), Span::raw(" ")]
 }
 
-/// Returns the minimum size that fits all of `table`.
-pub(super) fn vote_grid_size(model: &RunViewModel<'_>, table: &VoteTable) -> Size {
-    let acceptors = model.world().cluster().acceptors().count() as u16;
-    let width = vote_label_width(model, table) + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
-    let has_footer = not_chosen_footer(model, table).is_some();
-    let height = VOTE_HEADER_ROWS + table.rows.len() as u16 + u16::from(has_footer);
-    Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
+/// The votes of one slot. It shows the highest ballots that fit, and always the chosen one.
+pub(super) struct VoteGrid<'a> {
+    pub(super) model: &'a RunViewModel<'a>,
+    pub(super) table: VoteTable,
 }
 
-/// Returns the vote grid: the highest ballots that fit in `size`, and always the chosen one.
-pub(super) fn vote_grid_lines(
-    model: &RunViewModel<'_>,
-    table: &VoteTable,
-    size: Size,
-) -> Vec<Line<'static>> {
-    let cluster = model.world().cluster();
-    let label_width = vote_label_width(model, table);
-    let room = size.width.saturating_sub(label_width + VERDICT_WIDTH - 1);
-    let cell_width =
-        (room / cluster.acceptors().count() as u16).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
+impl Widget for VoteGrid<'_> {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        draw_lines(self.lines(area.as_size()), area, buf);
+    }
+}
 
-    let mut names = Line::default();
-    pad_to_width(&mut names, label_width);
-    names.extend(
-        cluster
-            .acceptors()
-            .flat_map(|id| centered_cell(&id.to_string(), cell_width, PLAIN)),
-    );
-    let mut lines = vec![
-        heading_line(&format!("Slot {}: accepted by", table.slot), size.width),
-        names,
-    ];
+impl<'a> VoteGrid<'a> {
+    pub(super) fn for_focused_slot(model: &'a RunViewModel<'a>) -> Option<Self> {
+        let table = model.focused_slot_vote_table()?;
+        Some(Self { model, table })
+    }
 
-    let mut rows: Vec<&PValueVoteRow> = table.rows.iter().collect();
-    let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
-    let mut footer = not_chosen_footer(model, table);
-    if rows.len() > capacity {
-        let kept = capacity.saturating_sub(1).max(1);
-        if let Some(chosen) = rows
-            .iter()
-            .position(|row| row.is_chosen)
-            .filter(|index| *index >= kept)
-        {
-            rows.swap(kept - 1, chosen);
+    /// Returns the minimum size that fits every ballot.
+    pub(super) fn size(&self) -> Size {
+        let acceptors = self.model.world().cluster().acceptors().count() as u16;
+        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
+        let footer_rows = u16::from(self.not_chosen_footer().is_some());
+        let height = VOTE_HEADER_ROWS + self.table.rows.len() as u16 + footer_rows;
+        Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
+    }
+
+    pub(super) fn lines(&self, size: Size) -> Vec<Line<'static>> {
+        let cluster = self.model.world().cluster();
+        let label_width = self.label_width();
+        let room = size.width.saturating_sub(label_width + VERDICT_WIDTH - 1);
+        let cell_width = (room / cluster.acceptors().count() as u16)
+            .clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
+        let mut names = Line::from(" ".repeat(label_width.into()));
+        for acceptor in cluster.acceptors() {
+            names.extend(centered_cell(&acceptor.to_string(), cell_width, PLAIN));
         }
-        footer = Some(format!("+{} more ballots", rows.len() - kept));
-        rows.truncate(kept);
+
+        let mut rows: Vec<&PValueVoteRow> = self.table.rows.iter().collect();
+        let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
+        let mut footer = self.not_chosen_footer();
+        if rows.len() > capacity {
+            let kept = capacity.saturating_sub(1).max(1);
+            let chosen = rows.iter().position(|row| row.is_chosen);
+            if let Some(chosen) = chosen.filter(|index| *index >= kept) {
+                rows.swap(kept - 1, chosen);
+            }
+            footer = Some(format!("+{} more ballots", rows.len() - kept));
+            rows.truncate(kept);
+        }
+
+        let title = format!("Slot {}: accepted by", self.table.slot);
+        let mut lines = vec![heading_line(&title, size.width), names];
+        for row in rows {
+            lines.push(self.row_line(row, label_width, cell_width));
+        }
+        lines.extend(footer.map(|text| Line::styled(text, DIM)));
+        lines
     }
-    lines.extend(
-        rows.into_iter()
-            .map(|row| vote_row_line(model, row, label_width, cell_width)),
-    );
-    lines.extend(footer.map(|text| Line::styled(text, DIM)));
-    lines.truncate(size.height.into());
-    lines
-}
 
-fn not_chosen_footer(model: &RunViewModel<'_>, table: &VoteTable) -> Option<String> {
-    let has_votes = table.rows.iter().any(|row| row.accepted_by.contains(&true));
-    let is_chosen = table.rows.iter().any(|row| row.is_chosen);
-    (has_votes && !is_chosen && model.view.shows_concept(HideableConcept::Chosen))
-        .then(|| "not chosen".to_owned())
-}
-
-fn vote_row_label(model: &RunViewModel<'_>, row: &PValueVoteRow) -> String {
-    let command = model.view.command_name(row.pvalue.command);
-    if model.view.shows_concept(HideableConcept::Ballots) {
-        format!("{} {command}", row.pvalue.ballot)
-    } else {
-        command
+    fn shows_chosen(&self) -> bool {
+        self.model.view.shows_concept(HideableConcept::Chosen)
     }
-}
 
-fn vote_label_width(model: &RunViewModel<'_>, table: &VoteTable) -> u16 {
-    let widths = table
-        .rows
-        .iter()
-        .map(|row| display_width(&vote_row_label(model, row)));
-    (widths.max().unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
-}
+    fn not_chosen_footer(&self) -> Option<String> {
+        let rows = &self.table.rows;
+        let has_votes = rows.iter().any(|row| row.accepted_by.contains(&true));
+        let is_chosen = rows.iter().any(|row| row.is_chosen);
+        (has_votes && !is_chosen && self.shows_chosen()).then(|| "not chosen".to_owned())
+    }
 
-fn vote_row_line(
-    model: &RunViewModel<'_>,
-    row: &PValueVoteRow,
-    label_width: u16,
-    cell_width: u16,
-) -> Line<'static> {
-    let mut line = highlight_notation(
-        model,
-        &truncate(&vote_row_label(model, row), label_width - 1),
-        PLAIN,
-    );
-    pad_to_width(&mut line, label_width);
-    for has_accepted in &row.accepted_by {
-        line.extend(if *has_accepted {
-            centered_cell("✓", cell_width, theme::command_style(row.pvalue.command))
+    fn row_label(&self, row: &PValueVoteRow) -> String {
+        let command = self.model.view.command_name(row.pvalue.command);
+        if self.model.view.shows_concept(HideableConcept::Ballots) {
+            format!("{} {command}", row.pvalue.ballot)
         } else {
-            centered_cell("·", cell_width, DIM)
-        });
+            command
+        }
     }
-    if row.is_chosen && model.view.shows_concept(HideableConcept::Chosen) {
-        line.push_span(Span::styled("chosen", BOLD));
+
+    fn label_width(&self) -> u16 {
+        let rows = self.table.rows.iter();
+        let widest = rows.map(|row| display_width(&self.row_label(row))).max();
+        (widest.unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
     }
-    line
+
+    fn row_line(&self, row: &PValueVoteRow, label_width: u16, cell_width: u16) -> Line<'static> {
+        let label = truncate(&self.row_label(row), label_width - 1);
+        let mut line = highlight_notation(self.model, &label, PLAIN);
+        pad_to_width(&mut line, label_width);
+        for has_accepted in &row.accepted_by {
+            line.extend(if *has_accepted {
+                centered_cell("✓", cell_width, theme::command_style(row.pvalue.command))
+            } else {
+                centered_cell("·", cell_width, DIM)
+            });
+        }
+        if row.is_chosen && self.shows_chosen() {
+            line.push_span(Span::styled("chosen", BOLD));
+        }
+        line
+    }
 }

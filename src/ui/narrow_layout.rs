@@ -6,19 +6,20 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
-use ratatui::widgets::StatefulWidget;
+use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusLineTopic};
 use crate::narration::{LabelLength, message_label_in_view};
 
 use super::cluster::{ClusterDiagram, TableBorder};
 use super::display_options::DisplayOptions;
+use super::grids::VoteGrid;
 use super::highlight::highlight_notation;
 use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
-    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, grids, help, home, menu,
+    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, help, home, menu,
     status_narration, text_panel,
 };
 
@@ -76,11 +77,11 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
     let mut sections = vec![heading_section(app, model.as_ref())];
     sections.extend(body_sections(app, model.as_ref(), width));
     if let Some(model) = model.filter(|_| app.overlay().is_none())
-        && let Some(table) = model.focused_slot_vote_table()
+        && let Some(grid) = VoteGrid::for_focused_slot(&model)
     {
-        let size = grids::vote_grid_size(&model, &table);
+        let size = grid.size();
         sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
-            draw_lines(grids::vote_grid_lines(&model, &table, size), area, buf);
+            grid.render(area, buf);
         }));
     }
     sections

@@ -8,10 +8,11 @@ use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 use crate::app::{ChoiceRow, ClickTarget, ExamScreen, Key, RunViewModel, TextPanel};
 use crate::syntax::strip_markdown;
 
+use super::ClickAreas;
+use super::grids::VoteGrid;
 use super::highlight::highlight_ballots_and_leaders;
 use super::text::{display_width, draw_lines, markdown_lines, wrapped_height, wrapped_paragraph};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
-use super::{ClickAreas, grids};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
 const MIN_HEIGHT: u16 = 5;
@@ -37,9 +38,7 @@ impl TextPanelLayout {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
-        let grid = model
-            .focused_slot_vote_table()
-            .map(|table| grids::vote_grid_size(model, &table));
+        let grid = VoteGrid::for_focused_slot(model).map(|grid| grid.size());
         let with_grid = grid.map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -65,16 +64,12 @@ pub(super) fn draw(
     if area.is_empty() {
         return;
     }
-    if let Some(table) = model.focused_slot_vote_table() {
-        let size = grids::vote_grid_size(model, &table);
+    if let Some(grid) = VoteGrid::for_focused_slot(model) {
+        let size = grid.size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
         if required_panel_height(text, text_area.width).max(size.height) <= area.height {
-            draw_lines(
-                grids::vote_grid_lines(model, &table, grid_area.as_size()),
-                grid_area,
-                buf,
-            );
+            grid.render(grid_area, buf);
             area = text_area;
         }
     }

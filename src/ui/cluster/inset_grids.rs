@@ -1,14 +1,16 @@
 //! The grids that are drawn next to the boxes, if there is no side column for them.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
+use ratatui::layout::{Constraint, Layout, Margin, Rect};
 use ratatui::text::Line;
+use ratatui::widgets::Widget;
 
 use crate::app::RunViewModel;
+use crate::ui::grids::{LogGridLines, VoteGrid};
 use crate::ui::highlight::highlight_notation;
+use crate::ui::panel::LiveMetrics;
 use crate::ui::text::{draw_lines, truncate};
 use crate::ui::theme::PLAIN;
-use crate::ui::{grids, panel};
 
 /// The width of the grids for up to three acceptors.
 const MIN_WIDTH: u16 = 25;
@@ -25,13 +27,8 @@ pub(super) fn draw_log_grid(model: &RunViewModel<'_>, area: Rect, buf: &mut Buff
     let area = area.inner(Margin::new(1, 0));
     let headline = model.chosen_headline().unwrap_or_default();
     let mut lines = vec![highlight_notation(model, &headline, PLAIN)];
-    // One row for the slot numbers, and one for each replica.
-    let grid_rows = 1 + u16::from(model.world().cluster().replicas);
-    lines.extend(grids::log_grid_lines(
-        model,
-        Size::new(area.width, grid_rows.min(area.height - 1)),
-    ));
-    lines.extend(grids::log_legend(model, area.width));
+    let grid = LogGridLines::new(model, area.width).without_chosen_row();
+    lines.extend(grid.into_lines());
     lines.extend(newest_command_line(model, area.width));
     draw_lines(lines, area, buf);
 }
@@ -39,15 +36,11 @@ pub(super) fn draw_log_grid(model: &RunViewModel<'_>, area: Rect, buf: &mut Buff
 /// Draws the vote grid or, in timed mode, the metrics.
 pub(super) fn draw_votes_or_metrics(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     let area = area.inner(Margin::new(1, 0));
-    if model.run.clock().is_some() {
-        panel::draw_compact_metrics(model, area, buf);
-    } else if let Some(table) = model.focused_slot_vote_table() {
+    if let Some(metrics) = LiveMetrics::new(model) {
+        metrics.draw_compact(area, buf);
+    } else if let Some(grid) = VoteGrid::for_focused_slot(model) {
         let [_, area] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
-        draw_lines(
-            grids::vote_grid_lines(model, &table, area.as_size()),
-            area,
-            buf,
-        );
+        grid.render(area, buf);
     }
 }
 

@@ -17,11 +17,13 @@ use crate::app::{App, ClickTarget, PanelSize, PanelTab, RunViewModel};
 use crate::narration::VoteTable;
 use crate::protocol::{ProcessId, Slot};
 
+use super::grids::{self, LogGridLines, VoteGrid};
+use super::sequence_diagram::sequence_diagram_lines;
 use super::text::{display_width, draw_lines, heading_line, side_by_side_areas, tab_bar_widget};
 use super::theme::DIM;
-use super::{ClickAreas, RenderState, grids, sequence_diagram};
+use super::{ClickAreas, RenderState};
 
-pub(super) use costs::draw_compact_metrics;
+pub(super) use costs::LiveMetrics;
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
@@ -57,43 +59,27 @@ impl<'a> TabbedPanel<'a> {
     fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
         let (model, Rect { width, height, .. }) = (self.model, area);
         let lines = match self.tab {
-            PanelTab::Events => events::step_summary_lines(
-                model,
-                clamp_scroll_and_select_steps(model, height, scroll),
-                width,
-            ),
+            PanelTab::Events => {
+                let steps = clamp_scroll_and_select_steps(model, height, scroll);
+                return draw_lines(events::step_summary_lines(model, steps, width), area, buf);
+            }
             PanelTab::Sequence => {
                 let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
-                sequence_diagram::sequence_diagram_lines(model, steps, width)
+                return draw_lines(sequence_diagram_lines(model, steps, width), area, buf);
             }
-            PanelTab::Costs if model.run.clock().is_some() => {
-                return costs::draw_metrics(model, area, buf);
+            PanelTab::Costs => match LiveMetrics::new(model) {
+                Some(metrics) => return metrics.render(area, buf),
+                None => costs::cost_table_lines(model, height),
+            },
+            PanelTab::Code if self.size == PanelSize::Maximized => {
+                code::executed_and_full_code_lines(model, width)
             }
-            PanelTab::Costs => clamp_scroll_and_select_lines(
-                costs::cost_table_lines(model, height),
-                height,
-                scroll,
-            ),
-            PanelTab::Code if self.size == PanelSize::Maximized => clamp_scroll_and_select_lines(
-                code::executed_and_full_code_lines(model, width),
-                height,
-                scroll,
-            ),
-            PanelTab::Code => clamp_scroll_and_select_lines(
-                code::executed_code_lines(model, width),
-                height,
-                scroll,
-            ),
-            PanelTab::State => clamp_scroll_and_select_lines(
-                state::state_tab_lines(model, self.inspected, width),
-                height,
-                scroll,
-            ),
-            PanelTab::Log => {
-                clamp_scroll_and_select_lines(log_tab_lines(model, width), height, scroll)
-            }
+            PanelTab::Code => code::executed_code_lines(model, width),
+            PanelTab::State => state::state_tab_lines(model, self.inspected, width),
+            PanelTab::Log => log_tab_lines(model, width),
         };
-        draw_lines(lines, area, buf);
+        *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
+        draw_with_overflow_count(&lines[*scroll as usize..], area, buf);
     }
 }
 
@@ -115,7 +101,7 @@ impl StatefulWidget for TabbedPanel<'_> {
         if shows_code {
             let mut lines = vec![heading_line("Code", area.width)];
             lines.extend(code::executed_code_lines(self.model, area.width));
-            draw_lines(truncate_lines(lines, CODE_ROWS), code_area, buf);
+            draw_with_overflow_count(&lines, code_area, buf);
         }
     }
 }
@@ -146,15 +132,18 @@ pub(super) fn draw_log_and_vote_grids(model: &RunViewModel<'_>, area: Rect, buf:
         ])
         .areas(area)
     };
-    draw_lines(grids::log_grid_lines(model, log.as_size()), log, buf);
-    let lines = match model.focused_slot_vote_table() {
-        Some(table) => grids::vote_grid_lines(model, &table, votes.as_size()),
-        None => vec![
-            heading_line("Accepted by", votes.width),
-            Line::styled("No votes to show.", DIM),
-        ],
-    };
-    draw_lines(lines, votes, buf);
+    LogGridLines::new(model, log.width).render(log, buf);
+    match VoteGrid::for_focused_slot(model) {
+        Some(grid) => grid.render(votes, buf),
+        None => {
+            let heading = heading_line("Accepted by", votes.width);
+            draw_lines(
+                [heading, Line::styled("No votes to show.", DIM)],
+                votes,
+                buf,
+            );
+        }
+    }
 }
 
 fn draw_tab_bar(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
@@ -186,40 +175,27 @@ fn clamp_scroll_and_select_steps(
     (last - rows + 1).max(1) as u32..=last as u32
 }
 
-/// Clamps `scroll` to `lines`, and returns the `rows` lines that are visible there.
-fn clamp_scroll_and_select_lines(
-    mut lines: Vec<Line<'static>>,
-    rows: u16,
-    scroll: &mut isize,
-) -> Vec<Line<'static>> {
-    let max_offset = lines.len().saturating_sub(rows.into());
-    let offset = usize::try_from(*scroll).unwrap_or(0).min(max_offset);
-    *scroll = offset as isize;
-    truncate_lines(lines.split_off(offset), rows)
-}
-
-/// Returns the first `rows` of `lines`. If more follow, the last one shows how many.
-fn truncate_lines(mut lines: Vec<Line<'static>>, rows: u16) -> Vec<Line<'static>> {
-    let rows = usize::from(rows);
-    if lines.len() > rows && rows > 1 {
-        let hidden = lines.split_off(rows - 1).len();
-        lines.push(Line::styled(
-            format!("+{hidden} lines: [m] maximize, then ↑↓"),
-            DIM,
-        ));
+/// Draws `lines`. If they don't all fit, the last row shows how many are left.
+fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
+    let rows = usize::from(area.height);
+    if lines.len() <= rows || rows <= 1 {
+        return draw_lines(lines.iter().cloned(), area, buf);
     }
-    lines
+    let (shown, hidden) = lines.split_at(rows - 1);
+    let count = format!("+{} lines: [m] maximize, then ↑↓", hidden.len());
+    let lines = shown.iter().cloned().chain([Line::styled(count, DIM)]);
+    draw_lines(lines, area, buf);
 }
 
 /// Returns the log grid, then the vote grids of the newest slots.
 fn log_tab_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
     let size = Size::new(width, u16::MAX);
-    let mut lines = grids::log_grid_lines(model, size);
+    let mut lines: Vec<_> = LogGridLines::new(model, width).into_lines().collect();
     let last = model.run.history().last_slot().map_or(0, |slot| slot.0);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
         let table = VoteTable::new(model.state(), Slot(slot));
         if !table.rows.is_empty() && model.shows_votes() {
-            lines.extend(grids::vote_grid_lines(model, &table, size));
+            lines.extend(VoteGrid { model, table }.lines(size));
         }
     }
     lines
