@@ -89,6 +89,9 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
 
 /// Returns the open menu, panel or lesson text as plain lines, for line mode.
 pub fn body_as_plain_text(app: &App) -> String {
+    if let Some(text) = app.overlay().and_then(menu::menu_as_plain_text) {
+        return text;
+    }
     let sections = body_sections(app, app.view_model().as_ref(), STANDARD_SCREEN_SIZE.0);
     let texts: Vec<String> = sections
         .iter()

@@ -92,6 +92,14 @@ fn key_and_target_can_share_a_line() {
 }
 
 #[test]
+fn selected_menu_row_is_marked() {
+    assert_in_order(
+        &run_plain(&["sandbox"], "f\ndown\n"),
+        &["\n> [c] crash", "\n  [c] crash", "\n> [r] restart"],
+    );
+}
+
+#[test]
 fn lesson_opens_at_the_requested_page() {
     let lesson = &built_in_lessons()[0];
     let output = run_plain(&["lesson", &format!("{}/3", lesson.id)], "");

@@ -88,6 +88,20 @@ impl StatefulWidget for GroupedList {
 }
 
 impl GroupedList {
+    /// Returns the whole list, neither scrolled nor truncated. `>` marks the selected row.
+    pub(super) fn to_plain_text(&self) -> String {
+        let mut lines = vec![self.title.clone()];
+        lines.extend(self.headings_and_rows().into_iter().map(|item| match item {
+            HeadingOrRow::Heading(group) => group.to_owned(),
+            HeadingOrRow::Row(index, row) => {
+                let marker = if index == self.selected { '>' } else { ' ' };
+                let line = format!("{marker} {}  {}", row.label, row.value);
+                line.trim_end().to_owned()
+            }
+        }));
+        lines.join("\n")
+    }
+
     fn headings_and_rows(&self) -> Vec<HeadingOrRow<'_>> {
         let mut items = Vec::new();
         let mut group = "";

@@ -111,6 +111,17 @@ pub(super) fn draw_without_details(
     }
 }
 
+/// Returns the list in `overlay` as text for line mode, or `None` if it isn't a menu.
+pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<String> {
+    let list = match overlay {
+        Overlay::FaultMenu(menu) => faults::fault_menu_list(menu),
+        Overlay::Picker(picker) => picker_list(picker),
+        Overlay::Options(menu) => options_list(menu),
+        _ => return None,
+    };
+    Some(list.to_plain_text())
+}
+
 fn picker_list(picker: &Picker) -> GroupedList {
     let rows = picker
         .visible_entries()
