@@ -1,7 +1,7 @@
 //! Listing and naming the branches of a run tree.
 
 use super::node::{NodeId, ROOT};
-use super::tree::RunTree;
+use super::run_tree::RunTree;
 
 /// A branch: the part of a run after it forks from its parent branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,7 +3,7 @@
 use crate::protocol::Bug;
 use crate::sim::{Action, OptionChange, SetChange, Step, World};
 
-use super::tree::RunTree;
+use super::run_tree::RunTree;
 
 /// A run rewound to just before its first faulty step, with all bugs disabled.
 ///

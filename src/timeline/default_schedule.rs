@@ -4,7 +4,7 @@ use crate::protocol::{LeaderId, Message};
 use crate::sim::{Action, CommandSubmissionMode, Envelope, MessageRelevance, recovery_action};
 
 use super::message_queue::InFlightMessage;
-use super::tree::RunTree;
+use super::run_tree::RunTree;
 
 impl RunTree {
     /// Returns the next step of the default schedule, regardless of any recorded steps ahead.

@@ -11,9 +11,9 @@ mod digit_keys;
 mod mark;
 mod message_queue;
 mod node;
+mod run_tree;
 mod serialize;
 mod timing;
-mod tree;
 mod undo_group;
 
 pub use branches::BranchInfo;
@@ -22,5 +22,5 @@ pub use digit_keys::DigitKeys;
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use node::NodeId;
+pub use run_tree::RunTree;
 pub use serialize::ApplyLineError;
-pub use tree::RunTree;

@@ -11,7 +11,7 @@ use crate::syntax::{
 
 use super::branches::BranchInfo;
 use super::node::NodeId;
-use super::tree::RunTree;
+use super::run_tree::RunTree;
 
 /// Marks every step of an undo group except the first.
 const CONTINUATION_PREFIX: &str = "and ";

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::sim::{Action, Clock, InvalidTiming, NotEnabled, TimingSettings};
 
-use super::tree::RunTree;
+use super::run_tree::RunTree;
 
 impl RunTree {
     /// Enables timed mode or changes its settings, or disables it if `settings` is `None`. This

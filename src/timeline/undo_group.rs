@@ -4,7 +4,7 @@
 //! survive saving and loading.
 
 use super::node::{NodeId, UndoGroupPosition};
-use super::tree::RunTree;
+use super::run_tree::RunTree;
 
 impl RunTree {
     /// Groups the steps after step number `step`, up to the current state.
