@@ -59,6 +59,20 @@ fn step_back(bencher: Bencher<'_, '_>, steps: u32) {
     key_to_frame(bencher, sandbox(steps, ""), Key::Left);
 }
 
+/// Lands on a state that has never been displayed, far from any that has.
+#[divan::bench(args = RUN_LENGTHS, sample_count = 5, sample_size = 1)]
+fn jump_to_end(bencher: Bencher<'_, '_>, steps: u32) {
+    let mut buf = Buffer::empty(SCREEN);
+    let at_start = || sandbox(steps, "home");
+    bencher.with_inputs(at_start).bench_local_refs(|app| {
+        let effects = app.handle_key(Key::End);
+        (
+            effects,
+            ui::draw(app, DisplayOptions::default(), SCREEN, &mut buf),
+        )
+    });
+}
+
 /// The replies of phase 1 carry every accepted pvalue, and the new leader proposes them all again.
 #[divan::bench(args = RUN_LENGTHS, sample_count = 10, sample_size = 1)]
 fn step_through_preemption(bencher: Bencher<'_, '_>, steps: u32) {

@@ -59,8 +59,10 @@ fn recorded(case: Case) -> RunTree {
     let mut run = RunTree::new(setup).expect("the setup is valid");
     run.set_timing(Some(settings))
         .expect("the settings are valid");
-    while run.next_timed_action().is_some_and(|(time, _)| time <= END) {
-        run.step_timed().expect("the run is short");
+    while let Some((time, action)) = run.next_timed_action()
+        && time <= END
+    {
+        run.apply_at_time(time, action).expect("the run is short");
     }
     run
 }

@@ -1,7 +1,7 @@
 //! Listing and naming the branches of a run tree.
 
-use super::node::{NodeId, ROOT};
 use super::run_tree::RunTree;
+use super::tree::{NodeId, ROOT};
 
 /// A branch: the part of a run after it forks from its parent branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,8 +48,8 @@ impl RunTree {
     /// Like [`Self::branches`], but the first branch is exactly the current one.
     pub(super) fn branches_with_current_first(&self) -> Vec<BranchInfo> {
         self.split_into_branches(|node| {
-            if self.is_on_current_branch(node) {
-                self.node(node).redo_child
+            if self.nodes.is_on_branch(node) {
+                self.nodes.redo_child(node)
             } else {
                 self.first_child(node)
             }
@@ -60,7 +60,7 @@ impl RunTree {
     /// the first branch, whose name is the title of the whole tree.
     pub(super) fn name_of_branch_containing(&self, mut node: NodeId) -> Option<&str> {
         while node != ROOT {
-            let parent = self.node(node).parent;
+            let parent = self.nodes.parent(node);
             if self.branch_name(node).is_some() || self.first_child(parent) != Some(node) {
                 return self.branch_name(node);
             }
@@ -70,7 +70,7 @@ impl RunTree {
     }
 
     fn first_child(&self, node: NodeId) -> Option<NodeId> {
-        self.node(node).children.first().copied()
+        self.nodes.children(node).first().copied()
     }
 
     /// Lists the branches. `successor` picks the child that continues a node's branch.
@@ -86,7 +86,7 @@ impl RunTree {
             let mut end = start;
             loop {
                 let next = successor(end);
-                let children = self.node(end).children.iter().copied();
+                let children = self.nodes.children(end).iter().copied();
                 forks.extend(children.filter(|child| Some(*child) != next));
                 let Some(next) = next else { break };
                 end = next;
@@ -97,7 +97,7 @@ impl RunTree {
                 start,
                 end,
                 parent,
-                fork_step: self.step_number_of(self.node(start).parent),
+                fork_step: self.step_number_of(self.nodes.parent(start)),
                 length: self.step_number_of(end),
                 depth,
                 is_current: end == current_end,

@@ -6,6 +6,11 @@ use crate::narration::ViewOptions;
 use crate::sim::{Envelope, MessageRelevance, World};
 
 use super::message_queue::MessageQueue;
+use super::tree::NodeId;
+
+/// Maximum number of states that are numbered at once. After a longer jump to a new state, the
+/// numbering starts afresh this many steps earlier.
+const MAX_REPLAYED_STATES: usize = 100;
 
 /// The message that each digit selects in one state.
 ///
@@ -23,7 +28,7 @@ impl DigitKeys {
     }
 
     /// Updates the digits for the next state, which has `world` and `queue`.
-    pub(super) fn reassign(&mut self, queue: &MessageQueue, world: &World, view: &ViewOptions) {
+    fn reassign(&mut self, queue: &MessageQueue, world: &World, view: &ViewOptions) {
         let deliverable = || {
             let envelopes = queue.oldest_first().map(|message| message.envelope);
             envelopes.filter(|envelope| !world.is_held(envelope))
@@ -55,6 +60,41 @@ impl DigitKeys {
         for (key, envelope) in free_keys.zip(in_display_order(newcomers)) {
             *key = Some(envelope.clone());
         }
+    }
+}
+
+/// The digits of the states that have been displayed in one view.
+#[derive(Clone, Debug, Default)]
+pub(super) struct DigitKeyCache {
+    view: ViewOptions,
+    by_node: BTreeMap<NodeId, DigitKeys>,
+}
+
+impl DigitKeyCache {
+    /// Returns the digits of the first of `states`, which is followed by its ancestors.
+    pub(super) fn get_or_assign<'a>(
+        &mut self,
+        view: &ViewOptions,
+        states: impl Iterator<Item = (NodeId, &'a MessageQueue, &'a World)>,
+    ) -> DigitKeys {
+        if self.view != *view {
+            self.view.clone_from(view);
+            self.by_node.clear();
+        }
+        let mut digits = DigitKeys::default();
+        let mut unnumbered = Vec::new();
+        for state @ (node, ..) in states.take(MAX_REPLAYED_STATES) {
+            if let Some(known) = self.by_node.get(&node) {
+                digits.clone_from(known);
+                break;
+            }
+            unnumbered.push(state);
+        }
+        for (node, queue, world) in unnumbered.into_iter().rev() {
+            digits.reassign(queue, world, view);
+            self.by_node.insert(node, digits.clone());
+        }
+        digits
     }
 }
 

@@ -2,6 +2,8 @@
 
 use std::ops::RangeInclusive;
 
+use imbl::OrdMap;
+
 use crate::protocol::{Ballot, PValue};
 use crate::sim::{Action, Machine, Step};
 
@@ -41,30 +43,28 @@ impl MarkKind {
     }
 }
 
-/// The marks of a branch, in one list per priority. Each list is sorted by step.
+/// The marks of a run, keyed by priority and step. A step has at most one mark of each priority.
 #[derive(Clone, Debug, Default)]
-pub(super) struct MarksByPriority([Vec<TimelineMark>; 4]);
+pub(super) struct Marks(OrdMap<(usize, u32), MarkKind>);
 
-impl MarksByPriority {
-    /// Appends the marks of `step`, which is step `number` of its run.
-    pub(super) fn add_step(&mut self, number: u32, step: &Step) {
-        for kind in marks_of(step) {
-            self.0[kind.priority()].push(TimelineMark { step: number, kind });
-        }
+impl Marks {
+    /// Returns these marks and those of `step`, which is step `number` of its run.
+    pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
+        let mut marks = self.0.clone();
+        marks.extend(marks_of(step).map(|kind| ((kind.priority(), number), kind)));
+        Self(marks)
     }
 
-    pub(super) fn remove_after(&mut self, step: u32) {
-        for marks in &mut self.0 {
-            marks.truncate(marks.partition_point(|mark| mark.step <= step));
-        }
-    }
-
-    /// Returns the part of each list that lies in `steps`, lowest priority first.
-    pub(super) fn lists_in(&self, steps: RangeInclusive<u32>) -> [&[TimelineMark]; 4] {
-        self.0.each_ref().map(|marks| {
-            let rest = &marks[marks.partition_point(|mark| mark.step < *steps.start())..];
-            &rest[..rest.partition_point(|mark| mark.step <= *steps.end())]
-        })
+    /// Returns the marks in `steps`, by descending priority and then by step.
+    pub(super) fn by_priority_in(
+        &self,
+        steps: RangeInclusive<u32>,
+    ) -> impl DoubleEndedIterator<Item = TimelineMark> {
+        let (first, last) = steps.into_inner();
+        (0..=MarkKind::Violation.priority())
+            .rev()
+            .flat_map(move |priority| self.0.range((priority, first)..=(priority, last)))
+            .map(|(&(_, step), &kind)| TimelineMark { step, kind })
     }
 }
 

@@ -14,6 +14,7 @@ mod node;
 mod run_tree;
 mod serialize;
 mod timing;
+mod tree;
 mod undo_group;
 
 pub use branches::BranchInfo;
@@ -21,6 +22,6 @@ pub use bug_free_replay::BugFreeReplayPlan;
 pub use digit_keys::DigitKeys;
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
-pub use node::NodeId;
 pub use run_tree::RunTree;
 pub use serialize::ApplyLineError;
+pub use tree::NodeId;

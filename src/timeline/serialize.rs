@@ -10,8 +10,8 @@ use crate::syntax::{
 };
 
 use super::branches::BranchInfo;
-use super::node::NodeId;
 use super::run_tree::RunTree;
+use super::tree::NodeId;
 
 /// Marks every step of an undo group except the first.
 const CONTINUATION_PREFIX: &str = "and ";
@@ -71,11 +71,11 @@ impl RunTree {
                 step: branch.after,
             };
             tree.jump(tree.find_node_at_saved_position(&path, &ends, fork)?);
-            let start = tree.next_unused_node_id();
+            let start = tree.nodes.next_id();
             if let Err(error) = tree.replay_saved_lines(&path, &branch.actions) {
                 return Ok((tree, Some(error)));
             }
-            if tree.next_unused_node_id() > start {
+            if tree.nodes.next_id() > start {
                 tree.set_branch_name(start, &branch.title);
             }
             ends.push(tree.current_node_id());
@@ -121,14 +121,14 @@ impl RunTree {
         timestamp: StepTiming,
         action: Action,
     ) -> Result<(), ApplyLineError> {
-        let node = self.node(self.current_node_id());
+        let node = self.nodes.current();
         let old_clock = node.next_clock.clone();
         let inherited = || Some(node.clock.as_ref()?.settings().clone());
         self.set_timing(Some(
             timestamp.settings.or_else(inherited).unwrap_or_default(),
         ))?;
         if let Err(error) = self.apply_at_time(timestamp.time, action) {
-            self.node_mut(self.current_node_id()).next_clock = old_clock;
+            self.nodes.current_mut().next_clock = old_clock;
             return Err(error.into());
         }
         Ok(())
@@ -138,11 +138,11 @@ impl RunTree {
     fn replay_saved_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let parent = self.current_node_id();
         let is_fork = self.children_of_current_node().next().is_some();
-        let old_clock = self.node_mut(parent).next_clock.take();
+        let old_clock = self.nodes[parent].next_clock.take();
         let result = self.apply_line(line);
         // A fork keeps the mode of the branch that was loaded first, which is the current one.
         if is_fork || result.is_err() {
-            self.node_mut(parent).next_clock = old_clock;
+            self.nodes[parent].next_clock = old_clock;
         }
         result
     }
@@ -188,7 +188,7 @@ impl RunTree {
     ) -> Result<NodeId, FieldError> {
         let RunPosition { run, step } = position;
         match ends.get(run) {
-            Some(&end) if step <= self.step_number_of(end) => Ok(self.ancestor_at_step(end, step)),
+            Some(&end) if step <= self.step_number_of(end) => Ok(self.nodes.ancestor_at(end, step)),
             _ => Err(path.error(format!("run {run} has no step {step}"))),
         }
     }
@@ -209,13 +209,15 @@ impl RunTree {
     }
 
     fn action_lines(&self, branch: &BranchInfo) -> Vec<Arc<str>> {
-        let fork = self.node(branch.start).parent;
-        let path = self.path_between(fork, branch.end).into_iter();
+        let path = self
+            .nodes
+            .path_below(branch.fork_step, branch.end)
+            .into_iter();
         path.map(|node| self.saved_line(node)).collect()
     }
 
     fn saved_line(&self, node: NodeId) -> Arc<str> {
-        let line = &self.node(node).line;
+        let line = &self.nodes[node].line;
         if self.continues_undo_group(node) {
             return format!("{CONTINUATION_PREFIX}{line}").into();
         }

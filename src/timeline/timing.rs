@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::sim::{Action, Clock, InvalidTiming, NotEnabled, TimingSettings};
+use crate::sim::{Action, Clock, InvalidTiming, TimingSettings};
 
 use super::run_tree::RunTree;
 
@@ -17,7 +17,7 @@ impl RunTree {
     ///
     /// Returns [`InvalidTiming`] if a setting is out of range. The tree is then unchanged.
     pub fn set_timing(&mut self, settings: Option<TimingSettings>) -> Result<(), InvalidTiming> {
-        let clock = match (settings, &self.node(self.current_node_id()).clock) {
+        let clock = match (settings, &self.nodes.current().clock) {
             (None, _) => None,
             (Some(settings), None) => Some(Arc::new(Clock::new(settings, self.world())?)),
             (Some(settings), Some(clock)) if settings == *clock.settings() => {
@@ -27,31 +27,18 @@ impl RunTree {
                 Some(Arc::new(clock.with_settings(settings, self.world())?))
             }
         };
-        self.node_mut(self.current_node_id()).next_clock = clock;
+        self.nodes.current_mut().next_clock = clock;
         Ok(())
     }
 
     /// Returns the clock of the current state, or `None` in untimed mode.
     pub fn clock(&self) -> Option<&Clock> {
-        self.node(self.current_node_id()).next_clock.as_deref()
+        self.nodes.current().next_clock.as_deref()
     }
 
     /// Returns the action that the clock schedules next, and its time. Returns `None` in untimed
     /// mode, or if nothing will ever happen.
     pub fn next_timed_action(&self) -> Option<(Duration, Action)> {
         self.clock()?.next_action(self.world())
-    }
-
-    /// Takes the step of [`Self::next_timed_action`]. Returns `false` if there is none.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`NotEnabled`] if the run is full.
-    pub fn step_timed(&mut self) -> Result<bool, NotEnabled> {
-        let Some((time, action)) = self.next_timed_action() else {
-            return Ok(false);
-        };
-        self.apply_at_time(time, action)?;
-        Ok(true)
     }
 }

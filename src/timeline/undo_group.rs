@@ -3,15 +3,16 @@
 //! Some user actions take several steps: `phase1 L0 A0 A1`, for example, is four deliveries. Groups
 //! survive saving and loading.
 
-use super::node::{NodeId, UndoGroupPosition};
+use super::node::UndoGroupPosition;
 use super::run_tree::RunTree;
+use super::tree::NodeId;
 
 impl RunTree {
     /// Groups the steps after step number `step`, up to the current state.
     pub fn group_steps_since(&mut self, step: u32) {
         let mut position = UndoGroupPosition::First;
         for node in self.path_since(step) {
-            self.node_mut(node).undo_position = position;
+            self.nodes[node].undo_position = position;
             position = UndoGroupPosition::Continuation;
         }
     }
@@ -38,7 +39,7 @@ impl RunTree {
 
     /// Returns `true` if the step that leads to `node` is part of a group, even a group of one.
     pub fn is_in_undo_group(&self, node: NodeId) -> bool {
-        self.node(node).undo_position != UndoGroupPosition::Ungrouped
+        self.nodes[node].undo_position != UndoGroupPosition::Ungrouped
     }
 
     /// Adds the last step to the group of the step before it, if there is such a step.
@@ -47,21 +48,14 @@ impl RunTree {
             return;
         }
         let last = self.current_node_id();
-        let previous = self.node(last).parent;
+        let previous = self.nodes.parent(last);
         if !self.is_in_undo_group(previous) {
-            self.node_mut(previous).undo_position = UndoGroupPosition::First;
+            self.nodes[previous].undo_position = UndoGroupPosition::First;
         }
-        self.node_mut(last).undo_position = UndoGroupPosition::Continuation;
+        self.nodes[last].undo_position = UndoGroupPosition::Continuation;
     }
 
     pub(super) fn continues_undo_group(&self, node: NodeId) -> bool {
-        self.node(node).undo_position == UndoGroupPosition::Continuation
-    }
-
-    pub(super) fn path_since(&self, step: u32) -> Vec<NodeId> {
-        self.path_between(
-            self.ancestor_at_step(self.current_node_id(), step),
-            self.current_node_id(),
-        )
+        self.nodes[node].undo_position == UndoGroupPosition::Continuation
     }
 }

@@ -62,8 +62,10 @@ fn timed_run(settings: TimingSettings) -> RunTree {
 }
 
 fn advance(run: &mut RunTree, end: Duration) {
-    while run.next_timed_action().is_some_and(|(time, _)| time <= end) {
-        run.step_timed().unwrap();
+    while let Some((time, action)) = run.next_timed_action()
+        && time <= end
+    {
+        run.apply_at_time(time, action).unwrap();
     }
 }
 

@@ -1,6 +1,7 @@
 //! Moving around in the tree: branches, jumps, marks.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolConfig};
 use paxoscope::sim::rng::Rng;
@@ -37,21 +38,21 @@ fn disabled_action_leaves_the_tree_unchanged() {
 }
 
 #[test]
-fn full_run_keeps_its_steps_and_can_still_branch() {
-    let mut run = run_after("");
+fn size_limit_counts_the_steps_of_all_branches() {
+    let mut run = run_after("elect L0, elect L1");
+    run.jump_to_start();
     let cheap_action = Action::Resend(ClientId(0).into());
     let error = loop {
         if let Err(error) = run.apply(cheap_action.clone()) {
             break error;
         }
     };
-    let steps = run.step_number();
-    assert!(steps > 20_000, "{steps}");
-    assert!(error.to_string().contains("reached its size limit"));
-    assert!(run.back());
-    assert_eq!(run.steps_ahead(), 1);
+    assert_eq!(error, NotEnabled::RunIsFull(25_000));
+    assert_eq!(run.step_number(), 24_998);
+    run.jump_to_start();
+    assert_eq!(run.apply(Action::StartElection(LeaderId(1))), Err(error));
+    // A step that is already in the tree takes no more memory.
     run.apply(Action::StartElection(LeaderId(0))).unwrap();
-    assert_eq!(run.step_number(), steps);
 }
 
 #[test]
@@ -112,8 +113,8 @@ fn marks_follow_the_current_branch() {
     assert_eq!(marks(&run), first_branch);
     let most_important = |steps| run.most_important_mark_in(steps).map(|mark| mark.step);
     assert_eq!(
-        [2..=9, 2..=10, 1..=10, 1..=11].map(most_important),
-        [None, Some(10), Some(1), Some(11)]
+        [2..=9, 2..=10, 1..=10, 1..=11, RangeInclusive::new(11, 10)].map(most_important),
+        [None, Some(10), Some(1), Some(11), None]
     );
     assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
@@ -166,7 +167,7 @@ fn assert_matches_replay(run: &RunTree, paths: &Paths) {
         deciding_votes.extend(step.after.monitor.newly_chosen_pvalue());
         state = step.after;
     }
-    assert_eq!((run.state(), run.costs()), (&state, &costs));
+    assert_eq!((run.state(), run.costs()), (&state, costs));
     assert!(
         run.quorum_completing_votes()
             .eq(deciding_votes.into_iter().rev())

@@ -1,0 +1,172 @@
+//! A tree with a cursor, as in an editor's undo tree. It knows nothing about Paxos.
+
+use std::iter;
+use std::ops::{Index, IndexMut};
+
+/// Identifies a state in a [`RunTree`](super::RunTree). States reached later have higher ids.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct NodeId(usize);
+
+pub(super) const ROOT: NodeId = NodeId(0);
+
+#[derive(Clone, Debug)]
+struct Entry<T> {
+    value: T,
+    /// The root is its own parent.
+    parent: NodeId,
+    /// In creation order.
+    children: Vec<NodeId>,
+    /// The most recently visited child.
+    redo_child: Option<NodeId>,
+    depth: u32,
+}
+
+/// A tree that only grows, with a cursor on one of its nodes.
+#[derive(Clone, Debug)]
+pub(super) struct Tree<T> {
+    entries: Vec<Entry<T>>,
+    cursor: NodeId,
+    /// The path along the redo links, indexed by depth. It passes through the cursor.
+    branch: Vec<NodeId>,
+}
+
+impl<T> Entry<T> {
+    fn leaf(value: T, parent: NodeId, depth: u32) -> Self {
+        Self {
+            value,
+            parent,
+            children: Vec::new(),
+            redo_child: None,
+            depth,
+        }
+    }
+}
+
+impl<T> Tree<T> {
+    pub(super) fn new(root: T) -> Self {
+        Self {
+            entries: vec![Entry::leaf(root, ROOT, 0)],
+            cursor: ROOT,
+            branch: vec![ROOT],
+        }
+    }
+
+    pub(super) fn node_count(&self) -> usize {
+        self.entries.len()
+    }
+
+    pub(super) fn cursor(&self) -> NodeId {
+        self.cursor
+    }
+
+    pub(super) fn current(&self) -> &T {
+        &self[self.cursor]
+    }
+
+    pub(super) fn current_mut(&mut self) -> &mut T {
+        &mut self.entries[self.cursor.0].value
+    }
+
+    /// Returns the current branch, from the root through the cursor to its end.
+    pub(super) fn branch(&self) -> &[NodeId] {
+        &self.branch
+    }
+
+    pub(super) fn depth(&self, node: NodeId) -> u32 {
+        self.entries[node.0].depth
+    }
+
+    /// Returns the parent of `node`, or the root itself.
+    pub(super) fn parent(&self, node: NodeId) -> NodeId {
+        self.entries[node.0].parent
+    }
+
+    pub(super) fn children(&self, node: NodeId) -> &[NodeId] {
+        &self.entries[node.0].children
+    }
+
+    pub(super) fn redo_child(&self, node: NodeId) -> Option<NodeId> {
+        self.entries[node.0].redo_child
+    }
+
+    pub(super) fn is_on_branch(&self, node: NodeId) -> bool {
+        self.branch.get(self.depth(node) as usize) == Some(&node)
+    }
+
+    /// Returns `node` and its ancestors, ending with the root.
+    pub(super) fn ancestors(&self, node: NodeId) -> impl Iterator<Item = NodeId> {
+        iter::successors(Some(node), |&id| (id != ROOT).then(|| self.parent(id)))
+    }
+
+    /// Returns the ancestor of `node` at `depth`, or `node` if it is not that deep.
+    pub(super) fn ancestor_at(&self, node: NodeId, depth: u32) -> NodeId {
+        let found = self.ancestors(node).find(|&id| self.depth(id) <= depth);
+        found.unwrap_or(ROOT)
+    }
+
+    /// Returns the path from the root to `node`, without the nodes up to `depth`.
+    pub(super) fn path_below(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
+        let ancestors = self.ancestors(node);
+        let mut path: Vec<_> = ancestors.take_while(|&id| self.depth(id) > depth).collect();
+        path.reverse();
+        path
+    }
+
+    /// Returns the id that the next new node will get.
+    pub(super) fn next_id(&self) -> NodeId {
+        NodeId(self.entries.len())
+    }
+
+    /// Adds a child at the cursor, and moves the cursor to it.
+    pub(super) fn push(&mut self, value: T) {
+        let (parent, child) = (self.cursor, self.next_id());
+        let depth = self.depth(parent) + 1;
+        self.entries.push(Entry::leaf(value, parent, depth));
+        self.entries[parent.0].children.push(child);
+        self.jump(child);
+    }
+
+    /// Moves the cursor to `target`, switching branches if necessary. Ignores an unknown id.
+    pub(super) fn jump(&mut self, target: NodeId) {
+        if target >= self.next_id() {
+            return;
+        }
+        self.cursor = target;
+        if self.is_on_branch(target) {
+            return;
+        }
+        let mut fork = target;
+        while !self.is_on_branch(fork) {
+            let parent = self.parent(fork);
+            self.entries[parent.0].redo_child = Some(fork);
+            fork = parent;
+        }
+        self.rebuild_branch_after(fork);
+    }
+
+    /// Ends the current branch at the cursor.
+    pub(super) fn clear_redo(&mut self) {
+        self.entries[self.cursor.0].redo_child = None;
+        self.rebuild_branch_after(self.cursor);
+    }
+
+    fn rebuild_branch_after(&mut self, fork: NodeId) {
+        self.branch.truncate(self.depth(fork) as usize);
+        let rest = iter::successors(Some(fork), |id| self.entries[id.0].redo_child);
+        self.branch.extend(rest);
+    }
+}
+
+impl<T> Index<NodeId> for Tree<T> {
+    type Output = T;
+
+    fn index(&self, node: NodeId) -> &T {
+        &self.entries[node.0].value
+    }
+}
+
+impl<T> IndexMut<NodeId> for Tree<T> {
+    fn index_mut(&mut self, node: NodeId) -> &mut T {
+        &mut self.entries[node.0].value
+    }
+}
