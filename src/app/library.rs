@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::coursework::exam::PracticeHistory;
-use crate::lesson::{LessonProgress, built_in_lessons};
+use crate::lesson::{FramePosition, LessonProgress, built_in_lessons};
 use crate::syntax::{Lesson, LessonTrack, Scenario};
 
 use super::save_data::{DEFAULT_RUN_TITLE, SaveData};
@@ -133,11 +133,11 @@ impl ContentLibrary {
 
     /// Returns the progress with which `lesson` opens, or `None` if it was never opened.
     pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<LessonProgress> {
-        let progress = self.lesson_progress(lesson)?;
-        Some(match self.resume_page(lesson) {
-            Some(_) => progress.clone(),
-            None => progress.restarted(),
-        })
+        let mut progress = self.lesson_progress(lesson)?.clone();
+        if self.resume_page(lesson).is_none() {
+            progress.position = FramePosition::default();
+        }
+        Some(progress)
     }
 
     /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise

@@ -64,16 +64,6 @@ impl LessonProgress {
         format!("{FILE_HEADER}\n{text}\n")
     }
 
-    /// Returns the progress with which to read the lesson again, from its first frame.
-    #[must_use]
-    pub fn restarted(&self) -> Self {
-        Self {
-            position: FramePosition::default(),
-            solutions: BTreeMap::new(),
-            ..self.clone()
-        }
-    }
-
     /// Replaces the attempt that starts at `position`. One without actions is no attempt.
     pub fn set_attempt(&mut self, position: FramePosition, actions: Vec<String>) {
         if actions.is_empty() {

@@ -57,7 +57,8 @@ pub struct LessonScreen {
 }
 
 impl LessonScreen {
-    /// Opens `lesson` for a learner who has no progress in it.
+    /// Opens `lesson` without any progress. Saving this screen discards the learner's earlier
+    /// attempts, so use [`Self::resume`] unless it is only drawn or checked.
     ///
     /// # Errors
     ///
