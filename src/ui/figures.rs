@@ -38,7 +38,7 @@ pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> O
     let grid = VoteGrid::for_focused_slot(model)?;
     let size = grid.size().into();
     Some(render_cropped(display, size, |area, buf| {
-        grid.render(area, buf)
+        grid.render(area, buf);
     }))
 }
 

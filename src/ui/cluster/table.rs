@@ -213,7 +213,7 @@ impl RoleTable<'_> {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
                 NodeOrPartitionWall::Node(process) => {
-                    self.draw_node(*process, format, cell, buf, clicks)
+                    self.draw_node(*process, format, cell, buf, clicks);
                 }
                 NodeOrPartitionWall::Wall => {
                     Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf);
