@@ -10,10 +10,11 @@
 use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 
-use rustc_hash::{FxBuildHasher, FxHashSet};
+use foldhash::quality::FixedState;
+use rustc_hash::FxHashSet;
 
 use crate::protocol::MessageKind;
-use crate::sim::{Action, ActionKind, Envelope, Event, Machine, Predicate, State, World};
+use crate::sim::{Action, ActionKind, Envelope, Event, Predicate, State, World};
 
 use super::budget::Budget;
 use super::query::{LimitKind, Query, SearchOutcome, UnreachabilityCaveats};
@@ -33,19 +34,8 @@ impl SearchNode {
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
         let events = next.state.apply(action).ok()?;
-        if !self.is_action_exempt_from_budget(action) {
-            next.budget = next.budget.spend(action.kind());
-        }
+        next.budget = self.budget.spend(action.kind());
         Some((next, events))
-    }
-
-    /// Returns `true` for a delivery, and for the restart of a machine that is down.
-    fn is_action_exempt_from_budget(&self, action: &Action) -> bool {
-        match action {
-            Action::Deliver(_) => true,
-            Action::Restart(machine) => !self.state.world.is_machine_up(*machine),
-            _ => false,
-        }
     }
 }
 
@@ -80,14 +70,18 @@ impl BreadthFirstSearch {
     pub fn new(start: &State, mut query: Query) -> Self {
         let requests = u8::try_from(query.max_requests(start)).ok();
         query.budget = query.budget.with_limit(ActionKind::Request, requests);
-        let root = SearchNode {
-            state: start.into(),
-            budget: query.budget,
-        };
         let atoms = query.goal.leaf_predicates();
         let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
         let goal_observes_network =
             goal_counts_messages || atoms.into_iter().any(is_about_messages_in_flight);
+        let mut budget = query.budget;
+        if !goal_observes_network {
+            budget = budget.with_limit(ActionKind::Drop, Some(0));
+        }
+        let root = SearchNode {
+            state: start.into(),
+            budget,
+        };
         let is_already_reached = query.goal.is_reached_in(start);
         let mut search = Self {
             start: start.clone(),
@@ -180,16 +174,11 @@ impl BreadthFirstSearch {
             return Some(SearchOutcome::LimitReached(LimitKind::Depth));
         }
         let SearchNode { state, budget } = self.current_node();
-        let mut actions = state.world.enabled_actions_where(|kind| {
-            matches!(kind, ActionKind::Deliver | ActionKind::Restart) || budget.allows(kind)
-        });
-        if budget.allows(ActionKind::Restart) {
-            // Restarting a running machine crashes and restarts it in one step.
-            let machines = Machine::all(state.world.cluster());
-            let running = machines.filter(|&machine| state.world.is_machine_up(machine));
-            actions.extend(running.map(Action::Restart));
-        }
-        actions.retain(|action| self.is_allowed(action));
+        let mut actions: Vec<Action> = budget
+            .allowed_kinds()
+            .flat_map(|kind| state.world.enabled_actions_of_kind(kind))
+            .filter(|action| !self.is_blocked(action))
+            .collect();
         actions.reverse();
         self.untried_actions = actions;
         None
@@ -215,17 +204,9 @@ impl BreadthFirstSearch {
         }
     }
 
-    fn is_allowed(&self, action: &Action) -> bool {
-        let initial = self.query.budget;
-        let remaining = self.current_node().budget;
-        match action {
-            Action::Deliver(envelope) => !self.blocked_kinds.contains(&envelope.message.kind()),
-            Action::Drop(_) => self.goal_observes_network && remaining.allows(ActionKind::Drop),
-            Action::Restart(_) if self.current_node().is_action_exempt_from_budget(action) => {
-                initial.allows(ActionKind::Crash) || initial.allows(ActionKind::Restart)
-            }
-            _ => remaining.allows(action.kind()),
-        }
+    fn is_blocked(&self, action: &Action) -> bool {
+        matches!(action, Action::Deliver(envelope)
+            if self.blocked_kinds.contains(&envelope.message.kind()))
     }
 
     /// Applies `action` to the current node, and adds the resulting state to the tree if it is new.
@@ -289,8 +270,9 @@ impl BreadthFirstSearch {
 
     /// Hashes everything that can change during a search.
     ///
-    /// As in TLC, only the 64-bit fingerprint is stored. With a million states, the chance that a
-    /// collision hides one of them is on the order of one in ten million.
+    /// As in TLC, only the 64-bit fingerprint is stored, so a collision would hide a state. An
+    /// ideal hash has one among a million states with a probability of 3e-8. Foldhash is built for
+    /// statistical quality, but proves no such bound. (`FxHasher` has only 32 bits in a browser.)
     fn fingerprint(&self, node: &SearchNode) -> u64 {
         let World {
             clients,
@@ -306,7 +288,7 @@ impl BreadthFirstSearch {
             .state
             .history
             .state_dedup_key(self.goal_counts_messages);
-        FxBuildHasher.hash_one((processes, network, requests_issued, history, node.budget))
+        FixedState::default().hash_one((processes, network, requests_issued, history, node.budget))
     }
 
     fn schedule_to_current(&self) -> Vec<Action> {

@@ -1,4 +1,4 @@
-//! Limits on how often a search may take each kind of action other than a delivery.
+//! Limits on how often a search may take each kind of action.
 
 use crate::sim::ActionKind;
 
@@ -7,14 +7,21 @@ const UNLIMITED: u8 = u8::MAX;
 
 /// The number of times that each kind of action may still be taken.
 ///
-/// Deliveries are never limited. The default budget allows nothing else.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+/// The default budget allows any number of deliveries, and nothing else.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Budget([u8; ActionKind::ALL.len()]);
 
+impl Default for Budget {
+    fn default() -> Self {
+        Self([0; ActionKind::ALL.len()]).with_limit(ActionKind::Deliver, None)
+    }
+}
+
 impl Budget {
-    /// The kinds of action that a search can try besides deliveries. It never tries a partition,
-    /// which is equivalent to delaying messages.
-    pub const SEARCHED_KINDS: [ActionKind; 8] = [
+    /// The kinds of action that a search can try. It never tries a partition, which is equivalent
+    /// to delaying messages.
+    pub const SEARCHED_KINDS: [ActionKind; 9] = [
+        ActionKind::Deliver,
         ActionKind::Drop,
         ActionKind::Duplicate,
         ActionKind::Crash,
@@ -40,6 +47,12 @@ impl Budget {
     /// Returns `true` if at least one more action of `kind` is allowed.
     pub fn allows(self, kind: ActionKind) -> bool {
         self.remaining_of_kind(kind) != Some(0)
+    }
+
+    /// Returns the kinds of action that a search may take next.
+    pub fn allowed_kinds(self) -> impl Iterator<Item = ActionKind> {
+        let kinds = Self::SEARCHED_KINDS.into_iter();
+        kinds.filter(move |&kind| self.allows(kind))
     }
 
     /// Returns the budget that is left after one action of `kind`.

@@ -116,7 +116,7 @@ pub struct SearchLimits {
 pub struct Query {
     /// The states to look for.
     pub goal: Goal,
-    /// The actions allowed besides deliveries.
+    /// The number of times that each kind of action may be taken.
     pub budget: Budget,
     /// The bounds at which the search gives up.
     pub limits: SearchLimits,
@@ -125,9 +125,9 @@ pub struct Query {
 impl Query {
     /// Creates a query with no limits and a budget suited to `goal` and `start`.
     ///
-    /// The budget allows the remaining workload and two or three elections. It adds one restart if
-    /// some state is not in stable storage, one duplicate for [`Bug::CountDuplicates`], and one
-    /// resend if a message has already been lost.
+    /// The budget allows the remaining workload and two or three elections. If some state is not in
+    /// stable storage, it adds one restart, and another for each machine that is down. It also adds
+    /// one duplicate for [`Bug::CountDuplicates`], and one resend if a message has been lost.
     pub fn new(start: &State, goal: Goal) -> Self {
         let config = &start.world.context().config;
         // Some bugs need a third election before they violate agreement.
@@ -143,7 +143,8 @@ impl Query {
             .iter()
             .all(|&field| config.survives_crash(field))
         {
-            budget = budget.with_limit(ActionKind::Restart, Some(1));
+            let restarts = 1 + start.world.crashed_machines().count();
+            budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
         }
         if config.has_bug(Bug::CountDuplicates) {
             budget = budget.with_limit(ActionKind::Duplicate, Some(1));

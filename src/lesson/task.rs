@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::checker::{BreadthFirstSearch, Budget, LimitKind, SearchOutcome};
+use crate::checker::{BreadthFirstSearch, Budget, SearchOutcome};
 use crate::protocol::MessageKind;
-use crate::sim::{Action, ActionKind, State, Step};
+use crate::sim::{Action, ActionKind, ClientRequest, Step, World};
 use crate::syntax::{LessonText, TaskSpec};
 use crate::timeline::{NodeId, RunTree};
 
@@ -67,7 +67,7 @@ impl Task {
     ///
     /// # Errors
     ///
-    /// Returns [`NotAllowed`] if this kind of action is forbidden or has been used up.
+    /// Returns [`ActionNotAllowed`] if this kind of action is forbidden or has been used up.
     pub fn check_allowed(&self, run: &RunTree, action: &Action) -> Result<(), ActionNotAllowed> {
         self.rules.check_allowed(action, &self.status(run))
     }
@@ -83,33 +83,27 @@ impl Task {
     /// Pass its outcome to [`Self::dead_end_reason`].
     pub fn new_solution_search(&self, run: &RunTree) -> BreadthFirstSearch {
         let status = self.status(run);
-        let blocked = match self.rules.deliveries_left(&status) {
-            Some(0) => MessageKind::ALL.iter().copied().collect(),
-            _ => self.hidden_messages.clone(),
-        };
-        self.new_budgeted_search(&status, run.state())
-            .with_blocked_kinds(blocked)
+        let mut budget = Budget::default();
+        for kind in Budget::SEARCHED_KINDS {
+            let limit = self.search_limit_for_kind(kind, &status, run.world());
+            budget = budget.with_limit(kind, limit.and_then(|times| times.try_into().ok()));
+        }
+        let start = run.state().clone().with_workload(self.requests_left(run));
+        solver::new_goal_search(&start, &self.rules.goal, budget)
+            .with_blocked_kinds(self.hidden_messages.clone())
     }
 
     /// Explains why the goal is no longer reachable, or returns `None` if it may still be.
     ///
     /// If the search was inconclusive, only the author's `dead_ends` count.
     pub fn dead_end_reason(&self, run: &RunTree, outcome: &SearchOutcome) -> Option<String> {
-        let deliveries_left = self.rules.deliveries_left(&self.status(run));
-        // The search limits steps of any kind, so its path may still have too many deliveries.
-        let is_within_limit = |path: &[Action]| {
-            deliveries_left
-                .is_none_or(|left| count_actions_of_kind(path, ActionKind::Deliver) <= left)
-        };
-        let is_unreachable = match outcome {
-            SearchOutcome::Found { actions } if is_within_limit(actions) => return None,
-            SearchOutcome::Exhausted | SearchOutcome::LimitReached(LimitKind::Depth) => true,
-            SearchOutcome::Found { .. } | SearchOutcome::LimitReached(_) => false,
-        };
+        if matches!(outcome, SearchOutcome::Found { .. }) {
+            return None;
+        }
         if let Some(dead_end) = self.rules.matching_dead_end(run.state()) {
             return Some(dead_end.say.to_string());
         }
-        let reason = match deliveries_left {
+        let reason = match self.rules.deliveries_left(&self.status(run)) {
             Some(0) => "You have no deliveries left.",
             Some(_) => "You don't have enough deliveries left to reach the goal.",
             None if self.is_search_exhaustive() => {
@@ -117,7 +111,7 @@ impl Task {
             }
             None => "A search found no way to reach the goal from here.",
         };
-        is_unreachable.then(|| reason.to_owned())
+        (*outcome == SearchOutcome::Exhausted).then(|| reason.to_owned())
     }
 
     /// Returns the next action toward the goal, or `None` if a brief search finds none.
@@ -129,16 +123,13 @@ impl Task {
         if taken.eq(self.solution.iter().take(steps.len())) {
             return self.solution.get(steps.len()).cloned();
         }
-        let mut status = self.status(run);
-        let mut search = self.new_budgeted_search(&status, run.state());
-        let Some(SearchOutcome::Found { actions }) = search.advance(MAX_HINT_SEARCH_STEPS) else {
-            return None;
-        };
-        for action in actions {
-            self.rules.check_allowed(action, &status).ok()?;
-            status.count_action(action);
+        match self
+            .new_solution_search(run)
+            .advance(MAX_HINT_SEARCH_STEPS)?
+        {
+            SearchOutcome::Found { actions } => actions.first().cloned(),
+            SearchOutcome::Exhausted | SearchOutcome::LimitReached(_) => None,
         }
-        actions.first().cloned()
     }
 
     fn status(&self, run: &RunTree) -> TaskStatus {
@@ -154,38 +145,42 @@ impl Task {
         status
     }
 
-    fn new_budgeted_search(&self, status: &TaskStatus, state: &State) -> BreadthFirstSearch {
-        let mut budget = Budget::default();
-        let mut max_other_steps = 0;
-        for kind in Budget::SEARCHED_KINDS {
-            if let Some(times) = self.search_limit_for_kind(kind, status) {
-                budget = budget.with_limit(kind, u8::try_from(times).ok());
-                // A fault may take a second step to undo, such as the restart after a crash.
-                max_other_steps += 2 * times;
+    /// Returns the requests of the solution, less one for each that the learner has issued.
+    fn requests_left(&self, run: &RunTree) -> Vec<ClientRequest> {
+        let mut left: Vec<&Action> = self.solution.iter().collect();
+        for step in self.steps_taken(run) {
+            if let Some(index) = left.iter().position(|&action| *action == step.action) {
+                left.remove(index);
             }
         }
-        let deliveries_left = self.rules.deliveries_left(status);
-        let mut max_depth = deliveries_left.map(|left| left + max_other_steps);
-        let has_unlimited_drops = self.rules.allowed.get(&ActionKind::Drop) == Some(&None);
-        if has_unlimited_drops {
-            budget = budget.with_limit(ActionKind::Drop, None);
-            max_depth = None;
-        }
-        let start = solver::with_solution_requests_as_workload(state, &self.solution);
-        solver::new_goal_search(&start, &self.rules.goal, budget, max_depth)
+        let as_request = |action: &Action| match action.clone() {
+            Action::Request(client, op) => Some(ClientRequest { client, op }),
+            _ => None,
+        };
+        left.into_iter().filter_map(as_request).collect()
     }
 
-    /// Returns how many actions of `kind` a search may use, or `None` if the task forbids them.
-    ///
-    /// If the task sets no limit, this is one more than the solution uses, since the learner may
-    /// have wasted one.
-    fn search_limit_for_kind(&self, kind: ActionKind, status: &TaskStatus) -> Option<usize> {
-        let in_solution = count_actions_of_kind(&self.solution, kind);
-        Some(match self.rules.allowed.get(&kind)? {
-            Some(limit) => limit.saturating_sub(status.times_used(kind)),
-            None if in_solution == 0 || kind == ActionKind::Request => in_solution,
-            None => in_solution + 1,
-        })
+    /// Returns how many actions of `kind` a search from `world` may use, or `None` for any number.
+    fn search_limit_for_kind(
+        &self,
+        kind: ActionKind,
+        status: &TaskStatus,
+        world: &World,
+    ) -> Option<usize> {
+        let in_solution = self.solution.iter().filter(|action| action.kind() == kind);
+        // The learner may have wasted one.
+        let estimate = match in_solution.count() {
+            0 => 0,
+            count => count + 1,
+        };
+        match (self.rules.allowed.get(&kind), kind) {
+            (None, _) => Some(0),
+            (Some(Some(limit)), _) => Some(limit.saturating_sub(status.times_used(kind))),
+            // These end when the messages or the requests run out. The others need a bound.
+            (_, ActionKind::Deliver | ActionKind::Drop | ActionKind::Request) => None,
+            (_, ActionKind::Restart) => Some(estimate + world.crashed_machines().count()),
+            _ => Some(estimate),
+        }
     }
 
     /// Returns `true` if a search covers everything the task permits, so that failure is a proof.
@@ -196,9 +191,4 @@ impl Task {
             _ => limit.is_some() && Budget::SEARCHED_KINDS.contains(kind),
         })
     }
-}
-
-fn count_actions_of_kind(actions: &[Action], kind: ActionKind) -> usize {
-    let of_kind = actions.iter().filter(|action| action.kind() == kind);
-    of_kind.count()
 }

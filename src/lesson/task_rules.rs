@@ -68,11 +68,6 @@ impl TaskStatus {
     pub(super) fn times_used(&self, kind: ActionKind) -> usize {
         self.action_counts.get(&kind).copied().unwrap_or_default()
     }
-
-    /// Counts `action` against the task's limits.
-    pub(super) fn count_action(&mut self, action: &Action) {
-        *self.action_counts.entry(action.kind()).or_default() += 1;
-    }
 }
 
 impl TaskRules {
@@ -104,7 +99,7 @@ impl TaskRules {
 
     /// Updates `status` with the attempt's next step.
     pub(super) fn update_status(&self, status: &mut TaskStatus, step: &Step) {
-        status.count_action(&step.action);
+        *status.action_counts.entry(step.action.kind()).or_default() += 1;
         status.is_solved |= self.goal.holds(&step.after);
     }
 

@@ -92,12 +92,12 @@ const SMALL: &[(&str, &str)] = &[
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
             proposals: ["L0 1 put k v"])"#,
-        "elect=2,timeout=1,resend=1",
+        "elect=1,timeout=1,resend=1",
     ),
     (
         r"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
             rules: (stable: []))",
-        "crash=*,elect=1",
+        "crash=*,restart=*,elect=1",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 3, leaders: 1, replicas: 1),

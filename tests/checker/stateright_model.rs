@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use paxoscope::checker::Budget;
-use paxoscope::sim::{Action, ActionKind, Machine, Setup, World};
+use paxoscope::sim::{Action, ActionKind, Setup, World};
 use stateright::{Checker, Model, Property};
 
 /// The oracle's version of a [`Budget`]: how often each kind may occur, or `None` for no limit.
@@ -43,31 +43,20 @@ pub(crate) fn allowed_actions(world: &World, allowance: &Allowance) -> Vec<(Acti
         let deliveries = world.deliverable_messages().cloned().map(Action::Deliver);
         return deliveries.map(|action| (action, Vec::new())).collect();
     }
-    let reboots = Machine::all(world.cluster())
-        .filter(|machine| world.is_machine_up(*machine))
-        .map(Action::Restart);
-    let actions = world.enabled_actions().into_iter().chain(reboots);
+    let actions = world.enabled_actions().into_iter();
     actions
-        .filter_map(|action| spend(world, allowance, &action).map(|left| (action, left)))
+        .filter_map(|action| spend(allowance, &action).map(|left| (action, left)))
         .collect()
 }
 
 /// Returns the allowance left after `action`, or `None` if it is not permitted.
-fn spend(world: &World, allowance: &Allowance, action: &Action) -> Option<Allowance> {
+fn spend(allowance: &Allowance, action: &Action) -> Option<Allowance> {
     let mut left = allowance.clone();
-    match action {
-        Action::Deliver(_) => {}
-        // Recovering from a crash is free whenever crashes or restarts are allowed at all.
-        Action::Restart(machine) if !world.is_machine_up(*machine) => {
-            let mut kinds = allowance.iter().map(|(kind, _)| kind);
-            kinds.find(|kind| matches!(kind, ActionKind::Crash | ActionKind::Restart))?;
-        }
-        _ => {
-            let (_, limit) = left
-                .iter_mut()
-                .find(|(kind, limit)| *kind == action.kind() && *limit != Some(0))?;
-            *limit = limit.map(|count| count - 1);
-        }
+    if action.kind() != ActionKind::Deliver {
+        let (_, limit) = left
+            .iter_mut()
+            .find(|(kind, limit)| *kind == action.kind() && *limit != Some(0))?;
+        *limit = limit.map(|count| count - 1);
     }
     Some(left)
 }

@@ -202,13 +202,6 @@ fn format_schedule(start: &State, actions: &[Action]) -> Vec<String> {
     actions.iter().map(text).collect()
 }
 
-fn crashed_machines(world: &World) -> Vec<Machine> {
-    let machines = Machine::all(world.cluster());
-    machines
-        .filter(|machine| !world.is_machine_up(*machine))
-        .collect()
-}
-
 /// Tries to refute what the simulator rules out in `state` without a search.
 fn check_static_claims(rng: &mut Rng, state: &State, context: &str) {
     let (claims, checks): (Vec<_>, Vec<_>) = static_claims(state).into_iter().unzip();
@@ -218,7 +211,7 @@ fn check_static_claims(rng: &mut Rng, state: &State, context: &str) {
     let is_refuted = |state: &State| checks.iter().any(|check| check(state));
     let allowance = parse_allowance(&format!("{UNLIMITED_FAULTS},request,elect=*"));
     // The claims assume that crashed machines stay down.
-    let frozen = crashed_machines(&state.world);
+    let frozen: Vec<_> = state.world.crashed_machines().collect();
     if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, &frozen) {
         panic!("{context}\none of {claims:?} is refuted by {run:?}");
     }
@@ -257,7 +250,7 @@ fn check_search(rng: &mut Rng, state: &State, context: &str) -> bool {
         budget.remaining_of_kind(ActionKind::Elect),
     ));
 
-    let mut frozen = crashed_machines(&state.world);
+    let mut frozen: Vec<_> = state.world.crashed_machines().collect();
     if search.assumptions().no_replica_restarts {
         let replicas = state.world.cluster().replicas();
         frozen.extend(replicas.map(|replica| Machine::Process(replica.into())));

@@ -5,6 +5,7 @@ mod lint;
 mod readme;
 mod slides;
 mod stages;
+mod task_search;
 mod validate;
 
 use paxoscope::syntax::{LessonText, Page, PageKind};

@@ -44,6 +44,14 @@ fn assert_enabled_actions_apply_and_round_trip(world: &World) {
         assert_round_trips(&action, world);
         assert!(world.clone().apply(&action).is_ok(), "{action:?}");
     }
+    let enabled = world.enabled_actions();
+    for leader in world.cluster().leaders() {
+        for action in [Action::StartElection, Action::Ping, Action::Timeout].map(|new| new(leader))
+        {
+            let is_accepted = world.clone().apply(&action).is_ok();
+            assert_eq!(enabled.contains(&action), is_accepted, "{action:?}");
+        }
+    }
 }
 
 /// Returns settings under which the test fails if most runs make no progress.

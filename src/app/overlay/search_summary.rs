@@ -38,11 +38,11 @@ fn describe_assumptions(assumptions: UnreachabilityCaveats) -> &'static str {
 /// Lists what `budget` allows, as in "1 restart and 3 elections".
 fn describe_budget(budget: Budget) -> String {
     let mut allowances = Vec::new();
-    for kind in Budget::SEARCHED_KINDS {
+    for kind in budget.allowed_kinds() {
         let (singular, plural) = action_noun_and_plural(kind);
         match budget.remaining_of_kind(kind) {
-            Some(0) => {}
             Some(count) => allowances.push(format_count(count, singular, plural)),
+            None if kind == ActionKind::Deliver => {}
             None => allowances.push(format!("any number of {plural}")),
         }
     }
@@ -54,6 +54,7 @@ fn describe_budget(budget: Budget) -> String {
 
 fn action_noun_and_plural(kind: ActionKind) -> (&'static str, &'static str) {
     match kind {
+        ActionKind::Deliver => ("delivery", "deliveries"),
         ActionKind::Drop => ("dropped message", "dropped messages"),
         ActionKind::Duplicate => ("duplicated message", "duplicated messages"),
         ActionKind::Crash => ("crash", "crashes"),

@@ -94,7 +94,7 @@ impl World {
         Ok(self.run_handler(leader.into(), &ProcessInput::StartElection))
     }
 
-    fn require_monitoring_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
+    pub(super) fn require_monitoring_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
         self.require_up(leader.into())?;
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
         if monitored.is_empty() {

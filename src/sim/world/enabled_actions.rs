@@ -1,65 +1,61 @@
 //! Lists the actions that are enabled in a state.
 
-use crate::protocol::{Cluster, ProcessId};
-use crate::sim::{Action, ActionKind, Envelope, Machine, ProcessRef};
+use crate::protocol::ProcessId;
+use crate::sim::{Action, ActionKind, Envelope, Machine};
 
 use super::World;
 
 impl World {
-    /// Returns the enabled actions in a fixed order: those on messages, those of each process, and
-    /// the next request of the workload.
-    ///
-    /// [`World::apply`] accepts more than these: any request, partition, wipe or option change,
-    /// for example, and a timeout of a leader that is idle rather than preempted.
+    /// Returns the [enabled actions of each kind](Self::enabled_actions_of_kind).
     pub fn enabled_actions(&self) -> Vec<Action> {
-        self.enabled_actions_where(|_| true)
+        let kinds = ActionKind::ALL.iter();
+        kinds
+            .flat_map(|&kind| self.enabled_actions_of_kind(kind))
+            .collect()
     }
 
-    /// Like [`Self::enabled_actions`], but only for the kinds of action that are `wanted`.
-    pub(crate) fn enabled_actions_where(&self, wanted: impl Fn(ActionKind) -> bool) -> Vec<Action> {
-        let mut actions = Vec::new();
-        let mut add = |action: Action| {
-            if wanted(action.kind()) {
-                actions.push(action);
-            }
-        };
-        for (envelope, _) in self.network.messages_with_copy_counts() {
-            if self.is_up(envelope.to) && self.are_connected(envelope.from, envelope.to) {
-                add(Action::Deliver(envelope.clone()));
-            }
-            let wants_fault = wanted(ActionKind::Drop) || wanted(ActionKind::Duplicate);
-            if wants_fault && !envelope.is_local(self.cluster()) {
-                add(Action::Drop(envelope.clone()));
-                add(Action::Duplicate(envelope.clone()));
-            }
-        }
-        for (process, state) in self.processes() {
-            add_process_actions(self.cluster(), process, state, &mut add);
-        }
-        if let Some(next) = self.next_workload_request()
-            && self.is_up(next.client.into())
-        {
-            add(Action::Request(next.client, next.op.clone()));
-        }
-        actions
-    }
-
-    /// Returns the enabled actions of `kind`, in a fixed order.
+    /// Returns the actions of `kind` that [`World::apply`] accepts, in a fixed order.
     ///
-    /// The only request listed is the workload's next one. Pings and timeouts are listed only for
-    /// preempted leaders. Partitions, wipes and option changes are never listed.
+    /// Actions whose arguments are open-ended are left out: partitions, option changes, picked
+    /// ballots and proposals, and all requests but the workload's next one. So are wipes, which
+    /// Paxos does not tolerate.
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
+        let cluster = self.cluster();
+        let in_flight = || self.network.messages_with_copy_counts().map(|(it, _)| it);
+        let deliverable = in_flight().filter(|envelope| self.check_deliverable(envelope).is_ok());
+        let droppable = in_flight().filter(|envelope| self.check_droppable(envelope).is_ok());
+        let leaders = cluster.leaders();
+        let is_monitoring = |leader: &_| self.require_monitoring_rival(*leader).is_ok();
         match kind {
-            ActionKind::Heal if self.partition.is_some() => vec![Action::Heal],
-            ActionKind::Ping => {
-                let mut leaders: Vec<_> = self.leaders.iter().collect();
-                leaders.retain(|leader| leader.up && leader.state.preempted_by.is_some());
-                let pings = leaders.iter().map(|leader| Action::Ping(leader.state.id));
-                pings.collect()
+            ActionKind::Deliver => deliverable.cloned().map(Action::Deliver).collect(),
+            ActionKind::Drop => droppable.cloned().map(Action::Drop).collect(),
+            ActionKind::Duplicate => droppable.cloned().map(Action::Duplicate).collect(),
+            ActionKind::Crash => Machine::all(cluster)
+                .filter(|&machine| self.is_machine_up(machine))
+                .map(Action::Crash)
+                .collect(),
+            ActionKind::Restart => Machine::all(cluster).map(Action::Restart).collect(),
+            ActionKind::Elect => leaders
+                .filter(|&leader| self.is_up(leader.into()))
+                .map(Action::StartElection)
+                .collect(),
+            ActionKind::Ping => leaders.filter(is_monitoring).map(Action::Ping).collect(),
+            ActionKind::Timeout => leaders.filter(is_monitoring).map(Action::Timeout).collect(),
+            ActionKind::Resend => cluster
+                .processes()
+                .filter(|&id| self.is_up(id) && !matches!(id, ProcessId::Acceptor(_)))
+                .map(Action::Resend)
+                .collect(),
+            ActionKind::Request => self
+                .next_workload_request()
+                .into_iter()
+                .filter(|next| self.is_up(next.client.into()))
+                .map(|next| Action::Request(next.client, next.op.clone()))
+                .collect(),
+            ActionKind::Heal => self.partition.iter().map(|_| Action::Heal).collect(),
+            ActionKind::Partition | ActionKind::Rule | ActionKind::Propose | ActionKind::Wipe => {
+                Vec::new()
             }
-            // Includes the machines that are up.
-            ActionKind::Restart => Machine::all(self.cluster()).map(Action::Restart).collect(),
-            _ => self.enabled_actions_where(|other| other == kind),
         }
     }
 
@@ -68,35 +64,9 @@ impl World {
         let messages = self.network.all_copies();
         messages.filter(|envelope| self.check_deliverable(envelope).is_ok())
     }
-}
 
-/// Calls `add` with each action of `process`. Those of a server are listed with its first process.
-fn add_process_actions(
-    cluster: Cluster,
-    process: ProcessId,
-    state: ProcessRef<'_>,
-    add: &mut impl FnMut(Action),
-) {
-    let machine = Machine::hosting(process, cluster);
-    let is_first = machine.processes().next() == Some(process);
-    if !state.is_up() {
-        if is_first {
-            add(Action::Restart(machine));
-        }
-        return;
-    }
-    if let ProcessId::Leader(leader) = process {
-        add(Action::StartElection(leader));
-    }
-    if is_first {
-        add(Action::Crash(machine));
-    }
-    if !matches!(process, ProcessId::Acceptor(_)) {
-        add(Action::Resend(process));
-    }
-    if let ProcessRef::Leader(leader) = state
-        && leader.state.preempted_by.is_some()
-    {
-        add(Action::Timeout(leader.state.id));
+    /// Returns the machines that are down.
+    pub fn crashed_machines(&self) -> impl Iterator<Item = Machine> {
+        Machine::all(self.cluster()).filter(|&machine| !self.is_machine_up(machine))
     }
 }

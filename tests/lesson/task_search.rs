@@ -1,0 +1,104 @@
+//! The search behind hints and dead ends must try what a task allows, and nothing else.
+
+use std::sync::Arc;
+
+use paxoscope::lesson::{FrameKind, Task, lesson_frames};
+use paxoscope::syntax::{Lesson, format_action, parse_action};
+use paxoscope::timeline::RunTree;
+
+use super::lesson;
+
+const NO_ORDER: &str = "No order of deliveries can reach the goal from here.";
+
+struct Attempt {
+    task: Task,
+    run: RunTree,
+}
+
+impl Attempt {
+    /// Starts the task with the given `fields` after `setup`, and takes the learner's `steps`.
+    fn new(setup: &str, fields: &str, steps: &[&str]) -> Self {
+        let text = lesson(&format!(
+            r#"cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 1), setup: ["{setup}"],
+            pages: [Page(title: "T", say: "S", kind: Task({fields}, hints: ["H"], after: "A"))]"#
+        ));
+        let lesson = Arc::new(Lesson::parse("test", &text).unwrap());
+        let frame = lesson_frames(&lesson).unwrap().remove(0);
+        let (FrameKind::Task(task), mut run) = (frame.kind, frame.run) else {
+            panic!("the first frame should be the task");
+        };
+        for step in steps {
+            let action = parse_action(step, run.world()).unwrap();
+            task.check_allowed(&run, &action).unwrap();
+            run.apply(action).unwrap();
+        }
+        Self { task, run }
+    }
+
+    fn dead_end_reason(&self) -> Option<String> {
+        let outcome = self.task.new_solution_search(&self.run).run_to_completion();
+        self.task.dead_end_reason(&self.run, &outcome)
+    }
+
+    fn hint(&self) -> Option<String> {
+        let action = self.task.suggest_action(&self.run)?;
+        Some(format_action(&action, self.run.world()))
+    }
+}
+
+#[test]
+fn request_is_searched_even_if_the_setup_issued_an_identical_one() {
+    let task = r#"goal: InFlight("request(B)"), allow: [request, drop],
+        solution: ["request C0 put k v"]"#;
+    let attempt = Attempt::new("request C0 put k v", task, &["drop C0>R0 request(A)"]);
+    assert_eq!(attempt.dead_end_reason(), None);
+    assert_eq!(attempt.hint().as_deref(), Some("request C0 put k v"));
+}
+
+#[test]
+fn request_is_searched_as_often_as_the_solution_repeats_it() {
+    let task = r#"goal: InFlight("request(B)"), allow: [request, drop],
+        solution: ["request C0 put k v", "request C0 put k v"]"#;
+    let steps = ["request C0 put k v", "drop C0>R0 request(A)"];
+    let attempt = Attempt::new("elect L0", task, &steps);
+    assert_eq!(attempt.dead_end_reason(), None);
+    assert_eq!(attempt.hint().as_deref(), Some("request C0 put k v"));
+}
+
+#[test]
+fn timeout_of_an_idle_leader_is_searched() {
+    let task = r#"goal: Active("L1"), allow: [deliver, timeout], limits: {timeout: 1},
+        solution: ["timeout L1", "deliver L1>A0 p1a", "deliver A0>L1 p1b"]"#;
+    let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);
+    assert_eq!(attempt.dead_end_reason(), None);
+    assert_eq!(attempt.hint().as_deref(), Some("timeout L1"));
+}
+
+#[test]
+fn crash_is_a_dead_end_if_the_task_forbids_restarts() {
+    let task = r#"goal: Active("L0"), allow: [deliver, crash], limits: {crash: 2},
+        solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
+    let attempt = Attempt::new("elect L0", task, &["crash A0"]);
+    assert_eq!(attempt.dead_end_reason().as_deref(), Some(NO_ORDER));
+}
+
+#[test]
+fn crash_is_no_dead_end_if_the_task_allows_restarts() {
+    let task = r#"goal: Active("L0"), allow: [deliver, crash, restart],
+        solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
+    let attempt = Attempt::new("elect L0", task, &["crash A0"]);
+    assert_eq!(attempt.dead_end_reason(), None);
+    assert_eq!(attempt.hint().as_deref(), Some("restart A0"));
+}
+
+#[test]
+fn delivery_limit_is_exact_when_other_actions_are_allowed() {
+    let task = r#"goal: Active("L0"), allow: [deliver, drop], limits: {deliver: 2},
+        solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
+    let setup = "elect L0; request C0 put k v";
+    let attempt = Attempt::new(setup, task, &["deliver C0>R0 request"]);
+    assert_eq!(
+        attempt.dead_end_reason().as_deref(),
+        Some("You don't have enough deliveries left to reach the goal.")
+    );
+}
