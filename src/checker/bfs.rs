@@ -280,15 +280,17 @@ impl BreadthFirstSearch {
             leaders,
             acceptors,
             network,
+            partition,
             requests_issued,
             ..
         } = &node.state.world;
         let processes = (clients, replicas, leaders, acceptors);
+        let environment = (network, partition, requests_issued);
         let history = node
             .state
             .history
             .state_dedup_key(self.goal_counts_messages);
-        FixedState::default().hash_one((processes, network, requests_issued, history, node.budget))
+        FixedState::default().hash_one((processes, environment, history, node.budget))
     }
 
     fn schedule_to_current(&self) -> Vec<Action> {

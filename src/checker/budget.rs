@@ -20,14 +20,16 @@ impl Default for Budget {
 impl Budget {
     /// The kinds of action that a search can try. It never tries a partition, which is equivalent
     /// to delaying messages.
-    pub const SEARCHED_KINDS: [ActionKind; 9] = [
+    pub const SEARCHED_KINDS: [ActionKind; 11] = [
         ActionKind::Deliver,
         ActionKind::Drop,
         ActionKind::Duplicate,
         ActionKind::Crash,
         ActionKind::Restart,
+        ActionKind::Heal,
         ActionKind::Elect,
         ActionKind::Resend,
+        ActionKind::Ping,
         ActionKind::Timeout,
         ActionKind::Request,
     ];

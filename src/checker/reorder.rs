@@ -45,9 +45,7 @@ pub(super) fn reorder_for_reading(start: &State, goal: &Goal, schedule: &[Action
                 continue;
             }
             replays += 1;
-            // A restart is charged to the budget unless it follows a crash, so their order matters.
-            let has_same_faults = crashes_and_restarts(&candidate) == crashes_and_restarts(&best);
-            if has_same_faults && goal.is_reached_by_schedule(&candidate, start) {
+            if goal.is_reached_by_schedule(&candidate, start) {
                 best = candidate;
                 has_improved = true;
             }
@@ -74,12 +72,6 @@ fn apply_move<'a>(schedule: &[&'a Action], block_move: &BlockMove) -> Vec<&'a Ac
     let block: Vec<&Action> = result.drain(from..from + length).collect();
     result.splice(to..to, block);
     result
-}
-
-fn crashes_and_restarts<'a>(schedule: &[&'a Action]) -> Vec<&'a Action> {
-    let mut faults = schedule.to_vec();
-    faults.retain(|action| matches!(action, Action::Crash(_) | Action::Restart(_)));
-    faults
 }
 
 fn readability_penalty(schedule: &[&Action]) -> usize {

@@ -103,6 +103,9 @@ impl Task {
         if let Some(dead_end) = self.rules.matching_dead_end(run.state()) {
             return Some(dead_end.say.to_string());
         }
+        if *outcome != SearchOutcome::Exhausted || !self.is_solution_searchable() {
+            return None;
+        }
         let reason = match self.rules.deliveries_left(&self.status(run)) {
             Some(0) => "You have no deliveries left.",
             Some(_) => "You don't have enough deliveries left to reach the goal.",
@@ -111,7 +114,7 @@ impl Task {
             }
             None => "A search found no way to reach the goal from here.",
         };
-        (*outcome == SearchOutcome::Exhausted).then(|| reason.to_owned())
+        Some(reason.to_owned())
     }
 
     /// Returns the next action toward the goal, or `None` if a brief search finds none.
@@ -176,17 +179,24 @@ impl Task {
         match (self.rules.allowed.get(&kind), kind) {
             (None, _) => Some(0),
             (Some(Some(limit)), _) => Some(limit.saturating_sub(status.times_used(kind))),
-            // These end when the messages or the requests run out. The others need a bound.
+            // These run out by themselves. The others need a bound.
             (_, ActionKind::Deliver | ActionKind::Drop | ActionKind::Request) => None,
+            (_, ActionKind::Heal) => None,
             (_, ActionKind::Restart) => Some(estimate + world.crashed_machines().count()),
             _ => Some(estimate),
         }
     }
 
+    /// Returns `false` if the solution needs an action that no search tries, such as a wipe.
+    fn is_solution_searchable(&self) -> bool {
+        let mut kinds = self.solution.iter().map(Action::kind);
+        kinds.all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
+    }
+
     /// Returns `true` if a search covers everything the task permits, so that failure is a proof.
     fn is_search_exhaustive(&self) -> bool {
         self.rules.allowed.iter().all(|(kind, limit)| match kind {
-            ActionKind::Deliver | ActionKind::Drop => true,
+            ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal => true,
             ActionKind::Request => false,
             _ => limit.is_some() && Budget::SEARCHED_KINDS.contains(kind),
         })

@@ -102,3 +102,20 @@ fn delivery_limit_is_exact_when_other_actions_are_allowed() {
         Some("You don't have enough deliveries left to reach the goal.")
     );
 }
+
+#[test]
+fn partition_is_no_dead_end_if_the_task_allows_healing() {
+    let task = r#"goal: Active("L0"), allow: [deliver, partition, heal],
+        solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
+    let attempt = Attempt::new("elect L0", task, &["partition L0 | A0"]);
+    assert_eq!(attempt.dead_end_reason(), None);
+    assert_eq!(attempt.hint().as_deref(), Some("heal"));
+}
+
+#[test]
+fn failed_search_is_no_dead_end_if_the_solution_needs_an_unsearched_action() {
+    let task = r#"goal: InFlight("p2a"), allow: [deliver, propose],
+        solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b", "propose L0 1 put k v"]"#;
+    let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);
+    assert_eq!(attempt.dead_end_reason(), None);
+}

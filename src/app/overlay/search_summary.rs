@@ -63,6 +63,8 @@ fn action_noun_and_plural(kind: ActionKind) -> (&'static str, &'static str) {
         ActionKind::Resend => ("resend", "resends"),
         ActionKind::Timeout => ("timeout", "timeouts"),
         ActionKind::Request => ("request", "requests"),
+        ActionKind::Heal => ("healed partition", "healed partitions"),
+        ActionKind::Ping => ("ping", "pings"),
         _ => ("other action", "other actions"),
     }
 }
