@@ -53,8 +53,8 @@ fn presses_to_next_frame(frame: &LessonFrame) -> usize {
     }
 }
 
-/// Returns the headings and speaker notes of the page that `first` opens, after the frames
-/// `earlier`.
+/// Returns the headings and speaker notes of a page, given its `first` frame and all the `earlier`
+/// frames of the lesson.
 fn page_heading_html(first: &LessonFrame, earlier: &[LessonFrame], audience: Audience) -> String {
     let page = first.page_spec();
     let mut html = String::new();

@@ -8,7 +8,7 @@ use crate::sim::format::format_count;
 use super::LeaderStepNarrator;
 
 impl LeaderStepNarrator<'_> {
-    /// Returns `None` for a branch that only follows another.
+    /// Describes a scout's step, or returns `None` if another branch of the step describes it.
     pub(super) fn describe_scout_branch(self, branch: ScoutBranch) -> Option<StepDescription> {
         Some(match branch {
             ScoutBranch::P1bCounted { ballot, .. } | ScoutBranch::P1bPreempted { ballot, .. }
