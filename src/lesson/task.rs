@@ -10,7 +10,7 @@ use crate::timeline::{NodeId, RunTree};
 
 use super::compile::CompiledPage;
 use super::solver;
-use super::task_rules::{ActionNotAllowed, TaskRules, TaskStatus};
+use super::task_rules::{ActionNotAllowed, AttemptSummary, TaskRules};
 
 /// Units of search work spent on a hint while the learner waits.
 const MAX_HINT_SEARCH_STEPS: usize = 180_000;
@@ -60,7 +60,7 @@ impl Task {
 
     /// Returns `true` if the goal has held at any point since the start of the task.
     pub fn is_solved(&self, run: &RunTree) -> bool {
-        self.status(run).is_solved
+        self.summarize_attempt(run).is_solved
     }
 
     /// Checks that the task permits `action` as the next step.
@@ -69,12 +69,13 @@ impl Task {
     ///
     /// Returns [`ActionNotAllowed`] if this kind of action is forbidden or has been used up.
     pub fn check_allowed(&self, run: &RunTree, action: &Action) -> Result<(), ActionNotAllowed> {
-        self.rules.check_allowed(action, &self.status(run))
+        self.rules
+            .check_allowed(action, &self.summarize_attempt(run))
     }
 
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
     pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
-        let left = self.rules.deliveries_left(&self.status(run))?;
+        let left = self.rules.deliveries_left(&self.summarize_attempt(run))?;
         Some((left, self.rules.max_deliveries()?))
     }
 
@@ -82,10 +83,10 @@ impl Task {
     ///
     /// Pass its outcome to [`Self::dead_end_reason`].
     pub fn new_solution_search(&self, run: &RunTree) -> BreadthFirstSearch {
-        let status = self.status(run);
+        let summary = self.summarize_attempt(run);
         let mut budget = Budget::default();
         for kind in Budget::SEARCHED_KINDS {
-            let limit = self.search_limit_for_kind(kind, &status, run.world());
+            let limit = self.search_limit_for_kind(kind, &summary, run.world());
             budget = budget.with_limit(kind, limit.and_then(|times| times.try_into().ok()));
         }
         let start = run.state().clone().with_workload(self.requests_left(run));
@@ -106,7 +107,7 @@ impl Task {
         if *outcome != SearchOutcome::Exhausted || !self.is_solution_searchable() {
             return None;
         }
-        let reason = match self.rules.deliveries_left(&self.status(run)) {
+        let reason = match self.rules.deliveries_left(&self.summarize_attempt(run)) {
             Some(0) => "You have no deliveries left.",
             Some(_) => "You don't have enough deliveries left to reach the goal.",
             None if self.is_search_exhaustive() => {
@@ -135,17 +136,17 @@ impl Task {
         }
     }
 
-    fn status(&self, run: &RunTree) -> TaskStatus {
+    fn summarize_attempt(&self, run: &RunTree) -> AttemptSummary {
         let steps = self.steps_taken(run);
         let start = match steps.first() {
             Some(first) => &first.before,
             None => run.state(),
         };
-        let mut status = self.rules.initial_status(start);
+        let mut summary = self.rules.empty_summary(start);
         for step in steps {
-            self.rules.update_status(&mut status, step);
+            self.rules.record_step(&mut summary, step);
         }
-        status
+        summary
     }
 
     /// Returns the requests of the solution, less one for each that the learner has issued.
@@ -167,7 +168,7 @@ impl Task {
     fn search_limit_for_kind(
         &self,
         kind: ActionKind,
-        status: &TaskStatus,
+        summary: &AttemptSummary,
         world: &World,
     ) -> Option<usize> {
         let in_solution = self.solution.iter().filter(|action| action.kind() == kind);
@@ -178,7 +179,7 @@ impl Task {
         };
         match (self.rules.allowed.get(&kind), kind) {
             (None, _) => Some(0),
-            (Some(Some(limit)), _) => Some(limit.saturating_sub(status.times_used(kind))),
+            (Some(Some(limit)), _) => Some(limit.saturating_sub(summary.times_used(kind))),
             // These run out by themselves. The others need a bound.
             (_, ActionKind::Deliver | ActionKind::Drop | ActionKind::Request) => None,
             (_, ActionKind::Heal) => None,

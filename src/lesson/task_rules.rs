@@ -57,13 +57,13 @@ pub(super) struct TaskRules {
 
 /// A summary of the steps of one attempt at a task.
 #[derive(Clone, Debug)]
-pub(super) struct TaskStatus {
+pub(super) struct AttemptSummary {
     /// Whether the goal holds now or held earlier in the attempt.
     pub(super) is_solved: bool,
     action_counts: BTreeMap<ActionKind, usize>,
 }
 
-impl TaskStatus {
+impl AttemptSummary {
     /// Returns the number of actions of `kind` taken so far.
     pub(super) fn times_used(&self, kind: ActionKind) -> usize {
         self.action_counts.get(&kind).copied().unwrap_or_default()
@@ -89,27 +89,27 @@ impl TaskRules {
         }
     }
 
-    /// Returns the status of an attempt that has taken no step from `start`.
-    pub(super) fn initial_status(&self, start: &State) -> TaskStatus {
-        TaskStatus {
+    /// Returns the summary of an attempt that has taken no step from `start`.
+    pub(super) fn empty_summary(&self, start: &State) -> AttemptSummary {
+        AttemptSummary {
             is_solved: self.goal.holds(start),
             action_counts: BTreeMap::new(),
         }
     }
 
-    /// Updates `status` with the attempt's next step.
-    pub(super) fn update_status(&self, status: &mut TaskStatus, step: &Step) {
-        *status.action_counts.entry(step.action.kind()).or_default() += 1;
-        status.is_solved |= self.goal.holds(&step.after);
+    /// Updates `summary` with the attempt's next step.
+    pub(super) fn record_step(&self, summary: &mut AttemptSummary, step: &Step) {
+        *summary.action_counts.entry(step.action.kind()).or_default() += 1;
+        summary.is_solved |= self.goal.holds(&step.after);
     }
 
     /// Checks that `action` may be the next step of an attempt.
     pub(super) fn check_allowed(
         &self,
         action: &Action,
-        status: &TaskStatus,
+        summary: &AttemptSummary,
     ) -> Result<(), ActionNotAllowed> {
-        if status.action_counts.values().sum::<usize>() >= MAX_TASK_STEPS {
+        if summary.action_counts.values().sum::<usize>() >= MAX_TASK_STEPS {
             return Err(ActionNotAllowed::TooManySteps);
         }
         if matches!(action, Action::StartElectionWith(_)) {
@@ -123,7 +123,7 @@ impl TaskRules {
             None => Err(ActionNotAllowed::NotAmong(
                 self.allowed.keys().copied().collect(),
             )),
-            Some(&Some(limit)) if status.times_used(kind) >= limit => {
+            Some(&Some(limit)) if summary.times_used(kind) >= limit => {
                 Err(ActionNotAllowed::LimitReached { kind, limit })
             }
             Some(_) => Ok(()),
@@ -136,9 +136,9 @@ impl TaskRules {
     }
 
     /// Returns the number of deliveries still permitted, or `None` if there is no limit.
-    pub(super) fn deliveries_left(&self, status: &TaskStatus) -> Option<usize> {
+    pub(super) fn deliveries_left(&self, summary: &AttemptSummary) -> Option<usize> {
         let limit = self.max_deliveries()?;
-        Some(limit.saturating_sub(status.times_used(ActionKind::Deliver)))
+        Some(limit.saturating_sub(summary.times_used(ActionKind::Deliver)))
     }
 
     /// Returns the first of the author's dead ends whose condition holds in `state`.
@@ -167,8 +167,8 @@ pub(super) fn replay_solution(
             .error(format!("the goal {goal} {problem}"))
     };
     let mut run = start.clone();
-    let mut status = rules.initial_status(run.state());
-    if status.is_solved {
+    let mut summary = rules.empty_summary(run.state());
+    if summary.is_solved {
         return Err(goal_error("already holds at the start of the task"));
     }
     for (index, line) in task.solution.iter().enumerate() {
@@ -178,21 +178,21 @@ pub(super) fn replay_solution(
             path.field("solution").index(index).error(message)
         };
         for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
-            if status.is_solved {
+            if summary.is_solved {
                 return Err(goal_error(&format!(
                     "is reached before solution step {number} ends; \
                      shorten the solution or strengthen the goal"
                 )));
             }
-            let allowed = rules.check_allowed(&action, &status);
+            let allowed = rules.check_allowed(&action, &summary);
             allowed.map_err(|error| step_error(&error))?;
             run.apply(action).map_err(|error| step_error(&error))?;
             if let Some(step) = run.last_step() {
-                rules.update_status(&mut status, step);
+                rules.record_step(&mut summary, step);
             }
         }
     }
-    if !status.is_solved {
+    if !summary.is_solved {
         return Err(goal_error("is not met when the solution ends"));
     }
     Ok(run)
