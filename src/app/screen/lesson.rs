@@ -359,8 +359,7 @@ impl LessonScreen {
                 self.scratch_run_screen().with_timed_autoplay()?.into(),
             ))),
             (Intent::ReplayWithoutBug, _) => {
-                let replay = RunScreen::new_bug_free_replay(&self.scratch_run_screen().run)?;
-                Ok(Some(AppEvent::OpenScreen(replay.into())))
+                RunScreen::open_bug_free_replay(&self.scratch_run_screen().run)
             }
             (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ => Err(InputError::Unsupported(intent)),

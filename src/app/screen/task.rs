@@ -133,7 +133,7 @@ impl TaskScreen {
                 Ok(None)
             }
             Intent::Hint | Intent::Advance => self.take_solution_step(),
-            Intent::ReplayWithoutBug => RunScreen::new_bug_free_replay(&self.run)?.open(),
+            Intent::ReplayWithoutBug => RunScreen::open_bug_free_replay(&self.run),
             _ => self.run.handle_intent(intent),
         }
     }

@@ -131,8 +131,8 @@ impl RunScreen {
         Self::new(run, RunOrigin::Demo { end, conclusion })
     }
 
-    /// Creates a demonstration of the first faulty step of `faulty` in correct Paxos.
-    pub(super) fn new_bug_free_replay(faulty: &InteractiveRun) -> Result<Self, InputError> {
+    /// Opens a demonstration of the first faulty step of `faulty` in correct Paxos.
+    pub(super) fn open_bug_free_replay(faulty: &InteractiveRun) -> UpdateResult {
         let BugFreeReplayPlan {
             mut run,
             actions,
@@ -141,12 +141,8 @@ impl RunScreen {
         run.queue_actions(actions)?;
         let conclusion = format!("The rule that prevents this failure: {restored_rule}.");
         let view = faulty.view.clone();
-        Ok(Self::new_demo(
-            "Replay without the bug",
-            run,
-            view,
-            conclusion,
-        ))
+        let demo = Self::new_demo("Replay without the bug", run, view, conclusion);
+        Ok(Some(AppEvent::OpenScreen(demo.into())))
     }
 
     /// Creates a scratch copy of `run`.
@@ -387,7 +383,7 @@ impl RunScreen {
                 other_runs.retain(|run| Some(run.file_stem.as_str()) != self.file_stem());
                 Ok(Some(self.run.open_jump_picker(&other_runs)))
             }
-            (Intent::ReplayWithoutBug, _) => Self::new_bug_free_replay(&self.run)?.open(),
+            (Intent::ReplayWithoutBug, _) => Self::open_bug_free_replay(&self.run),
             _ => self.run.handle_intent(intent),
         }
     }
@@ -423,14 +419,10 @@ impl RunScreen {
         self.on_run_changed(VecDeque::new());
     }
 
-    pub(super) fn open(self) -> UpdateResult {
-        Ok(Some(AppEvent::OpenScreen(self.into())))
-    }
-
     /// Applies `injection`, and opens this screen if that succeeds.
     pub(super) fn inject_and_open(mut self, injection: &Injection) -> UpdateResult {
         self.inject(injection)?;
-        self.open()
+        Ok(Some(AppEvent::OpenScreen(self.into())))
     }
 
     /// Applies the protocol and timing options. A different cluster starts a new sandbox.
@@ -556,7 +548,7 @@ impl RunScreen {
         take_steps: impl FnOnce(&mut InteractiveRun) -> Result<(), NotEnabled>,
         queued: VecDeque<Action>,
     ) -> UpdateResult {
-        let start = self.run_tree().step_number();
+        let start = self.run_tree().current_node_id();
         let recorded_end = self.run_tree().branch_end();
         let result = take_steps(&mut self.run);
         match self.mode() {
@@ -566,17 +558,17 @@ impl RunScreen {
             }
             RunMode::Scratch => {
                 let InteractiveRun { tree, view, .. } = &mut self.run;
-                let steps = (start + 1..=tree.step_number()).filter_map(|step| tree.step_at(step));
-                steps.for_each(|step| reveal_participants(view, &step.action));
+                for (_, step) in tree.steps_since(start).into_iter().flatten() {
+                    reveal_participants(view, &step.action);
+                }
             }
             RunMode::Sandbox | RunMode::Demo | RunMode::DemoOver { .. } => {}
         }
-        self.on_run_changed(if result.is_ok() {
-            queued
-        } else {
-            VecDeque::new()
-        });
-        result?;
+        if let Err(error) = result {
+            self.on_run_changed(VecDeque::new());
+            return Err(error.into());
+        }
+        self.on_run_changed(queued);
         Ok(None)
     }
 
