@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
+use std::ops::RangeInclusive;
 
 use crate::protocol::{
     AcceptorBranch, AcceptorId, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
@@ -242,10 +243,24 @@ impl History {
     ///
     /// This takes time proportional to the number of slots.
     pub fn used_slots(&self) -> impl DoubleEndedIterator<Item = Slot> {
-        let pvalues = self.commanders.keys().chain(self.votes.keys());
-        let mut slots: BTreeSet<Slot> = pvalues.map(|pvalue| pvalue.slot).collect();
-        slots.extend(self.decided_commands.iter().map(|(slot, _)| *slot));
-        slots.into_iter()
+        self.used_slots_in(Slot(0)..=Slot(u32::MAX)).into_iter()
+    }
+
+    fn used_slots_in(&self, slots: RangeInclusive<Slot>) -> BTreeSet<Slot> {
+        if slots.is_empty() {
+            return BTreeSet::new();
+        }
+        let (first, last) = slots.into_inner();
+        let pvalues = *PValue::range_for_slot(first).start()..=*PValue::range_for_slot(last).end();
+        let decisions = (first, CommandId(0))..=(last, CommandId(u16::MAX));
+        let commanded = self.commanders.range(pvalues.clone());
+        let commanded = commanded.map(|(pvalue, _)| pvalue.slot);
+        let voted = self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot);
+        let decided = self
+            .decided_commands
+            .range(decisions)
+            .map(|(slot, _)| *slot);
+        commanded.chain(voted).chain(decided).collect()
     }
 
     /// Returns the highest of [`Self::used_slots`], in logarithmic time.
@@ -259,7 +274,8 @@ impl History {
         commanded.max(voted).max(decided)
     }
 
-    /// Returns the slots that have gained a commander, a vote or a decision since `earlier`.
+    /// Returns the slots that have gained a commander, a vote or a decision since `earlier`, and
+    /// the used slots that have gained a configuration.
     pub(super) fn slots_changed_since<'a>(
         &'a self,
         earlier: &'a Self,
@@ -270,41 +286,16 @@ impl History {
             .decided_commands
             .difference(&earlier.decided_commands)
             .map(|(slot, _)| *slot);
-        commanded
-            .chain(voted)
-            .map(|pvalue| pvalue.slot)
-            .chain(decided)
-    }
-
-    /// Returns those of [`Self::used_slots`] that have been assigned to a configuration since `earlier`.
-    pub(super) fn slots_configured_since(&self, earlier: &Self) -> BTreeSet<Slot> {
-        let mut slots = BTreeSet::new();
-        for configuration in self
+        let extended = self
             .configurations
-            .keys_changed_since(&earlier.configurations)
-        {
+            .keys_changed_since(&earlier.configurations);
+        let configured = extended.flat_map(|configuration| {
             let previous_last = earlier.configurations.get(configuration);
             let first = previous_last.map_or(configuration.first_slot(), |slot| slot.next());
-            let last = self.configurations[configuration];
-            if first > last {
-                continue;
-            }
-            let pvalues =
-                *PValue::range_for_slot(first).start()..=*PValue::range_for_slot(last).end();
-            slots.extend(
-                self.commanders
-                    .range(pvalues.clone())
-                    .map(|(pvalue, _)| pvalue.slot),
-            );
-            slots.extend(self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot));
-            let decisions = (first, CommandId(0))..=(last, CommandId(u16::MAX));
-            slots.extend(
-                self.decided_commands
-                    .range(decisions)
-                    .map(|(slot, _)| *slot),
-            );
-        }
-        slots
+            self.used_slots_in(first..=self.configurations[configuration])
+        });
+        let slots = commanded.chain(voted).map(|pvalue| pvalue.slot);
+        slots.chain(decided).chain(configured)
     }
 
     /// Returns the pvalues that `acceptor` has accepted for the first time since `earlier`.

@@ -1,22 +1,22 @@
 //! Narrows down what has to be checked after a step, so that its cost doesn't grow with the run.
 //!
-//! The functions here only select scopes; [`super::state_check`] alone decides whether an
-//! invariant holds. Selecting too much is harmless. They compare the states before and after the
-//! step instead of trusting the handlers, which may be buggy or a student's. The comparison is
-//! cheap because it skips the memory that both states share.
+//! No invariant is stated here. A slot is rechecked if the step changed it. A process is rechecked
+//! if [`super::state_check`] finds fault with the part of it that the step changed.
+//!
+//! The changes come from comparing the two states instead of trusting the handlers, which may be
+//! buggy or a student's. That is cheap, because it skips the memory that both states share.
 
 use std::collections::BTreeSet;
+use std::iter::zip;
 use std::sync::Arc;
 
-use crate::protocol::{
-    Acceptor, AcceptorId, HandlerBranch, Leader, LeaderBranch, Message, Phase, ProcessId,
-    ProtocolContext, Replica,
-};
+use crate::protocol::{Acceptor, AcceptorId, Leader, Replica};
 use crate::sim::Event;
 
-use super::state_check::{InvariantCheck, InvariantScope, Violations, perform_decisions};
+use super::state_check::{InvariantCheck, InvariantScope, Violations};
 
-/// A step, as far as the invariants can see it.
+/// A step that changes no option and violates no step invariant. Ballots therefore only grow, and
+/// a new vote can't contradict an earlier promise.
 pub(super) struct Transition<'a> {
     pub(super) before: InvariantCheck<'a>,
     pub(super) after: InvariantCheck<'a>,
@@ -26,57 +26,13 @@ pub(super) struct Transition<'a> {
 impl Transition<'_> {
     /// Returns the scopes whose violations may differ from `violations`, those before the step.
     pub(super) fn scopes_to_recheck(&self, violations: &Violations) -> BTreeSet<InvariantScope> {
-        let mut scopes = BTreeSet::new();
-        if self.needs_full_recheck() {
-            scopes.extend(self.after.all_scopes());
-        }
-        if self.needs_full_recheck() || self.may_end_violations() {
+        let (before, after) = (self.before.world, self.after.world);
+        let slots = self.after.history.slots_changed_since(self.before.history);
+        let mut scopes: BTreeSet<_> = slots.map(InvariantScope::Slot).collect();
+        if self.may_end_violations() {
             scopes.extend(violations.violated_scopes());
         }
-        let slots = self.after.history.slots_changed_since(self.before.history);
-        let assigned = self
-            .after
-            .history
-            .slots_configured_since(self.before.history);
-        scopes.extend(slots.chain(assigned).map(InvariantScope::Slot));
-        self.add_replicas_to_recheck(violations, &mut scopes);
-        self.add_leaders_to_recheck(violations, &mut scopes);
-        self.add_acceptors_to_recheck(violations, &mut scopes);
-        scopes
-    }
-
-    /// These changes are rare, and they need a faulty acceptor or an option change.
-    fn needs_full_recheck(&self) -> bool {
-        let parameters = |ctx: &ProtocolContext| {
-            let quorums = [Phase::One, Phase::Two].map(|phase| ctx.quorum_size(phase));
-            (quorums, ctx.config.first_slot)
-        };
-        parameters(self.before.world.context()) != parameters(self.after.world.context())
-            || self
-                .acceptors_before_and_after()
-                .any(|(_, old, new)| new.ballot_num < old.ballot_num)
-    }
-
-    /// A higher `ballot_num` can end a violation of D9 in any slot, and a new command one of D3.
-    fn may_end_violations(&self) -> bool {
-        self.before.world.context().commands.len() != self.after.world.context().commands.len()
-            || self
-                .acceptors_before_and_after()
-                .any(|(_, old, new)| new.ballot_num > old.ballot_num)
-    }
-
-    fn add_replicas_to_recheck(
-        &self,
-        violations: &Violations,
-        scopes: &mut BTreeSet<InvariantScope>,
-    ) {
-        for (old, new) in self
-            .before
-            .world
-            .replicas()
-            .iter()
-            .zip(self.after.world.replicas())
-        {
+        for (old, new) in zip(before.replicas(), after.replicas()) {
             let (old, new) = (&old.state, &new.state);
             if Arc::ptr_eq(old, new) {
                 continue;
@@ -84,122 +40,54 @@ impl Transition<'_> {
             let slots = new.decisions.keys_changed_since(&old.decisions);
             scopes.extend(slots.copied().map(InvariantScope::Slot));
             let scope = InvariantScope::Replica(new.id);
-            if violations.has_any_in(scope)
-                || !replica_advances_correctly(old, new, self.after.world.context())
-            {
+            if violations.has_any_in(scope) || !self.is_safe_replica_change(old, new) {
                 scopes.insert(scope);
             }
         }
-    }
-
-    fn add_leaders_to_recheck(
-        &self,
-        violations: &Violations,
-        scopes: &mut BTreeSet<InvariantScope>,
-    ) {
-        // With a bug, the new scout may reuse the ballot of any leader (D7).
-        let mut branches = self.events.iter().filter_map(Event::handler_branch);
-        let has_new_scout = branches.any(|branch| {
-            matches!(
-                branch,
-                HandlerBranch::Leader(LeaderBranch::SpawnScout { .. })
-            )
-        });
-        for (old, new) in self
-            .before
-            .world
-            .leaders()
-            .iter()
-            .zip(self.after.world.leaders())
-        {
+        for (old, new) in zip(before.leaders(), after.leaders()) {
             let scope = InvariantScope::Leader(new.state.id);
-            if has_new_scout
-                || violations.has_any_in(scope)
-                || !leader_keeps_ballot_and_status(&old.state, &new.state)
-            {
+            if violations.has_any_in(scope) || !self.is_safe_leader_change(&old.state, &new.state) {
                 scopes.insert(scope);
             }
         }
-    }
-
-    fn add_acceptors_to_recheck(
-        &self,
-        violations: &Violations,
-        scopes: &mut BTreeSet<InvariantScope>,
-    ) {
-        for (id, old, new) in self.acceptors_before_and_after() {
+        let acceptors = zip(before.acceptors(), after.acceptors());
+        for (id, (old, new)) in zip(after.cluster().acceptors(), acceptors) {
             let scope = InvariantScope::Acceptor(id);
             if violations.has_any_in(scope)
-                || !self.has_only_safe_vote_changes(id, old, new)
-                || !self.sends_only_truthful_p2bs(id)
+                || !self.is_safe_acceptor_change(id, &old.state, &new.state)
             {
                 scopes.insert(scope);
             }
         }
+        scopes
     }
 
-    /// Returns `true` if the acceptor forgot nothing, and stored any new vote. A vote below its
-    /// `ballot_num` doesn't qualify, because a `p1b` in flight should have reported it (D4).
-    fn has_only_safe_vote_changes(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
-        let mut votes = self.after.history.new_votes_of(id, self.before.history);
-        let mut removed = old.accepted.difference(&new.accepted);
-        removed.all(|vote| self.after.acceptor_remembers_vote(new, vote))
-            && votes.all(|vote| new.accepted.contains(vote) && Some(vote.ballot) >= new.ballot_num)
+    /// A higher `ballot_num` can end a violation of D9 in any slot, and a new command one of D3.
+    fn may_end_violations(&self) -> bool {
+        let (before, after) = (self.before.world, self.after.world);
+        before.context().commands.len() != after.context().commands.len()
+            || zip(before.acceptors(), after.acceptors())
+                .any(|(old, new)| new.state.ballot_num > old.state.ballot_num)
     }
 
-    /// A `p1b` reports all of the acceptor's votes, so it always needs the full check.
-    fn sends_only_truthful_p2bs(&self, id: AcceptorId) -> bool {
-        self.events.iter().all(|event| match event {
-            Event::Sent(envelope) if envelope.from == ProcessId::Acceptor(id) => {
-                matches!(envelope.message, Message::P2b { .. })
-                    && self
-                        .after
-                        .check_p2b_is_truthful(id, &envelope.message)
-                        .is_none()
-            }
-            _ => true,
-        })
+    fn is_safe_replica_change(&self, old: &Replica, new: &Replica) -> bool {
+        let mut changed_slots = new.decisions.keys_changed_since(&old.decisions);
+        let extends_old =
+            new.slot_out >= old.slot_out && changed_slots.all(|slot| *slot >= old.slot_out);
+        extends_old && self.after.check_replica(new, old).is_empty()
     }
 
-    /// Returns each acceptor's id and its state before and after the step.
-    fn acceptors_before_and_after(
-        &self,
-    ) -> impl Iterator<Item = (AcceptorId, &Acceptor, &Acceptor)> {
-        let states = self
-            .before
-            .world
-            .acceptors()
-            .iter()
-            .zip(self.after.world.acceptors());
-        let ids = self.after.world.cluster().acceptors();
-        ids.zip(states)
-            .map(|(id, (old, new))| (id, &*old.state, &*new.state))
+    fn is_safe_leader_change(&self, old: &Leader, new: &Leader) -> bool {
+        let scouts = new.scouts.keys_changed_since(&old.scouts);
+        let commanders = new.commanders.keys_changed_since(&old.commanders);
+        self.after.check_leader(new, scouts, commanders).is_empty()
     }
-}
 
-/// Returns `true` if `new` is `old` after performing zero or more further decided slots, in which
-/// case R2 and R3 still hold.
-fn replica_advances_correctly(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> bool {
-    let mut changed_slots = new.decisions.keys_changed_since(&old.decisions);
-    if new.slot_out < old.slot_out || changed_slots.any(|slot| *slot < old.slot_out) {
-        return false;
+    fn is_safe_acceptor_change(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
+        let cast = self.after.history.new_votes_of(id, self.before.history);
+        let votes = cast.chain(old.accepted.difference(&new.accepted));
+        let sent = self.events.iter().filter_map(Event::sent_message);
+        let replies = sent.filter(|envelope| envelope.from == id.into());
+        self.after.check_acceptor(id, votes, replies).is_empty()
     }
-    let performed = new.decisions.range(old.slot_out..new.slot_out);
-    let commands: Vec<_> = performed.map(|(_, command)| *command).collect();
-    if commands.len() != (new.slot_out.0 - old.slot_out.0) as usize {
-        return false;
-    }
-    let (app, log) = perform_decisions(ctx, old.app.clone(), old.log.clone(), commands);
-    app == new.app && log == new.log
-}
-
-/// Returns `true` if the leader kept its ballot, status and configurations and started no thread
-/// above that ballot, in which case D6 to D8 still hold.
-fn leader_keeps_ballot_and_status(old: &Leader, new: &Leader) -> bool {
-    let scouts = new.scouts.keys_changed_since(&old.scouts).copied();
-    let commanders = new.commanders.keys_changed_since(&old.commanders);
-    let mut ballots = scouts.chain(commanders.map(|pvalue| pvalue.ballot));
-    old.ballot_num == new.ballot_num
-        && old.active_configurations().eq(new.active_configurations())
-        && ballots.all(|ballot| ballot <= new.ballot_num)
 }

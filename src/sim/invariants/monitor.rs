@@ -105,6 +105,10 @@ impl Monitor {
         self.ever_violated_invariants.extend(violated);
 
         self.newly_violated.clear();
+        if matches!(action, Action::SetOption(_)) || !self.step_violations.is_empty() {
+            self.recheck_all_invariants(after);
+            return;
+        }
         let transition = Transition {
             before: InvariantCheck::new(before, &old_history),
             after: InvariantCheck::new(after, &self.history),
@@ -114,7 +118,7 @@ impl Monitor {
         self.check_scopes(after, scopes);
     }
 
-    /// Records that the run has left correct Paxos in a way that [`Self::record_and_check_step`] can't detect.
+    /// Records that the run has left correct Paxos in a way that no step reveals.
     pub(crate) fn record_deviation(&mut self) {
         self.has_deviated = true;
     }

@@ -1,16 +1,16 @@
 //! Checks the invariants that constrain a single state.
 //!
-//! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and otherwise a
-//! [`Violation`]. If you add one, or make one depend on more of the state, make sure
+//! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and
+//! otherwise a [`Violation`]. If you add one, or make one depend on more of the state, make sure
 //! that [`super::incremental_check`] selects its scope whenever a step could affect it.
 
 use std::collections::BTreeSet;
 
 use crate::protocol::{
-    Acceptor, AcceptorId, Ballot, CommandId, KeyValueStore, LeaderId, Message, PValue, Phase,
-    ProtocolContext, ReplicaId, SharedMap, SharedSet, Slot,
+    AcceptorId, Ballot, CommandId, Leader, LeaderId, Message, PValue, Phase, Replica, ReplicaId,
+    SharedMap, SharedSet, Slot,
 };
-use crate::sim::{History, World};
+use crate::sim::{Envelope, History, World};
 
 use super::{CommandConflict, ConflictKind, Invariant, Violation};
 
@@ -100,38 +100,74 @@ impl<'a> InvariantCheck<'a> {
 
     /// Returns the violations in `scope`, at most one per invariant.
     pub(super) fn check_scope(&self, scope: InvariantScope) -> Vec<Violation> {
-        let results = match scope {
-            InvariantScope::Replica(id) => vec![
-                self.check_no_decision_gaps(id),
-                self.check_performed_in_order(id),
-            ],
-            InvariantScope::Leader(id) => vec![
-                self.check_leader_has_majority(id),
-                self.check_ballots_used_once(id),
-                self.check_no_ballot_ahead_of_leader(id),
-            ],
-            InvariantScope::Acceptor(id) => vec![
-                self.check_accepted_is_kept(id),
-                self.check_promise_reports_votes(id),
-                self.check_reported_votes_are_real(id),
-            ],
-            InvariantScope::Slot(slot) => {
-                let chosen = &self.chosen_commands(slot);
-                vec![
-                    self.check_same_decisions(slot),
-                    self.check_one_command_per_ballot(slot),
-                    self.check_chosen_stays_chosen(slot, chosen),
-                    self.check_one_commander_per_ballot(slot),
-                    self.check_leaders_keep_chosen(slot, chosen),
-                    self.check_decided_is_chosen(slot, chosen),
-                    self.check_one_command_chosen(slot, chosen),
-                    self.check_decided_was_requested(slot),
-                    self.check_proposals_are_safe(slot),
-                    self.check_one_configuration_per_slot(slot),
-                ]
+        match scope {
+            InvariantScope::Replica(id) => {
+                self.check_replica(self.world.replica_state(id), &Replica::default())
             }
-        };
-        results.into_iter().flatten().collect()
+            InvariantScope::Leader(id) => {
+                let leader = self.world.leader_state(id);
+                self.check_leader(leader, leader.scouts.keys(), leader.commanders.keys())
+            }
+            InvariantScope::Acceptor(id) => {
+                let replies = self.world.network().sent_by(id.into());
+                self.check_acceptor(id, self.history.votes_of(id), replies)
+            }
+            InvariantScope::Slot(slot) => self.check_slot(slot),
+        }
+    }
+
+    /// Checks the slots that `replica` has performed since it was in the state `earlier`.
+    pub(super) fn check_replica(&self, replica: &Replica, earlier: &Replica) -> Vec<Violation> {
+        violations_among([
+            self.check_no_decision_gaps(replica, earlier),
+            self.check_performed_in_order(replica, earlier),
+        ])
+    }
+
+    /// Checks `leader`, and the given `scouts` and `commanders` of it.
+    pub(super) fn check_leader<'b>(
+        &self,
+        leader: &Leader,
+        scouts: impl Iterator<Item = &'b Ballot>,
+        commanders: impl Iterator<Item = &'b PValue>,
+    ) -> Vec<Violation> {
+        let ballots = scouts.chain(commanders.map(|pvalue| &pvalue.ballot));
+        violations_among([
+            self.check_leader_has_majority(leader.id),
+            self.check_ballots_used_once(leader),
+            check_no_ballot_ahead(leader, ballots.copied()),
+        ])
+    }
+
+    /// Checks the given `votes` and `replies` of an acceptor.
+    pub(super) fn check_acceptor<'b>(
+        &self,
+        id: AcceptorId,
+        votes: impl Iterator<Item = &'b PValue>,
+        replies: impl Iterator<Item = &'b Envelope>,
+    ) -> Vec<Violation> {
+        let (mut false_p1b, mut false_p2b) = (None, None);
+        for Envelope { message, .. } in replies {
+            false_p1b = false_p1b.or_else(|| self.check_p1b_is_truthful(id, message));
+            false_p2b = false_p2b.or_else(|| self.check_p2b_is_truthful(id, message));
+        }
+        violations_among([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
+    }
+
+    fn check_slot(&self, slot: Slot) -> Vec<Violation> {
+        let chosen = &self.chosen_commands(slot);
+        violations_among([
+            self.check_same_decisions(slot),
+            self.check_one_command_per_ballot(slot),
+            self.check_chosen_stays_chosen(slot, chosen),
+            self.check_one_commander_per_ballot(slot),
+            self.check_leaders_keep_chosen(slot, chosen),
+            self.check_decided_is_chosen(slot, chosen),
+            self.check_one_command_chosen(slot, chosen),
+            self.check_decided_was_requested(slot),
+            self.check_proposals_are_safe(slot),
+            self.check_one_configuration_per_slot(slot),
+        ])
     }
 
     fn chosen_commands(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
@@ -161,56 +197,50 @@ impl<'a> InvariantCheck<'a> {
         }))
     }
 
-    fn check_no_decision_gaps(&self, id: ReplicaId) -> Option<Violation> {
-        let replica = &self.world.replica(id)?.state;
-        let slot_out = replica.slot_out;
-        let mut slot = self.world.context().config.first_slot;
-        while slot < slot_out {
-            if !replica.decisions.contains_key(&slot) {
-                return Some(Violation::MissingDecision { replica: id, slot });
-            }
-            slot = slot.next();
-        }
-        None
+    fn check_no_decision_gaps(&self, replica: &Replica, earlier: &Replica) -> Option<Violation> {
+        let first = earlier.slot_out.max(self.world.context().config.first_slot);
+        let mut slots = (first.0..replica.slot_out.0).map(Slot);
+        Some(Violation::MissingDecision {
+            replica: replica.id,
+            slot: slots.find(|slot| !replica.decisions.contains_key(slot))?,
+        })
     }
 
-    fn check_performed_in_order(&self, id: ReplicaId) -> Option<Violation> {
-        let replica = &self.world.replica(id)?.state;
-        let decided = replica
-            .decisions
-            .range(..replica.slot_out)
-            .map(|(_, command)| *command);
-        let (app, log) = perform_decisions(
-            self.world.context(),
-            KeyValueStore::new(),
-            Vec::new(),
-            decided,
-        );
+    fn check_performed_in_order(&self, replica: &Replica, earlier: &Replica) -> Option<Violation> {
+        let (mut app, mut log) = (earlier.app.clone(), earlier.log.clone());
+        for (_, &id) in replica.decisions.range(earlier.slot_out..replica.slot_out) {
+            if log.contains(&id) {
+                continue;
+            }
+            log.push(id);
+            if let Some(command) = self.world.context().command(id) {
+                command.op.perform(&mut app);
+            }
+        }
         if replica.app == app && replica.log == log {
             return None;
         }
         Some(Violation::WrongLog {
-            replica: id,
+            replica: replica.id,
             performed: replica.log.clone(),
             expected: log,
         })
     }
 
-    fn check_accepted_is_kept(&self, id: AcceptorId) -> Option<Violation> {
-        let acceptor = &self.world.acceptor(id)?.state;
-        let mut votes = self.history.votes_of(id);
-        let lost = votes.find(|vote| !self.acceptor_remembers_vote(acceptor, vote))?;
-        Some(Violation::LostVote {
-            acceptor: id,
-            vote: *lost,
-        })
-    }
-
     /// State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
-    pub(super) fn acceptor_remembers_vote(&self, acceptor: &Acceptor, vote: &PValue) -> bool {
-        acceptor.accepted.contains(vote)
-            || (self.history.has_discarded_pvalues()
-                && contains_or_supersedes_vote(&acceptor.accepted, vote))
+    fn check_accepted_is_kept<'b>(
+        &self,
+        acceptor: AcceptorId,
+        mut votes: impl Iterator<Item = &'b PValue>,
+    ) -> Option<Violation> {
+        let accepted = &self.world.acceptor(acceptor)?.state.accepted;
+        let is_kept = |vote: &PValue| {
+            accepted.contains(vote)
+                || (self.history.has_discarded_pvalues()
+                    && contains_or_supersedes_vote(accepted, vote))
+        };
+        let vote = *votes.find(|vote| !is_kept(vote))?;
+        Some(Violation::LostVote { acceptor, vote })
     }
 
     fn check_one_command_per_ballot(&self, slot: Slot) -> Option<Violation> {
@@ -306,11 +336,6 @@ impl<'a> InvariantCheck<'a> {
         Some(Violation::DecidedButNotRequested { slot, command })
     }
 
-    fn check_promise_reports_votes(&self, id: AcceptorId) -> Option<Violation> {
-        let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.check_p1b_is_truthful(id, &envelope.message))
-    }
-
     /// Returns the violation if `message` is a `p1b` that contradicts the acceptor's state or
     /// votes.
     fn check_p1b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
@@ -323,7 +348,7 @@ impl<'a> InvariantCheck<'a> {
             return None;
         };
         let (acceptor, promised) = (id, *promised);
-        let ballot_num = self.world.acceptor(id)?.state.ballot_num;
+        let ballot_num = self.world.promised_ballot(id);
         if promised > ballot_num {
             return Some(Violation::BrokenPromise {
                 acceptor,
@@ -342,17 +367,8 @@ impl<'a> InvariantCheck<'a> {
         Some(Violation::UnreportedVote { acceptor, vote })
     }
 
-    fn check_reported_votes_are_real(&self, id: AcceptorId) -> Option<Violation> {
-        let mut sent = self.world.network().sent_by(id.into());
-        sent.find_map(|(envelope, _)| self.check_p2b_is_truthful(id, &envelope.message))
-    }
-
     /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
-    pub(super) fn check_p2b_is_truthful(
-        &self,
-        id: AcceptorId,
-        message: &Message,
-    ) -> Option<Violation> {
+    fn check_p2b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
         let Message::P2b { ballot_num, to } = message else {
             return None;
         };
@@ -387,25 +403,12 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    fn check_ballots_used_once(&self, id: LeaderId) -> Option<Violation> {
-        let ballot = self.world.leader(id)?.state.ballot_num;
+    fn check_ballots_used_once(&self, leader: &Leader) -> Option<Violation> {
+        let (id, ballot) = (leader.id, leader.ballot_num);
         if ballot.leader != id {
             return Some(Violation::ForeignBallot { leader: id, ballot });
         }
         (self.history.scout_count_for_ballot(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
-    }
-
-    fn check_no_ballot_ahead_of_leader(&self, id: LeaderId) -> Option<Violation> {
-        let leader = &self.world.leader(id)?.state;
-        let current = leader.ballot_num;
-        let scouts = leader.scouts.keys().copied();
-        let commanders = leader.commanders.keys().map(|pvalue| pvalue.ballot);
-        let ahead = scouts.chain(commanders).find(|ballot| *ballot > current)?;
-        Some(Violation::BallotAhead {
-            leader: id,
-            ahead,
-            ballot_num: current,
-        })
     }
 
     fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
@@ -447,6 +450,21 @@ impl<'a> InvariantCheck<'a> {
     }
 }
 
+fn violations_among<const N: usize>(results: [Option<Violation>; N]) -> Vec<Violation> {
+    results.into_iter().flatten().collect()
+}
+
+fn check_no_ballot_ahead(
+    leader: &Leader,
+    mut ballots: impl Iterator<Item = Ballot>,
+) -> Option<Violation> {
+    Some(Violation::BallotAhead {
+        leader: leader.id,
+        ahead: ballots.find(|ballot| *ballot > leader.ballot_num)?,
+        ballot_num: leader.ballot_num,
+    })
+}
+
 /// Returns the first two of `pvalues` that share a ballot. They must be sorted by ballot.
 fn first_pair_with_same_ballot<'a>(
     pvalues: impl Iterator<Item = &'a PValue>,
@@ -461,26 +479,6 @@ fn first_pair_with_same_ballot<'a>(
         previous = Some(pvalue);
     }
     None
-}
-
-/// Returns `app` and `log` after performing each of the `decided` commands that is not yet in
-/// `log`.
-pub(super) fn perform_decisions(
-    ctx: &ProtocolContext,
-    mut app: KeyValueStore,
-    mut log: Vec<CommandId>,
-    decided: impl IntoIterator<Item = CommandId>,
-) -> (KeyValueStore, Vec<CommandId>) {
-    for id in decided {
-        if log.contains(&id) {
-            continue;
-        }
-        log.push(id);
-        if let Some(command) = ctx.command(id) {
-            command.op.perform(&mut app);
-        }
-    }
-    (app, log)
 }
 
 /// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
