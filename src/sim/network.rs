@@ -99,33 +99,44 @@ impl Network {
         copies.flat_map(|(envelope, copies)| repeat_n(envelope.as_ref(), *copies as usize))
     }
 
-    /// Like [`Self::messages_with_copy_counts`], but only for the messages sent by `from`.
-    pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = (&Envelope, u32)> {
+    /// Returns the distinct messages sent by `from`, in sorted order.
+    pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = &Envelope> {
         let rest = self.iter_starting_at_link(from, ClientId(0).into());
-        rest.take_while(move |(envelope, _)| envelope.from == from)
+        rest.take_while(move |envelope| envelope.from == from)
     }
 
-    /// Like [`Self::messages_with_copy_counts`], but only for the messages from `from` to `to`.
+    /// Returns the distinct messages from `from` to `to`, in sorted order.
     pub fn messages_on_link(
         &self,
         from: ProcessId,
         to: ProcessId,
-    ) -> impl Iterator<Item = (&Envelope, u32)> {
-        let rest = self.iter_starting_at_link(from, to);
-        rest.take_while(move |(envelope, _)| envelope.from == from && envelope.to == to)
+    ) -> impl Iterator<Item = &Envelope> {
+        self.iter_starting_at_link(from, to)
+            .take_while(move |envelope| envelope.from == from && envelope.to == to)
+    }
+
+    /// Returns the first message from `from` to `to` that `matches`.
+    pub fn find_on_link(
+        &self,
+        from: impl Into<ProcessId>,
+        to: impl Into<ProcessId>,
+        matches: impl Fn(&Message) -> bool,
+    ) -> Option<&Envelope> {
+        self.messages_on_link(from.into(), to.into())
+            .find(|envelope| matches(&envelope.message))
     }
 
     fn iter_starting_at_link(
         &self,
         from: ProcessId,
         to: ProcessId,
-    ) -> impl Iterator<Item = (&Envelope, u32)> {
+    ) -> impl Iterator<Item = &Envelope> {
         // The message that sorts before all others.
         let message = Message::Request {
             command: CommandId(0),
         };
         let rest = self.copy_counts.range(Envelope { from, to, message }..);
-        rest.map(|(envelope, copies)| (envelope.as_ref(), *copies))
+        rest.map(|(envelope, _)| envelope.as_ref())
     }
 
     /// Removes all copies of the messages for which `keep` returns `false`.

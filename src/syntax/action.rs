@@ -218,7 +218,7 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
 fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, ActionError> {
     const EXPECTED: &str = "the acceptors of the new configuration, as in `reconfigure A0 A1 A3`";
     let mut acceptors = BTreeSet::from([lexer.expect_id(EXPECTED)?]);
-    while !lexer.peek().text.is_empty() {
+    while !lexer.is_at_end() {
         acceptors.insert(lexer.expect_id(EXPECTED)?);
     }
     Ok(acceptors)

@@ -16,7 +16,9 @@ const MAX_LISTED_MESSAGES: usize = 6;
 pub fn format_message(envelope: &Envelope, world: &World) -> String {
     let text = envelope.message.to_string();
     let is_ambiguous = matches!(envelope.message, Message::P2b { .. })
-        && in_flight_on_link(world, envelope.from, envelope.to)
+        && world
+            .network()
+            .messages_on_link(envelope.from, envelope.to)
             .filter(|other| other.message.slot() == envelope.message.slot())
             .any(|other| other != envelope && other.message.to_string() == text);
     if is_ambiguous {
@@ -40,18 +42,6 @@ pub(super) fn format_envelope(envelope: &Envelope, world: &World) -> String {
     format!("{from}>{to} {}", format_message(envelope, world))
 }
 
-/// Returns the distinct messages in flight from `from` to `to`.
-pub(super) fn in_flight_on_link(
-    world: &World,
-    from: ProcessId,
-    to: ProcessId,
-) -> impl Iterator<Item = &Envelope> {
-    world
-        .network()
-        .messages_on_link(from, to)
-        .map(|(envelope, _)| envelope)
-}
-
 /// Parses `L0>A1 p1a(0.0)`, or any prefix of it that identifies exactly one in-flight message.
 pub(super) fn parse_envelope(
     lexer: &mut Lexer<'_>,
@@ -65,7 +55,7 @@ pub(super) fn parse_envelope(
     let to = parse_sender_or_receiver(lexer, world, "a receiver after `>`")?;
     let description = lexer.take_rest();
 
-    let candidates = matching_envelopes(in_flight_on_link(world, from, to), description)?;
+    let candidates = matching_envelopes(world.network().messages_on_link(from, to), description)?;
     let Some(&first) = candidates.first() else {
         return Err(not_in_flight_error(world, from, to, description));
     };

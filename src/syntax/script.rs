@@ -10,7 +10,6 @@ use crate::sim::{Action, Envelope, Event, World};
 use super::action::{EXPECTED_LEADER, parse_action};
 use super::error::{ActionError, quote_user_input};
 use super::lexer::Lexer;
-use super::message::in_flight_on_link;
 
 /// Stops `deliver all` in a run that never settles, such as one with dueling leaders.
 const MAX_DELIVER_ALL_STEPS: usize = 2000;
@@ -201,11 +200,13 @@ impl DryRun {
         leader: LeaderId,
         acceptor: AcceptorId,
     ) -> Vec<Envelope> {
-        let mut requests: Vec<Envelope> =
-            in_flight_on_link(&self.world, leader.into(), acceptor.into())
-                .filter(|envelope| round_trip.matches_request(&envelope.message))
-                .cloned()
-                .collect();
+        let mut requests: Vec<Envelope> = self
+            .world
+            .network()
+            .messages_on_link(leader.into(), acceptor.into())
+            .filter(|envelope| round_trip.matches_request(&envelope.message))
+            .cloned()
+            .collect();
         let ballot = |envelope: &Envelope| envelope.message.request_ballot();
         let highest = requests.iter().filter_map(ballot).max();
         requests.retain(|envelope| ballot(envelope) == highest);

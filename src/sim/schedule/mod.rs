@@ -2,4 +2,5 @@
 
 pub(super) mod preemption;
 pub(super) mod recovery_timers;
+pub(super) mod retry;
 pub(super) mod workload;

@@ -3,9 +3,11 @@
 //! The plan is built by running the real protocol on a copy of the world, so every step is an
 //! ordinary action and is enabled when its turn comes.
 
-use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
+use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase};
 use crate::sim::world::MAX_ROUND;
 use crate::sim::{Action, World};
+
+use super::retry::highest_leading;
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
 const MAX_PLAN_STEPS: usize = 1_000;
@@ -69,11 +71,8 @@ fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderI
         let configuration = world.leader_state(rival).latest_configuration();
         world.can_reach_quorum_of(rival, configuration, Phase::One)
     });
-    let ahead = rivals
-        .iter()
-        .map(|&rival| world.leader_state(rival))
-        .filter(|rival| rival.is_leading() && rival.ballot_num > ballot)
-        .max_by_key(|rival| rival.ballot_num);
+    let ahead =
+        highest_leading(world, rivals.iter().copied()).filter(|rival| rival.ballot_num > ballot);
     let rival = ahead.map(|rival| rival.id).or(rivals.first().copied());
     rival.ok_or(CannotPreempt::NoQuorum(target))
 }
@@ -216,24 +215,18 @@ fn next_round_trip_action(
         }
         _ => false,
     };
-    let (leader, acceptor) = (leader.into(), acceptor.into());
-    find_delivery_action(world, acceptor, leader, is_reply)
-        .or_else(|| find_delivery_action(world, leader, acceptor, |message| message == request))
-        .unwrap_or(Action::Resend(leader))
+    let network = world.network();
+    let reply = network.find_on_link(acceptor, leader, is_reply);
+    match reply.or_else(|| network.find_on_link(leader, acceptor, |sent| sent == request)) {
+        Some(envelope) => Action::Deliver(envelope.clone()),
+        None => Action::Resend(leader.into()),
+    }
 }
 
 /// Returns the delivery of an `adopted` or `preempted` message that waits inside `leader`.
 fn find_local_delivery_action(world: &World, leader: LeaderId) -> Option<Action> {
-    find_delivery_action(world, leader.into(), leader.into(), Message::is_local)
-}
-
-fn find_delivery_action(
-    world: &World,
-    from: ProcessId,
-    to: ProcessId,
-    matches: impl Fn(&Message) -> bool,
-) -> Option<Action> {
-    let mut sent = world.network().messages_on_link(from, to);
-    let (envelope, _) = sent.find(|(envelope, _)| matches(&envelope.message))?;
-    Some(Action::Deliver(envelope.clone()))
+    let local = world
+        .network()
+        .find_on_link(leader, leader, Message::is_local);
+    local.cloned().map(Action::Deliver)
 }

@@ -1,13 +1,14 @@
-//! Picks a timer to fire when no message in flight can make progress.
+//! Picks the timer to fire in a run without a clock, when no message in flight can make progress.
 //!
-//! These rules stand in for the timers of a real deployment. They see the whole cluster, so they
-//! only fire a timer that helps. They never restart a node or heal the network.
+//! It picks only a timer that helps, and never restarts a node or heals the network.
 
-use crate::protocol::{
-    ClientId, CommandId, Leader, LeaderId, Message, P2aRule, Phase, Replica, ReplicaId, Slot,
-};
+use crate::protocol::{ClientId, CommandId, LeaderId, Message, ReplicaId};
 use crate::sim::{Action, World};
 
+use super::retry::{
+    awaits_decision, can_learn_next_decision, highest_leading, leader_retry_action,
+    replica_retry_action, viable_leaders,
+};
 use super::workload::{CommandSubmissionMode, clients_round_robin, command_to_retry, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
@@ -19,8 +20,7 @@ pub(crate) fn recovery_action(
     workload: CommandSubmissionMode,
     pinger: Option<LeaderId>,
 ) -> Option<Action> {
-    let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
-    leaders.retain(|&leader| can_complete_both_phases(world, leader));
+    let mut leaders: Vec<LeaderId> = viable_leaders(world).collect();
     let is_served = |client| {
         leaders
             .iter()
@@ -36,13 +36,13 @@ pub(crate) fn recovery_action(
 
     if let Some((command, client)) = waiting {
         leaders.retain(|&leader| can_leader_serve_client(world, leader, client));
-        let Some(leader) = current_leader(world, &leaders) else {
+        let Some(leader) = highest_leading(world, leaders.iter().copied()) else {
             return next_election_action(world, &leaders, pinger);
         };
         return leader_retry_action(world, leader)
-            .or_else(|| command_retry_action(world, leader, client, command));
+            .or_else(|| command_retry_action(world, leader.id, client, command));
     }
-    let repair = match current_leader(world, &leaders) {
+    let repair = match highest_leading(world, leaders.iter().copied()) {
         Some(leader) => leader_retry_action(world, leader),
         None if is_before_first_election(world) => None,
         None => next_election_action(world, &leaders, pinger),
@@ -55,10 +55,6 @@ pub(crate) fn recovery_action(
             }
             CommandSubmissionMode::Manual => None,
         })
-}
-
-pub(crate) fn can_complete_both_phases(world: &World, leader: LeaderId) -> bool {
-    world.can_reach_quorum(leader, Phase::One) && world.can_reach_quorum(leader, Phase::Two)
 }
 
 fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
@@ -74,14 +70,6 @@ fn replicas_linking_client_to_leader(
 ) -> impl Iterator<Item = ReplicaId> {
     let replicas = world.cluster().replicas();
     replicas.filter(move |&id| world.can_reach(client, id) && world.can_reach(id, leader))
-}
-
-/// Returns the leader in `leaders` that is active or scouting with the highest ballot.
-pub(crate) fn current_leader<'a>(world: &'a World, leaders: &[LeaderId]) -> Option<&'a Leader> {
-    let states = leaders.iter().map(|&leader| world.leader_state(leader));
-    states
-        .filter(|leader| leader.is_leading())
-        .max_by_key(|leader| leader.ballot_num)
 }
 
 pub(crate) fn is_before_first_election(world: &World) -> bool {
@@ -107,19 +95,15 @@ fn next_election_action(
     if pinger != Some(candidate) {
         return Some(Action::Ping(candidate));
     }
+    let is_ping = |message: &Message| matches!(message, Message::Ping { .. });
     let peers = world.cluster().leaders();
     let ping = peers
         .filter(|&peer| world.can_reach(candidate, peer))
-        .flat_map(|peer| {
-            world
-                .network()
-                .messages_on_link(candidate.into(), peer.into())
-        })
-        .find(|(envelope, _)| matches!(envelope.message, Message::Ping { .. }));
-    Some(match ping {
-        Some((envelope, _)) => Action::Deliver(envelope.clone()),
-        None => Action::Timeout(candidate),
-    })
+        .find_map(|peer| world.network().find_on_link(candidate, peer, is_ping));
+    Some(
+        ping.cloned()
+            .map_or(Action::Timeout(candidate), Action::Deliver),
+    )
 }
 
 fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
@@ -130,91 +114,21 @@ fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
     !monitored.is_empty() && !monitored.iter().any(|ballot| answers(ballot.leader))
 }
 
-/// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
-/// Those of a retired configuration may never do so.
-pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
-    let ballot = leader.ballot_num;
-    let resend = Action::Resend(leader.id.into());
-    if let Some(scout) = leader.scouts.get(&ballot)
-        && world.can_reach_quorum_of(leader.id, scout.configuration, Phase::One)
-    {
-        return Some(resend);
-    }
-    let (_, commander) = leader.commanders.iter().find(|(pvalue, _)| {
-        pvalue.ballot == ballot && can_complete_phase2(world, leader, pvalue.slot)
-    })?;
-    // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.
-    let accepts_higher = world.context().config.p2a == P2aRule::AtLeast;
-    let can_get_reply = world
-        .reachable_acceptors(leader.id)
-        .filter(|acceptor| commander.waitfor.contains(acceptor))
-        .any(|acceptor| accepts_higher || world.promised_ballot(acceptor) >= Some(ballot));
-    Some(if can_get_reply {
-        resend
-    } else {
-        Action::StartElection(leader.id)
-    })
-}
-
-/// Returns `true` if the configuration of `slot` has adopted `leader`'s ballot, and a quorum of its
-/// acceptors is reachable.
-fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
-    let configuration = leader.phase2_configuration(world.context(), slot);
-    configuration.is_some_and(|members| world.can_reach_quorum_of(leader.id, members, Phase::Two))
-}
-
 /// Returns the retry that moves `command` forward while `leader` has nothing to do.
 fn command_retry_action(
     world: &World,
-    leader: &Leader,
+    leader: LeaderId,
     client: ClientId,
     command: CommandId,
 ) -> Option<Action> {
-    let replica = replicas_linking_client_to_leader(world, client, leader.id)
+    let replica = replicas_linking_client_to_leader(world, client, leader)
         .map(|replica| world.replica_state(replica))
         .max_by_key(|replica| replica.slot_out)?;
     let is_proposing = replica.proposals.contains_key(&replica.slot_out);
     if !is_proposing || replica.results.contains_key(&command) {
         return Some(Action::RetryRequest(client, command));
     }
-    if is_decision_lost(world, leader, replica) {
-        return Some(Action::StartElection(leader.id));
-    }
-    // A replica that lags behind a reconfiguration may be waiting for acceptors that are gone.
-    let configuration = replica.configuration_of(world.context(), replica.slot_out)?;
-    let can_decide = world.can_reach_quorum_of(leader.id, configuration, Phase::Two);
-    (can_decide || can_learn_next_decision(world, replica))
-        .then_some(Action::Resend(replica.id.into()))
-}
-
-/// Returns `true` if `leader` is done with the slot that `replica` waits for, and no replica within
-/// reach knows the decision. A leader ignores a second proposal for a slot, so only a new election
-/// makes it send the decision again.
-pub(crate) fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica) -> bool {
-    let slot = replica.slot_out;
-    let mut pvalues = leader.commanders.keys();
-    leader.active
-        && leader.proposals.contains_key(&slot)
-        && can_complete_phase2(world, leader, slot)
-        && !pvalues.any(|pvalue| pvalue.slot == slot && pvalue.ballot == leader.ballot_num)
-        && !can_learn_next_decision(world, replica)
-}
-
-fn can_learn_next_decision(world: &World, replica: &Replica) -> bool {
-    let mut peers = world.cluster().replicas();
-    peers.any(|peer| {
-        let decisions = &world.replica_state(peer).decisions;
-        peer != replica.id
-            && world.can_reach(replica.id, peer)
-            && decisions.contains_key(&replica.slot_out)
-    })
-}
-
-/// Returns `true` if `replica` has proposed for `slot_out`, or knows a decision beyond it.
-pub(crate) fn awaits_decision(replica: &Replica) -> bool {
-    let last_decided = replica.decisions.keys().next_back();
-    let is_decided = replica.decisions.contains_key(&replica.slot_out);
-    !is_decided && (replica.slot_in > replica.slot_out || last_decided > Some(&replica.slot_out))
+    replica_retry_action(world, replica)
 }
 
 /// Makes a replica that missed a decision ask its peers for it.

@@ -4,13 +4,8 @@ use std::time::Duration;
 
 use imbl::OrdMap;
 
-use crate::protocol::{
-    Ballot, ClientId, CommandId, LeaderId, Message, PValue, ProcessId, ReplicaId, Slot,
-};
-use crate::sim::schedule::recovery_timers::{
-    awaits_decision, can_complete_both_phases, current_leader, is_decision_lost,
-    leader_retry_action,
-};
+use crate::protocol::{Ballot, ClientId, CommandId, PValue, ProcessId, Slot};
+use crate::sim::schedule::retry::{awaits_decision, leader_retry_action, replica_retry_action};
 use crate::sim::schedule::workload::{command_to_retry, next_op};
 use crate::sim::{Action, World};
 
@@ -34,7 +29,7 @@ impl RetransmissionTimers {
         self.waiting_since.contains_key(&process)
     }
 
-    /// Cancels the timer of `process`. The next [`Self::sync_with_process_state`] restarts it if it is still needed.
+    /// Cancels the timer of `process`. [`Self::sync_with_process_state`] restarts it if needed.
     pub(super) fn reset(&mut self, process: ProcessId) {
         self.waiting_since.remove(&process);
     }
@@ -47,12 +42,8 @@ impl RetransmissionTimers {
         world: &World,
     ) {
         let awaited = reply_awaited_by(world, process);
-        if awaited
-            == self
-                .waiting_since
-                .get(&process)
-                .map(|(_, awaited)| *awaited)
-        {
+        let timer = self.waiting_since.get(&process);
+        if awaited == timer.map(|(_, awaited)| *awaited) {
             return;
         }
         match awaited {
@@ -105,37 +96,16 @@ fn awaited_command(world: &World, client: ClientId) -> Option<CommandId> {
     command_to_retry(world, client).or(latest.copied())
 }
 
-/// Returns the action to take when the timer of `process` fires.
-///
-/// Some losses can be repaired only by a new election, not by retransmission. A real system would
-/// find that out by trying; here the timer inspects the global state.
+/// Returns the action to take when the timer of `process` fires. It resends even if that is futile.
 pub(super) fn action_on_timeout(world: &World, process: ProcessId) -> Action {
     let retry = match process {
         ProcessId::Client(client) => Some(match command_to_retry(world, client) {
             Some(command) => Action::RetryRequest(client, command),
             None => Action::Request(client, next_op(world)),
         }),
-        ProcessId::Replica(replica) => {
-            leader_needing_reelection(world, replica).map(Action::StartElection)
-        }
-        ProcessId::Leader(leader) if can_complete_both_phases(world, leader) => {
-            leader_retry_action(world, world.leader_state(leader))
-        }
-        _ => None,
+        ProcessId::Replica(id) => replica_retry_action(world, world.replica_state(id)),
+        ProcessId::Leader(id) => leader_retry_action(world, world.leader_state(id)),
+        ProcessId::Acceptor(_) => None,
     };
     retry.unwrap_or(Action::Resend(process))
-}
-
-fn leader_needing_reelection(world: &World, replica: ReplicaId) -> Option<LeaderId> {
-    let mut leaders: Vec<LeaderId> = world.cluster().leaders().collect();
-    leaders.retain(|&id| world.can_reach(replica, id) && can_complete_both_phases(world, id));
-    let leader = current_leader(world, &leaders)?;
-    let replica = world.replica_state(replica);
-    let mut sent = world
-        .network()
-        .messages_on_link(leader.id.into(), replica.id.into());
-    let is_on_its_way = sent.any(|(envelope, _)| {
-        matches!(envelope.message, Message::Decision { slot, .. } if slot == replica.slot_out)
-    });
-    (is_decision_lost(world, leader, replica) && !is_on_its_way).then_some(leader.id)
 }
