@@ -66,17 +66,9 @@ pub(crate) fn open_at_page(
 }
 
 /// Loads a run file or a lesson. A lesson named with a page suffix begins at that page.
-pub(crate) fn load_run_or_lesson(name: &str) -> Result<Screen, CliError> {
-    match load_run_or_lesson_lenient(name)? {
-        (screen, None) => Ok(screen),
-        (_, Some(error)) => Err(error.into()),
-    }
-}
-
-/// Like [`load_run_or_lesson`], but loads a run up to its first invalid action and also returns that error.
-pub(crate) fn load_run_or_lesson_lenient(
-    name: &str,
-) -> Result<(Screen, Option<FileError>), CliError> {
+///
+/// A run is loaded up to its first invalid action, whose error is returned with it.
+pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Screen, Option<FileError>), CliError> {
     if is_file_name(name) {
         let path = Path::new(name);
         let text = input::read_text(path)?;
