@@ -90,36 +90,20 @@ impl LessonFrame {
         }
     }
 
-    /// Returns `true` if this frame's run is not a continuation of the run in `previous`.
-    pub fn starts_new_run(&self, previous: &Self) -> bool {
-        let [current, earlier] = [&self.run, &previous.run].map(|run| {
-            let steps = run.past_steps_newest_first();
-            steps.map(|(_, step)| &step.action).collect::<Vec<_>>()
-        });
-        // Both lists are newest first.
-        !current.ends_with(&earlier)
-    }
-
     /// Returns the first action on the way from this frame to `next`.
     ///
     /// Returns `None` if `next` doesn't extend this run, or if it is on another page and more than
     /// one step ahead.
-    pub fn first_action_toward<'a>(&self, next: &'a Self) -> Option<&'a Action> {
-        let count = next.run.step_number().checked_sub(self.run.step_number())? as usize;
-        if count == 0 || count > 1 && self.page != next.page {
-            return None;
+    pub fn first_action_toward<'a>(&'a self, next: &'a Self) -> Option<&'a Action> {
+        let [own, extended] = [&self.run, &next.run].map(|run| {
+            let steps = run.past_steps_newest_first();
+            steps.map(|(_, step)| &step.action).collect::<Vec<_>>()
+        });
+        match *extended.strip_suffix(own.as_slice())? {
+            [only] => Some(only),
+            [.., oldest] if self.page == next.page => Some(oldest),
+            _ => None,
         }
-        let actions = next
-            .run
-            .past_steps_newest_first()
-            .map(|(_, step)| &step.action);
-        let mut actions = actions.skip(count - 1);
-        let first = actions.next()?;
-        let own_actions = self
-            .run
-            .past_steps_newest_first()
-            .map(|(_, step)| &step.action);
-        actions.eq(own_actions).then_some(first)
     }
 }
 

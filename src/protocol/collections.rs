@@ -21,11 +21,6 @@ impl<K: Ord, V> SharedMap<K, V> {
         Self(OrdMap::new())
     }
 
-    /// Returns the entry with the lowest key.
-    pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.0.get_min().map(|(key, value)| (key, value))
-    }
-
     /// Returns the entry with the highest key.
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
         self.0.get_max().map(|(key, value)| (key, value))

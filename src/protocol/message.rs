@@ -237,20 +237,6 @@ impl Message {
         }
     }
 
-    /// Returns `true` if the sender can repeat the message on a timer. Replies are only ever
-    /// repeated in answer to a repeated request.
-    pub const fn is_retransmittable(&self) -> bool {
-        matches!(
-            self,
-            Self::Request { .. }
-                | Self::Propose { .. }
-                | Self::Learn { .. }
-                | Self::Ping { .. }
-                | Self::P1a { .. }
-                | Self::P2a { .. }
-        )
-    }
-
     /// Returns `true` if the message stays within a leader's process, where it cannot be lost or
     /// duplicated.
     pub const fn is_local(&self) -> bool {
