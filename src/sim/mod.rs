@@ -25,7 +25,8 @@ mod notation;
 mod partition;
 mod predicate;
 mod process;
-mod process_override;
+#[cfg(feature = "ui")]
+pub(crate) mod process_override;
 pub mod rng;
 mod schedule;
 mod setup;
@@ -52,7 +53,6 @@ pub use predicate::{
     CountBound, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
 };
 pub use process::{Process, ProcessRef};
-pub use process_override::ProcessOverride;
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery_timers::recovery_action;
 pub use schedule::workload::{CommandSubmissionMode, next_request};

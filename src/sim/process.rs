@@ -145,7 +145,11 @@ impl<R: Clone> Process<R> {
 
 /// Lets a leader handle the `adopted` and `preempted` messages of its own threads at once, in
 /// order.
-fn deliver_local_messages<R: Role>(role: &mut R, ctx: &ProtocolContext, effects: &mut Effects) {
+pub(super) fn deliver_local_messages<R: Role>(
+    role: &mut R,
+    ctx: &ProtocolContext,
+    effects: &mut Effects,
+) {
     while let Some(index) = effects
         .sent
         .iter()
@@ -158,7 +162,11 @@ fn deliver_local_messages<R: Role>(role: &mut R, ctx: &ProtocolContext, effects:
 
 /// Returns the events of one input: the environment's event, the handler branches, then the sent
 /// messages.
-fn effects_to_events(process: ProcessId, input: &ProcessInput<'_>, effects: Effects) -> Vec<Event> {
+pub(super) fn effects_to_events(
+    process: ProcessId,
+    input: &ProcessInput<'_>,
+    effects: Effects,
+) -> Vec<Event> {
     let environment = match input {
         ProcessInput::Crash => Some(EnvironmentEvent::Crash(process)),
         ProcessInput::Restart => Some(EnvironmentEvent::Restart),

@@ -5,31 +5,53 @@
 
 use std::collections::BTreeMap;
 
-use crate::protocol::{AcceptorId, Ballot, CommandId, PValue};
+use crate::protocol::{
+    Acceptor, AcceptorId, Ballot, CommandId, Effects, PValue, ProtocolContext, Role,
+};
+use crate::sim::process_override::{AcceptorReply, AcceptorRequest};
 
-use super::execute::{AcceptorCallRecord, ChooseResult, TestFailure};
-use super::program::{AcceptorReply, AcceptorRequest, CallTrace};
+use super::record::{AcceptorCallRecord, ChooseResult, RecordedStep, TestFailure};
+use super::report::{ReportLine, report_call};
 
-/// A call to the student's code, with its actual and expected results.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct CallComparison {
-    /// The call, such as `p1a((0, 1))`.
-    pub call: String,
-    /// The value that the student's code returned.
-    pub returned: String,
-    /// The expected value: what the paper's code returns after the same promises and votes.
-    pub expected: String,
-    /// An explanation of the difference, if the student's code follows a known variant of Paxos.
-    pub remark: Option<&'static str>,
-    /// The line that the call returned from, and its captured output.
-    pub trace: CallTrace,
-    /// The reason the returned value is wrong, or `None` if it is acceptable.
-    pub mistake: Option<String>,
+/// Compares `call`, which follows the steps `earlier`, with the paper's acceptor.
+pub(super) fn compare_acceptor_with_paper(
+    call: &AcceptorCallRecord,
+    earlier: &[RecordedStep],
+    failure: TestFailure,
+    ctx: &ProtocolContext,
+) -> Vec<ReportLine> {
+    let request = call.delivery.request;
+    let history = AcceptorHistory::new(call.delivery.acceptor, earlier);
+    let mistake = match failure {
+        TestFailure::Disagreement(..) => history.describe_safety_mistake(call),
+        TestFailure::NotAdopted(ballot) => {
+            describe_needless_refusal(call, AcceptorRequest::P1a(ballot))
+        }
+        TestFailure::NotChosen(pvalue) => {
+            describe_needless_refusal(call, AcceptorRequest::P2a(pvalue))
+        }
+    };
+    let returned = python_reply(request, call.reply.as_ref());
+    let mut expected = python_reply(request, Some(&history.expected_reply(ctx, request)));
+    let accepts_higher = matches!(request, AcceptorRequest::P2a(_))
+        && call.is_granted()
+        && Some(request.ballot()) > history.promised();
+    if accepts_higher {
+        expected += "; accepting is also safe if it raises the promise";
+    }
+    report_call(
+        &python_call(request),
+        &returned,
+        &expected,
+        &call.trace,
+        mistake,
+    )
 }
 
 /// The promises and votes that one acceptor has made, according to its replies.
 #[derive(Debug, Default)]
-pub(super) struct AcceptorHistory {
+struct AcceptorHistory {
+    id: AcceptorId,
     /// The request with the highest ballot that it granted, and the step at which it did.
     highest: Option<(AcceptorRequest, u32)>,
     /// Its votes, each with the step at which it was first cast.
@@ -39,80 +61,65 @@ pub(super) struct AcceptorHistory {
 }
 
 impl AcceptorHistory {
-    /// Compares `delivery` with the paper's acceptor, and records what it commits to.
-    pub(super) fn compare_and_record(
-        &mut self,
-        delivery: &AcceptorCallRecord,
-        step: u32,
-        failure: TestFailure,
-    ) -> CallComparison {
-        let request = delivery.request;
-        let mistake = match failure {
-            TestFailure::Disagreement(..) => self.describe_safety_mistake(delivery),
-            TestFailure::NotAdopted(ballot) => {
-                describe_needless_refusal(delivery, AcceptorRequest::P1a(ballot))
-            }
-            TestFailure::NotChosen(pvalue) => {
-                describe_needless_refusal(delivery, AcceptorRequest::P2a(pvalue))
-            }
+    fn new(id: AcceptorId, steps: &[RecordedStep]) -> Self {
+        let mut history = Self {
+            id,
+            ..Self::default()
         };
-        let accepts_higher = matches!(request, AcceptorRequest::P2a(_))
-            && delivery.is_granted()
-            && Some(request.ballot()) > self.promised();
-        let comparison = CallComparison {
-            call: python_call(request),
-            returned: python_reply(request, delivery.reply.as_ref()),
-            expected: python_reply(request, Some(&self.expected_reply(request))),
-            remark: accepts_higher.then_some("accepting is also safe if it raises the promise"),
-            trace: delivery.trace.clone(),
-            mistake,
-        };
-        self.requests.insert(step, request);
-        if delivery.is_granted() {
-            self.record_granted_request(request, step);
+        for (step, recorded) in (1..).zip(steps) {
+            if let RecordedStep::AcceptorCall(call) = recorded
+                && call.delivery.acceptor == id
+            {
+                history.record(call, step);
+            }
         }
-        comparison
+        history
+    }
+
+    fn record(&mut self, call: &AcceptorCallRecord, step: u32) {
+        let request = call.delivery.request;
+        self.requests.insert(step, request);
+        if !call.is_granted() {
+            return;
+        }
+        if Some(request.ballot()) > self.promised() {
+            self.highest = Some((request, step));
+        }
+        if let AcceptorRequest::P2a(pvalue) = request {
+            self.votes.entry(pvalue).or_insert(step);
+        }
     }
 
     fn promised(&self) -> Option<Ballot> {
         self.highest.map(|(request, _)| request.ballot())
     }
 
-    fn record_granted_request(&mut self, granted: AcceptorRequest, step: u32) {
-        if Some(granted.ballot()) > self.promised() {
-            self.highest = Some((granted, step));
-        }
-        if let AcceptorRequest::P2a(pvalue) = granted {
-            self.votes.entry(pvalue).or_insert(step);
-        }
-    }
-
-    fn expected_reply(&self, request: AcceptorRequest) -> AcceptorReply {
-        match request {
-            AcceptorRequest::P1a(ballot) => AcceptorReply {
-                ballot_num: self.promised().max(Some(ballot)),
-                accepted: self.votes.keys().copied().collect(),
-            },
-            AcceptorRequest::P2a(_) => AcceptorReply {
-                ballot_num: self.promised(),
-                accepted: Vec::new(),
-            },
+    /// Asks the paper's acceptor, which replies with its state, after the same promises and votes.
+    fn expected_reply(&self, ctx: &ProtocolContext, request: AcceptorRequest) -> AcceptorReply {
+        let mut paper = Acceptor {
+            ballot_num: self.promised(),
+            accepted: self.votes.keys().copied().collect(),
+        };
+        let request = request.envelope_to(self.id);
+        paper.handle(ctx, request.from, &request.message, &mut Effects::default());
+        AcceptorReply {
+            ballot_num: paper.ballot_num,
+            accepted: paper.accepted.iter().copied().collect(),
         }
     }
 
-    fn describe_safety_mistake(&self, delivery: &AcceptorCallRecord) -> Option<String> {
-        let reply = delivery.reply.as_ref().filter(|_| delivery.is_granted())?;
-        let id = delivery.acceptor;
-        let broken_promise = self.describe_broken_promise(id, delivery.request);
-        if broken_promise.is_some() || !delivery.reaches_scout {
+    fn describe_safety_mistake(&self, call: &AcceptorCallRecord) -> Option<String> {
+        let reply = call.reply.as_ref().filter(|_| call.is_granted())?;
+        let broken_promise = self.describe_broken_promise(call.delivery.request);
+        if broken_promise.is_some() || !call.delivery.promise_reaches_scout {
             return broken_promise;
         }
-        self.describe_invented_vote(id, &reply.accepted)
-            .or_else(|| self.describe_missing_vote(id, &reply.accepted))
+        self.describe_invented_vote(&reply.accepted)
+            .or_else(|| self.describe_missing_vote(&reply.accepted))
     }
 
-    fn describe_broken_promise(&self, id: AcceptorId, granted: AcceptorRequest) -> Option<String> {
-        let (earlier, step) = self.highest?;
+    fn describe_broken_promise(&self, granted: AcceptorRequest) -> Option<String> {
+        let (id, (earlier, step)) = (self.id, self.highest?);
         let (lower, higher) = (granted.ballot(), earlier.ballot());
         if lower >= higher {
             return None;
@@ -133,23 +140,23 @@ impl AcceptorHistory {
         })
     }
 
-    fn describe_invented_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
+    fn describe_invented_vote(&self, reported: &[PValue]) -> Option<String> {
         let invented = reported
             .iter()
             .find(|vote| !self.votes.contains_key(vote))?;
-        let vote = describe_vote(*invented);
+        let (id, vote) = (self.id, describe_vote(*invented));
         Some(format!("{id} reports {vote}, which it never accepted."))
     }
 
     /// Only the highest ballot of each slot matters to a leader (PMMC §4.1).
-    fn describe_missing_vote(&self, id: AcceptorId, reported: &[PValue]) -> Option<String> {
+    fn describe_missing_vote(&self, reported: &[PValue]) -> Option<String> {
         let mut highest_by_slot = BTreeMap::new();
         for (&vote, &step) in &self.votes {
             highest_by_slot.insert(vote.slot, (vote, step));
         }
         let mut highest = highest_by_slot.into_values();
         let (missing, step) = highest.find(|(vote, _)| !reported.contains(vote))?;
-        let vote = describe_vote(missing);
+        let (id, vote) = (self.id, describe_vote(missing));
         let later: Vec<_> = self
             .requests
             .range(step + 1..)
@@ -169,16 +176,16 @@ impl AcceptorHistory {
     }
 }
 
-/// Describes the mistake if `delivery` rejects `blocked`, a request that the paper's acceptor
+/// Describes the mistake if `call` rejects `blocked`, a request that the paper's acceptor
 /// always grants.
 fn describe_needless_refusal(
-    delivery: &AcceptorCallRecord,
+    call: &AcceptorCallRecord,
     blocked: AcceptorRequest,
 ) -> Option<String> {
-    if delivery.request != blocked || delivery.is_granted() {
+    if call.delivery.request != blocked || call.is_granted() {
         return None;
     }
-    let (id, ballot) = (delivery.acceptor, blocked.ballot());
+    let (id, ballot) = (call.delivery.acceptor, blocked.ballot());
     let duty = match blocked {
         AcceptorRequest::P1a(_) => "promise it".to_owned(),
         AcceptorRequest::P2a(pvalue) => {
@@ -192,13 +199,12 @@ fn describe_needless_refusal(
 }
 
 /// Compares a call of `choose` with the paper's `pmax`.
-pub(super) fn compare_choose_with_pmax(pick: &ChooseResult) -> CallComparison {
-    let highest = pick.call.highest_pvalue();
+pub(super) fn compare_choose_with_pmax(pick: &ChooseResult) -> Vec<ReportLine> {
     let PValue {
         ballot,
         command,
         slot,
-    } = highest;
+    } = pick.call.highest_pvalue();
     let pair = |vote: &PValue| {
         format!(
             "({}, {})",
@@ -213,14 +219,13 @@ pub(super) fn compare_choose_with_pmax(pick: &ChooseResult) -> CallComparison {
          chosen. The leader must propose {command}, not {}.",
         pick.command
     );
-    CallComparison {
-        call: format!("choose({wanted}, [{}])", accepted.join(", ")),
-        returned: python_command(pick.command),
-        expected: python_command(command),
-        remark: None,
-        trace: pick.trace.clone(),
-        mistake: (pick.command != command).then_some(mistake),
-    }
+    report_call(
+        &format!("choose({wanted}, [{}])", accepted.join(", ")),
+        &python_command(pick.command),
+        &python_command(command),
+        &pick.trace,
+        (pick.command != command).then_some(mistake),
+    )
 }
 
 /// Formats a pvalue as "A for slot 1 in ballot 0.1".

@@ -1,87 +1,23 @@
-//! Runs schedules against a program, and checks agreement and progress.
+//! Runs schedules in the simulator, and checks agreement and progress.
 //!
-//! This model of leaders and scouts is much smaller and faster than the simulator. Runs advance in
-//! lockstep, so that one round trip to the program serves a whole batch of them.
+//! A run pauses whenever it needs the student's code, so that one round trip to the program serves
+//! a whole batch of runs.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue, Slot};
+use crate::protocol::{Ballot, CommandId, Effects, Leader, LeaderId, Message, PValue, Role, Slot};
+use crate::sim::process_override::AcceptorRequest;
+use crate::sim::{self, Action, Envelope, History, NotEnabled, World};
 
 use super::program::{
-    AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
-    ReferenceProgram, StudentProgram, StudentRole, TraceMode, Traced,
+    AcceptorCall, ChooseCall, ProgramError, StudentProgram, StudentRole, TraceMode,
+};
+use super::record::{
+    AcceptorCallRecord, ChooseResult, Delivery, ExecutedSchedule, RecordedStep, TestFailure,
 };
 use super::schedule::{Event, EventKind, Schedule};
 
-/// The property that a run violates.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TestFailure {
-    /// Two commands are chosen for one slot, in this order.
-    Disagreement(PValue, PValue),
-    /// An uncontested ballot is not adopted.
-    NotAdopted(Ballot),
-    /// A proposal of an uncontested ballot is not accepted by a majority.
-    NotChosen(PValue),
-}
-
-impl TestFailure {
-    /// Returns `true` if this violates safety rather than progress.
-    pub fn violates_agreement(self) -> bool {
-        matches!(self, Self::Disagreement(..))
-    }
-}
-
-/// The result of running a schedule.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct ExecutedSchedule {
-    /// The events that were executed. Execution stops early if agreement is violated.
-    pub(super) schedule: Schedule,
-    /// One entry for each event of `schedule`.
-    pub(super) outcomes: Vec<Outcome>,
-    pub(super) failure: Option<TestFailure>,
-}
-
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Outcome {
-    Election {
-        /// Whether a restart made the leader forget any proposals.
-        restarted: bool,
-        /// All of the leader's proposals.
-        proposals: BTreeMap<Slot, CommandId>,
-    },
-    Delivery(AcceptorCallRecord),
-}
-
-/// A call to an acceptor, with its reply and its consequences.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct AcceptorCallRecord {
-    pub(super) acceptor: AcceptorId,
-    pub(super) request: AcceptorRequest,
-    pub(super) reply: Option<AcceptorReply>,
-    pub(super) trace: CallTrace,
-    /// Whether the reply is a promise that a scout received.
-    pub(super) reaches_scout: bool,
-    /// The calls of `choose`, if this promise completed a majority.
-    pub(super) choose_results: Vec<ChooseResult>,
-}
-
-impl AcceptorCallRecord {
-    /// Returns `true` if the acceptor promised or accepted.
-    pub(super) fn is_granted(&self) -> bool {
-        let ballot_num = self.reply.as_ref().and_then(|reply| reply.ballot_num);
-        ballot_num == Some(self.request.ballot())
-    }
-}
-
-/// A call to `choose`, with its return value.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct ChooseResult {
-    pub(super) call: ChooseCall,
-    pub(super) command: CommandId,
-    pub(super) trace: CallTrace,
-}
-
-/// The program under test and its role. The paper's implementation plays the other role.
+/// The program under test and its role. The simulator plays the other role.
 pub(super) struct ProgramUnderTest<'a> {
     pub(super) program: &'a mut dyn StudentProgram,
     pub(super) role: StudentRole,
@@ -95,315 +31,279 @@ impl ProgramUnderTest<'_> {
         tracing: TraceMode,
     ) -> Result<Vec<ExecutedSchedule>, ProgramError> {
         self.program.reset(tracing);
-        let mut paper = ReferenceProgram::default();
-        let (acceptors, leader): (&mut dyn StudentProgram, &mut dyn StudentProgram) =
+        let mut runs: Vec<_> = schedules.iter().map(Run::new).collect();
+        while !runs.iter().all(Run::is_finished) {
             match self.role {
-                StudentRole::Acceptor => (self.program, &mut paper),
-                StudentRole::Leader => (&mut paper, self.program),
-            };
+                StudentRole::Acceptor => self.make_next_acceptor_calls(&mut runs)?,
+                StudentRole::Leader => self.make_next_choose_calls(&mut runs)?,
+            }
+        }
+        Ok(runs.into_iter().map(Run::into_executed_schedule).collect())
+    }
 
-        let mut runs = Vec::new();
-        let mut objects = 0;
-        for schedule in schedules {
-            runs.push(ScheduleRunner::new(schedule, objects));
-            objects += usize::from(schedule.acceptors);
-        }
-        while runs.iter().any(|run| !run.remaining.is_empty()) {
-            let calls: Vec<_> = runs
-                .iter()
-                .flat_map(ScheduleRunner::pending_acceptor_calls)
-                .collect();
-            let mut replies = acceptors.call_acceptors(&calls)?.into_iter();
-            for run in &mut runs {
-                run.apply_acceptor_replies(&mut replies);
+    fn make_next_acceptor_calls(&mut self, runs: &mut [Run<'_>]) -> Result<(), ProgramError> {
+        let mut paused = Vec::new();
+        let mut calls = Vec::new();
+        let mut first_object = 0;
+        for run in runs {
+            let acceptors = usize::from(run.schedule.acceptors);
+            if let Some(delivery) = run.advance_to_delivery()? {
+                calls.push(AcceptorCall {
+                    object: first_object + usize::from(delivery.acceptor),
+                    request: delivery.request,
+                });
+                paused.push((run, delivery));
             }
-            let calls: Vec<_> = runs
-                .iter()
-                .flat_map(ScheduleRunner::pending_choose_calls)
-                .cloned()
-                .collect();
-            let mut commands = leader.call_choose(&calls)?.into_iter();
-            for run in &mut runs {
-                run.apply_choose_results(&mut commands);
+            first_object += acceptors;
+        }
+        let replies = self.program.call_acceptors(&calls)?;
+        for ((run, delivery), (reply, trace)) in paused.into_iter().zip(replies) {
+            let call = RecordedStep::AcceptorCall(AcceptorCallRecord {
+                delivery,
+                reply,
+                trace,
+            });
+            if let Some(promise) = run.deliver(delivery, call)? {
+                run.apply(RecordedStep::Plain(Action::Deliver(promise)))?;
             }
         }
-        Ok(runs
-            .into_iter()
-            .map(ScheduleRunner::into_executed_schedule)
-            .collect())
+        Ok(())
+    }
+
+    fn make_next_choose_calls(&mut self, runs: &mut [Run<'_>]) -> Result<(), ProgramError> {
+        let mut paused = Vec::new();
+        let mut calls = Vec::new();
+        for run in runs {
+            if let Some(adoption) = run.advance_to_adoption()? {
+                calls.extend_from_slice(&adoption.calls);
+                paused.push((run, adoption));
+            }
+        }
+        let mut commands = self.program.call_choose(&calls)?.into_iter();
+        for (run, adoption) in paused {
+            let answered = adoption.calls.into_iter().zip(&mut commands);
+            let results = answered.map(|(call, (command, trace))| ChooseResult {
+                call,
+                command,
+                trace,
+            });
+            run.apply(RecordedStep::ChooseCalls {
+                leader: adoption.leader,
+                promise: adoption.promise,
+                results: results.collect(),
+            })?;
+        }
+        Ok(())
     }
 }
 
-#[derive(Default)]
-struct Leader {
-    proposals: BTreeMap<Slot, CommandId>,
-    scout: Option<Scout>,
-}
-
-struct Scout {
-    ballot: Ballot,
-    promised: BTreeSet<AcceptorId>,
-    pvalues: BTreeSet<PValue>,
-}
-
-/// A ballot that a majority has promised, and whose leader is waiting for `choose`.
+/// A promise that will complete a majority, and the calls of `choose` that its leader then makes.
 struct Adoption {
-    ballot: Ballot,
-    /// Index of the outcome that completed the majority.
-    outcome: usize,
+    leader: LeaderId,
+    promise: Envelope,
     calls: Vec<ChooseCall>,
 }
 
-struct ScheduleRunner<'a> {
+/// A schedule that is being executed. For speed, it has a history but no monitor.
+struct Run<'a> {
     schedule: &'a Schedule,
     remaining: &'a [Event],
-    /// The object id of acceptor 0.
-    first_object: usize,
-    leaders: BTreeMap<LeaderId, Leader>,
-    adoption: Option<Adoption>,
-    /// The p2a messages that each adopted ballot has sent.
-    proposed: BTreeMap<Ballot, BTreeMap<Slot, CommandId>>,
-    votes: BTreeSet<(PValue, AcceptorId)>,
-    /// The first pvalue that was chosen in each slot.
-    chosen: BTreeMap<Slot, PValue>,
-    events: Vec<Event>,
-    outcomes: Vec<Outcome>,
-    failure: Option<TestFailure>,
+    world: World,
+    history: History,
+    executed: Vec<Event>,
+    steps: Vec<RecordedStep>,
+    disagreement: Option<TestFailure>,
 }
 
-impl<'a> ScheduleRunner<'a> {
-    fn new(schedule: &'a Schedule, first_object: usize) -> Self {
+impl<'a> Run<'a> {
+    fn new(schedule: &'a Schedule) -> Self {
+        let world = World::new(&schedule.setup()).expect("a schedule's cluster is valid");
         Self {
             schedule,
             remaining: &schedule.events,
-            first_object,
-            leaders: BTreeMap::new(),
-            adoption: None,
-            proposed: BTreeMap::new(),
-            votes: BTreeSet::new(),
-            chosen: BTreeMap::new(),
-            events: Vec::new(),
-            outcomes: Vec::new(),
-            failure: None,
+            history: History::new(world.context()),
+            world,
+            executed: Vec::new(),
+            steps: Vec::new(),
+            disagreement: None,
         }
     }
 
-    /// Returns the next events whose calls are known in advance. They end with the p1a messages
-    /// of one ballot, since the replies to those determine the p2a messages that follow.
-    fn next_event_batch(&self) -> &'a [Event] {
-        let same_segment = |event: &Event, next: &Event| {
-            !event.is_p1a() || next.is_p1a() && next.ballot == event.ballot
-        };
-        let mut segments = self.remaining.chunk_by(same_segment);
-        segments.next().unwrap_or_default()
+    fn is_finished(&self) -> bool {
+        self.remaining.is_empty()
     }
 
-    /// Returns the message that `event` delivers, or `None` if there is no such message.
-    fn request_for_event(&self, event: &Event) -> Option<(AcceptorId, AcceptorRequest)> {
-        let ballot = event.ballot;
-        match event.kind {
-            EventKind::Elect { .. } => None,
-            EventKind::P1a { acceptor, .. } => Some((acceptor, AcceptorRequest::P1a(ballot))),
-            EventKind::P2a { acceptor, slot } => {
-                let command = *self.proposed.get(&ballot)?.get(&slot)?;
-                let pvalue = PValue {
-                    slot,
-                    ballot,
-                    command,
-                };
-                Some((acceptor, AcceptorRequest::P2a(pvalue)))
-            }
-        }
-    }
-
-    fn pending_acceptor_calls(&self) -> impl Iterator<Item = AcceptorCall> {
-        self.next_event_batch().iter().filter_map(|event| {
-            let (acceptor, request) = self.request_for_event(event)?;
-            let object = self.first_object + usize::from(acceptor);
-            Some(AcceptorCall { object, request })
-        })
-    }
-
-    /// Applies the current segment, taking one of `replies` for each of its calls.
-    fn apply_acceptor_replies(
-        &mut self,
-        replies: &mut impl Iterator<Item = Traced<Option<AcceptorReply>>>,
-    ) {
-        let segment = self.next_event_batch();
-        self.remaining = &self.remaining[segment.len()..];
-        for event in segment {
-            let delivery = self.request_for_event(event).map(|(acceptor, request)| {
-                let (reply, trace) = replies.next().expect("one result per call");
-                AcceptorCallRecord {
-                    acceptor,
-                    request,
-                    reply,
-                    trace,
-                    reaches_scout: false,
-                    choose_results: Vec::new(),
+    /// Executes events until a p1a or p2a is about to arrive, or the run ends.
+    fn advance_to_delivery(&mut self) -> Result<Option<Delivery>, NotEnabled> {
+        while let Some(event) = self.remaining.split_off_first() {
+            if let EventKind::Elect {
+                restart, proposals, ..
+            } = &event.kind
+            {
+                self.executed.push(event.clone());
+                self.start_election(event.ballot, *restart, proposals)?;
+            } else if let Some(delivery) = self.delivery_for(event) {
+                self.executed.push(event.clone());
+                if (self.remaining.iter()).any(|later| later.delivers_same_message(event)) {
+                    self.apply(RecordedStep::Plain(Action::Duplicate(delivery.envelope())))?;
                 }
-            });
-            // After a failure the replies are still taken, because those of other runs come next.
-            if self.failure.is_none() {
-                self.apply_event(event, delivery);
+                return Ok(Some(delivery));
             }
         }
-        if self.failure.is_some() {
-            self.remaining = &[];
-        }
+        Ok(None)
     }
 
-    /// Applies an election or a `delivery`. A p2a that was never sent has none, and is skipped.
-    fn apply_event(&mut self, event: &Event, delivery: Option<AcceptorCallRecord>) {
-        let outcome = if let EventKind::Elect {
-            restart, proposals, ..
-        } = &event.kind
-        {
-            self.start_election(event.ballot, *restart, proposals)
-        } else if let Some(delivery) = delivery {
-            self.handle_acceptor_reply(&event.kind, delivery)
-        } else {
-            return;
-        };
-        self.events.push(event.clone());
-        self.outcomes.push(outcome);
+    /// Executes events with the paper's acceptors until a leader needs `choose`, or the run ends.
+    fn advance_to_adoption(&mut self) -> Result<Option<Adoption>, NotEnabled> {
+        while let Some(delivery) = self.advance_to_delivery()? {
+            let step = RecordedStep::Plain(Action::Deliver(delivery.envelope()));
+            let Some(promise) = self.deliver(delivery, step)? else {
+                continue;
+            };
+            let leader = delivery.request.ballot().leader;
+            let calls = self.choose_calls_after(leader, &promise);
+            if !calls.is_empty() {
+                return Ok(Some(Adoption {
+                    leader,
+                    promise,
+                    calls,
+                }));
+            }
+            self.apply(RecordedStep::Plain(Action::Deliver(promise)))?;
+        }
+        Ok(None)
     }
 
     fn start_election(
         &mut self,
         ballot: Ballot,
         restart: bool,
-        new: &BTreeMap<Slot, CommandId>,
-    ) -> Outcome {
-        let leader = self.leaders.entry(ballot.leader).or_default();
-        let restarted = restart && !leader.proposals.is_empty();
-        if restarted {
-            leader.proposals.clear();
+        proposals: &BTreeMap<Slot, CommandId>,
+    ) -> Result<(), NotEnabled> {
+        if restart && !self.leader(ballot.leader).proposals.is_empty() {
+            self.apply(RecordedStep::Plain(Action::Restart(ballot.leader.into())))?;
         }
-        for (&slot, &command) in new {
-            leader.proposals.entry(slot).or_insert(command);
-        }
-        leader.scout = Some(Scout {
-            ballot,
-            promised: BTreeSet::new(),
-            pvalues: BTreeSet::new(),
-        });
-        Outcome::Election {
-            restarted,
-            proposals: leader.proposals.clone(),
-        }
+        let proposals = proposals.clone();
+        self.apply(RecordedStep::Election { ballot, proposals })?;
+        Ok(())
     }
 
-    fn handle_acceptor_reply(
-        &mut self,
-        kind: &EventKind,
-        mut delivery: AcceptorCallRecord,
-    ) -> Outcome {
-        let reply_lost = matches!(kind, EventKind::P1a { reply_lost, .. } if *reply_lost);
-        if delivery.is_granted() && !reply_lost {
-            match delivery.request {
-                AcceptorRequest::P1a(_) => {
-                    delivery.reaches_scout = self.deliver_promise_to_scout(&delivery);
-                }
-                AcceptorRequest::P2a(pvalue) => self.count_vote(pvalue, delivery.acceptor),
+    /// Returns the delivery that `event` asks for, or `None` if no such message has been sent.
+    fn delivery_for(&self, event: &Event) -> Option<Delivery> {
+        let ballot = event.ballot;
+        match event.kind {
+            EventKind::Elect { .. } => None,
+            EventKind::P1a {
+                acceptor,
+                reply_lost,
+            } => {
+                let leader = self.leader(ballot.leader);
+                Some(Delivery {
+                    acceptor,
+                    request: AcceptorRequest::P1a(ballot),
+                    promise_reaches_scout: !reply_lost
+                        && leader.ballot_num == ballot
+                        && leader.is_scouting(),
+                })
+            }
+            EventKind::P2a { acceptor, slot } => {
+                let mut sent = self.history.commanders_in_slot(slot);
+                let (&pvalue, _) = sent.find(|(pvalue, _)| pvalue.ballot == ballot)?;
+                Some(Delivery {
+                    acceptor,
+                    request: AcceptorRequest::P2a(pvalue),
+                    promise_reaches_scout: false,
+                })
             }
         }
-        Outcome::Delivery(delivery)
     }
 
-    /// Passes a promise to its scout. Returns `false` if that scout is no longer running.
-    fn deliver_promise_to_scout(&mut self, promise: &AcceptorCallRecord) -> bool {
-        let ballot = promise.request.ballot();
-        let leader = self.leaders.entry(ballot.leader).or_default();
-        let Some(mut scout) = leader.scout.take_if(|scout| scout.ballot == ballot) else {
-            return false;
-        };
-        scout.promised.insert(promise.acceptor);
-        let reported = promise.reply.iter().flat_map(|reply| &reply.accepted);
-        scout.pvalues.extend(reported);
-        if scout.promised.len() < self.schedule.majority_size() {
-            leader.scout = Some(scout);
-            return true;
+    /// Applies `step`, which carries out `delivery`. Returns the promise that is to be delivered
+    /// next, if any. All other replies are lost.
+    fn deliver(
+        &mut self,
+        delivery: Delivery,
+        step: RecordedStep,
+    ) -> Result<Option<Envelope>, NotEnabled> {
+        let events = self.apply(step)?;
+        if let AcceptorRequest::P2a(vote) = delivery.request {
+            self.stop_if_agreement_is_violated(vote);
         }
+        let ballot = Some(delivery.request.ballot());
+        let mut replies = events.iter().filter_map(sim::Event::sent_message);
+        let promise = replies.find(|reply| reply.message.ballot() == ballot);
+        Ok(promise.filter(|_| delivery.promise_reaches_scout).cloned())
+    }
 
-        let pvalues = Vec::from_iter(scout.pvalues);
+    /// Returns a call for each slot that the scout reports on receiving `promise`.
+    fn choose_calls_after(&self, leader: LeaderId, promise: &Envelope) -> Vec<ChooseCall> {
+        let mut leader = self.leader(leader).clone();
+        let mut effects = Effects::default();
+        let ctx = self.world.context();
+        leader.handle(ctx, promise.from, &promise.message, &mut effects);
+        let Some((_, Message::Adopted { pvalues, .. })) = effects.sent.last() else {
+            return Vec::new();
+        };
+        let pvalues: Vec<_> = pvalues.iter().copied().collect();
         let calls = pvalues.chunk_by(|a, b| a.slot == b.slot).map(|reported| {
             let mut accepted = reported.to_vec();
             accepted.sort_by_key(|pvalue| self.schedule.pvalue_sort_key(pvalue.ballot));
             let wanted = leader.proposals.get(&reported[0].slot).copied();
             ChooseCall { wanted, accepted }
         });
-        self.adoption = Some(Adoption {
-            ballot,
-            outcome: self.outcomes.len(),
-            calls: calls.collect(),
-        });
-        true
+        calls.collect()
     }
 
-    fn pending_choose_calls(&self) -> impl Iterator<Item = &ChooseCall> {
-        self.adoption.iter().flat_map(|adoption| &adoption.calls)
+    fn apply(&mut self, step: RecordedStep) -> Result<Vec<sim::Event>, NotEnabled> {
+        let events = step.apply_to(&mut self.world)?;
+        self.history.record_events(&events);
+        self.steps.push(step);
+        Ok(events)
     }
 
-    /// Sends the p2a messages of a newly adopted ballot, taking one of `commands` for each of its
-    /// calls of `choose`.
-    fn apply_choose_results(&mut self, commands: &mut impl Iterator<Item = Traced<CommandId>>) {
-        let Some(adoption) = self.adoption.take() else {
-            return;
-        };
-        let leader = self.leaders.entry(adoption.ballot.leader).or_default();
-        for (call, (command, trace)) in adoption.calls.into_iter().zip(commands) {
-            leader.proposals.insert(call.highest_pvalue().slot, command);
-            if let Outcome::Delivery(delivery) = &mut self.outcomes[adoption.outcome] {
-                delivery.choose_results.push(ChooseResult {
-                    call,
-                    command,
-                    trace,
-                });
-            }
-        }
-        let proposals = leader.proposals.clone();
-        self.proposed.insert(adoption.ballot, proposals);
+    fn leader(&self, id: LeaderId) -> &Leader {
+        &self.world.leaders()[usize::from(id)].state
     }
 
-    fn count_vote(&mut self, pvalue: PValue, acceptor: AcceptorId) {
-        self.votes.insert((pvalue, acceptor));
-        if !self.is_chosen(pvalue) {
+    fn stop_if_agreement_is_violated(&mut self, vote: PValue) {
+        if !self.history.is_chosen(&vote) {
             return;
         }
-        let first = *self.chosen.entry(pvalue.slot).or_insert(pvalue);
-        if first.command != pvalue.command {
-            self.failure = Some(TestFailure::Disagreement(first, pvalue));
+        let mut chosen = self.history.chosen_commands_in_slot(vote.slot);
+        if let Some((command, ballot)) = chosen.find(|(command, _)| *command != vote.command) {
+            let first = PValue {
+                ballot,
+                command,
+                ..vote
+            };
+            self.disagreement = Some(TestFailure::Disagreement(first, vote));
+            self.remaining = &[];
         }
-    }
-
-    fn is_chosen(&self, pvalue: PValue) -> bool {
-        let voters = (pvalue, AcceptorId(0))..=(pvalue, AcceptorId(u8::MAX));
-        self.votes.range(voters).count() >= self.schedule.majority_size()
     }
 
     fn find_progress_failure(&self) -> Option<TestFailure> {
         let (ballot, slots) = self.schedule.uncontested_ballot_and_slots()?;
-        let Some(proposals) = self.proposed.get(&ballot) else {
+        let leader = self.leader(ballot.leader);
+        if !leader.active {
             return Some(TestFailure::NotAdopted(ballot));
-        };
-        let mut pvalues = proposals.iter().map(|(&slot, &command)| PValue {
-            slot,
-            ballot,
-            command,
+        }
+        let mut proposed = leader.commanders.keys().copied();
+        let stuck = proposed.find(|pvalue| {
+            pvalue.ballot == ballot
+                && slots.contains(&pvalue.slot)
+                && !self.history.is_chosen(pvalue)
         });
-        let stuck = pvalues.find(|pvalue| slots.contains(&pvalue.slot) && !self.is_chosen(*pvalue));
         stuck.map(TestFailure::NotChosen)
     }
 
     fn into_executed_schedule(self) -> ExecutedSchedule {
         ExecutedSchedule {
-            failure: self.failure.or_else(|| self.find_progress_failure()),
+            failure: self.disagreement.or_else(|| self.find_progress_failure()),
             schedule: Schedule {
-                events: self.events,
+                events: self.executed,
                 ..*self.schedule
             },
-            outcomes: self.outcomes,
+            steps: self.steps,
         }
     }
 }

@@ -1,16 +1,18 @@
 //! Tests a student's acceptor or leader with seeded random runs.
 //!
-//! [`test_program`] generates schedules, runs them against a [`StudentProgram`], and shrinks the
-//! first failure. Only return values matter, and only agreement and progress decide the verdict.
-//! A [`StudentCounterexample`] carries the recorded return values, so viewing it needs no running
-//! program.
+//! [`test_program`] generates schedules, runs them in the simulator with a [`StudentProgram`] in
+//! place of the acceptors or of `pmax`, and shrinks the first failure. Only return values matter,
+//! and only agreement and progress decide the verdict. A [`StudentCounterexample`] carries the
+//! recorded return values, so viewing it needs no running program.
 
 mod compare;
 mod counterexample;
 mod execute;
 mod generate;
 mod program;
+mod record;
 mod replay;
+mod report;
 mod schedule;
 mod search;
 mod shrink;
@@ -18,13 +20,14 @@ mod status;
 
 use std::collections::BTreeSet;
 
-pub use compare::CallComparison;
-pub use counterexample::{ReportLine, ReportLineKind, StudentCounterexample};
-pub use execute::TestFailure;
+pub use crate::sim::process_override::{AcceptorReply, AcceptorRequest};
+pub use counterexample::StudentCounterexample;
 pub use program::{
-    AcceptorCall, AcceptorReply, AcceptorRequest, CallTrace, ChooseCall, ProgramError,
-    StudentProgram, StudentRole, TraceMode, Traced,
+    AcceptorCall, CallTrace, ChooseCall, ProgramError, StudentProgram, StudentRole, TraceMode,
+    Traced,
 };
+pub use record::TestFailure;
+pub use report::{ReportLine, ReportLineKind};
 pub use status::{PassSummary, TestProgress, TestStatus, TestVerdict};
 
 use execute::ProgramUnderTest;
@@ -62,7 +65,7 @@ pub fn test_program(
         let mut subject = ProgramUnderTest { program, role };
         let mut report = |tried| on_progress(TestProgress { role, tried, total });
         if let Some(failing) = find_failure(&mut subject, plan.seed, total, &mut report)? {
-            let counterexample = StudentCounterexample::new(role, &failing);
+            let counterexample = StudentCounterexample::new(role, &failing)?;
             return Ok(TestVerdict::Failed(Box::new(counterexample)));
         }
     }

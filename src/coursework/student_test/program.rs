@@ -1,11 +1,12 @@
 //! The interface between the tester and a student's code.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde::Deserialize;
 
-use crate::protocol::{Ballot, CommandId, PValue};
+use crate::protocol::{CommandId, PValue};
+use crate::sim::NotEnabled;
+use crate::sim::process_override::{AcceptorReply, AcceptorRequest};
 
 /// The part of Paxos that a student implements.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize, strum::Display)]
@@ -19,25 +20,6 @@ pub enum StudentRole {
     Leader,
 }
 
-/// A message for an acceptor.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum AcceptorRequest {
-    /// A scout asks for a promise.
-    P1a(Ballot),
-    /// A commander asks for a vote.
-    P2a(PValue),
-}
-
-impl AcceptorRequest {
-    /// Returns the sender's ballot. A reply with the same ballot grants the request.
-    pub fn ballot(self) -> Ballot {
-        match self {
-            Self::P1a(ballot) => ballot,
-            Self::P2a(pvalue) => pvalue.ballot,
-        }
-    }
-}
-
 /// A call of `p1a` or `p2a` on one acceptor object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AcceptorCall {
@@ -45,15 +27,6 @@ pub struct AcceptorCall {
     pub object: usize,
     /// The method and its arguments.
     pub request: AcceptorRequest,
-}
-
-/// The return value of `p1a` or `p2a`.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct AcceptorReply {
-    /// The acceptor's `ballot_num`, or `None` for the initial ballot, `(-1, -1)`.
-    pub ballot_num: Option<Ballot>,
-    /// The pvalues that `p1a` reports. Empty for `p2a`.
-    pub accepted: Vec<PValue>,
 }
 
 /// A call of `choose` for one slot.
@@ -157,55 +130,9 @@ pub enum ProgramError {
     /// The test was canceled because its result is no longer needed.
     #[error("the test was canceled")]
     Canceled,
-}
-
-/// The reference implementation: the paper's acceptor (Fig. 4) and `pmax`. It plays the role that
-/// is not under test.
-#[derive(Debug, Default)]
-pub(super) struct ReferenceProgram {
-    acceptors: BTreeMap<usize, (Option<Ballot>, BTreeSet<PValue>)>,
-}
-
-impl ReferenceProgram {
-    fn handle_acceptor_call(&mut self, call: AcceptorCall) -> AcceptorReply {
-        let (ballot_num, accepted) = self.acceptors.entry(call.object).or_default();
-        let mut reported = Vec::new();
-        match call.request {
-            AcceptorRequest::P1a(ballot) => {
-                *ballot_num = Some(ballot).max(*ballot_num);
-                reported.extend(accepted.iter());
-            }
-            AcceptorRequest::P2a(pvalue) if Some(pvalue.ballot) == *ballot_num => {
-                accepted.insert(pvalue);
-            }
-            AcceptorRequest::P2a(_) => {}
-        }
-        AcceptorReply {
-            ballot_num: *ballot_num,
-            accepted: reported,
-        }
-    }
-}
-
-impl StudentProgram for ReferenceProgram {
-    fn reset(&mut self, _tracing: TraceMode) {
-        self.acceptors.clear();
-    }
-
-    fn call_acceptors(
-        &mut self,
-        calls: &[AcceptorCall],
-    ) -> Result<Vec<Traced<Option<AcceptorReply>>>, ProgramError> {
-        let reply =
-            |call: &AcceptorCall| (Some(self.handle_acceptor_call(*call)), CallTrace::default());
-        Ok(calls.iter().map(reply).collect())
-    }
-
-    fn call_choose(
-        &mut self,
-        calls: &[ChooseCall],
-    ) -> Result<Vec<Traced<CommandId>>, ProgramError> {
-        let choose = |call: &ChooseCall| (call.highest_pvalue().command, CallTrace::default());
-        Ok(calls.iter().map(choose).collect())
-    }
+    /// The simulator refused a step that the tester planned or recorded.
+    #[error(
+        "the tester tried an impossible step ({0}). This is a bug in Paxoscope, not in your code"
+    )]
+    ImpossibleStep(#[from] NotEnabled),
 }

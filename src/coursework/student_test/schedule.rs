@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::protocol::{AcceptorId, Ballot, CommandId, Slot};
+use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId, Slot};
+use crate::sim::Setup;
 
 /// The inputs of a run. They don't depend on the student's code, so a schedule can be edited and
 /// run again. A message that no event delivers is lost.
@@ -45,8 +46,15 @@ impl Event {
         matches!(self.kind, EventKind::Elect { .. })
     }
 
-    pub(super) fn is_p1a(&self) -> bool {
-        matches!(self.kind, EventKind::P1a { .. })
+    /// Returns `true` if both events deliver a copy of one message.
+    pub(super) fn delivers_same_message(&self, other: &Self) -> bool {
+        let p2a_slot = |event: &Self| match event.kind {
+            EventKind::P2a { slot, .. } => Some(slot),
+            _ => None,
+        };
+        self.ballot == other.ballot
+            && self.acceptor() == other.acceptor()
+            && p2a_slot(self) == p2a_slot(other)
     }
 
     /// Returns the receiver, if this is a delivery.
@@ -59,8 +67,31 @@ impl Event {
 }
 
 impl Schedule {
-    pub(super) fn majority_size(&self) -> usize {
-        usize::from(self.acceptors) / 2 + 1
+    /// Returns the setup of a cluster that has every process that the events refer to.
+    pub(super) fn setup(&self) -> Setup {
+        let leaders = self.ballots().map(|ballot| ballot.leader.0 + 1);
+        Setup {
+            cluster: Cluster {
+                acceptors: self.acceptors,
+                leaders: leaders.max().unwrap_or(1),
+                replicas: 1,
+                clients: 0,
+                ..Cluster::default()
+            },
+            ..Setup::default()
+        }
+    }
+
+    /// Returns every proposal as the index of its election, its slot and its command.
+    pub(super) fn proposals(&self) -> impl Iterator<Item = (usize, Slot, CommandId)> {
+        self.events.iter().enumerate().flat_map(|(index, event)| {
+            let proposals = match &event.kind {
+                EventKind::Elect { proposals, .. } => Some(proposals),
+                _ => None,
+            };
+            let proposals = proposals.into_iter().flatten();
+            proposals.map(move |(&slot, &command)| (index, slot, command))
+        })
     }
 
     /// Returns the ballots in the order of their elections.
@@ -126,6 +157,7 @@ impl Schedule {
             };
         }
         receivers.retain(|_, receivers| receivers.is_superset(&quorum));
-        (quorum.len() >= self.majority_size()).then(|| (ballot, receivers.into_keys().collect()))
+        let is_majority = quorum.len() > usize::from(self.acceptors) / 2;
+        is_majority.then(|| (ballot, receivers.into_keys().collect()))
     }
 }

@@ -3,11 +3,13 @@
 use std::slice;
 
 use crate::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
+use crate::sim::process_override::AcceptorRequest;
 use crate::sim::rng::Rng;
 
-use super::execute::{ExecutedSchedule, ProgramUnderTest};
+use super::execute::ProgramUnderTest;
 use super::generate::random_schedule;
-use super::program::{AcceptorCall, AcceptorRequest, ProgramError, StudentProgram, TraceMode};
+use super::program::{AcceptorCall, ProgramError, StudentProgram, TraceMode};
+use super::record::ExecutedSchedule;
 use super::schedule::Schedule;
 use super::shrink::{Complexity, shrink};
 

@@ -5,8 +5,9 @@ use std::mem::discriminant;
 
 use crate::protocol::{AcceptorId, Ballot, CommandId, LeaderId, Slot};
 
-use super::execute::{ExecutedSchedule, Outcome, ProgramUnderTest};
+use super::execute::ProgramUnderTest;
 use super::program::{ProgramError, TraceMode};
+use super::record::ExecutedSchedule;
 use super::schedule::{Event, EventKind, Schedule};
 
 /// Number of candidates that are run in one batch.
@@ -16,7 +17,7 @@ const BATCH_SIZE: usize = 24;
 const PASSES: [fn(&Schedule) -> Vec<Schedule>; 7] = [
     candidates_with_fewer_slots,
     candidates_with_fewer_elections,
-    candidates_with_fewer_acceptors,
+    candidates_without_two_acceptors,
     candidates_with_fewer_deliveries,
     candidates_with_simpler_election,
     candidates_with_smaller_numbers,
@@ -30,36 +31,26 @@ pub(super) struct Complexity {
     proposals: usize,
     /// Sum of all rounds and of the numbers of all leaders, slots and commands.
     magnitude: u64,
-    /// Number of times that consecutive events belong to different ballots.
-    ballot_switches: usize,
+    /// Number of groups of consecutive events that belong to one ballot.
+    ballot_groups: usize,
 }
 
 impl Complexity {
     pub(super) fn measure(execution: &ExecutedSchedule) -> Self {
-        let events = &execution.schedule.events;
-        let switches = |pair: &&[Event]| pair[0].ballot != pair[1].ballot;
-        let mut complexity = Self {
-            steps: events.len(),
-            proposals: 0,
-            magnitude: 0,
-            ballot_switches: events.windows(2).filter(switches).count(),
-        };
-        for (event, outcome) in events.iter().zip(&execution.outcomes) {
-            // A restart, and a promise that arrives, are steps of their own in the simulator.
-            complexity.steps += usize::from(match outcome {
-                Outcome::Election { restarted, .. } => *restarted,
-                Outcome::Delivery(delivery) => delivery.reaches_scout,
-            });
-            if let EventKind::Elect { proposals, .. } = &event.kind {
-                complexity.proposals += proposals.len();
-                let ballot = event.ballot;
-                complexity.magnitude += u64::from(ballot.seqnum) + u64::from(ballot.leader.0);
-                for (slot, command) in proposals {
-                    complexity.magnitude += u64::from(slot.0) + u64::from(command.0);
-                }
-            }
+        let schedule = &execution.schedule;
+        let ballots =
+            (schedule.ballots()).flat_map(|ballot| [ballot.seqnum, ballot.leader.0.into()]);
+        let proposals =
+            (schedule.proposals()).flat_map(|(_, slot, command)| [slot.0, command.0.into()]);
+        Self {
+            steps: execution.steps.len(),
+            proposals: schedule.proposals().count(),
+            magnitude: ballots.chain(proposals).map(u64::from).sum(),
+            ballot_groups: schedule
+                .events
+                .chunk_by(|a, b| a.ballot == b.ballot)
+                .count(),
         }
-        complexity
     }
 }
 
@@ -117,24 +108,8 @@ fn map_events(schedule: &Schedule, mut edit: impl FnMut(&mut Event)) -> Schedule
     })
 }
 
-/// Returns every proposal as the index of its election, its slot and its command.
-fn all_proposals(schedule: &Schedule) -> Vec<(usize, Slot, CommandId)> {
-    let mut all = Vec::new();
-    for (index, event) in schedule.events.iter().enumerate() {
-        if let EventKind::Elect { proposals, .. } = &event.kind {
-            all.extend(
-                proposals
-                    .iter()
-                    .map(|(slot, command)| (index, *slot, *command)),
-            );
-        }
-    }
-    all
-}
-
 fn proposed_slots(schedule: &Schedule) -> BTreeSet<Slot> {
-    let proposals = all_proposals(schedule).into_iter();
-    proposals.map(|(_, slot, _)| slot).collect()
+    schedule.proposals().map(|(_, slot, _)| slot).collect()
 }
 
 /// A p2a for a slot without proposals is never sent, so removing the proposals is enough.
@@ -160,7 +135,7 @@ fn candidates_with_fewer_elections(schedule: &Schedule) -> Vec<Schedule> {
 }
 
 /// Reduces five acceptors to three, in every possible way.
-fn candidates_with_fewer_acceptors(schedule: &Schedule) -> Vec<Schedule> {
+fn candidates_without_two_acceptors(schedule: &Schedule) -> Vec<Schedule> {
     if schedule.acceptors <= 3 {
         return Vec::new();
     }
@@ -208,7 +183,7 @@ fn candidates_with_fewer_deliveries(schedule: &Schedule) -> Vec<Schedule> {
 /// Removes a restart or a proposal, or reassigns a ballot to another leader.
 fn candidates_with_simpler_election(schedule: &Schedule) -> Vec<Schedule> {
     let mut candidates = Vec::new();
-    for (index, slot, _) in all_proposals(schedule) {
+    for (index, slot, _) in schedule.proposals() {
         candidates.push(with_edited_event_list(schedule, |events| {
             if let EventKind::Elect { proposals, .. } = &mut events[index].kind {
                 proposals.remove(&slot);
@@ -266,9 +241,7 @@ fn candidates_with_smaller_numbers(schedule: &Schedule) -> Vec<Schedule> {
             EventKind::P1a { .. } => {}
         }));
     }
-    let commands = all_proposals(schedule)
-        .into_iter()
-        .map(|(.., command)| command.0.into());
+    let commands = schedule.proposals().map(|(.., command)| command.0.into());
     for lower in gap_closing_renumberings(0, &commands.collect()) {
         candidates.push(map_events(schedule, |event| {
             if let EventKind::Elect { proposals, .. } = &mut event.kind {

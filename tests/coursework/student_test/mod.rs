@@ -10,7 +10,9 @@ use paxoscope::coursework::student_test::{
     ReportLineKind, StudentCounterexample, StudentProgram, StudentRole, TestFailure, TestPlan,
     TestStatus, TestVerdict, TraceMode, Traced, test_program,
 };
-use paxoscope::protocol::{AcceptorId, Ballot, CommandId, LeaderId, PValue};
+use paxoscope::protocol::{
+    AcceptorId, Ballot, CommandId, HandlerBranch, LeaderBranch, LeaderId, PValue,
+};
 
 use crate::common::screen::Session;
 
@@ -201,6 +203,22 @@ fn leader_that_relies_on_the_order_of_reports_fails() {
             "{found}"
         );
     }
+}
+
+#[test]
+fn leader_proposes_what_choose_returns_without_running_pmax() {
+    let choose = |call: &ChooseCall| call.wanted.unwrap_or(call.accepted[0].command);
+    let found = counterexample(Program { choose, ..CORRECT }, 1);
+    let mut run = found.run_tree().clone();
+    let mistake = found.mistake_steps().next().unwrap();
+    while run.step_number() > mistake && run.back() {}
+
+    let step = run.last_step().unwrap();
+    let [before, after] = step.leader_before_and_after().unwrap();
+    assert!(after.active, "{found}");
+    assert_eq!(after.proposals, before.proposals, "{found}");
+    let is_pmax = |branch: &_| matches!(branch, &HandlerBranch::Leader(LeaderBranch::Pmax { .. }));
+    assert!(!step.handler_branches().any(is_pmax), "{found}");
 }
 
 #[test]
