@@ -87,7 +87,7 @@ impl ExamScreen {
             let number = self.practice_history.answer_count() + usize::from(!self.is_answered);
             return ScreenHeading {
                 title: format!("Exam practice, question {number}"),
-                position: format!("{}% mastered", self.practice_history.percent_mastered()),
+                position: format!("{}% mastered", self.practice_history.percent_to_mock_exam()),
                 ..ScreenHeading::default()
             };
         };
@@ -332,7 +332,7 @@ impl ExamScreen {
         Overlay::Text {
             title: format!(
                 "Progress: {}% mastered",
-                self.practice_history.percent_mastered()
+                self.practice_history.percent_to_mock_exam()
             ),
             markdown: lines.join("\n"),
         }

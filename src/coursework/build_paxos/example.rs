@@ -42,21 +42,18 @@ pub struct Example {
     pub explanation: String,
 }
 
-/// The actions of an [`Example`] under some configuration, and the votes they lead to.
-#[derive(PartialEq, Eq, Debug)]
-pub(super) struct Trace {
-    actions: Vec<Action>,
-    votes: Vec<PValueVotes>,
-}
-
 impl Example {
     /// Returns the number of steps that come before the note.
     pub fn steps_before_note(&self) -> usize {
         self.before.len()
     }
 
-    /// Runs the example under `config`. Returns `None` if one of its steps is not enabled.
-    pub(super) fn trace_under(&self, config: ProtocolConfig) -> Option<Trace> {
+    /// Runs the example under `config`, and returns its actions and the votes that they lead to.
+    /// Returns `None` if one of its steps is not enabled.
+    pub(super) fn actions_and_votes_under(
+        &self,
+        config: ProtocolConfig,
+    ) -> Option<(Vec<Action>, Vec<PValueVotes>)> {
         let mut state = State::new(&competing_proposals_setup(config)).expect("the setup is valid");
         let mut actions = Vec::new();
         for step in self.before.iter().chain(&self.after) {
@@ -64,18 +61,17 @@ impl Example {
             state.apply(&action).ok()?;
             actions.push(action);
         }
-        let votes = tally_votes(&state).collect();
-        Some(Trace { actions, votes })
+        Some((actions, tally_votes(&state).collect()))
     }
 
     /// Returns a run at step 0 with the example's steps ahead of it.
     ///
     /// `config` must be the configuration that the example was written for.
     pub(super) fn to_run_tree(&self, config: ProtocolConfig) -> RunTree {
-        let trace = self.trace_under(config.clone());
-        let trace = trace.expect("the tests play every example");
+        let played = self.actions_and_votes_under(config.clone());
+        let (actions, _) = played.expect("the tests play every example");
         let mut run = RunTree::new(competing_proposals_setup(config)).expect("the setup is valid");
-        run.queue_actions(trace.actions)
+        run.queue_actions(actions)
             .expect("the same actions were just applied");
         run
     }

@@ -113,7 +113,8 @@ impl Flaw {
 
     /// Returns `true` if the example takes the same steps and casts the same votes under `config`.
     pub(super) fn is_reproduced_under(&self, config: ProtocolConfig) -> bool {
-        self.example.trace_under(config) == self.example.trace_under(self.example_config())
+        let play = |config| self.example.actions_and_votes_under(config);
+        play(config) == play(self.example_config())
     }
 
     fn example_config(&self) -> ProtocolConfig {

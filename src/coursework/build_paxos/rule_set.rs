@@ -81,7 +81,8 @@ impl RuleSet {
             .is_some_and(|flaw| flaw.is_reproduced_under(self.protocol_config()))
     }
 
-    /// Returns the first rule that [can be blamed](Self::can_blame), or `None` if all are correct.
+    /// Returns the first rule whose flaw [can be demonstrated](Self::can_demonstrate_flaw), or
+    /// `None` if all are correct.
     pub fn first_rule_to_demonstrate(self) -> Option<usize> {
         let mut order: Vec<usize> = (0..RULE_COUNT).collect();
         order.sort_by_key(|&rule| rules()[rule].blame_order);

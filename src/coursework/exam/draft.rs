@@ -76,8 +76,8 @@ pub(super) fn to_strings(texts: &[&str]) -> Vec<String> {
     texts.iter().map(ToString::to_string).collect()
 }
 
-/// Returns the commands chosen in slot 1, worded as in [`CHOSEN_CHOICES`].
-pub(super) fn format_chosen_commands(run: &RunBuilder) -> String {
+/// Returns the commands chosen in a single-slot run, worded as in [`CHOSEN_CHOICES`].
+pub(super) fn format_chosen_answer(run: &RunBuilder) -> String {
     let chosen = run.chosen_commands();
     if chosen.is_empty() {
         return NONE.to_owned();

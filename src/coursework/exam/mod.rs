@@ -14,7 +14,7 @@
 //! println!("{}\n{}", question.lines.join("\n"), question.text);
 //!
 //! history.record_answer(&question, question.correct_index());
-//! assert!(history.percent_mastered() > 0);
+//! assert!(history.percent_to_mock_exam() > 0);
 //! ```
 
 mod counterexamples;

@@ -143,8 +143,8 @@ impl PracticeHistory {
             .count()
     }
 
-    /// Returns the progress toward the mock exam, from 0 to 100.
-    pub fn percent_mastered(&self) -> usize {
+    /// Returns the percentage of the correct answers needed for the mock exam that have been given.
+    pub fn percent_to_mock_exam(&self) -> usize {
         let mut required = 0;
         let mut earned = 0;
         for misconception in Misconception::ALL {

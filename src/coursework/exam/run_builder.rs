@@ -127,7 +127,7 @@ impl RunBuilder {
     }
 
     /// Performs `deliveries` in order, skipping those whose request was never sent.
-    pub(super) fn deliver_all(&mut self, deliveries: &[RequestDeliveryKey]) {
+    pub(super) fn perform_round_trips(&mut self, deliveries: &[RequestDeliveryKey]) {
         for delivery in deliveries {
             self.round_trip_electing_if_needed(*delivery);
         }

@@ -13,8 +13,8 @@ use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope};
 
 use super::draft::{
-    CHOSEN_CHOICES, Draft, explain_whether_majority_accepted, format_chosen_commands,
-    random_subset, to_strings,
+    CHOSEN_CHOICES, Draft, explain_whether_majority_accepted, format_chosen_answer, random_subset,
+    to_strings,
 };
 use super::misconception::Misconception;
 use super::run_builder::{ALL_ELECTIONS, EARLIER_ELECTIONS, NEW_LEADER, RunBuilder};
@@ -301,7 +301,7 @@ pub(super) fn draft_chosen_command_question(rng: &mut Rng) -> Option<Draft> {
     let run = RunBuilder::new(*rng.pick(&[3, 3, 5])?, 1).random_walk(rng, &ALL_ELECTIONS);
     let explanation = explain_whether_majority_accepted(&run, "accepted");
     let (text, choices) = ("Which command is chosen?", to_strings(&CHOSEN_CHOICES));
-    let solve = |run: &mut RunBuilder| format_chosen_commands(run);
+    let solve = |run: &mut RunBuilder| format_chosen_answer(run);
     Some(draft_showing_acceptors(
         run,
         text,

@@ -9,7 +9,7 @@ use crate::sim::format::format_ballot_num;
 use crate::sim::rng::Rng;
 
 use super::draft::{
-    CHOSEN_CHOICES, Draft, NONE, explain_whether_majority_accepted, format_chosen_commands,
+    CHOSEN_CHOICES, Draft, NONE, explain_whether_majority_accepted, format_chosen_answer,
     random_subset, to_strings,
 };
 use super::misconception::Misconception;
@@ -62,7 +62,7 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     }
     let deliveries = groups.concat();
     let mut end = start.clone();
-    end.deliver_all(&deliveries);
+    end.perform_round_trips(&deliveries);
     let mut explanation = vec![explain_whether_majority_accepted(&end, "accepted")];
     explanation.extend(explain_forced_proposal(&end));
     Some(Draft {
@@ -76,8 +76,8 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
         ),
         choices: to_strings(&CHOSEN_CHOICES),
         solve: Box::new(move |run| {
-            run.deliver_all(&deliveries);
-            format_chosen_commands(run)
+            run.perform_round_trips(&deliveries);
+            format_chosen_answer(run)
         }),
         explanation: explanation.join(" "),
     })
@@ -88,10 +88,10 @@ fn is_order_independent(start: &RunBuilder, groups: &[Vec<RequestDeliveryKey>]) 
     let mut run = start.clone();
     for group in groups {
         let mut after = run.clone();
-        after.deliver_all(group);
+        after.perform_round_trips(group);
         for order in permutations(group) {
             let mut reordered = run.clone();
-            reordered.deliver_all(&order);
+            reordered.perform_round_trips(&order);
             if !after.is_equivalent_to(&reordered) {
                 return false;
             }

@@ -261,10 +261,10 @@ fn revealed_misconception_takes_three_correct_answers_to_rule_out() {
                 .iter()
                 .any(|choice| choice.misconceptions.contains(&misconception)),
         );
-        let before = practice.percent_mastered();
+        let before = practice.percent_to_mock_exam();
         practice.record_answer(&next, next.correct_index());
         assert!(
-            practice.percent_mastered() > before,
+            practice.percent_to_mock_exam() > before,
             "a correct answer must increase the progress"
         );
     }

@@ -96,7 +96,7 @@ fn page_down_reveals_the_answer_and_then_advances() {
     screen
         .press("page-down")
         .shows(&format!("✓ {}", first.correct_index() + 1));
-    assert_eq!(exam(&screen).practice_history().percent_mastered(), 0);
+    assert_eq!(exam(&screen).practice_history().percent_to_mock_exam(), 0);
     screen.press("page-down");
     assert_ne!(*exam(&screen).question(), first);
     screen.shows("show the answer");
