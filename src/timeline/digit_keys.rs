@@ -14,9 +14,9 @@ const MAX_REPLAYED_STATES: usize = 100;
 
 /// The message that each digit selects in one state.
 ///
-/// Only deliverable messages have a digit. A message keeps its digit from step to step, and new ones
-/// get the lowest free digits, oldest first if there are too few. A stale message gets a digit only
-/// if one is free, and loses it if a message that isn't stale would otherwise have none.
+/// Only deliverable messages have a digit. A message keeps its digit from step to step, and new
+/// ones get the lowest free digits, oldest first if there are too few. A stale message gets a digit
+/// only if one is free, and loses it if a message that isn't stale would otherwise have none.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct DigitKeys([Option<Envelope>; 9]);
 

@@ -43,7 +43,7 @@ impl Node {
             line: Arc::default(),
             undo_position: UndoGroupPosition::Ungrouped,
             marks: Marks::default(),
-            costs_checkpoint: Some(Arc::default()),
+            costs_checkpoint: None,
             clock: None,
             next_clock: None,
             message_queue: MessageQueue::new(world),

@@ -230,11 +230,12 @@ impl RunTree {
     /// Returns the messages and message delays spent up to the current state.
     pub fn costs(&self) -> RunCosts {
         let mut ancestors = self.nodes.ancestors(self.current_node_id());
-        let (checkpoint, costs) = ancestors
-            .find_map(|node| Some((node, self.nodes[node].costs_checkpoint.as_deref()?)))
-            .expect("the root stores its costs");
-        let mut costs = costs.clone();
-        for (_, step) in self.steps_after(self.step_number_of(checkpoint)) {
+        let checkpoint = ancestors.find_map(|node| {
+            let costs = self.nodes[node].costs_checkpoint.as_deref()?;
+            Some((self.step_number_of(node), costs.clone()))
+        });
+        let (step_number, mut costs) = checkpoint.unwrap_or_default();
+        for (_, step) in self.steps_after(step_number) {
             costs.observe(step);
         }
         costs
