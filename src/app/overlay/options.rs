@@ -1,5 +1,7 @@
 //! The options menu: cluster size, timing, display and protocol variants.
 
+use std::fmt::Display;
+use std::iter;
 use std::time::Duration;
 
 use strum::VariantArray;
@@ -16,6 +18,12 @@ use crate::sim::{BackOff, ConfigOption, Machine, OptionChange, TimingSettings};
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
 const MAX_PER_OTHER_ROLE: u8 = 5;
+const MAX_STANDBY: u8 = 3;
+
+const DELAY_PRESETS_MS: &[u64] = &[10, 20, 50, 100, 200, 500, 1000];
+const JITTER_PRESETS_MS: &[u64] = &[0, 5, 10, 20, 50, 100, 200];
+const TIMEOUT_PRESETS_MS: &[u64] = &[100, 200, 500, 1000, 2000, 5000, 10_000];
+const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 500, 1000, 2000];
 
 /// Display settings that apply to every screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -45,94 +53,94 @@ pub(in crate::app) struct RunOptions {
     pub preferences: DisplayPreferences,
 }
 
-/// A row of the options menu.
+impl RunOptions {
+    /// Brings the options that depend on others back into range.
+    fn clamp_dependent_options(&mut self) {
+        let timing = &mut self.timing;
+        timing.jitter = timing.jitter.min(timing.delay);
+        timing.slow.retain(|node| node.exists_in(self.cluster));
+        self.requests_reconfiguration &= self.cluster.standby > 0;
+    }
+}
+
+/// A row of the options menu: everything that the menu knows about one option.
 pub struct OptionRow {
-    /// The heading above it.
-    pub group: &'static str,
     /// The name of the option.
-    pub label: String,
-    /// Its value.
+    pub label: &'static str,
+    /// Its current value.
     pub value: String,
+    help: String,
+    step: StepValue,
+}
+
+/// Changes an option by one notch.
+type StepValue = Box<dyn Fn(&mut RunOptions, CycleDirection)>;
+
+impl OptionRow {
+    fn new(
+        label: &'static str,
+        value: impl Display,
+        help: impl Into<String>,
+        step: impl Fn(&mut RunOptions, CycleDirection) + 'static,
+    ) -> Self {
+        Self {
+            label,
+            value: value.to_string(),
+            help: help.into(),
+            step: Box::new(step),
+        }
+    }
+
+    /// Makes the option read-only, and shows `reason` in place of its help.
+    fn disable(&mut self, reason: &str) {
+        reason.clone_into(&mut self.help);
+        self.step = Box::new(|_, _| {});
+    }
 }
 
 /// The options menu, including its pending changes.
 pub struct OptionsMenu {
     /// The index of the selected row.
     pub selected: usize,
-    settings: Vec<MenuSetting>,
     original_cluster: Cluster,
     draft: RunOptions,
 }
 
-#[derive(Clone, Copy)]
-enum MenuSetting {
-    Acceptors,
-    Leaders,
-    Replicas,
-    Clients,
-    Standby,
-    Colocated,
-    Reconfigure,
-    Timed,
-    Delay,
-    Jitter,
-    Loss,
-    SlowNode,
-    BackOff,
-    Timeout,
-    PingInterval,
-    Seed,
-    Outcome,
-    StaleMessages,
-    Window,
-    Variant(&'static ConfigOption),
-    Stable(StableField),
-}
-
 impl OptionsMenu {
-    pub(in crate::app) fn new(options: RunOptions) -> Self {
-        use MenuSetting as S;
-        #[rustfmt::skip]
-        let mut settings = vec![
-            S::Acceptors, S::Leaders, S::Replicas, S::Clients, S::Colocated, S::Standby, S::Reconfigure,
-            S::Timed, S::Delay, S::Jitter, S::Loss, S::SlowNode, S::BackOff, S::Timeout, S::PingInterval, S::Seed,
-            S::Outcome, S::StaleMessages, S::Window,
-        ];
-        settings.extend(ConfigOption::ALL.iter().map(S::Variant));
-        settings.extend(StableField::ALL.iter().copied().map(S::Stable));
+    pub(in crate::app) const fn new(options: RunOptions) -> Self {
         Self {
             selected: 0,
-            settings,
             original_cluster: options.cluster,
             draft: options,
         }
     }
 
-    /// Returns the rows of the menu.
-    pub fn rows(&self) -> Vec<OptionRow> {
-        let row = |setting: &MenuSetting| OptionRow {
-            group: setting.group_heading(),
-            label: setting.label(),
-            value: setting.format_value(&self.draft),
-        };
-        self.settings.iter().map(row).collect()
+    /// Returns the rows of the menu, each with the heading of its group.
+    pub fn rows(&self) -> Vec<(&'static str, OptionRow)> {
+        let draft = &self.draft;
+        let groups = [
+            ("Cluster", cluster_rows(draft.cluster, &draft.config)),
+            ("Reconfiguration", reconfiguration_rows(draft)),
+            ("Timed mode", timed_mode_rows(draft)),
+            ("Display", display_rows(draft.preferences)),
+            ("Protocol", protocol_rows(&draft.config)),
+            ("Stable storage", stable_storage_rows(&draft.config)),
+        ];
+        groups
+            .into_iter()
+            .flat_map(|(heading, rows)| iter::repeat(heading).zip(rows))
+            .collect()
     }
 
     pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
-        let setting = self.settings[self.selected];
-        let len = self.settings.len();
         match Intent::from_key(key) {
-            Some(Intent::Up) => {
-                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len);
-            }
-            Some(Intent::Down) => {
-                self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
-            }
+            Some(Intent::Up) => self.move_selection(CycleDirection::Previous),
+            Some(Intent::Down) => self.move_selection(CycleDirection::Next),
             Some(Intent::Forward | Intent::Step | Intent::Faster) => {
-                setting.step_value(&mut self.draft, CycleDirection::Next);
+                self.step_selected_option(CycleDirection::Next);
             }
             Some(Intent::Back | Intent::Slower) => {
-                setting.step_value(&mut self.draft, CycleDirection::Previous);
+                self.step_selected_option(CycleDirection::Previous);
             }
             Some(Intent::Confirm) => {
                 return Ok(Some(AppEvent::ApplyOptions(Box::new(self.draft.clone()))));
@@ -143,231 +151,291 @@ impl OptionsMenu {
     }
 
     pub(super) fn select_row(&mut self, row: usize) {
-        self.selected = row.min(self.settings.len() - 1);
+        self.selected = row.min(self.rows().len() - 1);
     }
 
     pub(super) fn explain_selected_setting(&self) -> Vec<String> {
-        let mut sentences = vec![self.settings[self.selected].help_text(&self.draft)];
+        let mut sentences = vec![self.selected_row().help];
         if self.draft.cluster != self.original_cluster {
             sentences
                 .push("Enter starts a new run. The current one stays in the jump list.".to_owned());
         }
         sentences
     }
+
+    fn selected_row(&self) -> OptionRow {
+        let (_heading, row) = self.rows().swap_remove(self.selected);
+        row
+    }
+
+    fn move_selection(&mut self, direction: CycleDirection) {
+        self.selected = direction.neighbor_index(self.selected, self.rows().len());
+    }
+
+    fn step_selected_option(&mut self, direction: CycleDirection) {
+        let row = self.selected_row();
+        (row.step)(&mut self.draft, direction);
+        self.draft.clamp_dependent_options();
+    }
 }
 
-impl MenuSetting {
-    const fn group_heading(self) -> &'static str {
-        match self {
-            Self::Acceptors | Self::Leaders | Self::Replicas | Self::Clients | Self::Colocated => {
-                "Cluster"
-            }
-            Self::Standby | Self::Reconfigure => "Reconfiguration",
-            Self::Outcome | Self::StaleMessages => "Display",
-            Self::Window | Self::Variant(_) => "Protocol",
-            Self::Stable(_) => "Stable storage",
-            _ => "Timed mode",
+fn cluster_rows(cluster: Cluster, config: &ProtocolConfig) -> Vec<OptionRow> {
+    vec![
+        OptionRow::new(
+            "Acceptors",
+            cluster.acceptors,
+            describe_quorums(cluster, config),
+            step_server_role(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
+        ),
+        OptionRow::new(
+            "Leaders",
+            cluster.leaders,
+            "One leader is enough for progress. Tolerating f crashes takes f + 1.",
+            step_server_role(|cluster| &mut cluster.leaders, MAX_PER_OTHER_ROLE),
+        ),
+        OptionRow::new(
+            "Replicas",
+            cluster.replicas,
+            "Each replica keeps a copy of the log and of the key-value state.",
+            step_server_role(|cluster| &mut cluster.replicas, MAX_PER_OTHER_ROLE),
+        ),
+        OptionRow::new(
+            "Clients",
+            cluster.clients,
+            "Clients take turns submitting commands. In timed mode they run concurrently.",
+            |draft, direction| {
+                step_count(&mut draft.cluster.clients, 1, MAX_PER_OTHER_ROLE, direction);
+            },
+        ),
+        OptionRow::new(
+            "Co-located roles",
+            if cluster.is_colocated { "on" } else { "off" },
+            "Each server runs a replica, a leader and an acceptor, which crash together.",
+            |RunOptions { cluster, .. }, _| {
+                if cluster.is_colocated {
+                    cluster.is_colocated = false;
+                } else {
+                    *cluster = Cluster::colocated(cluster.acceptors, cluster.clients);
+                }
+            },
+        ),
+    ]
+}
+
+fn reconfiguration_rows(options: &RunOptions) -> Vec<OptionRow> {
+    let is_requested = options.requests_reconfiguration;
+    let mut rows = vec![
+        OptionRow::new(
+            "Standby acceptors",
+            options.cluster.standby,
+            "Spare acceptors that a reconfiguration can bring in.",
+            |draft, direction| step_count(&mut draft.cluster.standby, 0, MAX_STANDBY, direction),
+        ),
+        OptionRow::new(
+            "Replace an acceptor",
+            if is_requested { "yes" } else { "no" },
+            "Submits a command that swaps in a standby. Decided in slot s, it takes effect at \
+             slot s + window.",
+            |draft, _| {
+                draft.requests_reconfiguration ^= true;
+                draft.cluster.standby = draft.cluster.standby.max(1);
+            },
+        ),
+    ];
+    if options.cluster.is_colocated {
+        for row in &mut rows {
+            row.disable("Reconfiguration is not available with co-located roles.");
         }
     }
+    rows
+}
 
-    fn label(self) -> String {
-        let label = match self {
-            Self::Acceptors => "Acceptors",
-            Self::Leaders => "Leaders",
-            Self::Replicas => "Replicas",
-            Self::Clients => "Clients",
-            Self::Colocated => "Co-located roles",
-            Self::Standby => "Standby acceptors",
-            Self::Reconfigure => "Replace an acceptor",
-            Self::Timed => "Timed mode",
-            Self::Delay => "Delay",
-            Self::Jitter => "Jitter",
-            Self::Loss => "Loss",
-            Self::SlowNode => "Slow node",
-            Self::BackOff => "Back-off",
-            Self::Timeout => "Base timeout",
-            Self::PingInterval => "Ping every",
-            Self::Seed => "Seed",
-            Self::Outcome => "Outcome of next step",
-            Self::StaleMessages => "Stale messages",
-            Self::Window => "window",
-            Self::Variant(option) => option.name,
-            Self::Stable(field) => field.name(),
-        };
-        label.to_owned()
-    }
+fn timed_mode_rows(options: &RunOptions) -> Vec<OptionRow> {
+    let timing = &options.timing;
+    let mut rows = vec![OptionRow::new(
+        "Timed mode",
+        if options.is_timed { "on" } else { "off" },
+        "A virtual clock picks the steps: messages take time, and leaders time out.",
+        |draft, _| draft.is_timed ^= true,
+    )];
+    rows.extend(network_rows(timing));
+    rows.extend(leader_timer_rows(timing));
+    rows.push(OptionRow::new(
+        "Seed",
+        timing.seed,
+        "The same seed gives the same delays and losses.",
+        |RunOptions { timing, .. }, direction| {
+            timing.seed = timing.seed.saturating_add_signed(direction.sign().into());
+        },
+    ));
+    rows
+}
 
-    fn format_value(self, options: &RunOptions) -> String {
-        let RunOptions {
-            cluster,
-            config,
-            timing,
-            preferences,
-            ..
-        } = options;
-        let either = |condition, yes: &str, no: &str| if condition { yes } else { no }.to_owned();
-        let millis = |duration: Duration| format!("{} ms", duration.as_millis());
-        match self {
-            Self::Acceptors => cluster.acceptors.to_string(),
-            Self::Leaders => cluster.leaders.to_string(),
-            Self::Replicas => cluster.replicas.to_string(),
-            Self::Clients => cluster.clients.to_string(),
-            Self::Standby => cluster.standby.to_string(),
-            Self::Reconfigure => either(options.requests_reconfiguration, "yes", "no"),
-            Self::Colocated => either(cluster.is_colocated, "on", "off"),
-            Self::Timed => either(options.is_timed, "on", "off"),
-            Self::Delay => millis(timing.delay),
-            Self::Jitter => format!("± {}", millis(timing.jitter)),
-            Self::Loss => format!("{}%", timing.loss_percent),
-            Self::SlowNode => timing
-                .slow
-                .first()
-                .map_or("none".to_owned(), ToString::to_string),
-            Self::BackOff => timing.back_off.to_string(),
-            Self::Timeout => millis(timing.timeout),
-            Self::PingInterval => millis(timing.ping_interval),
-            Self::Seed => timing.seed.to_string(),
-            Self::Outcome => either(preferences.shows_outcome, "shown", "hidden"),
-            Self::StaleMessages => either(preferences.shows_stale_messages, "shown", "hidden"),
-            Self::Window => config.window.to_string(),
-            Self::Variant(option) => option.value_in(config).to_string(),
-            Self::Stable(field) => either(config.stable.contains(&field), "on disk", "lost"),
-        }
-    }
+fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
+    let slow_node = timing.slow.first();
+    vec![
+        OptionRow::new(
+            "Delay",
+            format_millis(timing.delay),
+            "The average time that a message takes.",
+            step_duration(|timing| &mut timing.delay, DELAY_PRESETS_MS),
+        ),
+        OptionRow::new(
+            "Jitter",
+            format!("± {}", format_millis(timing.jitter)),
+            "Each message's delay varies at random by up to this much.",
+            step_duration(|timing| &mut timing.jitter, JITTER_PRESETS_MS),
+        ),
+        OptionRow::new(
+            "Loss",
+            format!("{}%", timing.loss_percent),
+            "The share of messages that the network drops.",
+            |draft, direction| {
+                let loss = &mut draft.timing.loss_percent;
+                *loss = loss.saturating_add_signed(5 * direction.sign()).min(50);
+            },
+        ),
+        OptionRow::new(
+            "Slow node",
+            slow_node.map_or_else(|| "none".to_owned(), ToString::to_string),
+            "Messages to and from this node take ten times as long.",
+            |draft, direction| {
+                let nodes = Machine::all(draft.cluster).map(Some);
+                let choices: Vec<_> = iter::once(None).chain(nodes).collect();
+                let current = draft.timing.slow.first().copied();
+                let slow = cycle_to_neighbor(&choices, current, direction);
+                draft.timing.slow = slow.into_iter().collect();
+            },
+        ),
+    ]
+}
 
-    /// Changes the value by one notch.
-    fn step_value(self, options: &mut RunOptions, direction: CycleDirection) {
-        let RunOptions {
-            cluster,
-            config,
-            timing,
-            preferences,
-            is_timed,
-            requests_reconfiguration,
-        } = options;
-        let count = |value: u8, min, max: u8| {
-            value
-                .saturating_add_signed(direction.sign())
-                .clamp(min, max.max(value))
-        };
-        let millis = |value, notches| adjacent_preset_duration(value, notches, direction);
-        match self {
-            Self::Acceptors | Self::Leaders | Self::Replicas if cluster.is_colocated => {
-                *cluster = Cluster::colocated(
-                    count(cluster.acceptors, 1, MAX_PER_OTHER_ROLE),
-                    cluster.clients,
-                );
-            }
-            Self::Acceptors => cluster.acceptors = count(cluster.acceptors, 1, MAX_ACCEPTORS),
-            Self::Leaders => cluster.leaders = count(cluster.leaders, 1, MAX_PER_OTHER_ROLE),
-            Self::Replicas => cluster.replicas = count(cluster.replicas, 1, MAX_PER_OTHER_ROLE),
-            Self::Clients => cluster.clients = count(cluster.clients, 1, MAX_PER_OTHER_ROLE),
-            Self::Standby | Self::Reconfigure if cluster.is_colocated => {}
-            Self::Standby => cluster.standby = count(cluster.standby, 0, 3),
-            Self::Reconfigure => {
-                *requests_reconfiguration ^= true;
-                cluster.standby = cluster.standby.max(u8::from(*requests_reconfiguration));
-            }
-            Self::Colocated if cluster.is_colocated => cluster.is_colocated = false,
-            Self::Colocated => *cluster = Cluster::colocated(cluster.acceptors, cluster.clients),
-            Self::Timed => *is_timed ^= true,
-            Self::Delay => timing.delay = millis(timing.delay, &[10, 20, 50, 100, 200, 500, 1000]),
-            Self::Jitter => timing.jitter = millis(timing.jitter, &[0, 5, 10, 20, 50, 100, 200]),
-            Self::Loss => {
-                timing.loss_percent = timing
-                    .loss_percent
-                    .saturating_add_signed(5 * direction.sign())
-                    .min(50);
-            }
-            Self::SlowNode => {
-                let machines: Vec<_> = [None]
-                    .into_iter()
-                    .chain(Machine::all(*cluster).map(Some))
-                    .collect();
-                let slow = cycle_to_neighbor(&machines, timing.slow.first().copied(), direction);
-                timing.slow = slow.into_iter().collect();
-            }
-            Self::BackOff => {
+fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
+    vec![
+        OptionRow::new(
+            "Back-off",
+            timing.back_off,
+            "A preempted leader retries at once, after a fixed timeout, or after one that doubles \
+             with each preemption (AIMD).",
+            |RunOptions { timing, .. }, direction| {
                 timing.back_off = cycle_to_neighbor(BackOff::VARIANTS, timing.back_off, direction);
-            }
-            Self::Timeout => {
-                timing.timeout = millis(timing.timeout, &[100, 200, 500, 1000, 2000, 5000, 10_000]);
-            }
-            Self::PingInterval => {
-                timing.ping_interval =
-                    millis(timing.ping_interval, &[50, 100, 200, 500, 1000, 2000]);
-            }
-            Self::Seed => timing.seed = timing.seed.saturating_add_signed(direction.sign().into()),
-            Self::Outcome => preferences.shows_outcome ^= true,
-            Self::StaleMessages => preferences.shows_stale_messages ^= true,
-            Self::Window => {
-                config.window = config
-                    .window
-                    .saturating_add_signed(direction.sign().into())
-                    .max(1);
-            }
-            Self::Variant(option) => {
-                let values: Vec<_> = option.values().collect();
-                let value = cycle_to_neighbor(&values, option.value_in(config), direction);
-                OptionChange::Select(value).apply_to(config);
-            }
-            Self::Stable(field) => config.stable = &config.stable ^ &[field].into(),
-        }
-        *requests_reconfiguration &= cluster.standby > 0;
-        timing.jitter = timing.jitter.min(timing.delay);
-        timing.slow.retain(|machine| machine.exists_in(*cluster));
-    }
+            },
+        ),
+        OptionRow::new(
+            "Base timeout",
+            format_millis(timing.timeout),
+            "A leader starts an election after this much silence. A short timeout preempts \
+             healthy leaders; a long one delays failover.",
+            step_duration(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
+        ),
+        OptionRow::new(
+            "Ping every",
+            format_millis(timing.ping_interval),
+            "The time between a passive leader's pings to its rival.",
+            step_duration(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
+        ),
+    ]
+}
 
-    fn help_text(self, options: &RunOptions) -> String {
-        let sentence = match self {
-            Self::Acceptors => return describe_quorums(options.cluster, &options.config),
-            Self::Stable(StableField::ReplicaProposals) => {
-                "Whether a replica's proposals survive a crash. Safety does not require it."
-            }
-            Self::Stable(field) => {
-                return format!("In correct Paxos, {}.", field.durability_rule());
-            }
-            Self::Leaders => "One leader is enough for progress. Tolerating f crashes takes f + 1.",
-            Self::Replicas => "Each replica keeps a copy of the log and of the key-value state.",
-            Self::Clients => {
-                "Clients take turns submitting commands. In timed mode they run concurrently."
-            }
-            Self::Standby | Self::Reconfigure if options.cluster.is_colocated => {
-                "Reconfiguration is not available with co-located roles."
-            }
-            Self::Standby => "Spare acceptors that a reconfiguration can bring in.",
-            Self::Reconfigure => {
-                "Submits a command that swaps in a standby. Decided in slot s, it takes effect at slot s + window."
-            }
-            Self::Colocated => {
-                "Each server runs a replica, a leader and an acceptor, which crash together."
-            }
-            Self::Timed => {
-                "A virtual clock picks the steps: messages take time, and leaders time out."
-            }
-            Self::Delay => "The average time that a message takes.",
-            Self::Jitter => "Each message's delay varies at random by up to this much.",
-            Self::Loss => "The share of messages that the network drops.",
-            Self::SlowNode => "Messages to and from this node take ten times as long.",
-            Self::BackOff => {
-                "A preempted leader retries at once, after a fixed timeout, or after one that doubles with each preemption (AIMD)."
-            }
-            Self::Timeout => {
-                "A leader starts an election after this much silence. A short timeout preempts healthy leaders; a long one delays failover."
-            }
-            Self::PingInterval => "The time between a passive leader's pings to its rival.",
-            Self::Seed => "The same seed gives the same delays and losses.",
-            Self::Outcome => "Hide the outcome to let a class predict it.",
-            Self::StaleMessages => {
-                "A stale message is one whose delivery can no longer change anything."
-            }
-            Self::Window => {
-                "A replica proposes at most this many slots beyond those it has performed."
-            }
-            Self::Variant(option) => option.help,
+fn display_rows(preferences: DisplayPreferences) -> Vec<OptionRow> {
+    let visibility = |is_shown| if is_shown { "shown" } else { "hidden" };
+    vec![
+        OptionRow::new(
+            "Outcome of next step",
+            visibility(preferences.shows_outcome),
+            "Hide the outcome to let a class predict it.",
+            |draft, _| draft.preferences.shows_outcome ^= true,
+        ),
+        OptionRow::new(
+            "Stale messages",
+            visibility(preferences.shows_stale_messages),
+            "A stale message is one whose delivery can no longer change anything.",
+            |draft, _| draft.preferences.shows_stale_messages ^= true,
+        ),
+    ]
+}
+
+fn protocol_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
+    let window = OptionRow::new(
+        "window",
+        config.window,
+        "A replica proposes at most this many slots beyond those it has performed.",
+        |draft, direction| {
+            let window = &mut draft.config.window;
+            *window = window.saturating_add_signed(direction.sign().into()).max(1);
+        },
+    );
+    let variants = ConfigOption::ALL.iter().map(|option| {
+        let current = option.value_in(config);
+        OptionRow::new(
+            option.name,
+            current,
+            option.help,
+            move |draft, direction| {
+                let values: Vec<_> = option.values().collect();
+                let value = cycle_to_neighbor(&values, current, direction);
+                OptionChange::Select(value).apply_to(&mut draft.config);
+            },
+        )
+    });
+    iter::once(window).chain(variants).collect()
+}
+
+fn stable_storage_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
+    let row = |field: StableField| {
+        let is_stable = config.stable.contains(&field);
+        let value = if is_stable { "on disk" } else { "lost" };
+        let help = if field == StableField::ReplicaProposals {
+            "Whether a replica's proposals survive a crash. Safety does not require it.".to_owned()
+        } else {
+            format!("In correct Paxos, {}.", field.durability_rule())
         };
-        sentence.to_owned()
+        OptionRow::new(field.name(), value, help, move |draft, _| {
+            draft.config.stable = &draft.config.stable ^ &[field].into();
+        })
+    };
+    StableField::ALL.iter().copied().map(row).collect()
+}
+
+/// Steps the number of processes in one role or, if the roles are co-located, in all three.
+fn step_server_role(
+    count: fn(&mut Cluster) -> &mut u8,
+    max: u8,
+) -> impl Fn(&mut RunOptions, CycleDirection) {
+    move |RunOptions { cluster, .. }, direction| {
+        if cluster.is_colocated {
+            step_count(&mut cluster.acceptors, 1, MAX_PER_OTHER_ROLE, direction);
+            *cluster = Cluster::colocated(cluster.acceptors, cluster.clients);
+        } else {
+            step_count(count(cluster), 1, max, direction);
+        }
     }
+}
+
+/// Steps a duration to the next of `presets_ms` above or below it, if there is one.
+fn step_duration(
+    duration: fn(&mut TimingSettings) -> &mut Duration,
+    presets_ms: &'static [u64],
+) -> impl Fn(&mut RunOptions, CycleDirection) {
+    move |draft, direction| {
+        let duration = duration(&mut draft.timing);
+        let mut presets = presets_ms.iter().copied().map(Duration::from_millis);
+        let next = match direction {
+            CycleDirection::Previous => presets.rfind(|preset| preset < duration),
+            CycleDirection::Next => presets.find(|preset| preset > duration),
+        };
+        *duration = next.unwrap_or(*duration);
+    }
+}
+
+/// Adds or subtracts one. A count that is already above `max` can only shrink.
+fn step_count(count: &mut u8, min: u8, max: u8, direction: CycleDirection) {
+    let stepped = count.saturating_add_signed(direction.sign());
+    *count = stepped.clamp(min, max.max(*count));
+}
+
+fn format_millis(duration: Duration) -> String {
+    format!("{} ms", duration.as_millis())
 }
 
 fn describe_quorums(cluster: Cluster, config: &ProtocolConfig) -> String {
@@ -386,18 +454,4 @@ fn describe_quorums(cluster: Cluster, config: &ProtocolConfig) -> String {
 fn cycle_to_neighbor<T: Copy + PartialEq>(items: &[T], current: T, direction: CycleDirection) -> T {
     let index = items.iter().position(|item| *item == current).unwrap_or(0);
     items[direction.neighbor_index(index, items.len())]
-}
-
-/// Returns the next preset above or below `value`. `notches` holds the presets in milliseconds.
-fn adjacent_preset_duration(
-    value: Duration,
-    notches: &[u64],
-    direction: CycleDirection,
-) -> Duration {
-    let mut notches = notches.iter().map(|millis| Duration::from_millis(*millis));
-    let next = match direction {
-        CycleDirection::Previous => notches.rfind(|notch| *notch < value),
-        CycleDirection::Next => notches.find(|notch| *notch > value),
-    };
-    next.unwrap_or(value)
 }

@@ -161,15 +161,16 @@ fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
 }
 
 fn options_list(menu: &OptionsMenu) -> GroupedList {
-    let rows = menu.rows().into_iter().enumerate().map(|(index, row)| {
+    let rows = menu.rows().into_iter().enumerate();
+    let rows = rows.map(|(index, (group, row))| {
         let value = if index == menu.selected {
             format!("◂ {} ▸", row.value)
         } else {
             format!("{}  ", row.value)
         };
         ListRow {
-            group: row.group.to_owned(),
-            ..ListRow::new(index, row.label, value)
+            group: group.to_owned(),
+            ..ListRow::new(index, row.label.to_owned(), value)
         }
     });
     GroupedList {
