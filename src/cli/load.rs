@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::app::{ContentLibrary, LessonScreen, RunScreen, Screen};
 use crate::lesson::{LessonProgress, split_page_suffix};
-use crate::syntax::{FileError, Lesson, did_you_mean, is_lesson_source};
+use crate::syntax::{FileError, Lesson, Scenario, did_you_mean, is_lesson_source};
 
 use super::output::{CliError, print_error};
 use super::{input, storage};
@@ -67,13 +67,18 @@ pub(crate) fn open_at_page(
 
 /// Loads a run file or a lesson. A lesson named with a page suffix begins at that page.
 ///
-/// A run is loaded up to its first invalid action, whose error is returned with it.
+/// A run is at its saved position, or at its end if it has none. It is loaded up to its first
+/// invalid action, whose error is returned with it.
 pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Screen, Option<FileError>), CliError> {
     if is_file_name(name) {
         let path = Path::new(name);
         let text = input::read_text(path)?;
         if !is_lesson_source(&text) {
-            let (screen, error) = RunScreen::load_scenario(&input::display_path(path), &text)?;
+            let file = input::display_path(path);
+            let (mut screen, error) = RunScreen::load_scenario(&file, &text)?;
+            if Scenario::parse(&file, &text)?.at.is_none() {
+                screen.jump_to_step(screen.run_tree().branch_length());
+            }
             return Ok((screen.into(), error));
         }
     }

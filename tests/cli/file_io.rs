@@ -162,6 +162,24 @@ fn scenario_opens_up_to_its_first_invalid_action() {
 }
 
 #[test]
+fn export_defaults_to_the_saved_step_or_else_the_last() {
+    let dir = tempdir().unwrap();
+    let export = |position: &str, flags: &[&str]| {
+        let run = format!(r#"Scenario(format: 1, actions: ["elect L0", "crash A2"], {position})"#);
+        fs::write(dir.path().join("run.ron"), run).unwrap();
+        let args = [&["export", "run.ron", "--format=text"], flags].concat();
+        let result = paxoscope(dir.path(), &args);
+        assert_eq!(result.code, Some(0), "{result:?}");
+        result.out
+    };
+    let at_step = |step| export("", &["--step", step]);
+    assert_ne!(at_step("0"), at_step("2"));
+    assert_eq!(export("at: (run: 0, step: 0)", &[]), at_step("0"));
+    assert_eq!(export("at: (run: 0, step: 1)", &[]), at_step("1"));
+    assert_eq!(export("", &[]), at_step("2"));
+}
+
+#[test]
 fn saved_run_is_listed_however_its_file_is_formatted() {
     for (fields, listed_as) in [
         ("title:\n\"Split vote\"", "Split vote"),
