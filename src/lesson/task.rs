@@ -181,8 +181,10 @@ impl Task {
             (None, _) => Some(0),
             (Some(Some(limit)), _) => Some(limit.saturating_sub(summary.times_used(kind))),
             // These run out by themselves. The others need a bound.
-            (_, ActionKind::Deliver | ActionKind::Drop | ActionKind::Request) => None,
-            (_, ActionKind::Heal) => None,
+            (
+                _,
+                ActionKind::Deliver | ActionKind::Drop | ActionKind::Request | ActionKind::Heal,
+            ) => None,
             (_, ActionKind::Restart) => Some(estimate + world.crashed_machines().count()),
             _ => Some(estimate),
         }

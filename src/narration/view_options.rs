@@ -133,9 +133,8 @@ impl ViewOptions {
 
     /// Returns `true` if `field` is displayed for `process`.
     pub fn shows_field(&self, process: ProcessId, field: ProcessField) -> bool {
-        if field == ProcessField::Seat {
-            return self.framing == StoryFraming::TicketOffices
-                && matches!(process, ProcessId::Replica(_));
+        if self.framing == StoryFraming::TicketOffices && field == ProcessField::Proposals {
+            return matches!(process, ProcessId::Replica(_));
         }
         let for_group = |group| self.visible.contains(&ViewItem::GroupField(group, field));
         self.visible.contains(&ViewItem::Field(process, field))
@@ -153,7 +152,7 @@ impl ViewOptions {
         let Some(group) = ProcessGroup::of_process(process) else {
             return self.shows_concept(HideableConcept::Clients);
         };
-        let mut fields = group.fields().iter().chain([&ProcessField::Seat]);
+        let mut fields = group.fields().iter();
         fields.any(|field| self.shows_field(process, *field))
     }
 
@@ -214,7 +213,7 @@ impl ViewOptions {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::protocol::{AcceptorId, ClientId, LeaderId, ReplicaId};
+    use crate::protocol::{AcceptorId, ClientId, LeaderId};
 
     #[test]
     fn restricted_view_shows_only_the_listed_items() {
@@ -238,6 +237,5 @@ mod tests {
         assert!(view.shows_concept(HideableConcept::Ballots));
         assert!(view.shows_process(LeaderId(4).into()));
         assert!(view.shows_process(ClientId(0).into()));
-        assert!(!view.shows_field(ReplicaId(0).into(), ProcessField::Seat));
     }
 }

@@ -4,7 +4,7 @@ use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, S
 use crate::sim::format::format_ballot_num;
 use crate::sim::{FieldValue, NamedField, ProcessField, ProcessRef, World};
 
-use super::view_options::ViewOptions;
+use super::view_options::{StoryFraming, ViewOptions};
 use super::visibility::HideableConcept;
 
 /// A formatted state variable.
@@ -12,6 +12,10 @@ use super::visibility::HideableConcept;
 pub struct VisibleField {
     /// The variable.
     pub field: ProcessField,
+    /// The name under which it is displayed.
+    pub label: &'static str,
+    /// Whether it is displayed as a list rather than as a single value.
+    pub is_list: bool,
     /// Its value, or the newest entries of a list in order of slot and then ballot. The flag is
     /// `true` if the last step added or changed the entry.
     pub values: Vec<(String, bool)>,
@@ -94,22 +98,33 @@ impl FieldFormatter<'_> {
             let is_new = old.log.get(index) != Some(command);
             (self.view.command_name(*command), is_new)
         });
-        let buyer = |replica: &Replica| match replica.proposals.get(&first_slot) {
+        let proposals = match self.view.framing {
+            StoryFraming::TicketOffices => self.format_seat(old, new, first_slot),
+            _ => self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
+        };
+        vec![
+            proposals,
+            self.format_slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
+            self.format_list_field(ProcessField::Log, log),
+        ]
+    }
+
+    /// Formats a replica's proposal for `slot` as the buyer of the story's one seat.
+    fn format_seat(&self, old: &Replica, new: &Replica, slot: Slot) -> VisibleField {
+        let buyer = |replica: &Replica| match replica.proposals.get(&slot) {
             Some(buyer) => self.view.command_name(*buyer),
             None => "free".to_owned(),
         };
-        vec![
-            self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
-            self.format_slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
-            self.visible_list_field(ProcessField::Log, log),
-            visible_scalar_field(ProcessField::Seat, &buyer(old), &buyer(new)),
-        ]
+        VisibleField {
+            label: "seat 1",
+            ..format_scalar_field(ProcessField::Proposals, &buyer(old), &buyer(new))
+        }
     }
 
     fn format_leader_fields(&self, old: &Leader, new: &Leader) -> Vec<VisibleField> {
         vec![
-            visible_scalar_field(ProcessField::Active, &old.active, &new.active),
-            visible_scalar_field(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
+            format_scalar_field(ProcessField::Active, &old.active, &new.active),
+            format_scalar_field(ProcessField::BallotNum, &old.ballot_num, &new.ballot_num),
             self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
         ]
     }
@@ -121,8 +136,8 @@ impl FieldFormatter<'_> {
             .iter()
             .map(|pvalue| (self.format_pvalue(*pvalue), !old.accepted.contains(pvalue)));
         vec![
-            visible_scalar_field(ProcessField::BallotNum, &old_ballot, &new_ballot),
-            self.visible_list_field(ProcessField::Accepted, accepted),
+            format_scalar_field(ProcessField::BallotNum, &old_ballot, &new_ballot),
+            self.format_list_field(ProcessField::Accepted, accepted),
         ]
     }
 
@@ -153,10 +168,10 @@ impl FieldFormatter<'_> {
                 previous => (format!("⟨{slot}, {name}⟩"), previous.is_none()),
             }
         });
-        self.visible_list_field(field, entries)
+        self.format_list_field(field, entries)
     }
 
-    fn visible_list_field(
+    fn format_list_field(
         &self,
         field: ProcessField,
         entries: impl DoubleEndedIterator<Item = (String, bool)> + ExactSizeIterator,
@@ -166,19 +181,23 @@ impl FieldFormatter<'_> {
         values.reverse();
         VisibleField {
             field,
+            label: field.name(),
+            is_list: true,
             values,
             omitted,
         }
     }
 }
 
-fn visible_scalar_field<T: PartialEq + ToString>(
+fn format_scalar_field<T: PartialEq + ToString>(
     field: ProcessField,
     old: &T,
     new: &T,
 ) -> VisibleField {
     VisibleField {
         field,
+        label: field.name(),
+        is_list: false,
         values: vec![(new.to_string(), old != new)],
         omitted: 0,
     }

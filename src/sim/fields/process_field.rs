@@ -42,24 +42,12 @@ pub enum ProcessField {
     Commanders,
     /// An acceptor's accepted pvalues.
     Accepted,
-    /// A replica's proposal for the first slot, which the ticket-office story shows on its own.
-    #[strum(serialize = "seat 1")]
-    Seat,
 }
 
 impl ProcessField {
     /// Returns the name used on screen and in lesson files.
     pub fn name(self) -> &'static str {
         self.into()
-    }
-
-    /// Returns `true` if the field is a single value rather than a collection.
-    pub const fn is_scalar(self) -> bool {
-        use ProcessField::{Active, BallotNum, Ran, Rival, Seat, SlotIn, SlotOut, Up};
-        matches!(
-            self,
-            Up | SlotIn | SlotOut | Active | BallotNum | Ran | Rival | Seat
-        )
     }
 
     /// Returns where `process` stores this field, or `None` if a crash always loses it.
@@ -72,9 +60,7 @@ impl ProcessField {
             (Replica(_), Self::Decisions) => StableField::ReplicaDecisions,
             (Replica(_), Self::App | Self::Log) => StableField::ReplicaApp,
             (Replica(_), Self::SlotOut) => StableField::ReplicaSlotOut,
-            (Replica(_), Self::Proposals | Self::SlotIn | Self::Seat) => {
-                StableField::ReplicaProposals
-            }
+            (Replica(_), Self::Proposals | Self::SlotIn) => StableField::ReplicaProposals,
             _ => return None,
         })
     }

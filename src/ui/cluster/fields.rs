@@ -19,8 +19,8 @@ pub(super) fn field_lines(
     width: u16,
     max_rows: u16,
 ) -> Vec<Line<'static>> {
-    let name = field.field.name();
-    if !field.field.is_scalar() {
+    let name = field.label;
+    if field.is_list {
         return list_field_lines(model, &format!("{name}: "), field, width, max_rows);
     }
     let (value, is_new) = field.values.first().cloned().unwrap_or_default();
@@ -42,7 +42,7 @@ pub(super) fn field_value_line(
     field: &VisibleField,
     width: u16,
 ) -> Line<'static> {
-    if field.field.is_scalar() {
+    if !field.is_list {
         let (value, is_new) = field.values.first().cloned().unwrap_or_default();
         return highlight_notation(model, &truncate(&value, width), bold_if_new(is_new));
     }
