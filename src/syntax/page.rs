@@ -46,6 +46,9 @@ pub struct Page {
     pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
     pub hides: Option<BTreeSet<MessageKind>>,
+    /// Whether the Costs panel is open on this page.
+    #[serde(default)]
+    pub shows_costs: bool,
     /// Switches between plain English and notation, from this page on.
     pub messages: Option<Wording>,
 
@@ -168,8 +171,6 @@ impl NewRunSpec {
 pub enum LinkedScreen {
     /// The Build Paxos exercise.
     Build,
-    /// The message counts and delays of the run.
-    Costs,
     /// The complete pseudocode.
     Pseudocode,
     /// The page's run, playing in timed mode.

@@ -6,7 +6,7 @@ use paxoscope::app::{App, Key, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
 use paxoscope::narration::StoryFraming;
 use paxoscope::sim::{Action, plan_preemption};
-use paxoscope::syntax::{Lesson, LinkedScreen, format_action};
+use paxoscope::syntax::{Lesson, format_action};
 
 use crate::common::screen::Session;
 use crate::rounds;
@@ -38,7 +38,7 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
                 screen.seek_to_frame(index);
                 // The user only ever sees the screen that such a frame opens.
                 let kind = &screen.current_frame().kind;
-                if matches!(kind, FrameKind::OpenScreen(linked) if *linked != LinkedScreen::Costs) {
+                if matches!(kind, FrameKind::OpenScreen(_)) {
                     continue;
                 }
             }

@@ -424,9 +424,8 @@ impl LessonScreen {
         if let Some(Attempt::Task(lines)) = attempt {
             return self.on_task_closed(exit, lines);
         }
-        // A frame that stands for another screen is left along with it. The costs are only a panel.
+        // A frame that stands for another screen is left along with it.
         match (&self.current_frame().kind, exit) {
-            (FrameKind::OpenScreen(LinkedScreen::Costs), _) => Ok(None),
             (FrameKind::OpenScreen(_), CloseReason::WentBack) => self.go_to_previous_frame(),
             (FrameKind::OpenScreen(_), _) => self.go_to_next_frame(),
             _ => Ok(None),

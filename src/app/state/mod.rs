@@ -8,9 +8,6 @@ mod update;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::lesson::FrameKind;
-use crate::syntax::LinkedScreen;
-
 use super::keymap::KeyHint;
 use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
@@ -171,10 +168,7 @@ impl App {
         match self.top_screen() {
             Screen::Lesson(lesson)
                 if self.panel.size == PanelSize::Automatic
-                    && matches!(
-                        lesson.current_frame().kind,
-                        FrameKind::OpenScreen(LinkedScreen::Costs)
-                    ) =>
+                    && lesson.current_frame().page_spec().shows_costs =>
             {
                 (PanelTab::Costs, PanelSize::Open)
             }
