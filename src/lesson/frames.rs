@@ -64,6 +64,14 @@ impl LessonFrame {
         &self.lesson.pages[self.page - 1]
     }
 
+    /// Returns the task that this frame poses.
+    pub const fn task(&self) -> Option<&Task> {
+        match &self.kind {
+            FrameKind::Task(task) => Some(task),
+            _ => None,
+        }
+    }
+
     /// Returns the page's notes for the lecturer.
     pub fn speaker_notes(&self) -> Option<&str> {
         self.page_spec().notes.as_deref()
@@ -127,38 +135,24 @@ pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError
     Ok(frames)
 }
 
-/// Returns the frames of `page` with the learner's action lines in place of the author's solution.
+/// Returns the frames that show `solution`, a learner's run that solves a task.
 ///
-/// The task's frame is at the end of `attempt`, and can redo `solution`. Lines that no longer apply
-/// or solve the task are ignored, because the lesson may have changed since they were saved.
-pub fn frames_with_learner_steps(
-    page: &[LessonFrame],
-    solution: &[String],
-    attempt: &[String],
-) -> Vec<LessonFrame> {
-    let mut frames = page.to_vec();
-    let is_task = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Task(_));
-    let start = page.iter().position(is_task).unwrap_or(page.len());
-    let [task, solved, replay @ ..] = &mut frames[start..] else {
-        return frames;
+/// `authored` is the rest of the task's page. The result stands in for its first frames: the
+/// [`FrameKind::TaskSolved`] frame, and the replay without the bug if the page has one.
+///
+/// # Panics
+///
+/// Panics if `authored` is empty.
+pub fn frames_after_task(authored: &[LessonFrame], solution: RunTree) -> Vec<LessonFrame> {
+    let solved = LessonFrame {
+        run: solution,
+        ..authored[0].clone()
     };
-    let mut run = task.run.clone();
-    if solution.iter().all(|line| run.apply_line(line).is_ok())
-        && matches!(&task.kind, FrameKind::Task(task) if task.is_solved(&run))
-    {
-        solved.run = run.clone();
-        let replay = replay
-            .iter_mut()
-            .filter(|frame| matches!(frame.kind, FrameKind::Read));
-        for (frame, learners) in replay.zip(bug_free_replay_frames(solved)) {
-            *frame = learners;
-        }
-        run.jump_to_step(task.run.step_number());
-        task.run = run;
+    let is_replay = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Read);
+    let mut frames = vec![solved];
+    if authored.get(1).is_some_and(is_replay) {
+        frames.extend(bug_free_replay_frames(&frames[0]));
     }
-    let _ = attempt
-        .iter()
-        .try_for_each(|line| task.run.apply_line(line));
     frames
 }
 

@@ -19,8 +19,8 @@ mod task_rules;
 mod validate;
 
 pub use built_in::{BuiltInLesson, built_in_lessons, built_in_sources, split_page_suffix};
-pub use frames::{FrameKind, LessonFrame, frames_with_learner_steps, lesson_frames};
-pub use progress::{FramePosition, LessonProgress};
+pub use frames::{FrameKind, LessonFrame, frames_after_task, lesson_frames};
+pub use progress::{FramePosition, LessonProgress, OutdatedAttempt};
 pub use pseudocode_page::{LinkedCodeLine, linked_pseudocode};
 pub use quiz::QuizChoice;
 pub use task::Task;

@@ -2,7 +2,7 @@
 //!
 //! Pages are identified by title, so progress survives edits to other parts of the lesson.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ron::ser::PrettyConfig;
 use serde::{Deserialize, Serialize};
@@ -39,6 +39,30 @@ pub struct LessonProgress {
     pub solutions: BTreeMap<String, Vec<String>>,
     /// The learner's unfinished tasks and experiments, by the frame that they start from.
     pub attempts: BTreeMap<FramePosition, Vec<String>>,
+    /// Attempts and solutions that were set aside because the lesson changed. They are never
+    /// replayed or removed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub outdated: BTreeSet<OutdatedAttempt>,
+}
+
+/// An attempt or a solution that no longer fits its lesson.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct OutdatedAttempt {
+    /// The title that its page had.
+    pub page: String,
+    /// The learner's action lines.
+    pub actions: Vec<String>,
+}
+
+impl OutdatedAttempt {
+    /// Creates a record of the `actions` that the learner took on `page`.
+    pub fn new(page: &str, actions: &[String]) -> Self {
+        Self {
+            page: page.to_owned(),
+            actions: actions.to_vec(),
+        }
+    }
 }
 
 impl LessonProgress {
@@ -88,6 +112,7 @@ impl LessonProgress {
             merged.page_number = saved.page_number;
         }
         merged.is_finished |= saved.is_finished;
+        merged.outdated.extend(saved.outdated);
         for (page, actions) in saved.solutions {
             merged.solutions.entry(page).or_insert(actions);
         }

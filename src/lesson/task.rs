@@ -47,11 +47,6 @@ impl Task {
         }
     }
 
-    /// Returns the step number at which the task starts.
-    pub fn start_step_number(&self, run: &RunTree) -> u32 {
-        run.step_number_of(self.start)
-    }
-
     /// Returns the steps taken since the start of the task, in order.
     pub fn steps_taken<'a>(&self, run: &'a RunTree) -> Vec<&'a Step> {
         let steps = run.steps_since(self.start).unwrap_or_default();

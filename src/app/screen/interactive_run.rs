@@ -191,15 +191,6 @@ impl InteractiveRun {
         self.tree.action_lines_since(self.first_step)
     }
 
-    /// Replays the action `lines` from the first step, stopping at the first one that fails.
-    pub(super) fn replay_action_lines(&mut self, lines: &[String]) {
-        if !lines.is_empty() {
-            self.tree.jump_to_step(self.first_step);
-            // The lesson may have changed since the lines were saved.
-            let _ = lines.iter().try_for_each(|line| self.tree.apply_line(line));
-        }
-    }
-
     /// Opens a list of the events on this branch, the other branches and `other_runs`.
     pub(super) fn open_jump_picker(&self, other_runs: &[&SavedRun]) -> AppEvent {
         AppEvent::OpenOverlay(Overlay::Picker(self.jump_picker(other_runs)))

@@ -1,6 +1,6 @@
-//! An open lesson: its compiled frames, which never change, and the learner's progress in them.
+//! An open lesson: paging through its frames, and opening the screens that they link to.
 
-use std::ops::Range;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::app::direction::CycleDirection;
@@ -10,14 +10,15 @@ use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::pickers::pseudocode_line_picker;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
-use crate::lesson::{
-    FrameKind, FramePosition, LessonFrame, LessonProgress, QuizChoice, frames_with_learner_steps,
-    lesson_frames,
-};
+use crate::lesson::{FrameKind, LessonFrame, LessonProgress, QuizChoice, lesson_frames};
+use crate::narration::join_with_and;
 use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen};
+use crate::timeline::RunTree;
 
 use super::build_paxos::BuildPaxosScreen;
+use super::interactive_run::InteractiveRun;
+use super::learner_work::LearnerWork;
 use super::run::RunScreen;
 use super::task::TaskScreen;
 use super::{ChoiceRow, Screen, ScreenHeading, TextPanel};
@@ -31,24 +32,23 @@ enum QuizSelection {
     Picked(usize),
 }
 
-/// The learner's action lines on a screen that a lesson has opened.
-pub(in crate::app) enum Attempt {
-    /// Steps toward the goal of the frame's task. They are kept when the screen closes.
-    Task(Vec<String>),
-    /// Steps in a scratch copy of the frame's run. They are saved only while the screen is open.
-    Experiment(Vec<String>),
+/// The learner's run on a screen that a lesson has opened.
+pub(in crate::app) enum OpenAttempt<'a> {
+    /// An attempt at the frame's task. It is kept when the screen closes.
+    Task(&'a RunTree),
+    /// A scratch copy of the frame's run. It is saved only while the screen is open.
+    Experiment(&'a InteractiveRun),
 }
 
 /// An open lesson and its current frame.
 #[derive(Clone)]
 pub struct LessonScreen {
-    frames: Arc<[LessonFrame]>,
-    /// The learner's work, except for the [`Attempt`] that is open. Its position is that of the
-    /// bookmark, if there is one.
-    progress: LessonProgress,
+    work: LearnerWork,
     frame_index: usize,
-    /// The frames of the current page as `progress` makes them look. Derived by `refresh_page`.
-    page: Vec<LessonFrame>,
+    /// Whether the learner has ever reached the last frame.
+    is_finished: bool,
+    /// The titles of the pages whose saved work was set aside when the lesson was resumed.
+    outdated_pages: BTreeSet<String>,
     choice: Option<QuizSelection>,
     /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
     is_faq_answer: bool,
@@ -64,10 +64,10 @@ impl LessonScreen {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Self::resume(lesson, None)
+        Ok(Self::from_frames(lesson_frames(lesson)?))
     }
 
-    /// Resumes `lesson` from `progress`. Progress that no longer matches the lesson is ignored.
+    /// Resumes `lesson` from `progress`. Work that no longer fits the lesson is set aside.
     ///
     /// # Errors
     ///
@@ -76,9 +76,16 @@ impl LessonScreen {
         lesson: &Arc<Lesson>,
         progress: Option<&LessonProgress>,
     ) -> Result<Self, FileError> {
-        let mut progress = progress.cloned().unwrap_or_default();
-        progress.lesson.clone_from(&lesson.id);
-        Ok(Self::from_frames(lesson_frames(lesson)?, progress))
+        let mut screen = Self::new(lesson)?;
+        let Some(progress) = progress else {
+            return Ok(screen);
+        };
+        screen.outdated_pages = screen.work.restore(progress);
+        screen.is_finished |= progress.is_finished;
+        if let Some(page) = screen.work.page_with_title(&progress.position.page) {
+            screen.seek_to_frame(page.start + progress.position.offset.min(page.len() - 1));
+        }
+        Ok(screen)
     }
 
     /// Opens only `page` (1-based), skipping the frame that poses its question.
@@ -89,54 +96,67 @@ impl LessonScreen {
         });
         Ok(Self {
             is_faq_answer: true,
-            ..Self::from_frames(frames, LessonProgress::default())
+            ..Self::from_frames(frames)
         })
     }
 
-    fn from_frames(frames: Vec<LessonFrame>, progress: LessonProgress) -> Self {
-        let FramePosition { page, offset } = progress.position.clone();
-        let first = frames
-            .iter()
-            .position(|frame| frame.page_spec().title.as_str() == page);
-        let mut screen = Self {
-            frames: frames.into(),
-            progress,
-            frame_index: first.unwrap_or(0),
-            page: Vec::new(),
+    fn from_frames(frames: Vec<LessonFrame>) -> Self {
+        Self {
+            is_finished: frames.len() == 1,
+            work: LearnerWork::new(frames),
+            frame_index: 0,
+            outdated_pages: BTreeSet::new(),
             choice: None,
             is_faq_answer: false,
             bookmark: None,
-        };
-        let page = screen.page_range();
-        screen.seek_to_frame(page.start + offset.min(page.len() - 1));
-        screen
+        }
+    }
+
+    /// Returns what to tell the learner if some of their saved work could not be restored.
+    pub(in crate::app) fn outdated_work_notice(&self) -> Option<String> {
+        let titles = self
+            .outdated_pages
+            .iter()
+            .map(|title| format!("\"{title}\""));
+        (!self.outdated_pages.is_empty()).then(|| {
+            format!(
+                "The lesson has changed. Your steps on {} were set aside in the progress file.",
+                join_with_and(titles)
+            )
+        })
     }
 
     /// Returns all frames as the author wrote them.
     pub fn frames(&self) -> &[LessonFrame] {
-        &self.frames
+        self.work.frames()
     }
 
-    /// Returns the current frame, with the learner's steps if its page has a task.
+    /// Returns the current frame, which shows the learner's solution if it follows a solved task.
     pub fn current_frame(&self) -> &LessonFrame {
-        &self.page[self.page_offset()]
+        self.work.frame(self.frame_index)
     }
 
     pub(in crate::app) const fn is_faq_answer(&self) -> bool {
         self.is_faq_answer
     }
 
-    /// Returns the progress to save while `open_attempt` is on top of the lesson.
-    pub(super) fn progress_with(&self, open_attempt: Option<Attempt>) -> LessonProgress {
-        let mut progress = self.progress.clone();
-        match (open_attempt, &self.current_frame().kind) {
+    /// Returns the progress to save while `open` is on top of the lesson.
+    pub(super) fn progress_with(&self, open: Option<OpenAttempt<'_>>) -> LessonProgress {
+        let mut progress = LessonProgress {
+            is_finished: self.is_finished,
+            ..self
+                .work
+                .to_progress(self.bookmark.unwrap_or(self.frame_index))
+        };
+        let frame = self.current_frame();
+        let lines = match (open, &frame.kind) {
             // These frames reopen with a screen of their own, not with an experiment.
-            (Some(Attempt::Experiment(_)), FrameKind::Task(_) | FrameKind::OpenScreen(_))
-            | (None, _) => {}
-            (Some(Attempt::Task(lines) | Attempt::Experiment(lines)), _) => {
-                progress.set_attempt(self.position(), lines);
-            }
-        }
+            (Some(OpenAttempt::Experiment(_)), FrameKind::Task(_) | FrameKind::OpenScreen(_))
+            | (None, _) => return progress,
+            (Some(OpenAttempt::Task(run)), _) => run.action_lines_since(frame.run.step_number()),
+            (Some(OpenAttempt::Experiment(run)), _) => run.user_action_lines(),
+        };
+        progress.set_attempt(self.work.position(self.frame_index), lines);
         progress
     }
 
@@ -147,21 +167,17 @@ impl LessonScreen {
 
     /// Moves to frame `index`, clamped to the last frame.
     pub fn seek_to_frame(&mut self, index: usize) {
-        self.frame_index = index.min(self.frames.len() - 1);
+        self.frame_index = index.min(self.frames().len() - 1);
         self.choice = None;
-        self.refresh_page();
-        let page = self.current_frame().page;
-        self.bookmark.take_if(|_| page > 1);
-        if self.bookmark.is_none() {
-            self.progress.position = self.position();
-            self.progress.page_number = page;
-            self.progress.is_finished |= self.frame_index + 1 == self.frames.len();
+        self.is_finished |= self.is_at_last_frame();
+        if self.current_frame().page > 1 {
+            self.bookmark = None;
         }
     }
 
     /// Moves to `page` (1-based). Returns `false` if there is no such page.
     pub fn go_to_page(&mut self, page: usize) -> bool {
-        let index = self.frames.iter().position(|frame| frame.page == page);
+        let index = self.frames().iter().position(|frame| frame.page == page);
         self.seek_to_frame(index.unwrap_or(self.frame_index));
         index.is_some()
     }
@@ -190,7 +206,7 @@ impl LessonScreen {
     pub(super) fn run_scene(&self) -> RunScene<'_> {
         let frame = self.current_frame();
         RunScene {
-            run: &frame.run,
+            run: self.work.run(self.frame_index),
             view: frame.view.clone(),
             next_action: self.action_toward_next_frame().cloned(),
             presentation: PresentationMode::Lesson(frame),
@@ -280,7 +296,7 @@ impl LessonScreen {
                 step("skip"),
                 KeyHint::labeled(Intent::Forward, "do the task"),
             ],
-            _ if self.frame_index + 1 == self.frames.len() => {
+            _ if self.is_at_last_frame() => {
                 vec![step("done").available_if(self.is_faq_answer)]
             }
             _ => vec![step(frame.next_label.as_deref().unwrap_or(
@@ -293,7 +309,7 @@ impl LessonScreen {
         if let Some(index) = self.bookmark {
             hints.push(KeyHint::labeled(
                 Intent::Reset,
-                format!("resume at page {}", self.frames[index].page),
+                format!("resume at page {}", self.frames()[index].page),
             ));
         }
         let others = [
@@ -322,7 +338,7 @@ impl LessonScreen {
                 Some(QuizSelection::Picked(_)) => self.go_to_next_frame(),
             },
             (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
-                self.go_to_frame_and_open_linked(self.page_range().end)
+                self.go_to_frame_and_open_linked(self.work.page_range(self.frame_index).end)
             }
             (Intent::Forward, FrameKind::Task(_)) => self.open_linked_screen(),
             (Intent::Step | Intent::Confirm | Intent::Advance | Intent::Forward, _) => {
@@ -346,7 +362,7 @@ impl LessonScreen {
                 }
             },
             (Intent::Last, _) => {
-                self.go_to_page(self.frames[self.frames.len() - 1].page);
+                self.go_to_page(self.frames()[self.frames().len() - 1].page);
                 self.open_linked_screen()
             }
             (Intent::Jump, _) => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
@@ -378,14 +394,8 @@ impl LessonScreen {
         self.scratch_run_screen().inject_and_open(&injection)
     }
 
-    /// Returns a scratch copy of the frame's run. Except in the story, its view is unrestricted.
     fn scratch_run_screen(&self) -> RunScreen {
-        let frame = self.current_frame();
-        let mut view = frame.view.clone();
-        if !view.framing.is_story() {
-            view.reveal_everything();
-        }
-        RunScreen::new_scratch_copy(&frame.run, view)
+        self.work.scratch_screen(self.frame_index)
     }
 
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
@@ -393,7 +403,10 @@ impl LessonScreen {
     pub(in crate::app) fn open_linked_screen(&mut self) -> UpdateResult {
         let frame = self.current_frame();
         let screen = match &frame.kind {
-            FrameKind::Task(task) => Screen::Task(Box::new(TaskScreen::new(task.clone(), frame))),
+            FrameKind::Task(task) => {
+                let run = self.work.run(self.frame_index).clone();
+                Screen::Task(Box::new(TaskScreen::new(task.clone(), frame, run)))
+            }
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
                 let list = Overlay::Picker(pseudocode_line_picker(&frame.run));
                 return Ok(Some(AppEvent::OpenOverlay(list)));
@@ -404,11 +417,8 @@ impl LessonScreen {
             FrameKind::OpenScreen(LinkedScreen::Timed) => {
                 self.scratch_run_screen().with_timed_autoplay()?.into()
             }
-            _ => match self.progress.attempts.remove(&self.position()) {
-                Some(lines) => self
-                    .scratch_run_screen()
-                    .with_replayed_attempt(&lines)
-                    .into(),
+            _ => match self.work.take_experiment(self.frame_index) {
+                Some(run) => self.scratch_run_screen().with_run(run).into(),
                 None => return Ok(None),
             },
         };
@@ -419,10 +429,10 @@ impl LessonScreen {
     pub(super) fn on_child_closed(
         &mut self,
         exit: CloseReason,
-        attempt: Option<Attempt>,
+        attempt: Option<OpenAttempt<'_>>,
     ) -> UpdateResult {
-        if let Some(Attempt::Task(lines)) = attempt {
-            return self.on_task_closed(exit, lines);
+        if let Some(OpenAttempt::Task(run)) = attempt {
+            return self.on_task_closed(exit, run.clone());
         }
         // A frame that stands for another screen is left along with it.
         match (&self.current_frame().kind, exit) {
@@ -432,15 +442,12 @@ impl LessonScreen {
         }
     }
 
-    fn on_task_closed(&mut self, exit: CloseReason, lines: Vec<String>) -> UpdateResult {
-        let position = self.position();
+    fn on_task_closed(&mut self, exit: CloseReason, run: RunTree) -> UpdateResult {
         if exit == CloseReason::Solved {
-            self.progress.attempts.remove(&position);
-            self.progress.solutions.insert(position.page, lines);
+            self.work.set_solution(self.frame_index, run);
             return self.go_to_next_frame();
         }
-        self.progress.set_attempt(position, lines);
-        self.refresh_page();
+        self.work.set_task_attempt(self.frame_index, run);
         if exit == CloseReason::WentBack {
             return self.go_to_previous_frame();
         }
@@ -448,10 +455,10 @@ impl LessonScreen {
     }
 
     fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
-        if index >= self.frames.len() && self.is_faq_answer {
+        if index >= self.frames().len() && self.is_faq_answer {
             return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)));
         }
-        if index >= self.frames.len() {
+        if index >= self.frames().len() {
             return Err(InputError::AtLastPage);
         }
         self.seek_to_frame(index);
@@ -464,7 +471,7 @@ impl LessonScreen {
 
     fn go_to_previous_frame(&mut self) -> UpdateResult {
         let is_page_frame = |frame: &LessonFrame| !matches!(frame.kind, FrameKind::OpenScreen(_));
-        let Some(previous) = self.frames[..self.frame_index]
+        let Some(previous) = self.frames()[..self.frame_index]
             .iter()
             .rposition(is_page_frame)
         else {
@@ -474,61 +481,27 @@ impl LessonScreen {
             return Err(InputError::AtFirstPage);
         };
         self.seek_to_frame(previous);
-        let frame = self.current_frame();
-        let position = self.position();
-        if !matches!(frame.kind, FrameKind::Task(_))
-            || !self.progress.solutions.contains_key(&position.page)
-        {
+        let Some(mut run) = self.work.solution(previous).cloned() else {
             return Ok(None);
-        }
+        };
         // A solved task is undone move by move.
-        let mut run = self.page[position.offset + 1].run.clone();
         run.undo();
-        let lines = run.action_lines_since(self.frames[previous].run.step_number());
-        self.progress.set_attempt(position, lines);
-        self.go_to_frame_and_open_linked(previous)
+        self.work.set_task_attempt(previous, run);
+        self.open_linked_screen()
     }
 
-    fn refresh_page(&mut self) {
-        let title = self.position().page;
-        let page = &self.frames[self.page_range()];
-        let is_task = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Task(_));
-        let solution = self.progress.solutions.get(&title);
-        let attempt = page.iter().position(is_task).and_then(|offset| {
-            let page = title.clone();
-            self.progress.attempts.get(&FramePosition { page, offset })
-        });
-        let [solution, attempt] =
-            [solution, attempt].map(|lines| lines.map_or(&[][..], Vec::as_slice));
-        self.page = frames_with_learner_steps(page, solution, attempt);
-    }
-
-    /// Returns the indices of the current page's frames.
-    fn page_range(&self) -> Range<usize> {
-        let page = self.frames[self.frame_index].page;
-        self.frames.partition_point(|frame| frame.page < page)
-            ..self.frames.partition_point(|frame| frame.page <= page)
-    }
-
-    fn page_offset(&self) -> usize {
-        self.frame_index - self.page_range().start
-    }
-
-    fn position(&self) -> FramePosition {
-        FramePosition {
-            page: self.frames[self.frame_index].page_spec().title.to_string(),
-            offset: self.page_offset(),
-        }
+    fn is_at_last_frame(&self) -> bool {
+        self.frame_index + 1 == self.frames().len()
     }
 
     /// Returns the action that leads to the next frame, unless the class is asked to predict it.
     fn action_toward_next_frame(&self) -> Option<&Action> {
         let frame = self.current_frame();
-        if matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_)) {
+        let is_prediction = matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_));
+        if is_prediction || self.is_at_last_frame() {
             return None;
         }
-        let next = self.page.get(self.page_offset() + 1);
-        frame.first_action_toward(next.or(self.frames.get(self.frame_index + 1))?)
+        frame.first_action_toward(self.work.frame(self.frame_index + 1))
     }
 
     fn selected_choice(&self) -> Option<usize> {
@@ -563,8 +536,8 @@ impl LessonScreen {
             }
             FrameKind::Question(_) => (Ok(None), QuizSelection::Picked(index)),
             FrameKind::Alternative(_) => {
-                let picked = self.page_range().find(|&frame| {
-                    matches!(self.frames[frame].kind, FrameKind::Alternative(shown) if shown == Some(index))
+                let picked = self.work.page_range(self.frame_index).find(|&frame| {
+                    matches!(self.frames()[frame].kind, FrameKind::Alternative(shown) if shown == Some(index))
                 });
                 return self.go_to_frame_and_open_linked(picked.unwrap_or(self.frame_index));
             }
@@ -577,7 +550,10 @@ impl LessonScreen {
     fn page_picker(&self) -> Picker {
         let mut entries = Vec::new();
         let mut index = 0;
-        for page in self.frames.chunk_by(|frame, next| frame.page == next.page) {
+        for page in self
+            .frames()
+            .chunk_by(|frame, next| frame.page == next.page)
+        {
             let label = format!("{} {}", page[0].page, page[0].page_spec().title);
             entries.push(PickerEntry::new(
                 label,
@@ -587,7 +563,7 @@ impl LessonScreen {
         }
         Picker::new("Jump to a page", entries)
             .with_filter()
-            .with_selected(self.current_frame().page - self.frames[0].page)
+            .with_selected(self.current_frame().page - self.frames()[0].page)
     }
 }
 

@@ -4,6 +4,7 @@ mod build_paxos;
 mod exam;
 mod home;
 mod interactive_run;
+mod learner_work;
 mod lesson;
 mod run;
 mod student_test;
@@ -22,8 +23,8 @@ pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
 pub use exam::ExamScreen;
 pub use home::{HomeItem, HomeScreen};
 pub(super) use interactive_run::JumpDestination;
-use lesson::Attempt;
 pub use lesson::LessonScreen;
+use lesson::OpenAttempt;
 pub use run::RunScreen;
 pub use student_test::StudentTestScreen;
 pub use task::TaskScreen;
@@ -171,11 +172,11 @@ impl Screen {
     }
 
     /// Returns the learner's steps on a task or a scratch run, for the lesson below it.
-    pub(super) fn attempt(&self) -> Option<Attempt> {
+    pub(super) fn attempt(&self) -> Option<OpenAttempt<'_>> {
         match self {
-            Self::Task(task) => Some(Attempt::Task(task.run.user_action_lines())),
+            Self::Task(task) => Some(OpenAttempt::Task(task.run_tree())),
             Self::Run(scratch) if scratch.is_scratch_copy() => {
-                Some(Attempt::Experiment(scratch.run.user_action_lines()))
+                Some(OpenAttempt::Experiment(&scratch.run))
             }
             _ => None,
         }
@@ -218,7 +219,7 @@ impl Screen {
     pub(super) fn on_child_closed(
         &mut self,
         exit: CloseReason,
-        attempt: Option<Attempt>,
+        attempt: Option<OpenAttempt<'_>>,
     ) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.on_child_closed(exit, attempt),

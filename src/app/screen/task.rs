@@ -45,11 +45,11 @@ impl Solvability {
 }
 
 impl TaskScreen {
-    /// Opens the task of `frame`, whose run may already include the learner's steps.
-    pub(super) fn new(task: Task, frame: &LessonFrame) -> Self {
+    /// Opens the task of `frame`, and continues `run`, which may include the learner's steps.
+    pub(super) fn new(task: Task, frame: &LessonFrame, run: RunTree) -> Self {
         let title = &frame.page_spec().title;
-        let mut run = InteractiveRun::new(title, frame.run.clone(), frame.view.clone());
-        run.first_step = task.start_step_number(&frame.run);
+        let mut run = InteractiveRun::new(title, run, frame.view.clone());
+        run.first_step = frame.run.step_number();
         Self {
             solvability: Solvability::start_search(&task, &run.tree),
             run,

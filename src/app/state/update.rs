@@ -75,7 +75,7 @@ impl App {
                 self.save_and_close_screens();
                 let opened = self.open_screen(reloaded.into());
                 self.apply_event_chain(opened);
-                self.notice = Some(format!("Reloaded {file}."));
+                self.notice.get_or_insert(format!("Reloaded {file}."));
             }
             Err(error) => self.notice = Some(error.to_string()),
         }
@@ -152,10 +152,13 @@ impl App {
         }
         self.save_if_deferred();
         self.push_screen(screen);
-        match self.top_screen_mut() {
-            Screen::Lesson(lesson) => lesson.open_linked_screen(),
-            _ => Ok(None),
+        let Screen::Lesson(lesson) = self.screens.top_mut() else {
+            return Ok(None);
+        };
+        if let Some(notice) = lesson.outdated_work_notice() {
+            self.notice = Some(notice);
         }
+        lesson.open_linked_screen()
     }
 
     /// Puts `screen` on top. A sandbox that doesn't come from a saved run gets a new file.

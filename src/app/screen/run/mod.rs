@@ -184,9 +184,9 @@ impl RunScreen {
         Ok(self)
     }
 
-    /// Replays the action lines of an earlier `attempt`.
-    pub(super) fn with_replayed_attempt(mut self, attempt: &[String]) -> Self {
-        self.run.replay_action_lines(attempt);
+    /// Continues from `run`, an earlier experiment that started in the same state.
+    pub(super) fn with_run(mut self, run: RunTree) -> Self {
+        self.run.tree = run;
         self.on_run_changed(VecDeque::new());
         self
     }
