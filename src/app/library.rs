@@ -161,8 +161,8 @@ impl ContentLibrary {
         self.saved_runs.iter().find(|run| run.step > 0)
     }
 
-    /// Records that `data` is being saved. The lesson progress that it replaces becomes its base.
-    pub(super) fn record_save(&mut self, data: &mut SaveData) {
+    /// Updates the library with `data`, which is being saved.
+    pub(super) fn record_save(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
                 self.saved_runs.retain(|run| run.file_stem != *file_stem);
@@ -171,10 +171,10 @@ impl ContentLibrary {
                     SavedRun::new(file_stem.clone(), scenario, scenario.to_ron()),
                 );
             }
-            SaveData::LessonProgress { progress, base } => {
+            SaveData::LessonProgress(progress) => {
                 let id = &progress.lesson;
                 self.latest_lesson = Some(id.clone());
-                *base = self.lesson_progress.insert(id.clone(), progress.clone());
+                self.lesson_progress.insert(id.clone(), progress.clone());
             }
             SaveData::ExamPractice(history) => self.exam_history = Some(history.clone()),
         }

@@ -10,24 +10,28 @@ use crate::syntax::Scenario;
 /// The title of a run that the user has not named.
 pub const DEFAULT_RUN_TITLE: &str = "Sandbox";
 
+/// This window's version of one saved file, and the version that it derives from.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Document {
+    /// The progress that this window last loaded or saved. Runs and exam answers only accumulate,
+    /// so they are merged without a base.
+    base: Option<LessonProgress>,
+    current: SaveData,
+}
+
 /// The contents of one saved file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SaveData {
     /// A run, with its file stem.
     Run(String, Scenario),
     /// The progress in one lesson.
-    LessonProgress {
-        /// The progress to save.
-        progress: LessonProgress,
-        /// The progress that this window last loaded or saved, if any.
-        base: Option<LessonProgress>,
-    },
+    LessonProgress(LessonProgress),
     /// The answers to exam questions.
     ExamPractice(PracticeHistory),
 }
 
 /// Identifies a saved file.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum SaveFileKey {
     /// The run with this file stem.
     Run(String),
@@ -54,9 +58,7 @@ impl SaveData {
     pub fn file_key(&self) -> SaveFileKey {
         match self {
             Self::Run(file, _) => SaveFileKey::Run(file.clone()),
-            Self::LessonProgress { progress, .. } => {
-                SaveFileKey::LessonProgress(progress.lesson.clone())
-            }
+            Self::LessonProgress(progress) => SaveFileKey::LessonProgress(progress.lesson.clone()),
             Self::ExamPractice(_) => SaveFileKey::ExamPractice,
         }
     }
@@ -65,17 +67,58 @@ impl SaveData {
     pub fn to_ron(&self) -> String {
         match self {
             Self::Run(_, run) => run.to_ron(),
-            Self::LessonProgress { progress, .. } => progress.to_ron(),
+            Self::LessonProgress(progress) => progress.to_ron(),
             Self::ExamPractice(history) => history.to_ron(),
         }
     }
+}
 
-    /// Merges this data with `saved`, the contents of the existing file, and serializes the result.
+impl Document {
+    /// Creates a document whose `current` version derives from `base`, if it is a lesson's.
+    pub const fn new(base: Option<LessonProgress>, current: SaveData) -> Self {
+        Self { base, current }
+    }
+
+    /// Returns the progress that this window last loaded or saved.
+    pub const fn base(&self) -> Option<&LessonProgress> {
+        self.base.as_ref()
+    }
+
+    /// Returns this window's version.
+    pub const fn current(&self) -> &SaveData {
+        &self.current
+    }
+
+    /// Returns the key of the document's file.
+    pub fn key(&self) -> SaveFileKey {
+        self.current.file_key()
+    }
+
+    /// Makes `data` the current version. If that is a change, returns the document to save.
+    pub(super) fn commit(&mut self, data: SaveData) -> Option<Self> {
+        if data == self.current {
+            return None;
+        }
+        let base = self.base.take();
+        if let SaveData::LessonProgress(progress) = &data {
+            self.base = Some(progress.clone());
+        }
+        self.current = data.clone();
+        Some(Self::new(base, data))
+    }
+
+    /// Combines two unwritten saves of one file. The result has the changes of both.
+    #[must_use]
+    pub fn followed_by(self, newer: Self) -> Self {
+        Self::new(self.base, newer.current)
+    }
+
+    /// Merges this document with `saved`, the contents of its file, and serializes the result.
     ///
     /// Returns `None` if `saved` doesn't parse, or is a run of a different cluster.
     pub fn to_ron_merged_with(&self, saved: &str) -> Option<String> {
-        match self {
-            Self::Run(file, run) => {
+        match &self.current {
+            SaveData::Run(file, run) => {
                 let saved = Scenario::parse(file, saved)
                     .ok()
                     .filter(|saved| saved.setup == run.setup)?;
@@ -85,11 +128,11 @@ impl SaveData {
                 }
                 Some(merged.to_ron())
             }
-            Self::LessonProgress { progress, base } => {
+            SaveData::LessonProgress(progress) => {
                 let saved = LessonProgress::parse(&progress.lesson, saved).ok()?;
-                Some(progress.merged_with(saved, base.as_ref()).to_ron())
+                Some(progress.merged_with(saved, self.base()).to_ron())
             }
-            Self::ExamPractice(history) => {
+            SaveData::ExamPractice(history) => {
                 let mut merged = history.clone();
                 merged.merge(PracticeHistory::parse(saved)?);
                 Some(merged.to_ron())

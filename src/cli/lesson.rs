@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use crate::app::LessonScreen;
+use crate::app::ResumedLesson;
 use crate::lesson::split_page_suffix;
 
 use super::options::DisplayFlags;
@@ -55,9 +55,8 @@ pub(crate) fn open_lecture(
     }
     let mut library = load::load_library();
     let lecture = load::find_or_load_lesson(&mut library, "lecture")?;
-    let mut screen = LessonScreen::resume(&lecture, library.lesson_progress(&lecture))?;
-    screen.bookmark_and_show_first_page();
-    interactive::run_app(library, |app| app.open_screen_with_effects(screen), options)
+    let resumed = ResumedLesson::new(&lecture, &library)?.at_first_page();
+    interactive::run_app(library, |app| app.open_resumed_lesson(resumed), options)
 }
 
 /// Opens a lesson at `page`, or at its saved position if `page` is `None`.
@@ -68,12 +67,13 @@ fn open_lesson(
 ) -> Result<ExitCode, CliError> {
     let mut library = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
-    let progress = library.lesson_progress(&lesson);
-    let screen = match page {
-        Some(page) => load::open_at_page(&lesson, progress, page)?,
-        None => LessonScreen::resume(&lesson, progress)?,
-    };
-    interactive::run_app(library, |app| app.open_screen_with_effects(screen), options)
+    let mut resumed = ResumedLesson::new(&lesson, &library)?;
+    if let Some(page) = page
+        && !resumed.go_to_page(page)
+    {
+        return Err(load::no_such_page_error(&lesson, page));
+    }
+    interactive::run_app(library, |app| app.open_resumed_lesson(resumed), options)
 }
 
 fn list_lessons() -> Result<ExitCode, CliError> {

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::app::{ContentLibrary, LessonScreen, RunScreen, Screen};
-use crate::lesson::{LessonProgress, split_page_suffix};
+use crate::lesson::split_page_suffix;
 use crate::syntax::{FileError, Lesson, Scenario, did_you_mean, is_lesson_source};
 
 use super::output::{CliError, print_error};
@@ -50,19 +50,10 @@ pub(crate) fn find_or_load_lesson(
     Err(CliError::Usage(message))
 }
 
-/// Opens `lesson` with `progress`, but at `page`, counted from 1.
-pub(crate) fn open_at_page(
-    lesson: &Arc<Lesson>,
-    progress: Option<&LessonProgress>,
-    page: usize,
-) -> Result<LessonScreen, CliError> {
-    let mut screen = LessonScreen::resume(lesson, progress)?;
-    if !screen.go_to_page(page) {
-        let (id, count) = (&lesson.id, lesson.pages.len());
-        let message = format!("`{id}` has no page {page}: expected 1 to {count}");
-        return Err(CliError::Usage(message));
-    }
-    Ok(screen)
+/// Returns the error for a `page` that `lesson` doesn't have.
+pub(crate) fn no_such_page_error(lesson: &Lesson, page: usize) -> CliError {
+    let (id, count) = (&lesson.id, lesson.pages.len());
+    CliError::Usage(format!("`{id}` has no page {page}: expected 1 to {count}"))
 }
 
 /// Loads a run file or a lesson. A lesson named with a page suffix begins at that page.
@@ -84,7 +75,12 @@ pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Screen, Option<FileError
     }
     let (id, page) = split_page_suffix(name);
     let lesson = find_or_load_lesson(&mut load_library(), id)?;
-    let screen = open_at_page(&lesson, None, page.unwrap_or(1))?;
+    let mut screen = LessonScreen::new(&lesson)?;
+    if let Some(page) = page
+        && !screen.go_to_page(page)
+    {
+        return Err(no_such_page_error(&lesson, page));
+    }
     Ok((screen.into(), None))
 }
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, ClickTarget, ContentLibrary, Effect, LaunchSettings, LessonScreen, Overlay, RunScreen,
-    SaveData, Screen,
+    App, ClickTarget, ContentLibrary, Document, Effect, LaunchSettings, Overlay, ResumedLesson,
+    RunScreen, Screen,
 };
 use paxoscope::lesson::{LessonFrame, LessonProgress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
@@ -53,7 +53,11 @@ impl Session {
     }
 
     pub(crate) fn lesson(lesson: &Arc<Lesson>) -> Self {
-        Self::of(LessonScreen::new(lesson).unwrap())
+        let mut session = Self::home(Vec::new());
+        let resumed = ResumedLesson::new(lesson, &session.app.library).unwrap();
+        session.effects = session.app.open_resumed_lesson(resumed);
+        session.wait(0);
+        session
     }
 
     /// Opens a lesson that consists of `pages`.
@@ -88,10 +92,10 @@ impl Session {
 
     /// Returns the text that was saved last.
     pub(crate) fn saved(&self) -> String {
-        self.last_save().to_ron()
+        self.last_save().current().to_ron()
     }
 
-    pub(crate) fn last_save(&self) -> &SaveData {
+    pub(crate) fn last_save(&self) -> &Document {
         let saved = self.effects.iter().rev().find_map(|effect| match effect {
             Effect::Save(data) => Some(data),
             _ => None,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use paxoscope::app::{
     App, BuildPaxosScreen, ClickTarget, ContentLibrary, Effect, Intent, LaunchSettings,
-    LessonScreen, RunScreen, SaveFileKey, Screen,
+    ResumedLesson, RunScreen, SaveFileKey, Screen,
 };
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
@@ -134,7 +134,7 @@ impl Session {
         for effect in effects {
             match effect {
                 Effect::Save(_) if self.is_demo => {}
-                Effect::Save(data) => self.saves.push(*data),
+                Effect::Save(document) => self.saves.push(*document),
                 Effect::WriteFile {
                     path: name,
                     contents: text,
@@ -246,12 +246,12 @@ impl Session {
         let Some(page) = page else {
             return Ok(self.app.open_lesson(lesson));
         };
-        let mut screen = LessonScreen::resume(&lesson, self.app.library.lesson_progress(&lesson))?;
-        if !screen.go_to_page(page) {
+        let mut resumed = ResumedLesson::new(&lesson, &self.app.library)?;
+        if !resumed.go_to_page(page) {
             let count = lesson.pages.len();
             return Err(format!("`{id}` has no page {page}: expected 1 to {count}.").into());
         }
-        Ok(self.app.open_screen_with_effects(screen))
+        Ok(self.app.open_resumed_lesson(resumed))
     }
 
     /// Opens a scenario or a lesson. A lesson is also stored, so that it is listed from now on.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey, SavedRun};
+use paxoscope::app::{ContentLibrary, Document, SaveData, SaveFileKey, SavedRun};
 use paxoscope::coursework::exam::PracticeHistory;
 use paxoscope::lesson::LessonProgress;
 use paxoscope::syntax::{Lesson, Scenario};
@@ -67,19 +67,19 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 /// reads the entry, then it writes the merged text.
 #[derive(Default)]
 pub(crate) struct SaveQueue {
-    pending: Vec<SaveData>,
+    pending: Vec<Document>,
     /// The text of the latest run that this tab saved, before any merging.
     last_run: Option<String>,
 }
 
 impl SaveQueue {
-    pub(crate) fn push(&mut self, data: SaveData) {
-        self.pending.push(data);
+    pub(crate) fn push(&mut self, document: Document) {
+        self.pending.push(document);
     }
 
     /// Returns the keys of the entries that [`Self::finish`] needs.
     pub(crate) fn keys(&self) -> Vec<String> {
-        let keys = self.pending.iter().map(|data| entry_key(&data.file_key()));
+        let keys = self.pending.iter().map(|it| entry_key(&it.key()));
         keys.collect()
     }
 
@@ -88,17 +88,17 @@ impl SaveQueue {
     /// An entry that can't be merged is set aside, because another version may be able to read it.
     pub(crate) fn finish(&mut self, stored: &Entries, tab_id: &str) -> Entries {
         let mut writes = Entries::new();
-        for data in self.pending.drain(..) {
-            let key = entry_key(&data.file_key());
-            let mut text = data.to_ron();
+        for document in self.pending.drain(..) {
+            let key = entry_key(&document.key());
+            let mut text = document.current().to_ron();
             let mut existing = writes.get(&key).or_else(|| stored.get(&key)).cloned();
-            if matches!(data, SaveData::Run(..)) {
+            if matches!(document.current(), SaveData::Run(..)) {
                 // Autoplay saves every second. A run that only this tab wrote needs no merging.
                 let previous = self.last_run.replace(text.clone());
                 existing = existing.filter(|existing| previous.as_ref() != Some(existing));
             }
             if let Some(existing) = existing {
-                match data.to_ron_merged_with(&existing) {
+                match document.to_ron_merged_with(&existing) {
                     Some(merged) => text = merged,
                     None => _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing),
                 }

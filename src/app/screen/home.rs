@@ -19,7 +19,6 @@ use crate::timeline::RunTree;
 
 use super::Screen;
 use super::build_paxos::BuildPaxosScreen;
-use super::lesson::LessonScreen;
 use super::run::RunScreen;
 
 const COMMAND_LINE_TOOLS: &str = "\
@@ -227,12 +226,7 @@ impl HomeScreen {
                 Ok(Some(open_new_sandbox_event()))
             }
             Intent::Reset => match self.selected_item.lesson(library) {
-                Some(lesson) => {
-                    let mut screen =
-                        LessonScreen::resume(lesson, library.progress_to_resume(lesson).as_ref())?;
-                    screen.bookmark_and_show_first_page();
-                    Ok(Some(AppEvent::OpenScreen(screen.into())))
-                }
+                Some(lesson) => Ok(Some(AppEvent::RestartLesson(Arc::clone(lesson)))),
                 None => Err(InputError::Unsupported(intent)),
             },
             Intent::Quit => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),

@@ -57,8 +57,7 @@ pub struct LessonScreen {
 }
 
 impl LessonScreen {
-    /// Opens `lesson` without any progress. Saving this screen discards the learner's earlier
-    /// attempts, so use [`Self::resume`] unless it is only drawn or checked.
+    /// Opens `lesson` without any progress.
     ///
     /// # Errors
     ///
@@ -72,7 +71,7 @@ impl LessonScreen {
     /// # Errors
     ///
     /// Returns a [`FileError`] if any page cannot be run.
-    pub fn resume(
+    pub(in crate::app) fn resume(
         lesson: &Arc<Lesson>,
         progress: Option<&LessonProgress>,
     ) -> Result<Self, FileError> {
@@ -141,7 +140,7 @@ impl LessonScreen {
     }
 
     /// Returns the progress to save while `open` is on top of the lesson.
-    pub(super) fn progress_with(&self, open: Option<OpenAttempt<'_>>) -> LessonProgress {
+    pub(in crate::app) fn progress_with(&self, open: Option<OpenAttempt<'_>>) -> LessonProgress {
         let mut progress = LessonProgress {
             is_finished: self.is_finished,
             ..self
@@ -183,7 +182,7 @@ impl LessonScreen {
     }
 
     /// Shows the first page, and bookmarks the current frame until the user leaves that page.
-    pub fn bookmark_and_show_first_page(&mut self) {
+    pub(in crate::app) fn bookmark_and_show_first_page(&mut self) {
         if self.current_frame().page > 1 {
             self.bookmark = Some(self.frame_index);
             self.seek_to_frame(0);

@@ -15,7 +15,7 @@ use crate::syntax::Scenario;
 use super::keymap::{Intent, KeyHint};
 use super::library::ContentLibrary;
 use super::overlay::{HelpPage, Overlay};
-use super::save_data::SaveData;
+use super::save_data::{SaveData, SaveFileKey};
 use super::view_model::{RunScene, RunViewModel};
 use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
 
@@ -157,16 +157,14 @@ impl Screen {
         matches!(self, Self::Lesson(_) | Self::Run(_) | Self::Task(_))
     }
 
-    /// Returns the work of a sandbox, a whole lesson or exam practice. `child` is the screen that
-    /// is open directly on top of this one.
-    pub(super) fn save_data(&self, child: Option<&Self>) -> Option<SaveData> {
-        Some(match self {
-            Self::Run(run) => SaveData::Run(run.file_stem()?.to_owned(), run.to_scenario()),
-            Self::Lesson(lesson) if !lesson.is_faq_answer() => SaveData::LessonProgress {
-                progress: lesson.progress_with(child.and_then(Self::attempt)),
-                base: None,
-            },
-            Self::Exam(exam) => SaveData::ExamPractice(exam.practice_history().clone()),
+    /// Returns what this screen saves to the file `key`. `child` is the screen directly on top.
+    pub(super) fn save_data(&self, key: SaveFileKey, child: Option<&Self>) -> Option<SaveData> {
+        Some(match (self, key) {
+            (Self::Run(run), SaveFileKey::Run(stem)) => SaveData::Run(stem, run.to_scenario()),
+            (Self::Lesson(lesson), _) => {
+                SaveData::LessonProgress(lesson.progress_with(child.and_then(Self::attempt)))
+            }
+            (Self::Exam(exam), _) => SaveData::ExamPractice(exam.practice_history().clone()),
             _ => return None,
         })
     }
@@ -190,7 +188,7 @@ impl Screen {
         match self {
             Self::Home(home) => home.handle_intent(intent, library),
             Self::Lesson(lesson) => lesson.handle_intent(intent),
-            Self::Run(run) => run.handle_intent(intent, library),
+            Self::Run(run) => run.handle_intent(intent),
             Self::Task(task) => task.handle_intent(intent),
             Self::BuildPaxos(exercise) => exercise.handle_intent(intent),
             Self::Exam(exam) => exam.handle_intent(intent),

@@ -13,22 +13,24 @@ use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{DisplayPreferences, Overlay};
 use super::panel::{PanelSize, PanelState, PanelTab};
-use super::save_data::SaveData;
+use super::save_data::Document;
 use super::screen::{RunScreen, Screen};
 use super::view_model::{RunViewModel, UserViewState};
 use super::{AppEvent, UpdateResult};
 use screen_stack::ScreenStack;
 
+pub use saving::ResumedLesson;
+
 /// Duration of the animation that draws the next message's wire after a step.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
-/// Interval between [`Effect::PollFiles`] effects.
+/// Interval between periodic saves, and between [`Effect::PollFiles`] effects.
 const FILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
     /// Merge this into the user's saved work.
-    Save(Box<SaveData>),
+    Save(Box<Document>),
     /// Write a file, and report the result in [`App::notice`].
     WriteFile {
         /// The path as the user typed it.
@@ -85,7 +87,8 @@ pub struct App {
     uptime: Duration,
     animation_start: Option<Duration>,
     last_file_poll: Duration,
-    saving: saving::AutosaveState,
+    /// The number of run files that this window has named.
+    run_file_count: usize,
     /// The effects of the current input, which the caller has yet to receive.
     effects: Vec<Effect>,
 }
@@ -108,7 +111,7 @@ impl App {
             uptime: Duration::ZERO,
             animation_start: None,
             last_file_poll: Duration::ZERO,
-            saving: saving::AutosaveState::default(),
+            run_file_count: 0,
             effects: Vec::new(),
         }
     }
@@ -116,7 +119,8 @@ impl App {
     /// Creates an app that shows `screen` exactly as it is, for drawing a figure.
     pub fn with_screen(screen: impl Into<Screen>) -> Self {
         let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
-        app.push_screen(screen.into());
+        app.screens.push(screen.into(), None);
+        app.show_costs_in_timed_mode();
         app
     }
 
@@ -258,13 +262,11 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
-        self.saving.is_deferred |=
-            matches!(self.activity_screen(), Some(Screen::Run(run)) if run.is_playing());
         let result = self.tick_overlay_or_screen(elapsed);
         self.apply_event_chain(result);
-        self.save_if_due();
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
+            self.save();
             self.effects.push(Effect::PollFiles);
         }
         self.take_effects()

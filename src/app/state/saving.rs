@@ -1,84 +1,113 @@
-//! Autosave: decides when the user's open work is saved.
+//! Autosave: keeps the [`Document`] of each activity up to date, and hands its changes to storage.
 //!
-//! Screens don't track their changes. Work is saved if it differs from its last snapshot.
+//! Screens don't track their changes, and don't know their files. [`App::save`] compares the
+//! current activity with its document after each input, once a second, and before it is left.
 
-use std::time::Duration;
+use std::sync::Arc;
 
-use crate::app::save_data::{SaveData, SaveFileKey};
+use crate::app::library::ContentLibrary;
+use crate::app::save_data::{Document, SaveData, SaveFileKey};
+use crate::app::screen::{LessonScreen, RunScreen};
+use crate::lesson::LessonProgress;
+use crate::syntax::{FileError, Lesson};
 
 use super::screen_stack::Activity;
 use super::{App, Effect};
 
-/// The minimum time between two saves of a large run, and of any run during autoplay.
-const SAVE_INTERVAL: Duration = Duration::from_secs(1);
+/// A lesson with the user's saved progress, ready to be opened.
+///
+/// A lesson is saved only if it is opened as one of these, so a [`LessonScreen`] that lacks the
+/// user's earlier work can never replace it.
+pub struct ResumedLesson {
+    pub(super) screen: LessonScreen,
+    /// The progress as it was loaded.
+    pub(super) base: Option<LessonProgress>,
+}
 
-#[derive(Default)]
-pub(super) struct AutosaveState {
-    last_save: Duration,
-    /// Whether to save as soon as [`SAVE_INTERVAL`] has passed.
-    pub(super) is_deferred: bool,
-    /// Number of run files that this window has allocated.
-    run_count: usize,
+impl ResumedLesson {
+    /// Resumes `lesson` where the user left off, or at its start if they finished it.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn new(lesson: &Arc<Lesson>, library: &ContentLibrary) -> Result<Self, FileError> {
+        Ok(Self {
+            screen: LessonScreen::resume(lesson, library.progress_to_resume(lesson).as_ref())?,
+            base: library.lesson_progress(lesson).cloned(),
+        })
+    }
+
+    /// Moves to `page` (1-based). Returns `false` if there is no such page.
+    pub fn go_to_page(&mut self, page: usize) -> bool {
+        self.screen.go_to_page(page)
+    }
+
+    /// Shows the first page, and keeps the saved position until the user leaves that page.
+    #[must_use]
+    pub fn at_first_page(mut self) -> Self {
+        self.screen.bookmark_and_show_first_page();
+        self
+    }
+
+    pub(super) fn document(&self) -> Document {
+        let progress = self.screen.progress_with(None);
+        Document::new(self.base.clone(), SaveData::LessonProgress(progress))
+    }
 }
 
 impl App {
     /// Returns the effects that save all unsaved work. Call it before the program ends.
     #[must_use]
     pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
-        self.save_changes();
+        self.save();
         self.take_effects()
     }
 
     /// Returns the save key of the open run, lesson or exam practice.
     pub fn current_save_key(&self) -> Option<SaveFileKey> {
-        self.last_snapshot().map(SaveData::file_key)
+        self.document().map(Document::key)
+    }
+
+    pub(super) fn document(&self) -> Option<&Document> {
+        self.screens.activity()?.document.as_ref()
+    }
+
+    /// Saves the current activity if it has changed.
+    pub(super) fn save(&mut self) {
+        if let Some(changed) = self.screens.activity_mut().and_then(Activity::commit) {
+            self.write_document(changed);
+        }
+    }
+
+    /// Saves unless that would delay the next key press. The periodic save covers a large run.
+    pub(super) fn save_after_input(&mut self) {
+        if !self.document().is_some_and(|it| it.current().is_large()) {
+            self.save();
+        }
     }
 
     pub(super) fn save_then_emit(&mut self, effect: Effect) -> Vec<Effect> {
-        self.save_changes();
+        self.save();
         self.effects.push(effect);
         self.take_effects()
     }
 
-    pub(super) fn save_after_input(&mut self) {
-        if self.last_snapshot().is_some_and(SaveData::is_large) {
-            self.saving.is_deferred = true;
-        } else {
-            self.save_changes();
-        }
+    /// Writes `run` to a file of its own, and returns its document.
+    pub(super) fn save_as_new_run(&mut self, run: &RunScreen) -> Document {
+        let document = self.new_run_document(run);
+        self.write_document(document.clone());
+        document
     }
 
-    pub(super) fn save_if_due(&mut self) {
-        if self.uptime >= self.saving.last_save + SAVE_INTERVAL {
-            self.save_if_deferred();
-        }
+    fn write_document(&mut self, document: Document) {
+        self.library.record_save(document.current());
+        self.effects.push(Effect::Save(Box::new(document)));
     }
 
-    pub(super) fn save_if_deferred(&mut self) {
-        if self.saving.is_deferred {
-            self.save_changes();
-        }
-    }
-
-    pub(super) fn save_changes(&mut self) {
-        self.saving.is_deferred = false;
-        self.saving.last_save = self.uptime;
-        if let Some(data) = self.screens.activity_mut().and_then(Activity::take_changes) {
-            self.save(data);
-        }
-    }
-
-    pub(super) fn save(&mut self, mut data: SaveData) {
-        self.library.record_save(&mut data);
-        self.effects.push(Effect::Save(Box::new(data)));
-    }
-
-    pub(super) fn new_run_file_stem(&mut self) -> String {
-        self.saving.run_count += 1;
-        format!("{}-{}", self.settings.window_id, self.saving.run_count)
-    }
-
-    pub(super) fn last_snapshot(&self) -> Option<&SaveData> {
-        self.screens.activity()?.snapshot.as_ref()
+    /// Returns a document for `run` in a file of its own.
+    pub(super) fn new_run_document(&mut self, run: &RunScreen) -> Document {
+        self.run_file_count += 1;
+        let stem = format!("{}-{}", self.settings.window_id, self.run_file_count);
+        Document::new(None, SaveData::Run(stem, run.to_scenario()))
     }
 }

@@ -1,6 +1,6 @@
 //! The open screens, grouped by the work that they save.
 
-use crate::app::save_data::SaveData;
+use crate::app::save_data::Document;
 use crate::app::screen::Screen;
 
 /// The home screen and the activities on top of it.
@@ -15,8 +15,8 @@ pub(super) struct Activity {
     pub(super) owner: Screen,
     /// Tasks, scratch runs, demonstrations and FAQ answers, none of which has a file of its own.
     children: Vec<Screen>,
-    /// The work as it was when it was opened or last saved. `None` if the owner saves nothing.
-    pub(super) snapshot: Option<SaveData>,
+    /// The work as it was opened or last saved. `None` if the owner saves nothing.
+    pub(super) document: Option<Document>,
 }
 
 impl ScreenStack {
@@ -53,14 +53,14 @@ impl ScreenStack {
         }
     }
 
-    /// Opens `screen`. If it has a file of its own, it starts an activity at any depth.
-    pub(super) fn push(&mut self, screen: Screen) {
-        match (self.activities.last_mut(), screen.save_data(None)) {
+    /// Opens `screen`. With a `document`, it starts an activity at any depth.
+    pub(super) fn push(&mut self, screen: Screen, document: Option<Document>) {
+        match (self.activities.last_mut(), document) {
             (Some(activity), None) => activity.children.push(screen),
-            (_, snapshot) => self.activities.push(Activity {
+            (_, document) => self.activities.push(Activity {
                 owner: screen,
                 children: Vec::new(),
-                snapshot,
+                document,
             }),
         }
     }
@@ -77,13 +77,12 @@ impl ScreenStack {
 }
 
 impl Activity {
-    /// Takes a new snapshot of the work, and returns it if it differs from the last one.
-    pub(super) fn take_changes(&mut self) -> Option<SaveData> {
-        let current = self.owner.save_data(self.children.first());
-        if current == self.snapshot {
-            return None;
-        }
-        self.snapshot.clone_from(&current);
-        current
+    /// Brings the document up to date with the screens, and returns what to save if it changed.
+    pub(super) fn commit(&mut self) -> Option<Document> {
+        let document = self.document.as_mut()?;
+        let data = self
+            .owner
+            .save_data(document.key(), self.children.first())?;
+        document.commit(data)
     }
 }

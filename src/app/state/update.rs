@@ -5,17 +5,18 @@ use std::sync::Arc;
 use crate::app::library::SavedRun;
 use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
-use crate::app::save_data::SaveData;
+use crate::app::save_data::{Document, SaveData, SaveFileKey};
 use crate::app::screen::{ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
 use crate::sim::rng::Rng;
 use crate::syntax::{Lesson, is_lesson_source};
 
-use super::{App, Effect};
+use super::{App, Effect, ResumedLesson};
 
 impl App {
-    /// Opens `screen` on top of the current one.
+    /// Opens `screen` on top of the current one. A sandbox is saved to a new file. A lesson is not
+    /// saved: see [`Self::open_resumed_lesson`].
     #[must_use]
     pub fn open_screen_with_effects(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
         self.run_input_handler(|app| app.open_screen(screen.into()))
@@ -31,6 +32,12 @@ impl App {
     #[must_use]
     pub fn open_lesson(&mut self, lesson: Arc<Lesson>) -> Vec<Effect> {
         self.run_input_handler(|app| app.apply_event(AppEvent::OpenLesson(lesson)))
+    }
+
+    /// Opens `lesson`, and saves the user's progress in it.
+    #[must_use]
+    pub fn open_resumed_lesson(&mut self, lesson: ResumedLesson) -> Vec<Effect> {
+        self.run_input_handler(|app| app.start_lesson(lesson))
     }
 
     /// Resumes a saved run.
@@ -63,17 +70,21 @@ impl App {
     ///
     /// Any saves stay queued, and are returned with the effects of the next input or tick.
     pub fn reload_lesson(&mut self, mut lesson: Lesson) {
-        self.save_changes();
-        let Some(SaveData::LessonProgress { progress, .. }) = self.last_snapshot() else {
+        self.save();
+        let Some(document) = self.document() else {
+            return;
+        };
+        let SaveData::LessonProgress(progress) = document.current() else {
             return;
         };
         // The library may have assigned an id that differs from the one in the file.
         lesson.id.clone_from(&progress.lesson);
         let file = lesson.file.clone();
         match LessonScreen::resume(&Arc::new(lesson), Some(progress)) {
-            Ok(reloaded) => {
+            Ok(screen) => {
+                let base = document.base().cloned();
                 self.save_and_close_screens();
-                let opened = self.open_screen(reloaded.into());
+                let opened = self.start_lesson(ResumedLesson { screen, base });
                 self.apply_event_chain(opened);
                 self.notice.get_or_insert(format!("Reloaded {file}."));
             }
@@ -100,7 +111,7 @@ impl App {
             }
             AppEvent::OpenScreen(screen) => self.open_screen(screen),
             AppEvent::CloseScreen(exit) => self.close_screen(exit),
-            AppEvent::ReplaceRun(sandbox) => self.replace_run(sandbox),
+            AppEvent::ReplaceRun(sandbox) => self.replace_run(*sandbox),
             AppEvent::OpenOverlay(overlay) => {
                 self.overlay = Some(overlay);
                 Ok(None)
@@ -110,8 +121,10 @@ impl App {
                 self.top_screen_mut().on_child_closed(exit, None)
             }
             AppEvent::OpenLesson(lesson) => {
-                let progress = self.library.progress_to_resume(&lesson);
-                self.open_screen(LessonScreen::resume(&lesson, progress.as_ref())?.into())
+                self.start_lesson(ResumedLesson::new(&lesson, &self.library)?)
+            }
+            AppEvent::RestartLesson(lesson) => {
+                self.start_lesson(ResumedLesson::new(&lesson, &self.library)?.at_first_page())
             }
             AppEvent::OpenFaqAnswer(lesson, page) => {
                 self.open_screen(LessonScreen::for_faq_answer(&lesson, page)?.into())
@@ -124,6 +137,7 @@ impl App {
                 self.save_and_close_screens();
                 self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
             }
+            AppEvent::OpenSandboxJumpPicker => self.open_sandbox_jump_picker(),
             AppEvent::ToScreen(event) => self.top_screen_mut().handle_event(event),
             AppEvent::Inspect(process) => {
                 self.panel.inspected = Some(process);
@@ -146,12 +160,35 @@ impl App {
     }
 
     fn open_screen(&mut self, screen: Screen) -> UpdateResult {
+        let document = match &screen {
+            Screen::Run(run) if run.is_sandbox() => self.new_run_document(run),
+            Screen::Exam(exam) => Document::new(
+                None,
+                SaveData::ExamPractice(exam.practice_history().clone()),
+            ),
+            _ => return self.show_screen(screen, None),
+        };
+        self.start_activity(screen, document)
+    }
+
+    fn start_lesson(&mut self, lesson: ResumedLesson) -> UpdateResult {
+        let document = lesson.document();
+        self.start_activity(lesson.screen.into(), document)
+    }
+
+    /// Leaves the current activity for `screen`, whose work is saved to `document`.
+    fn start_activity(&mut self, screen: Screen, document: Document) -> UpdateResult {
+        self.save();
+        self.show_screen(screen, Some(document))
+    }
+
+    fn show_screen(&mut self, screen: Screen, document: Option<Document>) -> UpdateResult {
         self.overlay = None;
         if self.activity_screen().is_none() {
             self.select_home_item_for(&screen);
         }
-        self.save_if_deferred();
-        self.push_screen(screen);
+        self.screens.push(screen, document);
+        self.show_costs_in_timed_mode();
         let Screen::Lesson(lesson) = self.screens.top_mut() else {
             return Ok(None);
         };
@@ -161,19 +198,8 @@ impl App {
         lesson.open_linked_screen()
     }
 
-    /// Puts `screen` on top. A sandbox that doesn't come from a saved run gets a new file.
-    pub(super) fn push_screen(&mut self, mut screen: Screen) {
-        if let Screen::Run(run) = &mut screen
-            && run.file_stem().is_none()
-        {
-            run.set_file_stem(self.new_run_file_stem());
-        }
-        self.screens.push(screen);
-        self.show_costs_in_timed_mode();
-    }
-
     fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
-        self.save_if_deferred();
+        self.save();
         let Some(closed) = self.screens.pop() else {
             self.effects.push(Effect::RequestQuit);
             return Ok(None);
@@ -183,27 +209,31 @@ impl App {
             .on_child_closed(exit, closed.attempt())
     }
 
-    /// Replaces the run on top with `sandbox`. Both are then in the jump list.
-    fn replace_run(&mut self, sandbox: Screen) -> UpdateResult {
-        self.save_if_deferred();
+    /// Replaces the run on top with `sandbox`. Both are then among the saved runs.
+    fn replace_run(&mut self, sandbox: RunScreen) -> UpdateResult {
+        self.save();
         if let Some(Screen::Run(replaced)) = self.screens.pop()
-            && replaced.file_stem().is_none()
+            && !replaced.is_sandbox()
         {
-            let stem = self.new_run_file_stem();
-            self.save(SaveData::Run(stem, replaced.to_scenario()));
-            // The lesson below no longer has this run as an experiment.
-            self.save_changes();
+            self.save_as_new_run(&replaced);
         }
-        self.open_screen(sandbox)?;
-        // The options that it starts with are already the user's work.
-        if let Some(data) = self.last_snapshot() {
-            self.save(data.clone());
-        }
-        Ok(None)
+        let document = self.save_as_new_run(&sandbox);
+        self.start_activity(sandbox.into(), document)
+    }
+
+    fn open_sandbox_jump_picker(&self) -> UpdateResult {
+        let (Screen::Run(sandbox), Some(SaveFileKey::Run(stem))) =
+            (self.top_screen(), self.current_save_key())
+        else {
+            return Err(InputError::UnsupportedEvent);
+        };
+        let saved_runs = self.library.saved_runs.iter();
+        let other_runs: Vec<_> = saved_runs.filter(|run| run.file_stem != stem).collect();
+        Ok(Some(sandbox.open_jump_picker(&other_runs)))
     }
 
     fn save_and_close_screens(&mut self) {
-        self.save_changes();
+        self.save();
         self.screens.return_home();
         self.overlay = None;
         self.notice = None;
@@ -235,12 +265,15 @@ impl App {
     /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
     /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
-        let (mut run, error) = RunScreen::load_scenario(name, text)?;
-        if let (Some(stem), None) = (file_stem, &error) {
-            run.set_file_stem(stem.to_owned());
-        }
+        let (run, error) = RunScreen::load_scenario(name, text)?;
+        let document = match (file_stem, &error) {
+            (Some(stem), None) => {
+                Document::new(None, SaveData::Run(stem.to_owned(), run.to_scenario()))
+            }
+            _ => self.new_run_document(&run),
+        };
         self.notice = error.map(|error| error.to_string());
-        self.open_screen(run.into())
+        self.start_activity(run.into(), document)
     }
 
     fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {

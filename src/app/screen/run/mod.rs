@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::library::ContentLibrary;
+use crate::app::library::SavedRun;
 use crate::app::overlay::{DisplayPreferences, RunOptions};
 use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
@@ -42,10 +42,7 @@ pub struct RunScreen {
 
 /// What the screen was opened as. Its behavior follows from the [`RunMode`] derived from this.
 enum RunOrigin {
-    Sandbox {
-        /// The name of the run's file. The app assigns it when it opens the screen.
-        file_stem: Option<String>,
-    },
+    Sandbox,
     Scratch,
     /// A demonstration of the recorded steps up to `end`.
     Demo {
@@ -100,7 +97,7 @@ impl RunScreen {
     pub fn sandbox_from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut run = InteractiveRun::new(title, run, view);
         run.first_step = 0;
-        Self::new(run, RunOrigin::Sandbox { file_stem: None })
+        Self::new(run, RunOrigin::Sandbox)
     }
 
     /// Loads the scenario `text` into the sandbox, at its saved step.
@@ -202,7 +199,7 @@ impl RunScreen {
     fn mode(&self) -> RunMode<'_> {
         let run = self.run_tree();
         match &self.origin {
-            RunOrigin::Sandbox { .. } => RunMode::Sandbox,
+            RunOrigin::Sandbox => RunMode::Sandbox,
             RunOrigin::Scratch => RunMode::Scratch,
             RunOrigin::Demo { end, .. } if *end != run.branch_end() => RunMode::Scratch,
             RunOrigin::Demo { .. } if run.steps_ahead() > 0 => RunMode::Demo,
@@ -229,19 +226,12 @@ impl RunScreen {
         self.is_playing
     }
 
-    /// Returns the name of the file that the run is saved to. Only an open sandbox has one.
-    pub(in crate::app) fn file_stem(&self) -> Option<&str> {
-        match &self.origin {
-            RunOrigin::Sandbox { file_stem } => file_stem.as_deref(),
-            _ => None,
-        }
+    pub(in crate::app) const fn is_sandbox(&self) -> bool {
+        matches!(self.origin, RunOrigin::Sandbox)
     }
 
-    /// Names the file that the run is saved to, if it is a sandbox.
-    pub(in crate::app) fn set_file_stem(&mut self, stem: String) {
-        if let RunOrigin::Sandbox { file_stem } = &mut self.origin {
-            *file_stem = Some(stem);
-        }
+    pub(in crate::app) fn open_jump_picker(&self, other_runs: &[&SavedRun]) -> AppEvent {
+        self.run.open_jump_picker(other_runs)
     }
 
     pub(super) const fn is_scratch_copy(&self) -> bool {
@@ -321,11 +311,7 @@ impl RunScreen {
 
 /// Input.
 impl RunScreen {
-    pub(super) fn handle_intent(
-        &mut self,
-        intent: Intent,
-        library: &ContentLibrary,
-    ) -> UpdateResult {
+    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
             Intent::Autoplay => self.is_playing ^= true,
             Intent::Timed => self.toggle_timed_mode()?,
@@ -334,7 +320,7 @@ impl RunScreen {
             Intent::BackOff => return self.cycle_back_off_policy(),
             _ => {
                 self.is_playing = false;
-                return self.handle_pausing_intent(intent, library);
+                return self.handle_pausing_intent(intent);
             }
         }
         Ok(None)
@@ -362,7 +348,7 @@ impl RunScreen {
     }
 
     /// Handles the intents that pause autoplay.
-    fn handle_pausing_intent(&mut self, intent: Intent, library: &ContentLibrary) -> UpdateResult {
+    fn handle_pausing_intent(&mut self, intent: Intent) -> UpdateResult {
         match (intent, self.mode()) {
             // A timed run never ends, so the clicker returns to the lesson instead of stepping.
             (Intent::Advance, RunMode::Scratch) if self.is_timed() => {
@@ -378,11 +364,7 @@ impl RunScreen {
                 Err(InputError::AtFirstStep)
             }
             (Intent::Reset, RunMode::Sandbox) => self.reset_to_step_zero(),
-            (Intent::Jump, RunMode::Sandbox) => {
-                let mut other_runs: Vec<_> = library.saved_runs.iter().collect();
-                other_runs.retain(|run| Some(run.file_stem.as_str()) != self.file_stem());
-                Ok(Some(self.run.open_jump_picker(&other_runs)))
-            }
+            (Intent::Jump, RunMode::Sandbox) => Ok(Some(AppEvent::OpenSandboxJumpPicker)),
             (Intent::ReplayWithoutBug, _) => Self::open_bug_free_replay(&self.run),
             _ => self.run.handle_intent(intent),
         }
@@ -432,7 +414,7 @@ impl RunScreen {
         if self.run_tree().world().cluster() != options.cluster {
             let mut sandbox = Self::sandbox_with_config(options.cluster, config)?;
             sandbox.apply_options(options)?;
-            return Ok(Some(AppEvent::ReplaceRun(sandbox.into())));
+            return Ok(Some(AppEvent::ReplaceRun(Box::new(sandbox))));
         }
         self.timing = options.timing.clone();
         let timing = options.is_timed.then_some(&options.timing);
