@@ -113,15 +113,32 @@ impl LessonProgress {
         }
         merged.is_finished |= saved.is_finished;
         merged.outdated.extend(saved.outdated);
-        for (page, actions) in saved.solutions {
-            merged.solutions.entry(page).or_insert(actions);
-        }
-        for (position, actions) in saved.attempts {
-            if base.is_none_or(|base| base.attempts.get(&position) != Some(&actions)) {
-                merged.attempts.entry(position).or_insert(actions);
-            }
-        }
+        let base_solutions = base.map(|base| &base.solutions);
+        merge_action_lines(&mut merged.solutions, saved.solutions, base_solutions);
+        let base_attempts = base.map(|base| &base.attempts);
+        merge_action_lines(&mut merged.attempts, saved.attempts, base_attempts);
         merged
+    }
+}
+
+/// Adds to `ours` what another window has changed from `base` to `theirs`.
+///
+/// A list that continues the other one wins. If the two diverge, ours wins only if it has changed.
+fn merge_action_lines<K: Ord>(
+    ours: &mut BTreeMap<K, Vec<String>>,
+    theirs: BTreeMap<K, Vec<String>>,
+    base: Option<&BTreeMap<K, Vec<String>>>,
+) {
+    for (key, their_lines) in theirs {
+        let base_lines = base.and_then(|base| base.get(&key));
+        if base_lines == Some(&their_lines) {
+            continue;
+        }
+        let our_lines = ours.entry(key).or_default();
+        let is_stale = base_lines == Some(our_lines) && !our_lines.starts_with(&their_lines);
+        if is_stale || their_lines.starts_with(our_lines) {
+            *our_lines = their_lines;
+        }
     }
 }
 
@@ -144,6 +161,38 @@ mod tests {
         let mut progress = at_page(page);
         progress.set_attempt(progress.position.clone(), vec![action.to_owned()]);
         progress
+    }
+
+    /// Merges three versions of an attempt and of a solution, with one action per letter.
+    fn merged_lines(base: &str, ours: &str, theirs: &str) -> String {
+        let [base, ours, theirs] = [base, ours, theirs].map(|letters| {
+            let lines: Vec<String> = letters.chars().map(String::from).collect();
+            let mut progress = at_page(2);
+            progress.solutions.insert("Task".to_owned(), lines.clone());
+            progress.set_attempt(progress.position.clone(), lines);
+            progress
+        });
+        let merged = ours.merged_with(theirs, Some(&base));
+        assert_eq!(merged.solutions["Task"], merged.attempts[&merged.position]);
+        merged.solutions["Task"].concat()
+    }
+
+    #[test]
+    fn stale_window_keeps_the_steps_that_another_window_added_or_replaced() {
+        assert_eq!(merged_lines("ab", "ab", "abc"), "abc");
+        assert_eq!(merged_lines("ab", "ab", "ax"), "ax");
+    }
+
+    #[test]
+    fn longer_attempt_wins_unless_this_window_undid_its_steps() {
+        assert_eq!(merged_lines("a", "ab", "abc"), "abc");
+        assert_eq!(merged_lines("ab", "ab", "a"), "ab");
+        assert_eq!(merged_lines("ab", "a", "ab"), "a");
+    }
+
+    #[test]
+    fn latest_edit_wins_if_two_attempts_diverge() {
+        assert_eq!(merged_lines("a", "ab", "ax"), "ab");
     }
 
     #[test]
