@@ -58,14 +58,22 @@ impl Task {
         self.summarize_attempt(run).is_solved
     }
 
-    /// Checks that the task permits `action` as the next step.
+    /// Checks that the task permits `actions` as the next steps. Each counts toward the limits.
     ///
     /// # Errors
     ///
-    /// Returns [`ActionNotAllowed`] if this kind of action is forbidden or has been used up.
-    pub fn check_allowed(&self, run: &RunTree, action: &Action) -> Result<(), ActionNotAllowed> {
-        self.rules
-            .check_allowed(action, &self.summarize_attempt(run))
+    /// Returns [`ActionNotAllowed`] if a kind of action is forbidden or has been used up.
+    pub fn check_allowed<'a>(
+        &self,
+        run: &RunTree,
+        actions: impl IntoIterator<Item = &'a Action>,
+    ) -> Result<(), ActionNotAllowed> {
+        let mut summary = self.summarize_attempt(run);
+        for action in actions {
+            self.rules.check_allowed(action, &summary)?;
+            summary.count_action(action);
+        }
+        Ok(())
     }
 
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.

@@ -64,6 +64,10 @@ pub(super) struct AttemptSummary {
 }
 
 impl AttemptSummary {
+    pub(super) fn count_action(&mut self, action: &Action) {
+        *self.action_counts.entry(action.kind()).or_default() += 1;
+    }
+
     /// Returns the number of actions of `kind` taken so far.
     pub(super) fn times_used(&self, kind: ActionKind) -> usize {
         self.action_counts.get(&kind).copied().unwrap_or_default()
@@ -99,7 +103,7 @@ impl TaskRules {
 
     /// Updates `summary` with the attempt's next step.
     pub(super) fn record_step(&self, summary: &mut AttemptSummary, step: &Step) {
-        *summary.action_counts.entry(step.action.kind()).or_default() += 1;
+        summary.count_action(&step.action);
         summary.is_solved |= self.goal.holds(&step.after);
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::Deserialize;
 
 use crate::protocol::{Bug, CommandId, MessageKind, ProcessId, ProtocolContext, StableField};
-use crate::sim::{Envelope, Machine, ProcessField};
+use crate::sim::{Action, Envelope, Machine, ProcessField};
 
 use super::visibility::{HideableConcept, ProcessGroup, ViewItem};
 
@@ -141,12 +141,6 @@ impl ViewOptions {
             || ProcessGroup::of_process(process).is_some_and(for_group)
     }
 
-    /// Returns `true` if any state variable of any process is displayed.
-    pub fn shows_any_field(&self) -> bool {
-        let mut items = self.visible.iter();
-        items.any(|item| !matches!(item, ViewItem::Concept(_)))
-    }
-
     /// Returns `true` if `process` is displayed. A replica, leader or acceptor needs a visible field.
     pub fn shows_process(&self, process: ProcessId) -> bool {
         let Some(group) = ProcessGroup::of_process(process) else {
@@ -200,7 +194,24 @@ impl ViewOptions {
 
     /// Makes all fields of `process` visible.
     pub fn reveal_process(&mut self, process: ProcessId) {
-        self.visible.extend(ViewItem::fields_of_process(process));
+        let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
+        if !fields.iter().all(|field| self.shows_field(process, *field)) {
+            self.visible.extend(ViewItem::fields_of_process(process));
+        }
+    }
+
+    /// Makes the processes and the kind of message of `action` visible. The ticket offices come
+    /// before Paxos, and never show any of it.
+    pub fn reveal_participants(&mut self, action: &Action) {
+        if self.framing == StoryFraming::TicketOffices {
+            return;
+        }
+        for process in action.involved_processes() {
+            self.reveal_process(process);
+        }
+        if let Some(envelope) = action.envelope() {
+            self.hidden_messages.remove(&envelope.message.kind());
+        }
     }
 
     /// Makes every concept, field and message visible.

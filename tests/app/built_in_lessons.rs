@@ -165,7 +165,7 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
             if plan_preemption(&world, leader).is_ok_and(|plan| !plan.is_empty()) {
                 session.press(&format!("p {}", leader.0));
                 assert!(
-                    matches!(session.app.top_screen(), Screen::Run(_)),
+                    matches!(session.app.top_screen(), Screen::Scratch(_)),
                     "{}",
                     session.text()
                 );

@@ -108,7 +108,7 @@ fn leaving_an_answer_returns_to_the_run() {
         .press("space space")
         .enter("/", "livelock")
         .press("q");
-    assert_eq!(session.run_screen().run_tree().step_number(), 2);
+    assert_eq!(session.run_tree().step_number(), 2);
 }
 
 #[test]
@@ -154,5 +154,5 @@ fn leader_can_be_crashed_from_the_faq() {
         .enter(":", "elect L0; deliver all")
         .enter("/", "leader crashes");
     let leader = "L0".parse().unwrap();
-    assert!(!session.run_screen().run_tree().world().is_up(leader));
+    assert!(!session.run_tree().world().is_up(leader));
 }

@@ -1,5 +1,7 @@
 //! "Can it happen that…?": a yes comes with a run, and a no claims only what is certain.
 
+use std::time::Duration;
+
 use paxoscope::app::{Key, Overlay, Screen};
 use paxoscope::protocol::{Bug, CommandId, Slot};
 use paxoscope::sim::rng::Rng;
@@ -59,13 +61,27 @@ fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
 }
 
 #[test]
-fn fault_turns_a_demo_into_free_play_until_it_is_undone() {
+fn fault_in_a_demo_opens_a_scratch_run_until_it_is_undone() {
     let mut session = sandbox();
     ask(&mut session, "L1");
-    assert!(!session.press("space").run_screen().is_free_play());
-    assert!(session.press("c A 2").run_screen().is_free_play());
-    assert!(!session.press("left space").run_screen().is_free_play());
-    session.repeat("space", 3).shows("So it can happen");
+    let demo = session.press("space").text();
+    session.press("c A 2");
+    assert!(matches!(session.app.top_screen(), Screen::Scratch(_)));
+    assert_eq!(session.press("left").text(), demo);
+    assert_eq!(session.press("c A 2 space space q").text(), demo);
+    session.repeat("space", 4).shows("So it can happen");
+}
+
+#[test]
+fn demo_plays_one_step_a_second_and_stops_at_its_conclusion() {
+    let mut session = sandbox();
+    ask(&mut session, "L1");
+    let start = session.press("g").step_number();
+    _ = session.app.tick(Duration::from_millis(2_500));
+    assert_eq!(session.step_number(), start + 2);
+    _ = session.app.tick(Duration::from_secs(60));
+    session.shows("So it can happen");
+    assert!(!session.app.needs_frequent_ticks());
 }
 
 #[test]

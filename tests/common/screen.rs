@@ -177,14 +177,6 @@ impl Session {
         lesson.current_frame()
     }
 
-    /// Returns the run screen on top.
-    pub(crate) fn run_screen(&self) -> &RunScreen {
-        let Screen::Run(run) = self.app.top_screen() else {
-            panic!("no run is on top:\n{}", self.text())
-        };
-        run
-    }
-
     /// Presses `key` `count` times.
     pub(crate) fn repeat(&mut self, key: &str, count: usize) -> &mut Self {
         self.press(&format!("{key} ").repeat(count))

@@ -29,7 +29,7 @@ impl Attempt {
         };
         for step in steps {
             let action = parse_action(step, run.world()).unwrap();
-            task.check_allowed(&run, &action).unwrap();
+            task.check_allowed(&run, [&action]).unwrap();
             run.apply(action).unwrap();
         }
         Self { task, run }

@@ -75,9 +75,11 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
         }
     }
     let messages = match (app.top_screen(), app.overlay(), app.view_model()) {
-        (Screen::Run(_) | Screen::Task(_), None | Some(Overlay::Prompt(_)), Some(model)) => {
-            html::section(&narrow_layout::message_list_section(&model), &mut targets)
-        }
+        (
+            Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_),
+            None | Some(Overlay::Prompt(_)),
+            Some(model),
+        ) => html::section(&narrow_layout::message_list_section(&model), &mut targets),
         _ => Vec::new(),
     };
     let areas = areas.into_iter().map(|(area, target)| ClickArea {

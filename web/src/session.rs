@@ -298,7 +298,9 @@ fn link_to(screen: &Screen) -> Option<Link> {
         Screen::Exam(_) => Some(Link::Exam),
         Screen::BuildPaxos(exercise) => Some(Link::BuildPaxos(Some(exercise.to_string()))),
         Screen::Task(task) => Some(Link::File(task.attempt_as_scenario()?.to_ron())),
-        Screen::Run(run) => Some(Link::File(run.to_scenario().to_ron())),
+        Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) => {
+            Some(Link::File(screen.to_scenario()?.to_ron()))
+        }
         Screen::Lesson(lesson) => {
             let frame = lesson.current_frame();
             let id = &frame.lesson.id;

@@ -12,7 +12,10 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let primary = take(&mut hints, &[Intent::Step, Intent::Confirm])
         .or_else(|| take(&mut hints, &[Intent::Cancel]));
     let mut toolbar = vec![back_button(app)];
-    if matches!(app.top_screen(), Screen::Run(_) | Screen::Task(_)) {
+    if matches!(
+        app.top_screen(),
+        Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)
+    ) {
         while let Some(hint) = take(&mut hints, &[Intent::Autoplay, Intent::FaultMenu]) {
             toolbar.push(button(&hint, ""));
         }
@@ -20,7 +23,9 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
     toolbar.push(match (primary, app.top_screen()) {
         (Some(hint), _) => button(&hint, "primary"),
-        (None, Screen::Run(_) | Screen::Task(_)) => placeholder("tap a message"),
+        (None, Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)) => {
+            placeholder("tap a message")
+        }
         (None, _) => placeholder("tap an answer"),
     });
     let menu = hints.iter().map(|hint| button(hint, "")).collect();
@@ -39,10 +44,7 @@ fn hints(app: &App) -> Vec<KeyHint> {
     if take(&mut hints, &[Intent::Faster]).is_some() {
         hints.extend([Intent::Faster, Intent::Slower].map(KeyHint::new));
     }
-    let is_free_play = matches!(
-        app.top_screen(),
-        Screen::Run(run) if run.is_free_play()
-    );
+    let is_free_play = matches!(app.top_screen(), Screen::Run(_) | Screen::Scratch(_));
     if is_free_play && app.overlay().is_none() {
         // The fault menu lists these.
         hints.retain(|hint| !KeyGroup::FAULTS.contains(&hint.intent.binding().group));

@@ -17,7 +17,7 @@ use crate::narration::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
 use crate::protocol::MessageKind;
 use crate::sim::ProcessField;
 
-use super::run::RunScreen;
+use super::demo::DemoScreen;
 
 /// The state that an example run displays, limited to what the beginners' story explains.
 const VISIBLE_ITEMS: [ViewItem; 7] = [
@@ -156,7 +156,7 @@ impl BuildPaxosScreen {
     }
 
     /// Returns a screen that plays the displayed example from its first step.
-    pub fn example_demo_screen(&self) -> RunScreen {
+    pub fn example_demo_screen(&self) -> DemoScreen {
         let (title, run) = match self.displayed_flaw() {
             Some(flaw) => (
                 "Build Paxos: a run with one faulty rule",
@@ -174,7 +174,7 @@ impl BuildPaxosScreen {
             Outcome::NeverSold => format!("The seat can't be sold. {}", example.explanation),
             Outcome::SoldOnce | Outcome::SoldTwice => example.explanation.clone(),
         };
-        RunScreen::new_demo(title, run, view, conclusion)
+        DemoScreen::new(title, run, view, conclusion)
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {

@@ -10,7 +10,7 @@ use crate::coursework::exam::{ExamQuestion, Misconception, PracticeHistory, Ques
 use crate::narration::ViewOptions;
 use crate::timeline::RunTree;
 
-use super::run::RunScreen;
+use super::demo::DemoScreen;
 use super::{ChoiceRow, ScreenHeading, TextPanel};
 
 /// The key that inspects a node on other screens shows the learner's progress here.
@@ -260,13 +260,13 @@ impl ExamScreen {
             .find_map(|choice| choice.misconceptions.first().copied())
     }
 
-    fn counterexample_screen(&self) -> Option<RunScreen> {
+    fn counterexample_screen(&self) -> Option<DemoScreen> {
         let misconception = self.misconception_to_illustrate()?;
         let (run, conclusion) = (
             misconception.counterexample(),
             misconception.counterexample_summary(),
         );
-        Some(RunScreen::new_demo(
+        Some(DemoScreen::new(
             "Counterexample",
             run,
             ViewOptions::default(),
@@ -274,14 +274,14 @@ impl ExamScreen {
         ))
     }
 
-    fn question_replay_screen(&self) -> RunScreen {
+    fn question_replay_screen(&self) -> DemoScreen {
         let mut run = self.run.clone();
         run.clear_redo();
         run.jump_to_start();
         let mut view = self.question.view.clone();
         view.reveal_everything();
         let conclusion = "This is the state shown in the question.".to_owned();
-        RunScreen::new_demo("The run behind the question", run, view, conclusion)
+        DemoScreen::new("The run behind the question", run, view, conclusion)
     }
 
     fn mock_exam_report_overlay(&self, score: usize) -> Overlay {

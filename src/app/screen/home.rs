@@ -19,7 +19,7 @@ use crate::timeline::RunTree;
 
 use super::Screen;
 use super::build_paxos::BuildPaxosScreen;
-use super::run::RunScreen;
+use super::sandbox::RunScreen;
 
 const COMMAND_LINE_TOOLS: &str = "\
 Run these in a terminal. `paxoscope --help` lists everything.

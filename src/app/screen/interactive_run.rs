@@ -1,4 +1,4 @@
-//! A run that the user steps through: what the run screen and the task screen have in common.
+//! A run that the user steps through: what free play, demos and tasks have in common.
 
 use std::time::Duration;
 
@@ -23,9 +23,6 @@ pub(in crate::app) struct InteractiveRun {
     pub(super) view: ViewOptions,
     /// The earliest step that the user can rewind to.
     pub(super) first_step: u32,
-    /// The action that Space applies. The screen sets it whenever the run changes, and the arrow
-    /// keys replace it with a delivery.
-    pub(super) next_action: Option<Action>,
 }
 
 /// A recorded state to move to.
@@ -53,7 +50,6 @@ impl InteractiveRun {
             first_step: tree.step_number(),
             tree,
             view,
-            next_action: None,
         }
     }
 
@@ -65,24 +61,26 @@ impl InteractiveRun {
         self.tree.to_scenario(&self.title, &self.view)
     }
 
-    pub(super) fn run_scene<'a>(&'a self, presentation: PresentationMode<'a>) -> RunScene<'a> {
+    pub(super) fn run_scene<'a>(
+        &'a self,
+        next_action: Option<Action>,
+        presentation: PresentationMode<'a>,
+    ) -> RunScene<'a> {
         RunScene {
             run: &self.tree,
             view: self.view.clone(),
-            next_action: self.next_action.clone(),
+            next_action,
             presentation,
         }
     }
 
-    /// Handles the keys that select a message or move through the run.
+    /// Handles the keys that deliver a message or move through the run.
     ///
     /// A key that would change the run becomes a [`ScreenEvent`], so that it reaches the screen in
     /// the same way as a click or an entry of the jump list.
-    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
+    pub(super) fn handle_intent(&self, intent: Intent) -> UpdateResult {
         let go_to = |destination| ScreenEvent::GoTo(destination).into();
         let event = match intent {
-            Intent::Up => return self.select_adjacent_message(CycleDirection::Previous),
-            Intent::Down => return self.select_adjacent_message(CycleDirection::Next),
             Intent::Digit(digit) => ScreenEvent::Deliver(self.message_with_digit(digit)?).into(),
             Intent::Back | Intent::Retreat if self.is_past_first_step() => {
                 go_to(JumpDestination::Previous)
@@ -126,15 +124,37 @@ impl InteractiveRun {
             .apply_at_time(time.unwrap_or_default(), action.clone())?;
         let step = self.tree.last_step().expect("a step was just taken");
         let branch_name = starts_branch.then(|| summarize_step(&self.view, step));
-        if step.started_election_ballot().is_some() {
-            // From now on, one command can be accepted in two ballots.
-            self.view.reveal_concept(HideableConcept::Ballots);
-        }
+        self.reveal_ballots_after_election();
         if let Some(name) = branch_name {
             self.tree
                 .set_branch_name(self.tree.current_node_id(), &name);
         }
         Ok(())
+    }
+
+    /// Takes the next step of the current branch. Returns `false` at its end.
+    pub(super) fn take_recorded_step(&mut self) -> bool {
+        let has_stepped = self.tree.forward();
+        self.reveal_ballots_after_election();
+        has_stepped
+    }
+
+    /// After an election, one command can be accepted in two ballots.
+    fn reveal_ballots_after_election(&mut self) {
+        let step = self.tree.last_step();
+        if step.is_some_and(|step| step.started_election_ballot().is_some()) {
+            self.view.reveal_concept(HideableConcept::Ballots);
+        }
+    }
+
+    /// Returns `true` if the last step violated an invariant that the view mentions.
+    pub(super) fn shows_new_violation(&self) -> bool {
+        let violations = self.tree.state().monitor.new_violations();
+        !violations.is_empty()
+            && self
+                .view_model_with_digits()
+                .describe_new_violation()
+                .is_some()
     }
 
     /// Applies `actions` as one undo group, stopping at the first one that fails.
@@ -160,7 +180,12 @@ impl InteractiveRun {
         }
     }
 
-    fn select_adjacent_message(&mut self, direction: CycleDirection) -> UpdateResult {
+    /// Returns the message before or after `selected`, in the order of the arrow keys.
+    pub(super) fn adjacent_message(
+        &self,
+        selected: Option<&Envelope>,
+        direction: CycleDirection,
+    ) -> Result<Envelope, InputError> {
         let model = self.view_model_with_digits();
         let mut messages: Vec<_> = model.messages_in_flight().collect();
         messages.sort_by_key(|message| {
@@ -169,12 +194,11 @@ impl InteractiveRun {
         });
         let selected = messages
             .iter()
-            .position(|message| model.is_selected(message));
+            .position(|message| Some(&message.envelope) == selected);
         let index = direction
             .next_selection(selected, messages.len())
             .ok_or(InputError::NoMessageInFlight)?;
-        self.next_action = Some(Action::Deliver(messages[index].envelope.clone()));
-        Ok(None)
+        Ok(messages[index].envelope.clone())
     }
 
     fn view_model_with_digits(&self) -> RunViewModel<'_> {
@@ -183,7 +207,7 @@ impl InteractiveRun {
             spoiler_level: SpoilerLevel::All,
             now: None,
         };
-        self.run_scene(presentation).into()
+        self.run_scene(None, presentation).into()
     }
 
     /// Returns the user's steps as action lines.

@@ -12,7 +12,7 @@ use crate::lesson::{
 };
 use crate::timeline::RunTree;
 
-use super::run::RunScreen;
+use super::scratch::ScratchScreen;
 
 /// The learner's attempts and solutions in one lesson. Frames are identified by index.
 #[derive(Clone)]
@@ -77,7 +77,7 @@ impl LearnerWork {
         let start = match self.frame(index).kind {
             FrameKind::OpenScreen(_) => return None,
             FrameKind::Task(_) => self.run(index).clone(),
-            _ => self.scratch_screen(index).run_tree().clone(),
+            _ => self.scratch_screen(index).play.run_tree().clone(),
         };
         let first_step = start.step_number();
         let run = replay(start, lines)?;
@@ -128,12 +128,12 @@ impl LearnerWork {
 
     /// Returns a scratch copy of the run on frame `index`. Except in the story, its view is
     /// unrestricted.
-    pub(super) fn scratch_screen(&self, index: usize) -> RunScreen {
+    pub(super) fn scratch_screen(&self, index: usize) -> ScratchScreen {
         let mut view = self.frame(index).view.clone();
         if !view.framing.is_story() {
             view.reveal_everything();
         }
-        RunScreen::new_scratch_copy(self.run(index), view)
+        ScratchScreen::copy_of(self.run(index), view)
     }
 
     /// Removes and returns the experiment that was open on frame `index` when it was saved.

@@ -19,7 +19,7 @@ use crate::timeline::RunTree;
 use super::build_paxos::BuildPaxosScreen;
 use super::interactive_run::InteractiveRun;
 use super::learner_work::LearnerWork;
-use super::run::RunScreen;
+use super::scratch::ScratchScreen;
 use super::task::TaskScreen;
 use super::{ChoiceRow, Screen, ScreenHeading, TextPanel};
 
@@ -373,9 +373,6 @@ impl LessonScreen {
             (Intent::Timed, _) => Ok(Some(AppEvent::OpenScreen(
                 self.scratch_run_screen().with_timed_autoplay()?.into(),
             ))),
-            (Intent::ReplayWithoutBug, _) => {
-                RunScreen::open_bug_free_replay(&self.scratch_run_screen().run)
-            }
             (Intent::Quit, _) => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             _ => Err(InputError::Unsupported(intent)),
         }
@@ -390,10 +387,11 @@ impl LessonScreen {
                 return Err(InputError::UnsupportedEvent);
             }
         };
-        self.scratch_run_screen().inject_and_open(&injection)
+        self.scratch_run_screen()
+            .open_after(ScreenEvent::Inject(injection))
     }
 
-    fn scratch_run_screen(&self) -> RunScreen {
+    fn scratch_run_screen(&self) -> ScratchScreen {
         self.work.scratch_screen(self.frame_index)
     }
 

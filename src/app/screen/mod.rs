@@ -1,12 +1,16 @@
 //! The screens. Each is a state machine that handles [`Intent`]s and describes what to draw.
 
+mod autoplay;
 mod build_paxos;
+mod demo;
 mod exam;
+mod free_play;
 mod home;
 mod interactive_run;
 mod learner_work;
 mod lesson;
-mod run;
+mod sandbox;
+mod scratch;
 mod student_test;
 mod task;
 
@@ -20,12 +24,15 @@ use super::view_model::{RunScene, RunViewModel};
 use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
 
 pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
+pub use demo::DemoScreen;
 pub use exam::ExamScreen;
+use free_play::FreePlay;
 pub use home::{HomeItem, HomeScreen};
 pub(super) use interactive_run::JumpDestination;
 pub use lesson::LessonScreen;
 use lesson::OpenAttempt;
-pub use run::RunScreen;
+pub use sandbox::RunScreen;
+pub use scratch::ScratchScreen;
 pub use student_test::StudentTestScreen;
 pub use task::TaskScreen;
 
@@ -35,8 +42,12 @@ pub enum Screen {
     Home(Box<HomeScreen>),
     /// A lesson, the slides, or an answer from the FAQ.
     Lesson(Box<LessonScreen>),
-    /// The sandbox, a scratch copy of a lesson's run, or a demonstration.
+    /// The sandbox.
     Run(Box<RunScreen>),
+    /// Free play in a copy of the run on the screen below.
+    Scratch(Box<ScratchScreen>),
+    /// The playback of recorded steps.
+    Demo(Box<DemoScreen>),
     /// An attempt at a lesson's task.
     Task(Box<TaskScreen>),
     /// The Build Paxos exercise.
@@ -89,6 +100,18 @@ impl From<RunScreen> for Screen {
     }
 }
 
+impl From<ScratchScreen> for Screen {
+    fn from(scratch: ScratchScreen) -> Self {
+        Self::Scratch(Box::new(scratch))
+    }
+}
+
+impl From<DemoScreen> for Screen {
+    fn from(demo: DemoScreen) -> Self {
+        Self::Demo(Box::new(demo))
+    }
+}
+
 impl From<StudentTestScreen> for Screen {
     fn from(test: StudentTestScreen) -> Self {
         Self::StudentTest(Box::new(test))
@@ -113,7 +136,9 @@ impl Screen {
     pub(super) fn run_scene(&self) -> Option<RunScene<'_>> {
         match self {
             Self::Lesson(lesson) => Some(lesson.run_scene()),
-            Self::Run(run) => Some(run.run_scene()),
+            Self::Run(sandbox) => Some(sandbox.play.run_scene()),
+            Self::Scratch(scratch) => Some(scratch.play.run_scene()),
+            Self::Demo(demo) => Some(demo.run_scene()),
             Self::Task(task) => Some(task.run_scene()),
             Self::Exam(exam) => Some(exam.run_scene()),
             Self::StudentTest(test) => Some(test.run_scene()),
@@ -130,7 +155,9 @@ impl Screen {
         match self {
             Self::Home(_) => titled("Paxoscope"),
             Self::Lesson(lesson) => lesson.heading(),
-            Self::Run(run) => run.heading(),
+            Self::Run(sandbox) => sandbox.play.heading(),
+            Self::Scratch(scratch) => scratch.play.heading(),
+            Self::Demo(demo) => demo.heading(),
             Self::Task(task) => task.heading(),
             Self::BuildPaxos(_) => titled("Build Paxos"),
             Self::Exam(exam) => exam.heading(),
@@ -142,19 +169,39 @@ impl Screen {
     pub fn text_panel(&self) -> Option<TextPanel> {
         match self {
             Self::Lesson(lesson) => Some(lesson.text_panel()),
-            Self::Run(run) => run.text_panel(),
+            Self::Demo(demo) => Some(demo.text_panel()),
             Self::Task(task) => Some(task.text_panel()),
             Self::Exam(exam) => Some(exam.text_panel()),
             Self::StudentTest(test) => Some(TextPanel::from_markdown(
                 test.report_paragraphs().join("\n"),
             )),
-            Self::Home(_) | Self::BuildPaxos(_) => None,
+            Self::Home(_) | Self::Run(_) | Self::Scratch(_) | Self::BuildPaxos(_) => None,
         }
     }
 
     /// Returns `true` if faults can be injected, into the run itself or into a copy of it.
     pub const fn accepts_injections(&self) -> bool {
-        matches!(self, Self::Lesson(_) | Self::Run(_) | Self::Task(_))
+        matches!(
+            self,
+            Self::Lesson(_) | Self::Run(_) | Self::Scratch(_) | Self::Demo(_) | Self::Task(_)
+        )
+    }
+
+    /// Returns the free play of the sandbox or a scratch run.
+    pub(super) fn free_play(&self) -> Option<&FreePlay> {
+        match self {
+            Self::Run(sandbox) => Some(&sandbox.play),
+            Self::Scratch(scratch) => Some(&scratch.play),
+            _ => None,
+        }
+    }
+
+    pub(super) fn free_play_mut(&mut self) -> Option<&mut FreePlay> {
+        match self {
+            Self::Run(sandbox) => Some(&mut sandbox.play),
+            Self::Scratch(scratch) => Some(&mut scratch.play),
+            _ => None,
+        }
     }
 
     /// Returns what this screen saves to the file `key`. `child` is the screen directly on top.
@@ -173,9 +220,7 @@ impl Screen {
     pub(super) fn attempt(&self) -> Option<OpenAttempt<'_>> {
         match self {
             Self::Task(task) => Some(OpenAttempt::Task(task.run_tree())),
-            Self::Run(scratch) if scratch.is_scratch_copy() => {
-                Some(OpenAttempt::Experiment(&scratch.run))
-            }
+            Self::Scratch(scratch) => Some(OpenAttempt::Experiment(scratch.play.run())),
             _ => None,
         }
     }
@@ -188,7 +233,9 @@ impl Screen {
         match self {
             Self::Home(home) => home.handle_intent(intent, library),
             Self::Lesson(lesson) => lesson.handle_intent(intent),
-            Self::Run(run) => run.handle_intent(intent),
+            Self::Run(sandbox) => sandbox.handle_intent(intent),
+            Self::Scratch(scratch) => scratch.handle_intent(intent),
+            Self::Demo(demo) => demo.handle_intent(intent),
             Self::Task(task) => task.handle_intent(intent),
             Self::BuildPaxos(exercise) => exercise.handle_intent(intent),
             Self::Exam(exam) => exam.handle_intent(intent),
@@ -199,7 +246,9 @@ impl Screen {
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.handle_event(event),
-            Self::Run(run) => run.handle_event(event),
+            Self::Run(sandbox) => sandbox.play.handle_event(event),
+            Self::Scratch(scratch) => scratch.handle_event(event),
+            Self::Demo(demo) => demo.handle_event(event),
             Self::Task(task) => task.handle_event(event),
             _ => Err(InputError::UnsupportedEvent),
         }
@@ -226,9 +275,12 @@ impl Screen {
     }
 
     /// Returns the screen's run as a scenario file, if it has one.
-    pub(super) fn to_scenario(&self) -> Option<Scenario> {
-        if let Self::Run(run) = self {
-            return Some(run.to_scenario());
+    pub fn to_scenario(&self) -> Option<Scenario> {
+        if let Some(play) = self.free_play() {
+            return Some(play.run().to_scenario());
+        }
+        if let Self::Demo(demo) = self {
+            return Some(demo.run.to_scenario());
         }
         let model = self.view_model()?;
         Some(model.run.to_scenario(&self.heading().title, &model.view))
@@ -243,10 +295,17 @@ impl Screen {
         let return_label = match below {
             Some(Self::Lesson(_)) => "back to lesson",
             Some(Self::Task(_)) => "back to task",
+            Some(Self::Demo(_)) => "back to demo",
             _ => "return",
         };
         let (mut hints, quit) = match self {
-            Self::Run(run) => return run.key_hints(return_label),
+            Self::Run(sandbox) => return sandbox.play.key_hints(KeyHint::new(Intent::Quit)),
+            Self::Scratch(scratch) => {
+                return scratch
+                    .play
+                    .key_hints(KeyHint::labeled(Intent::Quit, return_label));
+            }
+            Self::Demo(demo) => (demo.key_hints(), "return"),
             Self::Home(home) => (home.key_hints(library), "quit"),
             Self::Lesson(lesson) => (lesson.key_hints(), lesson.quit_label()),
             Self::Task(task) => (task.key_hints(), "return"),

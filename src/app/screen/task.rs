@@ -1,5 +1,6 @@
 //! A learner's attempt at a task of a lesson, with hints and a way out of dead ends.
 
+use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::STEPS_PER_SLICE;
@@ -8,12 +9,12 @@ use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::checker::BreadthFirstSearch;
 use crate::lesson::{LessonFrame, Task};
 use crate::narration::SpoilerLevel;
-use crate::sim::Action;
+use crate::sim::{Action, Envelope};
 use crate::syntax::Scenario;
 use crate::timeline::RunTree;
 
 use super::interactive_run::{InteractiveRun, JumpDestination};
-use super::run::RunScreen;
+use super::scratch::ScratchScreen;
 use super::{ScreenHeading, TextPanel};
 
 /// Bounds the search after each undone step to a fraction of a second.
@@ -22,6 +23,8 @@ const MAX_SLICES_PER_UNDO: usize = 50;
 /// An attempt at a task. The learner picks every step, and the screen closes once it is solved.
 pub struct TaskScreen {
     pub(super) run: InteractiveRun,
+    /// The message that Space delivers.
+    selected: Option<Envelope>,
     task: Task,
     instructions: String,
     hints_given: usize,
@@ -53,6 +56,7 @@ impl TaskScreen {
         Self {
             solvability: Solvability::start_search(&task, &run.tree),
             run,
+            selected: None,
             task,
             instructions: frame.text.clone(),
             hints_given: 0,
@@ -99,15 +103,19 @@ impl TaskScreen {
         } else {
             SpoilerLevel::Nothing
         };
-        self.run.run_scene(PresentationMode::Interactive {
-            shows_digits: true,
-            spoiler_level,
-            now: None,
-        })
+        let next_action = self.selected.clone().map(Action::Deliver);
+        self.run.run_scene(
+            next_action,
+            PresentationMode::Interactive {
+                shows_digits: true,
+                spoiler_level,
+                now: None,
+            },
+        )
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let step = match self.run.next_action {
+        let step = match self.selected {
             _ if self.is_at_dead_end() => KeyHint::labeled(Intent::Step, "undo the mistake"),
             Some(_) => KeyHint::labeled(Intent::Step, "deliver"),
             None => KeyHint::new(Intent::Digit(1)),
@@ -133,7 +141,8 @@ impl TaskScreen {
                 Ok(None)
             }
             Intent::Hint | Intent::Advance => self.take_solution_step(),
-            Intent::ReplayWithoutBug => RunScreen::open_bug_free_replay(&self.run),
+            Intent::Up => self.select_adjacent_message(CycleDirection::Previous),
+            Intent::Down => self.select_adjacent_message(CycleDirection::Next),
             _ => self.run.handle_intent(intent),
         }
     }
@@ -141,7 +150,7 @@ impl TaskScreen {
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match event {
             ScreenEvent::GoTo(destination) => self.jump_in_run(destination),
-            ScreenEvent::Inject(injection) => self.inject(&injection),
+            ScreenEvent::Inject(injection) => self.inject(injection),
             ScreenEvent::Deliver(envelope) => self.take_step(&Action::Deliver(envelope)),
             ScreenEvent::RenameRun(title) => {
                 self.run.title = title;
@@ -167,6 +176,14 @@ impl TaskScreen {
         }
     }
 
+    fn select_adjacent_message(&mut self, direction: CycleDirection) -> UpdateResult {
+        let message = self
+            .run
+            .adjacent_message(self.selected.as_ref(), direction)?;
+        self.selected = Some(message);
+        Ok(None)
+    }
+
     fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
         self.run.go_to(destination)?;
         self.reset_selection_and_search();
@@ -175,7 +192,7 @@ impl TaskScreen {
 
     /// Applies `action` as the next step, if the task allows it.
     fn take_step(&mut self, action: &Action) -> UpdateResult {
-        self.task.check_allowed(self.run_tree(), action)?;
+        self.task.check_allowed(self.run_tree(), [action])?;
         let result = self.run.apply_action(action, None);
         self.reset_selection_and_search();
         result?;
@@ -183,10 +200,10 @@ impl TaskScreen {
     }
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
-    fn inject(&mut self, injection: &Injection) -> UpdateResult {
-        let Some(actions) = self.allowed_move(injection) else {
-            return RunScreen::new_scratch_copy(self.run_tree(), self.run.view.clone())
-                .inject_and_open(injection);
+    fn inject(&mut self, injection: Injection) -> UpdateResult {
+        let Some(actions) = self.allowed_move(&injection) else {
+            return ScratchScreen::copy_of(self.run_tree(), self.run.view.clone())
+                .open_after(ScreenEvent::Inject(injection));
         };
         let result = self.run.apply_group(&actions, None);
         self.reset_selection_and_search();
@@ -199,8 +216,8 @@ impl TaskScreen {
             self.undo_to_solvable_state();
             return Ok(None);
         }
-        let action = self.run.next_action.clone();
-        self.take_step(&action.ok_or(InputError::NoMessageSelected)?)
+        let message = self.selected.clone().ok_or(InputError::NoMessageSelected)?;
+        self.take_step(&Action::Deliver(message))
     }
 
     /// Takes the next step of a solution. If none leads on from here, starts the task over.
@@ -230,7 +247,7 @@ impl TaskScreen {
 
     /// Resets everything that depends on the current state.
     fn reset_selection_and_search(&mut self) {
-        self.run.next_action = None;
+        self.selected = None;
         self.solvability = Solvability::start_search(&self.task, self.run_tree());
     }
 
@@ -251,10 +268,8 @@ impl TaskScreen {
             return None;
         };
         let message = actions.first().and_then(Action::envelope);
-        let is_allowed = |action: &Action| {
-            action.envelope() == message && self.task.check_allowed(run, action).is_ok()
-        };
-        actions.iter().all(is_allowed).then_some(actions)
+        let is_one_move = actions.iter().all(|action| action.envelope() == message);
+        (is_one_move && self.task.check_allowed(run, &actions).is_ok()).then_some(actions)
     }
 
     /// Returns the operations other than delivery that the task currently allows.

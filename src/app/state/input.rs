@@ -11,7 +11,7 @@ use crate::app::overlay::{
 };
 use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::pickers::bug_picker;
-use crate::app::screen::Screen;
+use crate::app::screen::{DemoScreen, Screen};
 use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{HideableConcept, Wording};
@@ -213,11 +213,11 @@ impl App {
                 let request = next_request(world).ok_or(InputError::NoClientIsUp)?;
                 CommandLine::new(world, &self.command_history, Some(request.op.to_string())).into()
             }
-            Intent::Options => match self.top_screen() {
-                Screen::Run(run) if run.is_free_play() => Overlay::Options(Box::new(
-                    OptionsMenu::new(run.current_options(self.preferences)),
-                )),
-                _ => return self.forward_to_screen(intent),
+            Intent::Options => match self.top_screen().free_play() {
+                Some(play) => Overlay::Options(Box::new(OptionsMenu::new(
+                    play.current_options(self.preferences),
+                ))),
+                None => return self.forward_to_screen(intent),
             },
             Intent::Heal => {
                 self.view_model_if_intent_available(intent)?;
@@ -225,8 +225,9 @@ impl App {
                 return Ok(Some(ScreenEvent::Inject(heal).into()));
             }
             Intent::ReplayWithoutBug => {
-                self.view_model_if_intent_available(intent)?;
-                return self.forward_to_screen(intent);
+                let model = self.view_model_if_intent_available(intent)?;
+                let demo = DemoScreen::replay_without_bug(model.run, model.view)?;
+                return Ok(Some(AppEvent::OpenScreen(demo.into())));
             }
             _ => return self.forward_to_screen(intent),
         };
@@ -294,7 +295,11 @@ impl App {
     }
 
     pub(super) fn show_costs_in_timed_mode(&mut self) {
-        if matches!(self.top_screen(), Screen::Run(screen) if screen.run_tree().clock().is_some()) {
+        if self
+            .top_screen()
+            .free_play()
+            .is_some_and(|play| play.is_timed())
+        {
             self.panel.tab = PanelTab::Costs;
         }
     }

@@ -14,7 +14,7 @@ use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{DisplayPreferences, Overlay};
 use super::panel::{PanelSize, PanelState, PanelTab};
 use super::save_data::Document;
-use super::screen::{RunScreen, Screen};
+use super::screen::{DemoScreen, Screen};
 use super::view_model::{RunViewModel, UserViewState};
 use super::{AppEvent, UpdateResult};
 use screen_stack::ScreenStack;
@@ -248,9 +248,10 @@ impl App {
         self.animation_start.is_some()
             || match (&self.overlay, self.top_screen()) {
                 (Some(Overlay::Search(search)), _) => search.is_running(),
-                (None, Screen::Run(run)) => run.is_playing(),
+                (None, Screen::Demo(demo)) => demo.is_playing(),
                 (None, Screen::Task(task)) => task.is_checking_solvability(),
                 (_, Screen::StudentTest(test)) => test.is_running(),
+                (None, screen) => screen.free_play().is_some_and(|play| play.is_playing()),
                 _ => false,
             }
     }
@@ -276,11 +277,13 @@ impl App {
     fn tick_overlay_or_screen(&mut self, elapsed: Duration) -> UpdateResult {
         match (&mut self.overlay, self.screens.top_mut()) {
             (Some(Overlay::Search(search)), _) => Ok(search.run_time_slice().map(|found| {
-                let demo =
-                    RunScreen::new_demo(&found.title, found.run, found.view, found.conclusion);
+                let demo = DemoScreen::new(&found.title, found.run, found.view, found.conclusion);
                 AppEvent::OpenScreen(demo.into())
             })),
-            (None, Screen::Run(run)) => run.tick_autoplay(elapsed),
+            (None, Screen::Demo(demo)) => {
+                demo.tick_autoplay(elapsed);
+                Ok(None)
+            }
             (None, Screen::Task(task)) => {
                 task.advance_solvability_search();
                 Ok(None)
@@ -291,6 +294,9 @@ impl App {
                 }
                 Ok(None)
             }
+            (None, screen) => screen
+                .free_play_mut()
+                .map_or(Ok(None), |play| play.tick_autoplay(elapsed)),
             _ => Ok(None),
         }
     }

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use crate::app::library::ContentLibrary;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
-use crate::app::screen::{LessonScreen, RunScreen};
+use crate::app::screen::LessonScreen;
 use crate::lesson::LessonProgress;
-use crate::syntax::{FileError, Lesson};
+use crate::syntax::{FileError, Lesson, Scenario};
 
 use super::screen_stack::Activity;
 use super::{App, Effect};
@@ -93,7 +93,7 @@ impl App {
     }
 
     /// Writes `run` to a file of its own, and returns its document.
-    pub(super) fn save_as_new_run(&mut self, run: &RunScreen) -> Document {
+    pub(super) fn save_as_new_run(&mut self, run: Scenario) -> Document {
         let document = self.new_run_document(run);
         self.write_document(document.clone());
         document
@@ -105,9 +105,9 @@ impl App {
     }
 
     /// Returns a document for `run` in a file of its own.
-    pub(super) fn new_run_document(&mut self, run: &RunScreen) -> Document {
+    pub(super) fn new_run_document(&mut self, run: Scenario) -> Document {
         self.run_file_count += 1;
         let stem = format!("{}-{}", self.settings.window_id, self.run_file_count);
-        Document::new(None, SaveData::Run(stem, run.to_scenario()))
+        Document::new(None, SaveData::Run(stem, run))
     }
 }

@@ -111,7 +111,6 @@ impl App {
             }
             AppEvent::OpenScreen(screen) => self.open_screen(screen),
             AppEvent::CloseScreen(exit) => self.close_screen(exit),
-            AppEvent::ReplaceRun(sandbox) => self.replace_run(*sandbox),
             AppEvent::OpenOverlay(overlay) => {
                 self.overlay = Some(overlay);
                 Ok(None)
@@ -161,7 +160,7 @@ impl App {
 
     fn open_screen(&mut self, screen: Screen) -> UpdateResult {
         let document = match &screen {
-            Screen::Run(run) if run.is_sandbox() => self.new_run_document(run),
+            Screen::Run(sandbox) => self.new_run_document(sandbox.to_scenario()),
             Screen::Exam(exam) => Document::new(
                 None,
                 SaveData::ExamPractice(exam.practice_history().clone()),
@@ -212,12 +211,10 @@ impl App {
     /// Replaces the run on top with `sandbox`. Both are then among the saved runs.
     fn replace_run(&mut self, sandbox: RunScreen) -> UpdateResult {
         self.save();
-        if let Some(Screen::Run(replaced)) = self.screens.pop()
-            && !replaced.is_sandbox()
-        {
-            self.save_as_new_run(&replaced);
+        if let Some(Screen::Scratch(scratch)) = self.screens.pop() {
+            self.save_as_new_run(scratch.to_scenario());
         }
-        let document = self.save_as_new_run(&sandbox);
+        let document = self.save_as_new_run(sandbox.to_scenario());
         self.start_activity(sandbox.into(), document)
     }
 
@@ -270,18 +267,23 @@ impl App {
             (Some(stem), None) => {
                 Document::new(None, SaveData::Run(stem.to_owned(), run.to_scenario()))
             }
-            _ => self.new_run_document(&run),
+            _ => self.new_run_document(run.to_scenario()),
         };
         self.notice = error.map(|error| error.to_string());
         self.start_activity(run.into(), document)
     }
 
+    /// Applies `options` to the free play on top. A different cluster starts a new sandbox.
     fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
         self.preferences = options.preferences;
-        let Screen::Run(screen) = self.top_screen_mut() else {
-            return Err(InputError::UnsupportedEvent);
-        };
-        let result = screen.apply_options(options);
+        let play = self.top_screen_mut().free_play_mut();
+        let play = play.ok_or(InputError::UnsupportedEvent)?;
+        let world = play.run_tree().world();
+        if world.cluster() != options.cluster {
+            let sandbox = RunScreen::with_options(world.context().config.clone(), options)?;
+            return self.replace_run(sandbox);
+        }
+        let result = play.apply_options(options);
         self.show_costs_in_timed_mode();
         result
     }

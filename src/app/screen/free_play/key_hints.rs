@@ -1,17 +1,18 @@
-//! The rows of the key bar of a run, each with its most important keys first.
+//! The rows of the key bar in free play, each with its most important keys first.
 
 use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::overlay::check_intent_available;
+use crate::app::screen::autoplay::Autoplay;
 use crate::app::view_model::RunViewModel;
 
-pub(super) fn playback_key_hints(model: &RunViewModel<'_>, is_playing: bool) -> Vec<KeyHint> {
+pub(super) fn playback_key_hints(model: &RunViewModel<'_>, autoplay: &Autoplay) -> Vec<KeyHint> {
     let mut hints = vec![
         KeyHint::new(Intent::Step).available_if(model.next_action().is_some()),
         KeyHint::new(Intent::Back).available_if(model.run.step_number() > 0),
-        autoplay_hint(is_playing),
+        autoplay.key_hint(),
     ];
-    if is_playing {
+    if autoplay.is_playing {
         hints.push(KeyHint {
             keys: "+/-".to_owned(),
             ..KeyHint::labeled(Intent::Faster, "speed")
@@ -69,28 +70,6 @@ pub(super) fn fault_key_hints(model: &RunViewModel<'_>, quit: KeyHint) -> Vec<Ke
         KeyHint::new(Intent::BugMenu),
         quit,
     ]
-}
-
-pub(super) fn demo_key_hints(model: &RunViewModel<'_>, is_playing: bool) -> Vec<KeyHint> {
-    let step = model.next_action().map_or("done", |_| "step");
-    vec![
-        KeyHint::labeled(Intent::Step, step),
-        KeyHint::new(Intent::Back),
-        autoplay_hint(is_playing),
-        hint_relevant_if_available(Intent::ReplayWithoutBug, model),
-        KeyHint::new(Intent::FaultMenu),
-        KeyHint::new(Intent::NextPanel),
-        KeyHint::new(Intent::Help),
-        KeyHint::labeled(Intent::Quit, "return"),
-    ]
-}
-
-fn autoplay_hint(is_playing: bool) -> KeyHint {
-    if is_playing {
-        KeyHint::labeled(Intent::Autoplay, "pause")
-    } else {
-        KeyHint::new(Intent::Autoplay)
-    }
 }
 
 /// Returns a hint that a narrow key bar may drop while its intent is unavailable.

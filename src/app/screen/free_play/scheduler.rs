@@ -1,0 +1,145 @@
+//! The choice of the next step in free play.
+
+use std::collections::VecDeque;
+use std::time::Duration;
+
+use crate::protocol::MessageKind;
+use crate::sim::{Action, CommandSubmissionMode, Envelope};
+use crate::timeline::{NodeId, RunTree};
+
+/// The rule that picks a new step outside timed mode.
+#[derive(Clone, Copy)]
+pub(in crate::app::screen) enum SchedulingPolicy {
+    /// The default schedule, which runs the whole protocol.
+    FullProtocol(CommandSubmissionMode),
+    /// Delivers the clients' requests and nothing else, so that Paxos never starts.
+    RequestsOnly,
+}
+
+impl SchedulingPolicy {
+    fn choose_action(self, run: &RunTree) -> Option<Action> {
+        match self {
+            Self::FullProtocol(workload) => run.suggested_action(workload),
+            Self::RequestsOnly => {
+                let mut messages = run.world().deliverable_messages();
+                let request = messages.find(|it| it.message.kind() == MessageKind::Request);
+                request.cloned().map(Action::Deliver)
+            }
+        }
+    }
+}
+
+/// The owner of the next step: the delivery that the user has selected, or else the planned action.
+pub(super) struct Scheduler {
+    policy: SchedulingPolicy,
+    selected: Option<Action>,
+    plan: Plan,
+    /// The first node of the undo group that was undone last.
+    undone_group: Option<NodeId>,
+}
+
+/// The actions to take from one state. Only a preemption has more than one.
+struct Plan {
+    start: NodeId,
+    actions: VecDeque<Action>,
+    /// The virtual time of the first action. A time in the past means at once.
+    due: Duration,
+}
+
+impl Plan {
+    fn new(
+        run: &RunTree,
+        due: Option<Duration>,
+        actions: impl IntoIterator<Item = Action>,
+    ) -> Self {
+        Self {
+            start: run.current_node_id(),
+            actions: actions.into_iter().collect(),
+            due: due.unwrap_or_default(),
+        }
+    }
+
+    /// Returns the rest of the plan, if there is any and `run` has just taken the first action.
+    fn remainder(&self, run: &RunTree) -> Option<Self> {
+        let [(_, step)] = run.steps_since(self.start)?[..] else {
+            return None;
+        };
+        let continues = self.actions.len() > 1 && self.actions[0] == step.action;
+        continues.then(|| Self::new(run, None, self.actions.iter().skip(1).cloned()))
+    }
+}
+
+impl Scheduler {
+    pub(super) fn new(policy: SchedulingPolicy, run: &RunTree) -> Self {
+        let mut scheduler = Self {
+            policy,
+            selected: None,
+            plan: Plan::new(run, None, []),
+            undone_group: None,
+        };
+        scheduler.replan(run);
+        scheduler
+    }
+
+    /// Returns the action that Space or autoplay takes next.
+    pub(super) fn next_action(&self) -> Option<&Action> {
+        self.selected.as_ref().or_else(|| self.plan.actions.front())
+    }
+
+    /// Returns the virtual time of the planned action.
+    pub(super) const fn due_time(&self) -> Duration {
+        self.plan.due
+    }
+
+    pub(super) fn is_planned(&self, action: &Action) -> bool {
+        self.plan.actions.front() == Some(action)
+    }
+
+    pub(super) fn select_message(&mut self, envelope: Envelope) {
+        self.selected = Some(Action::Deliver(envelope));
+    }
+
+    /// Makes `actions` the next steps, starting at the virtual time `due`. Any other change to the
+    /// run cancels those that are left.
+    pub(super) fn set_plan(&mut self, run: &RunTree, due: Option<Duration>, actions: Vec<Action>) {
+        self.selected = None;
+        self.plan = Plan::new(run, due, actions);
+    }
+
+    /// Clears the selection, and plans the step after the current state of `run`.
+    pub(super) fn replan(&mut self, run: &RunTree) {
+        self.selected = None;
+        let remainder = self.plan.remainder(run);
+        self.plan = remainder.unwrap_or_else(|| self.plan_one_step(run));
+    }
+
+    /// Undoes the last step or group. A group is the user's intervention, so the run will continue
+    /// as it would have without it.
+    pub(super) fn undo(&mut self, run: &mut RunTree) {
+        run.undo();
+        let group = run.redo_node().filter(|node| run.is_in_undo_group(*node));
+        self.undone_group = group.or(self.undone_group);
+    }
+
+    /// Plans the recorded step, or else the choice of the clock or, without one, of the policy.
+    fn plan_one_step(&self, run: &RunTree) -> Plan {
+        let (due, action) = if let Some(node) = self.recorded_step(run) {
+            (run.time_at_node(node), run.action_at_node(node).cloned())
+        } else if run.clock().is_some() {
+            run.next_timed_action().unzip()
+        } else {
+            (None, self.policy.choose_action(run))
+        };
+        Plan::new(run, due, action)
+    }
+
+    /// Returns the node of the recorded step to repeat.
+    fn recorded_step(&self, run: &RunTree) -> Option<NodeId> {
+        let next = run.redo_node()?;
+        if Some(next) != self.undone_group {
+            return Some(next);
+        }
+        let children = run.children_of_current_node();
+        children.filter(|node| !run.is_in_undo_group(*node)).last()
+    }
+}
