@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use paxoscope::app::{ContentLibrary, Document, SaveData, SaveFileKey, SavedRun};
+use paxoscope::app::{ContentLibrary, Document, SaveFileKey, SavedRun};
 use paxoscope::coursework::exam::PracticeHistory;
 use paxoscope::lesson::LessonProgress;
 use paxoscope::syntax::{Lesson, Scenario};
@@ -67,20 +67,33 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 /// reads the entry, then it writes the merged text.
 #[derive(Default)]
 pub(crate) struct SaveQueue {
-    pending: Vec<Document>,
-    /// The text of the latest run that this tab saved, before any merging.
-    last_run: Option<String>,
+    /// The documents to write, by entry key.
+    pending: BTreeMap<String, Document>,
+    /// The last write to each entry. The page doesn't retry one that fails.
+    last_writes: BTreeMap<String, Write>,
+}
+
+struct Write {
+    document: Document,
+    /// The entry before the write.
+    replaced: Option<String>,
+    /// The text of the document, before any merging.
+    own_text: String,
 }
 
 impl SaveQueue {
     pub(crate) fn push(&mut self, document: Document) {
-        self.pending.push(document);
+        let key = entry_key(&document.key());
+        let combined = match self.pending.remove(&key) {
+            Some(older) => older.followed_by(document),
+            None => document,
+        };
+        self.pending.insert(key, combined);
     }
 
     /// Returns the keys of the entries that [`Self::finish`] needs.
     pub(crate) fn keys(&self) -> Vec<String> {
-        let keys = self.pending.iter().map(|it| entry_key(&it.key()));
-        keys.collect()
+        self.pending.keys().cloned().collect()
     }
 
     /// Empties the queue, and returns the writes that merge its contents into `stored`.
@@ -88,22 +101,32 @@ impl SaveQueue {
     /// An entry that can't be merged is set aside, because another version may be able to read it.
     pub(crate) fn finish(&mut self, stored: &Entries, tab_id: &str) -> Entries {
         let mut writes = Entries::new();
-        for document in self.pending.drain(..) {
-            let key = entry_key(&document.key());
-            let mut text = document.current().to_ron();
-            let mut existing = writes.get(&key).or_else(|| stored.get(&key)).cloned();
-            if matches!(document.current(), SaveData::Run(..)) {
-                // Autoplay saves every second. A run that only this tab wrote needs no merging.
-                let previous = self.last_run.replace(text.clone());
-                existing = existing.filter(|existing| previous.as_ref() != Some(existing));
+        for (key, mut document) in std::mem::take(&mut self.pending) {
+            let replaced = stored.get(&key).cloned();
+            let mut to_merge = replaced.clone();
+            if let Some(last) = self.last_writes.remove(&key) {
+                // Autoplay saves every second. An entry that only this tab wrote needs no merging.
+                to_merge.take_if(|text| *text == last.own_text);
+                if last.replaced == replaced {
+                    // That write never arrived, so this one carries its changes too.
+                    document = last.document.followed_by(document);
+                }
             }
-            if let Some(existing) = existing {
+            let own_text = document.current().to_ron();
+            let mut text = own_text.clone();
+            if let Some(existing) = to_merge {
                 match document.to_ron_merged_with(&existing) {
                     Some(merged) => text = merged,
                     None => _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing),
                 }
             }
-            writes.insert(key, text);
+            writes.insert(key.clone(), text);
+            let write = Write {
+                document,
+                replaced,
+                own_text,
+            };
+            self.last_writes.insert(key, write);
         }
         writes
     }
@@ -116,4 +139,34 @@ fn with_prefix<'a>(
     stored
         .iter()
         .filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))
+}
+
+#[cfg(test)]
+mod tests {
+    use paxoscope::app::SaveData;
+
+    use super::*;
+
+    #[test]
+    fn change_that_failed_to_save_is_written_with_the_next_one() {
+        let solved_by = |action: &str| LessonProgress {
+            lesson: "test".to_owned(),
+            solutions: [("Task".to_owned(), vec![action.to_owned()])].into(),
+            ..LessonProgress::default()
+        };
+        let (old, new) = (solved_by("elect L0"), solved_by("elect L1"));
+        let finished = LessonProgress {
+            is_finished: true,
+            ..new.clone()
+        };
+        let stored = Entries::from([("progress/test".to_owned(), old.to_ron())]);
+        let mut queue = SaveQueue::default();
+        let mut save = |base: &LessonProgress, current: &LessonProgress| {
+            let current = SaveData::LessonProgress(current.clone());
+            queue.push(Document::new(Some(base.clone()), current));
+            queue.finish(&stored, "tab")
+        };
+        let _never_stored = save(&old, &new);
+        assert_eq!(save(&new, &finished)["progress/test"], finished.to_ron());
+    }
 }
