@@ -223,13 +223,21 @@ pub enum LeaderBranch {
         /// The leader's previous proposal for the slot, which may be the same command.
         own: Option<CommandId>,
     },
-    /// A leader ignores an adoption that comes too late, usually that of an earlier ballot.
+    /// A leader ignores the adoption of an earlier ballot.
     AdoptedStale {
         /// The adopted ballot.
         ballot: Ballot,
         /// The leader's current ballot.
         ballot_num: Ballot,
     },
+    /// A leader ignores a second adoption of its ballot by one configuration.
+    AdoptedTwice {
+        /// The configuration that had already adopted the ballot.
+        configuration: Configuration,
+    },
+    /// A leader ignores an adoption by a further configuration, because it has been preempted
+    /// since it became active.
+    AdoptedAfterSteppingDown,
     /// A leader becomes passive because of a higher ballot.
     Preempted {
         /// The higher ballot.

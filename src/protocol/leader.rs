@@ -6,7 +6,7 @@
 mod reconfiguration;
 
 use std::collections::BTreeMap;
-use std::ops::RangeBounds;
+use std::ops::Range;
 
 use super::ballot::{Ballot, PValue, Slot, pmax, pmin};
 use super::bug::Bug;
@@ -24,7 +24,7 @@ use super::role::{Role, ThreadStatus};
 use super::scout::Scout;
 use super::stable_field::StableField;
 
-use reconfiguration::KnownConfigurations;
+use reconfiguration::Membership;
 
 /// The state of a leader (Figure 7), including its scouts and commanders.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -48,8 +48,8 @@ pub struct Leader {
     pub scouts: SharedMap<Ballot, Scout>,
     /// The running commanders, by pvalue. Those of earlier ballots keep running until they exit.
     pub commanders: SharedMap<PValue, Commander>,
-    /// `None` if the acceptors never change, as in Figure 7.
-    configurations: Option<Box<KnownConfigurations>>,
+    /// The acceptors of each slot, as far as the leader knows them.
+    membership: Membership,
 }
 
 impl Leader {
@@ -64,7 +64,7 @@ impl Leader {
             proposals: SharedMap::new(),
             scouts: SharedMap::new(),
             commanders: SharedMap::new(),
-            configurations: ctx.cluster.is_reconfigurable().then(Box::default),
+            membership: Membership::new(ctx),
         }
     }
 
@@ -84,7 +84,7 @@ impl Leader {
         self.ballot_num = ballot;
         self.has_scouted = true;
         self.preempted_by = None;
-        self.forget_adoptions();
+        self.membership.forget_adoptions();
         effects.record_branch(LeaderBranch::SpawnScout { ballot });
         let scout = Scout::spawn(ctx, ballot, self.latest_configuration(), effects);
         self.scouts.insert(ballot, scout);
@@ -168,7 +168,7 @@ impl Role for Leader {
                 },
                 _,
             ) => {
-                self.route_adopted(ctx, *ballot, pvalues, *configuration, effects);
+                self.on_adopted(ctx, *ballot, pvalues, *configuration, effects);
             }
             (&Message::Preempted { ballot }, _) => self.on_preempted(ctx, ballot, effects),
             (
@@ -242,29 +242,56 @@ impl Leader {
         }
     }
 
-    /// Becomes active and starts phase 2 for every proposal, after merging in `pvalues`.
+    /// Merges in `pvalues`, starts phase 2 for every proposal, and becomes active.
     ///
-    /// Under [`OnPreempted::Wait`] a preempted leader keeps its ballot, so a late `adopted` can
-    /// still activate it. That is safe: acceptors that have moved on reject its commanders.
+    /// An adoption covers the slots of `configuration`. In Figure 7, that is every slot.
+    ///
+    /// Under [`OnPreempted::Wait`] a preempted leader keeps its ballot, so a late first `adopted`
+    /// can still activate it. That is safe: acceptors that have moved on reject its commanders.
     fn on_adopted(
         &mut self,
         ctx: &ProtocolContext,
         ballot: Ballot,
         pvalues: &SharedSet<PValue>,
+        configuration: Configuration,
         effects: &mut Effects,
     ) {
-        let ballot_num = self.ballot_num;
-        if ballot != ballot_num {
-            effects.record_branch(LeaderBranch::AdoptedStale { ballot, ballot_num });
+        if let Some(reason) = self.reason_to_ignore_adoption(ballot, configuration) {
+            effects.record_branch(reason);
             return;
         }
         effects.record_branch(LeaderBranch::Adopted { ballot });
-        self.merge_pmax_into_proposals(ctx, pvalues, .., effects);
+        self.membership.record_adoption(configuration);
+        let slots = self.membership.possible_slots(configuration);
+        self.merge_pmax_into_proposals(ctx, pvalues, slots.clone(), effects);
         // ∀⟨s, c⟩ ∈ proposals : spawn(Commander(…, ⟨ballot_num, s, c⟩))
-        for (slot, command) in self.proposals.clone() {
-            self.spawn_commander(ctx, slot, command, Configuration::Initial, effects);
+        for (slot, command) in self.proposals_ready_for_phase2(ctx, slots, configuration) {
+            self.spawn_commander(ctx, slot, command, configuration, effects);
         }
         self.active = true;
+        self.scout_next_configuration(ctx, effects);
+    }
+
+    /// Figure 7 needs only the first test, because it spawns one scout per ballot.
+    fn reason_to_ignore_adoption(
+        &self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> Option<LeaderBranch> {
+        let ballot_num = self.ballot_num;
+        if ballot != ballot_num {
+            return Some(LeaderBranch::AdoptedStale { ballot, ballot_num });
+        }
+        // Invariant C1: a second `pmax` could change a proposal that already has a commander.
+        if self.adopted_configurations().any(|it| it == configuration) {
+            return Some(LeaderBranch::AdoptedTwice { configuration });
+        }
+        // If the leader became active again, the proposals that it has since recorded for the other
+        // configurations would never get commanders.
+        if !self.active && self.adopted_configurations().next().is_some() {
+            return Some(LeaderBranch::AdoptedAfterSteppingDown);
+        }
+        None
     }
 
     /// `proposals := proposals ◁ pmax(pvals)`, for `slots`. Invariant C2: a command that may have
@@ -273,7 +300,7 @@ impl Leader {
         &mut self,
         ctx: &ProtocolContext,
         pvalues: &SharedSet<PValue>,
-        slots: impl RangeBounds<Slot>,
+        slots: Range<Slot>,
         effects: &mut Effects,
     ) {
         for (&slot, &accepted) in pvalues_to_repropose(ctx, pvalues).range(slots) {

@@ -198,6 +198,32 @@ fn every_step_that_runs_a_handler_has_pseudocode() {
 }
 
 #[test]
+fn ignored_adoption_of_the_current_ballot_is_explained_by_its_real_reason() {
+    let view = ViewOptions::default();
+    let steps: Vec<Step> = cases().iter().map(last_step).collect();
+    for (branch, narration, condition) in [
+        (
+            "leader.adopted_twice",
+            "L0 ignores the adopted because config A has already adopted its ballot.",
+            "if it has done so before: ignore it",
+        ),
+        (
+            "leader.adopted_after_stepping_down",
+            "L0 ignores the p1b because it has been preempted since it became active.",
+            "if preempted since becoming active: ignore it",
+        ),
+    ] {
+        let step = steps.iter().find(|step| event_ids(step).contains(&branch));
+        let step = step.unwrap();
+        assert_eq!(narrate_step(&view, step), narration);
+        let lines = executed_lines(&view, step);
+        let code: Vec<&str> = lines.iter().map(|line| line.text.trim()).collect();
+        assert_eq!(code.last(), Some(&condition));
+        assert!(!code.contains(&"if b = ballot_num:"), "{code:#?}");
+    }
+}
+
+#[test]
 fn narration_never_says_ignored_when_a_message_was_sent() {
     for case in cases() {
         let step = last_step(&case);

@@ -49,6 +49,9 @@ listing!(
     UNADOPTED_CHECK = header("if a configuration has not adopted ballot_num:"),
     SCOUT_CONFIGURATION = line("  start scout: send p1a(ballot_num) to its members"),
     DEFER_PROPOSAL = line("  start no commander for its slots until it adopts"),
+    ON_CONFIGURATION_ADOPTED = header("when a configuration adopts ballot_num:"),
+    ADOPTED_TWICE_CHECK = line("  if it has done so before: ignore it"),
+    STEPPED_DOWN_CHECK = line("  if preempted since becoming active: ignore it"),
 );
 
 pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
@@ -83,6 +86,14 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
         LeaderBranch::AdoptedStale { ballot, ballot_num } => {
             trace.run(&[&ON_ADOPTED]);
             trace.compare(&ADOPTED_CHECK, ballot, Relation::Equal, ballot_num);
+        }
+        LeaderBranch::AdoptedTwice { configuration } => {
+            trace.run(&[&ON_CONFIGURATION_ADOPTED]);
+            trace.test(&ADOPTED_TWICE_CHECK, true, configuration.to_string());
+        }
+        LeaderBranch::AdoptedAfterSteppingDown => {
+            trace.run(&[&ON_CONFIGURATION_ADOPTED]);
+            trace.test(&STEPPED_DOWN_CHECK, true, "active = false".to_owned());
         }
         LeaderBranch::Pmax { accepted, own } => trace_pmax(trace, accepted, own),
         LeaderBranch::Preempted { by, ballot_num } => {

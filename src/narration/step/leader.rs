@@ -70,7 +70,9 @@ impl<'a> LeaderStepNarrator<'a> {
             )
         });
         let leadership_change = self.leader_branches().find(|branch| match branch {
-            LeaderBranch::Adopted { .. } => true,
+            LeaderBranch::Adopted { .. }
+            | LeaderBranch::AdoptedTwice { .. }
+            | LeaderBranch::AdoptedAfterSteppingDown => true,
             LeaderBranch::Preempted { .. } => self.preemption_changed_state(),
             _ => false,
         });
@@ -99,6 +101,12 @@ impl<'a> LeaderStepNarrator<'a> {
             }
             LeaderBranch::Preempted { .. } => {
                 self.describe_ignored_reply("it is already preempted")
+            }
+            LeaderBranch::AdoptedTwice { configuration } => {
+                self.describe_ignored_reply(&format!("{configuration} has already adopted its ballot"))
+            }
+            LeaderBranch::AdoptedAfterSteppingDown => {
+                self.describe_ignored_reply("it has been preempted since it became active")
             }
             LeaderBranch::AdoptedStale { ballot_num, .. }
             | LeaderBranch::PreemptedStale { ballot_num, .. } => {

@@ -1,12 +1,12 @@
 //! The leader's part in reconfiguration: one ballot, and a phase 1 for each configuration.
 //!
-//! Figure 7 has none of this, because its acceptors never change.
+//! Figure 7 is the case of a single configuration, [`Membership::Fixed`].
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::protocol::ballot::{Ballot, PValue, Slot};
-use crate::protocol::collections::SharedSet;
+use crate::protocol::ballot::Slot;
+use crate::protocol::command::CommandId;
 use crate::protocol::configuration::Configuration;
 use crate::protocol::context::ProtocolContext;
 use crate::protocol::effects::Effects;
@@ -18,29 +18,37 @@ use super::Leader;
 impl Leader {
     /// Returns the latest configuration that the leader knows of.
     pub fn latest_configuration(&self) -> Configuration {
-        let known = self.configurations.as_ref();
-        let latest = known.and_then(|known| known.iter_latest_first().next());
-        latest.unwrap_or(Configuration::Initial)
+        self.membership.latest()
     }
 
     /// Returns the configurations in which the leader is active: none if it is passive.
     pub fn active_configurations(&self) -> impl Iterator<Item = Configuration> {
-        let fixed = self
-            .configurations
-            .is_none()
-            .then_some(Configuration::Initial);
-        let adopted = self.configurations.iter().flat_map(|known| &known.adopted);
-        adopted.copied().chain(fixed).filter(|_| self.active)
+        self.adopted_configurations().filter(|_| self.active)
     }
 
     /// Returns the configuration in which the leader, if active, runs phase 2 for `slot`. Returns
     /// `None` if that configuration is unknown or has not adopted `ballot_num`.
     pub fn phase2_configuration(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
-        let Some(known) = &self.configurations else {
-            return Some(Configuration::Initial);
-        };
-        let configuration = known.configuration_of(ctx, slot);
-        configuration.filter(|configuration| known.adopted.contains(configuration))
+        self.membership.phase2_configuration(ctx, slot)
+    }
+
+    /// Returns the configurations that the leader knows to have adopted `ballot_num`.
+    pub(super) fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
+        self.membership.adopted(self.active)
+    }
+
+    /// Returns the proposals in `slots` that `configuration` is ready to decide.
+    pub(super) fn proposals_ready_for_phase2(
+        &self,
+        ctx: &ProtocolContext,
+        slots: Range<Slot>,
+        configuration: Configuration,
+    ) -> Vec<(Slot, CommandId)> {
+        self.proposals
+            .range(slots)
+            .map(|(&slot, &command)| (slot, command))
+            .filter(|&(slot, _)| self.phase2_configuration(ctx, slot) == Some(configuration))
+            .collect()
     }
 
     /// Learns from a proposal that `slot` belongs to `configuration`.
@@ -51,85 +59,29 @@ impl Leader {
         slot: Slot,
         effects: &mut Effects,
     ) {
-        let Some(known) = &mut self.configurations else {
+        let Membership::Reconfigurable(known) = &mut self.membership else {
             return;
         };
         let previous = known.latest_unadopted();
-        let newly_known = known.record_slot(ctx, configuration, slot);
-        let next = known.latest_unadopted();
+        let new_slots = known.record_slot(ctx, configuration, slot);
+        let is_new_configuration = known.latest_unadopted() != previous;
         if self.active {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
-            self.spawn_commanders(ctx, newly_known, configuration, effects);
-        }
-        if self.is_leading()
-            && next != previous
-            && let Some(next) = next
-        {
-            self.scout_configuration(ctx, next, effects);
-        }
-    }
-
-    /// Handles `adopted` for the slots of `configuration`, and then scouts the next one. If the
-    /// acceptors never change, Figure 7's handler does all the work.
-    pub(super) fn route_adopted(
-        &mut self,
-        ctx: &ProtocolContext,
-        ballot: Ballot,
-        pvalues: &SharedSet<PValue>,
-        configuration: Configuration,
-        effects: &mut Effects,
-    ) {
-        let Some(known) = &mut self.configurations else {
-            return self.on_adopted(ctx, ballot, pvalues, effects);
-        };
-        let ballot_num = self.ballot_num;
-        let has_stepped_down = !self.active && !known.adopted.is_empty();
-        if ballot != ballot_num || has_stepped_down || known.adopted.contains(&configuration) {
-            effects.record_branch(LeaderBranch::AdoptedStale { ballot, ballot_num });
-            return;
-        }
-        known.adopted.insert(configuration);
-        let slots = known.possible_slots(configuration);
-        let next = known.latest_unadopted();
-
-        effects.record_branch(LeaderBranch::Adopted { ballot });
-        self.merge_pmax_into_proposals(ctx, pvalues, slots.clone(), effects);
-        self.spawn_commanders(ctx, slots, configuration, effects);
-        self.active = true;
-        if let Some(next) = next {
-            self.scout_configuration(ctx, next, effects);
-        }
-    }
-
-    /// Records that no configuration has adopted `ballot_num`, because it is new.
-    pub(super) fn forget_adoptions(&mut self) {
-        if let Some(known) = &mut self.configurations {
-            known.adopted.clear();
-        }
-    }
-
-    /// Spawns a commander for each proposal in `slots` that `configuration` is ready to decide.
-    fn spawn_commanders(
-        &mut self,
-        ctx: &ProtocolContext,
-        slots: Range<Slot>,
-        configuration: Configuration,
-        effects: &mut Effects,
-    ) {
-        for (&slot, &command) in self.proposals.clone().range(slots) {
-            if self.phase2_configuration(ctx, slot) == Some(configuration) {
+            for (slot, command) in self.proposals_ready_for_phase2(ctx, new_slots, configuration) {
                 self.spawn_commander(ctx, slot, command, configuration, effects);
             }
         }
+        if is_new_configuration && self.is_leading() {
+            self.scout_next_configuration(ctx, effects);
+        }
     }
 
-    /// Runs phase 1 of `ballot_num` in `configuration`, replacing any scout for another one.
-    fn scout_configuration(
-        &mut self,
-        ctx: &ProtocolContext,
-        configuration: Configuration,
-        effects: &mut Effects,
-    ) {
+    /// Runs phase 1 of `ballot_num` in the latest configuration that has yet to adopt it, if any,
+    /// replacing the scout for another one.
+    pub(super) fn scout_next_configuration(&mut self, ctx: &ProtocolContext, effects: &mut Effects) {
+        let Some(configuration) = self.membership.next_to_scout() else {
+            return;
+        };
         let ballot = self.ballot_num;
         let running = self.scouts.get(&ballot);
         if running.is_some_and(|scout| scout.configuration == configuration) {
@@ -141,6 +93,86 @@ impl Leader {
         });
         let scout = Scout::spawn(ctx, ballot, configuration, effects);
         self.scouts.insert(ballot, scout);
+    }
+}
+
+/// A leader's knowledge of which acceptors decide each slot, and which have adopted its ballot.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(super) enum Membership {
+    /// [`Configuration::Initial`] decides every slot.
+    ///
+    /// It adopts a ballot at most once, so the leader's `active` is the only record needed. Any
+    /// other would make the model checker tell equivalent states apart.
+    Fixed,
+    /// Reconfiguration commands can replace the acceptors.
+    Reconfigurable(Box<KnownConfigurations>),
+}
+
+impl Membership {
+    pub(super) fn new(ctx: &ProtocolContext) -> Self {
+        if ctx.cluster.is_reconfigurable() {
+            Self::Reconfigurable(Box::default())
+        } else {
+            Self::Fixed
+        }
+    }
+
+    /// Records that `configuration` has completed phase 1 of `ballot_num`.
+    pub(super) fn record_adoption(&mut self, configuration: Configuration) {
+        if let Self::Reconfigurable(known) = self {
+            known.adopted.insert(configuration);
+        }
+    }
+
+    /// Records that no configuration has adopted `ballot_num`, because it is new.
+    pub(super) fn forget_adoptions(&mut self) {
+        if let Self::Reconfigurable(known) = self {
+            known.adopted.clear();
+        }
+    }
+
+    /// Returns the slots from the start of `configuration` to that of the next known one.
+    pub(super) fn possible_slots(&self, configuration: Configuration) -> Range<Slot> {
+        let next = self.learned().find(|&known| known > configuration);
+        configuration.first_slot()..next.map_or(Slot(u32::MAX), Configuration::first_slot)
+    }
+
+    fn latest(&self) -> Configuration {
+        self.learned().next_back().unwrap_or(Configuration::Initial)
+    }
+
+    fn next_to_scout(&self) -> Option<Configuration> {
+        self.known()?.latest_unadopted()
+    }
+
+    fn adopted(&self, is_active: bool) -> impl Iterator<Item = Configuration> {
+        let (fixed, recorded) = match self {
+            Self::Fixed => (is_active.then_some(Configuration::Initial), None),
+            Self::Reconfigurable(known) => (None, Some(&known.adopted)),
+        };
+        recorded.into_iter().flatten().copied().chain(fixed)
+    }
+
+    fn phase2_configuration(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
+        match self {
+            Self::Fixed => Some(Configuration::Initial),
+            Self::Reconfigurable(known) => known
+                .configuration_of(ctx, slot)
+                .filter(|configuration| known.adopted.contains(configuration)),
+        }
+    }
+
+    /// Returns the configurations that proposals have named, earliest first.
+    fn learned(&self) -> impl DoubleEndedIterator<Item = Configuration> {
+        let known = self.known().into_iter();
+        known.flat_map(|known| known.ends.keys().copied())
+    }
+
+    fn known(&self) -> Option<&KnownConfigurations> {
+        match self {
+            Self::Fixed => None,
+            Self::Reconfigurable(known) => Some(known),
+        }
     }
 }
 
@@ -170,12 +202,6 @@ impl KnownConfigurations {
         self.iter_latest_first()
             .find(|known| known.first_slot() <= slot)
             .filter(|&known| slot < self.end_of_known_slots(ctx, known))
-    }
-
-    /// Returns the slots from the start of `configuration` to that of the next known one.
-    fn possible_slots(&self, configuration: Configuration) -> Range<Slot> {
-        let next = self.ends.keys().find(|&&known| known > configuration);
-        configuration.first_slot()..next.map_or(Slot(u32::MAX), |next| next.first_slot())
     }
 
     /// Records that `slot` belongs to `configuration`, and with it all earlier slots from the start
