@@ -18,6 +18,19 @@ pub struct QuorumProgress {
     pub still_needed: u8,
 }
 
+/// The change that a preemption by a higher ballot makes to a leader.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PreemptionOutcome {
+    /// The leader was active, and becomes passive.
+    SteppedDown,
+    /// The leader was passive, and learns of its first rival.
+    LostElection,
+    /// The leader was already preempted, but by a lower ballot.
+    HigherRival,
+    /// The leader already knew of this ballot or a higher one.
+    AlreadyKnown,
+}
+
 /// Defines [`HandlerBranch`] as the union of the roles' branches.
 macro_rules! define_handler_branch {
     ($($role:ident($branch:ident)),*) => {
@@ -191,6 +204,12 @@ pub enum LeaderBranch {
         /// The proposed command.
         command: CommandId,
     },
+    /// An active leader learns the configuration of a slot that it has a proposal for, and so can
+    /// start phase 2.
+    ProposalResumed {
+        /// The slot of the proposal.
+        slot: Slot,
+    },
     /// A leader records a proposal.
     ProposeNew {
         /// The slot of the proposal.
@@ -241,9 +260,11 @@ pub enum LeaderBranch {
     /// A leader becomes passive because of a higher ballot.
     Preempted {
         /// The higher ballot.
-        by: Option<Ballot>,
+        by: Ballot,
         /// The leader's current ballot.
         ballot_num: Ballot,
+        /// The change to the leader.
+        outcome: PreemptionOutcome,
     },
     /// A leader ignores a preemption by a ballot that is not higher than its own.
     PreemptedStale {

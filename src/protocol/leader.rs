@@ -17,7 +17,7 @@ use super::config::OnPreempted;
 use super::configuration::Configuration;
 use super::context::ProtocolContext;
 use super::effects::Effects;
-use super::handler_branch::{CommanderBranch, LeaderBranch, ScoutBranch};
+use super::handler_branch::{CommanderBranch, LeaderBranch, PreemptionOutcome, ScoutBranch};
 use super::message::Message;
 use super::process::{AcceptorId, LeaderId, ProcessId};
 use super::role::{Role, ThreadStatus};
@@ -315,17 +315,30 @@ impl Leader {
     fn on_preempted(&mut self, ctx: &ProtocolContext, by: Option<Ballot>, effects: &mut Effects) {
         let ballot_num = self.ballot_num;
         // (r', λ') > ballot_num
-        if by > Some(ballot_num) {
-            self.active = false;
-            self.preempted_by = self.preempted_by.max(by);
-            effects.record_branch(LeaderBranch::Preempted { by, ballot_num });
-            // Figure 7 always retries at once. Section 3 first waits for the rival to fail.
-            if ctx.config.on_preempted == OnPreempted::Rescout {
-                // ballot_num := (r' + 1, self()); spawn(Scout(…, ballot_num))
-                self.run_for_office(ctx, effects);
-            }
-        } else {
+        let Some(by) = by.filter(|&by| by > ballot_num) else {
             effects.record_branch(LeaderBranch::PreemptedStale { by, ballot_num });
+            return;
+        };
+        effects.record_branch(LeaderBranch::Preempted {
+            by,
+            ballot_num,
+            outcome: self.preemption_outcome(by),
+        });
+        self.active = false;
+        self.preempted_by = self.preempted_by.max(Some(by));
+        // Figure 7 always retries at once. Section 3 first waits for the rival to fail.
+        if ctx.config.on_preempted == OnPreempted::Rescout {
+            // ballot_num := (r' + 1, self()); spawn(Scout(…, ballot_num))
+            self.run_for_office(ctx, effects);
+        }
+    }
+
+    fn preemption_outcome(&self, by: Ballot) -> PreemptionOutcome {
+        match self.preempted_by {
+            _ if self.active => PreemptionOutcome::SteppedDown,
+            None => PreemptionOutcome::LostElection,
+            Some(rival) if by > rival => PreemptionOutcome::HigherRival,
+            Some(_) => PreemptionOutcome::AlreadyKnown,
         }
     }
 

@@ -61,8 +61,8 @@ pub use configuration::Configuration;
 pub use context::{Phase, ProtocolContext};
 pub use effects::Effects;
 pub use handler_branch::{
-    AcceptorBranch, ClientBranch, CommanderBranch, HandlerBranch, LeaderBranch, QuorumProgress,
-    ReplicaBranch, ScoutBranch,
+    AcceptorBranch, ClientBranch, CommanderBranch, HandlerBranch, LeaderBranch, PreemptionOutcome,
+    QuorumProgress, ReplicaBranch, ScoutBranch,
 };
 pub use leader::Leader;
 pub use message::{Message, MessageKind};

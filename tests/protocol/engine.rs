@@ -1,11 +1,12 @@
 //! Runs the cases in `engine_table.txt`, which cover every branch of every handler.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
 use paxoscope::narration::pseudocode::executed_lines;
 use paxoscope::narration::{ViewOptions, narrate_step};
-use paxoscope::protocol::HandlerBranch;
+use paxoscope::protocol::{HandlerBranch, ProcessId};
 use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
 use paxoscope::syntax::{Scenario, format_message};
 
@@ -220,6 +221,25 @@ fn ignored_adoption_of_the_current_ballot_is_explained_by_its_real_reason() {
         let code: Vec<&str> = lines.iter().map(|line| line.text.trim()).collect();
         assert_eq!(code.last(), Some(&condition));
         assert!(!code.contains(&"if b = ballot_num:"), "{code:#?}");
+    }
+}
+
+#[test]
+fn narration_of_a_leader_step_does_not_depend_on_the_order_of_its_branches() {
+    let view = ViewOptions::default();
+    for case in cases() {
+        let mut step = last_step(&case);
+        let recipient = step.action.envelope().map(|envelope| envelope.to);
+        if !matches!(recipient, Some(ProcessId::Leader(_))) {
+            continue;
+        }
+        let expected = narrate_step(&view, &step);
+        // The sorts are stable, so the iterations of a loop stay in order.
+        step.events.sort_by_key(Event::stable_name);
+        assert_eq!(narrate_step(&view, &step), expected, "{}", case.name);
+        step.events
+            .sort_by_key(|event| Reverse(event.stable_name()));
+        assert_eq!(narrate_step(&view, &step), expected, "{}", case.name);
     }
 }
 

@@ -96,7 +96,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             trace.test(&STEPPED_DOWN_CHECK, true, "active = false".to_owned());
         }
         LeaderBranch::Pmax { accepted, own } => trace_pmax(trace, accepted, own),
-        LeaderBranch::Preempted { by, ballot_num } => {
+        LeaderBranch::Preempted { by, ballot_num, .. } => {
             trace.run(&[&ON_PREEMPTED, &DEACTIVATE, &MONITOR_RIVAL]);
             trace.compare(&PREEMPTED_CHECK, by, Relation::Greater, ballot_num);
         }
@@ -117,6 +117,8 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             trace.show(&SCOUT_CONFIGURATION, acceptors);
         }
         LeaderBranch::ProposalDeferred { .. } => trace.run(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL]),
+        // The commander's listing shows what happens.
+        LeaderBranch::ProposalResumed { .. } => {}
     }
 }
 

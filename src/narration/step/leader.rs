@@ -1,10 +1,11 @@
 //! Narration of a leader's steps, including those of its scouts and commanders.
 //!
-//! `main_branch` and the three matches on a branch choose what to say. The functions that they
-//! call only word it.
+//! A step can run several branches, and is described by the one with the highest precedence.
+//! The three matches on a branch choose what to say. The functions that they call only word it.
 
 mod adoption;
 mod commander;
+mod precedence;
 mod reconfiguration;
 mod scout;
 
@@ -12,12 +13,14 @@ use std::collections::BTreeSet;
 
 use crate::narration::phrases::{PhraseFormatter, monitored_leader_names, spell_count_with_noun};
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, LeaderId,
-    Message, MessageKind, PValue, ProcessId, QuorumProgress, Slot,
+    AcceptorId, Ballot, CommandId, HandlerBranch, Leader, LeaderBranch, LeaderId, Message,
+    MessageKind, PValue, PreemptionOutcome, ProcessId, QuorumProgress, Slot,
 };
 use crate::sim::{AcceptorSet, Action, Step, World};
 
 use super::{StepDescription, first_fitting_narration, join_effect_and_cause};
+
+use precedence::main_branch;
 
 pub(super) fn describe_leader_step(
     phrases: PhraseFormatter<'_>,
@@ -29,9 +32,8 @@ pub(super) fn describe_leader_step(
         step,
         id,
         before: leader_state_in(&step.before.world, id),
-        after: leader_state_in(&step.after.world, id),
     };
-    let description = leader.main_branch().and_then(|branch| match branch {
+    let description = main_branch(step).and_then(|branch| match branch {
         HandlerBranch::Leader(branch) => leader.describe_leader_branch(branch),
         HandlerBranch::Scout(branch) => leader.describe_scout_branch(branch),
         HandlerBranch::Commander(branch) => leader.describe_commander_branch(branch),
@@ -51,60 +53,23 @@ struct LeaderStepNarrator<'a> {
     step: &'a Step,
     id: LeaderId,
     before: &'a Leader,
-    after: &'a Leader,
 }
 
 impl<'a> LeaderStepNarrator<'a> {
-    /// Returns the branch that the step is about: the first one that concerns a reconfiguration, or
-    /// else the first that changes who leads, or else simply the first.
-    fn main_branch(self) -> Option<HandlerBranch> {
-        let first = *self.step.handler_branches().next()?;
-        // Only a newly learned configuration starts a commander before anything else has run.
-        if let HandlerBranch::Commander(CommanderBranch::Spawn { .. }) = first {
-            return Some(first);
-        }
-        let reconfiguration = self.leader_branches().find(|branch| {
-            matches!(
-                branch,
-                LeaderBranch::ScoutConfiguration { .. } | LeaderBranch::ProposalDeferred { .. }
-            )
-        });
-        let leadership_change = self.leader_branches().find(|branch| match branch {
-            LeaderBranch::Adopted { .. }
-            | LeaderBranch::AdoptedTwice { .. }
-            | LeaderBranch::AdoptedAfterSteppingDown => true,
-            LeaderBranch::Preempted { .. } => self.preemption_changed_state(),
-            _ => false,
-        });
-        let main = reconfiguration.or(leadership_change);
-        Some(main.map_or(first, HandlerBranch::Leader))
-    }
-
-    fn leader_branches(self) -> impl Iterator<Item = LeaderBranch> {
-        let branches = self.step.handler_branches();
-        branches.filter_map(|branch| match *branch {
-            HandlerBranch::Leader(branch) => Some(branch),
-            _ => None,
-        })
-    }
-
     /// Returns `None` for a branch that only follows another.
     fn describe_leader_branch(self, branch: LeaderBranch) -> Option<StepDescription> {
         let is_timeout = matches!(self.step.action, Action::Timeout(_));
         Some(match branch {
             LeaderBranch::SpawnScout { ballot } if is_timeout => self.describe_timeout(ballot),
             LeaderBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
-            LeaderBranch::Adopted { ballot } => self.describe_becoming_active(ballot),
+            LeaderBranch::Adopted { ballot } => match self.scouted_configuration() {
+                Some(next) => self.describe_scout_after_adoption(ballot, next),
+                None => self.describe_becoming_active(ballot),
+            },
             LeaderBranch::Pmax { .. } => return None,
-            LeaderBranch::Preempted { by: Some(by), .. } if self.preemption_changed_state() => {
-                self.describe_preemption(by)
-            }
-            LeaderBranch::Preempted { .. } => {
-                self.describe_ignored_reply("it is already preempted")
-            }
-            LeaderBranch::AdoptedTwice { configuration } => {
-                self.describe_ignored_reply(&format!("{configuration} has already adopted its ballot"))
-            }
+            LeaderBranch::Preempted { by, outcome, .. } => self.describe_preemption(by, outcome),
+            LeaderBranch::AdoptedTwice { configuration } => self
+                .describe_ignored_reply(&format!("{configuration} has already adopted its ballot")),
             LeaderBranch::AdoptedAfterSteppingDown => {
                 self.describe_ignored_reply("it has been preempted since it became active")
             }
@@ -113,9 +78,12 @@ impl<'a> LeaderStepNarrator<'a> {
                 self.describe_ignored_reply(&format!("its ballot_num is {ballot_num}"))
             }
 
-            LeaderBranch::ProposeNew { slot, command, .. } if self.before.active => {
-                self.describe_phase2_start(slot, command)
-            }
+            LeaderBranch::ProposeNew {
+                slot,
+                command,
+                active: true,
+                ..
+            } => self.describe_phase2_start(slot, command),
             LeaderBranch::ProposeNew { slot, command, .. } => {
                 self.describe_recorded_proposal(slot, command)
             }
@@ -127,12 +95,7 @@ impl<'a> LeaderStepNarrator<'a> {
             LeaderBranch::ProposalDeferred { slot, command } => {
                 self.describe_deferred_proposal(slot, command)
             }
-            LeaderBranch::ScoutConfiguration {
-                ballot,
-                configuration,
-            } if self.is_adopted_in_step() => {
-                self.describe_scout_after_adoption(ballot, configuration)
-            }
+            LeaderBranch::ProposalResumed { slot } => self.describe_deferred_phase2_start(slot),
             LeaderBranch::ScoutConfiguration {
                 ballot,
                 configuration,
@@ -148,18 +111,6 @@ impl<'a> LeaderStepNarrator<'a> {
                 self.describe_ignored_reply(&format!("it is not waiting on ballot {ballot}"))
             }
         })
-    }
-
-    fn is_adopted_in_step(self) -> bool {
-        let mut branches = self.leader_branches();
-        branches.any(|branch| matches!(branch, LeaderBranch::Adopted { .. }))
-    }
-
-    /// Returns `false` if a preemption tells the leader nothing new.
-    fn preemption_changed_state(self) -> bool {
-        self.before.active != self.after.active
-            || self.before.preempted_by != self.after.preempted_by
-            || self.before.ballot_num != self.after.ballot_num
     }
 
     fn is_monitoring_ballot(self, ballot: Ballot) -> bool {
@@ -295,7 +246,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_phase2_start(self, slot: Slot, command: CommandId) -> StepDescription {
         let Self { phrases, id, .. } = self;
         let proposal = phrases.proposal_phrase(slot, command);
-        let ballot = self.after.ballot_num;
+        let ballot = self.before.ballot_num;
         let pvalue = phrases.pvalue_notation(PValue {
             slot,
             ballot,
@@ -335,16 +286,17 @@ impl<'a> LeaderStepNarrator<'a> {
         }
     }
 
-    fn describe_preemption(self, by: Ballot) -> StepDescription {
+    fn describe_preemption(self, by: Ballot, outcome: PreemptionOutcome) -> StepDescription {
         let Self {
             phrases, step, id, ..
         } = self;
-        let stops = if self.before.active {
-            "stops leading"
-        } else if self.before.preempted_by.is_none() {
-            "loses its election"
-        } else {
-            "hears of a newer election"
+        let stops = match outcome {
+            PreemptionOutcome::SteppedDown => "stops leading",
+            PreemptionOutcome::LostElection => "loses its election",
+            PreemptionOutcome::HigherRival => "hears of a newer election",
+            PreemptionOutcome::AlreadyKnown => {
+                return self.describe_ignored_reply("it is already preempted");
+            }
         };
         let witness = match step.action.envelope() {
             Some(reply) if reply.from != reply.to => reply.from.to_string(),

@@ -68,6 +68,7 @@ impl Leader {
         if self.active {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
             for (slot, command) in self.proposals_ready_for_phase2(ctx, new_slots, configuration) {
+                effects.record_branch(LeaderBranch::ProposalResumed { slot });
                 self.spawn_commander(ctx, slot, command, configuration, effects);
             }
         }
@@ -78,7 +79,11 @@ impl Leader {
 
     /// Runs phase 1 of `ballot_num` in the latest configuration that has yet to adopt it, if any,
     /// replacing the scout for another one.
-    pub(super) fn scout_next_configuration(&mut self, ctx: &ProtocolContext, effects: &mut Effects) {
+    pub(super) fn scout_next_configuration(
+        &mut self,
+        ctx: &ProtocolContext,
+        effects: &mut Effects,
+    ) {
         let Some(configuration) = self.membership.next_to_scout() else {
             return;
         };

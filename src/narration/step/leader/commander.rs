@@ -15,7 +15,6 @@ impl LeaderStepNarrator<'_> {
         branch: CommanderBranch,
     ) -> Option<StepDescription> {
         Some(match branch {
-            CommanderBranch::Spawn { pvalue } => self.describe_deferred_phase2_start(pvalue.slot),
             CommanderBranch::P2bCounted { from, count, .. } if !count.is_new => {
                 self.describe_duplicate_reply(from, "vote")
             }
@@ -25,7 +24,7 @@ impl LeaderStepNarrator<'_> {
             CommanderBranch::P2bCounted { pvalue, count, .. } => {
                 self.describe_counted_vote(pvalue, count)
             }
-            CommanderBranch::P2bQuorum { .. } => return None,
+            CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. } => return None,
             CommanderBranch::P2bPreempted { pvalue, from, by } => {
                 let cause = self.higher_ballot_clause(from, by?, pvalue.ballot);
                 self.describe_commander_exit(pvalue, &cause)

@@ -1,11 +1,22 @@
 //! Narration of the steps in which a leader learns of a configuration or waits for one.
 
 use crate::narration::step::StepDescription;
-use crate::protocol::{Ballot, CommandId, Configuration, Slot};
+use crate::protocol::{Ballot, CommandId, Configuration, HandlerBranch, LeaderBranch, Slot};
 
 use super::LeaderStepNarrator;
 
 impl LeaderStepNarrator<'_> {
+    /// Returns the further configuration in which the leader starts phase 1 in this step, if any.
+    pub(super) fn scouted_configuration(self) -> Option<Configuration> {
+        let mut branches = self.step.handler_branches();
+        branches.find_map(|branch| match *branch {
+            HandlerBranch::Leader(LeaderBranch::ScoutConfiguration { configuration, .. }) => {
+                Some(configuration)
+            }
+            _ => None,
+        })
+    }
+
     /// Returns `A0, A1 and A3`, or `group` if there are too many to list.
     fn acceptor_names(self, configuration: Configuration, group: &str) -> String {
         let members = self.step.after.world.context().acceptors_of(configuration);
