@@ -95,16 +95,11 @@ fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
     let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
     let would_be_passive = setup.config.start == LeaderStart::Idle;
     // The new leader would be in no group of a partition, and so could reach both sides.
-    if !has_lone_leader || !would_be_passive || is_partitioned_now_or_later(run) {
+    if !has_lone_leader || !would_be_passive || run.world().partition().is_some() {
         return None;
     }
     let mut scenario = run.to_scenario("", &ViewOptions::default());
     scenario.setup.cluster.leaders += 1;
     let replayed = RunTree::from_scenario(&scenario).ok()?;
     (replayed.step_number() == run.step_number()).then_some(replayed)
-}
-
-fn is_partitioned_now_or_later(run: &RunTree) -> bool {
-    let mut steps = (run.step_number()..=run.branch_length()).filter_map(|it| run.step_at(it));
-    steps.any(|step| step.after.world.partition().is_some())
 }
