@@ -24,7 +24,7 @@ pub use options::OptionsMenu;
 pub(super) use options::{DisplayPreferences, RunOptions};
 pub use picker::{FilterMatchQuality, Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
-pub(super) use reachability_search::{DescribedGoal, STEPS_PER_SLICE, suggested_goals};
+pub(super) use reachability_search::{DescribedGoal, STEPS_PER_SLICE, WitnessRun, suggested_goals};
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
@@ -108,6 +108,19 @@ impl Overlay {
                 menu.select_row(*row);
                 None
             }
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if the overlay has work for [`Self::tick`] to do.
+    pub(super) fn is_busy(&self) -> bool {
+        matches!(self, Self::Search(search) if search.is_running())
+    }
+
+    /// Runs the overlay's search, if it has one, for one time slice.
+    pub(super) fn tick(&mut self) -> Option<AppEvent> {
+        match self {
+            Self::Search(search) => Some(AppEvent::ShowWitness(Box::new(search.run_time_slice()?))),
             _ => None,
         }
     }

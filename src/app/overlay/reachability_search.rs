@@ -134,7 +134,7 @@ impl ReachabilitySearch {
     }
 
     /// Runs the search for one time slice. Returns a witness as soon as one is found.
-    pub(in crate::app) fn run_time_slice(&mut self) -> Option<WitnessRun> {
+    pub(super) fn run_time_slice(&mut self) -> Option<WitnessRun> {
         let actions = match &mut self.stage {
             SearchStage::ElectionsOnly(search) => {
                 let SearchOutcome::Found { actions } = search.advance(STEPS_PER_SLICE)? else {

@@ -69,7 +69,7 @@ impl DemoScreen {
         self.run_scene().into()
     }
 
-    pub(in crate::app) const fn is_playing(&self) -> bool {
+    pub(super) const fn is_playing(&self) -> bool {
         self.autoplay.is_playing
     }
 
@@ -161,7 +161,7 @@ impl DemoScreen {
     }
 
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
-    pub(in crate::app) fn tick_autoplay(&mut self, elapsed: Duration) {
+    pub(super) fn tick_autoplay(&mut self, elapsed: Duration) {
         if self.is_playing() {
             self.autoplay.advance(elapsed);
         }

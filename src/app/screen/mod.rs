@@ -14,11 +14,15 @@ mod scratch;
 mod student_test;
 mod task;
 
-use crate::syntax::Scenario;
+use std::time::Duration;
+
+use crate::narration::HideableConcept;
+use crate::syntax::{LessonText, Scenario};
 
 use super::keymap::{Intent, KeyHint};
 use super::library::ContentLibrary;
-use super::overlay::{HelpPage, Overlay};
+use super::overlay::{DisplayPreferences, HelpPage, Overlay};
+use super::panel::PanelTab;
 use super::save_data::{SaveData, SaveFileKey};
 use super::view_model::{RunScene, RunViewModel};
 use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
@@ -56,6 +60,17 @@ pub enum Screen {
     Exam(Box<ExamScreen>),
     /// The result of testing a student's program.
     StudentTest(Box<StudentTestScreen>),
+}
+
+/// The features that the app adds to a screen.
+#[derive(Clone, Copy, Default)]
+pub struct ScreenCapabilities {
+    /// Whether the tabbed panel can be opened, and a click on a node inspects it there.
+    pub has_panel: bool,
+    /// Whether faults can be injected, into the run itself or into a copy of it.
+    pub accepts_injections: bool,
+    /// Whether the next message's wire is animated after a step.
+    pub animates_steps: bool,
 }
 
 /// The left and right parts of the header line.
@@ -179,12 +194,110 @@ impl Screen {
         }
     }
 
-    /// Returns `true` if faults can be injected, into the run itself or into a copy of it.
-    pub const fn accepts_injections(&self) -> bool {
-        matches!(
-            self,
-            Self::Lesson(_) | Self::Run(_) | Self::Scratch(_) | Self::Demo(_) | Self::Task(_)
-        )
+    /// Returns the features that the app adds to this screen.
+    pub fn capabilities(&self) -> ScreenCapabilities {
+        match self {
+            Self::Lesson(_) | Self::Run(_) | Self::Scratch(_) | Self::Demo(_) | Self::Task(_) => {
+                ScreenCapabilities {
+                    has_panel: true,
+                    accepts_injections: true,
+                    animates_steps: true,
+                }
+            }
+            // The run of an exam question or a counterexample is only an illustration.
+            Self::Home(_) | Self::BuildPaxos(_) | Self::Exam(_) | Self::StudentTest(_) => {
+                ScreenCapabilities::default()
+            }
+        }
+    }
+
+    /// Returns the user's `preferences`, overridden where the screen needs to show more.
+    pub(super) const fn effective_preferences(
+        &self,
+        preferences: DisplayPreferences,
+    ) -> DisplayPreferences {
+        match self {
+            // A task's text may refer to any message.
+            Self::Task(_) => DisplayPreferences {
+                shows_stale_messages: true,
+                shows_outcome: true,
+                ..preferences
+            },
+            _ => preferences,
+        }
+    }
+
+    /// Returns the panel tab that the screen's text is about, if any.
+    pub(super) fn featured_panel_tab(&self) -> Option<PanelTab> {
+        let Self::Lesson(lesson) = self else {
+            return None;
+        };
+        let page = lesson.current_frame().page_spec();
+        page.shows_costs.then_some(PanelTab::Costs)
+    }
+
+    /// Returns the line that replaces the narration of the last step, if any.
+    pub(super) fn status_headline(&self) -> Option<String> {
+        match self {
+            Self::StudentTest(test) => Some(test.status_headline()),
+            _ => None,
+        }
+    }
+
+    /// Returns the questions that the FAQ lists first.
+    pub(super) fn related_questions(&self) -> &[LessonText] {
+        match self {
+            // Before a vote, the suggestions could give the answer away.
+            Self::Lesson(lesson) if !lesson.is_awaiting_answer() => {
+                &lesson.current_frame().page_spec().related_questions
+            }
+            _ => &[],
+        }
+    }
+
+    /// Returns `true` for a task that doesn't show the rules, in which no bug can be injected.
+    pub(super) fn has_fixed_rules(&self) -> bool {
+        matches!(self, Self::Task(task) if !task.run_scene().view.shows_concept(HideableConcept::Rules))
+    }
+
+    pub(super) fn is_in_timed_mode(&self) -> bool {
+        self.free_play().is_some_and(FreePlay::is_timed)
+    }
+
+    /// Returns `true` if the screen is changing without input.
+    pub(super) fn is_busy(&self) -> bool {
+        match self {
+            Self::Run(sandbox) => sandbox.play.is_playing(),
+            Self::Scratch(scratch) => scratch.play.is_playing(),
+            Self::Demo(demo) => demo.is_playing(),
+            Self::Task(task) => task.is_checking_solvability(),
+            Self::StudentTest(test) => test.is_running(),
+            Self::Home(_) | Self::Lesson(_) | Self::BuildPaxos(_) | Self::Exam(_) => false,
+        }
+    }
+
+    /// Lets `elapsed` pass, which advances autoplay or a task's search for a solution.
+    pub(super) fn tick(&mut self, elapsed: Duration) -> UpdateResult {
+        match self {
+            Self::Run(sandbox) => return sandbox.play.tick_autoplay(elapsed),
+            Self::Scratch(scratch) => return scratch.play.tick_autoplay(elapsed),
+            Self::Demo(demo) => demo.tick_autoplay(elapsed),
+            Self::Task(task) => task.advance_solvability_search(),
+            Self::Home(_)
+            | Self::Lesson(_)
+            | Self::BuildPaxos(_)
+            | Self::Exam(_)
+            | Self::StudentTest(_) => {}
+        }
+        Ok(None)
+    }
+
+    /// Takes in the results of work on another thread. Returns `true` if there were any.
+    pub(super) fn poll_background_work(&mut self) -> bool {
+        match self {
+            Self::StudentTest(test) => test.poll_test_status(),
+            _ => false,
+        }
     }
 
     /// Returns the free play of the sandbox or a scratch run.

@@ -57,7 +57,7 @@ impl StudentTestScreen {
     /// Applies the pending updates. A new counterexample opens at its first mistake.
     ///
     /// Returns `true` if there were any.
-    pub(in crate::app) fn poll_test_status(&mut self) -> bool {
+    pub(super) fn poll_test_status(&mut self) -> bool {
         let mut has_changed = false;
         while let Ok(status) = self.updates.try_recv() {
             match &status {

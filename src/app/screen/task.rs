@@ -160,12 +160,12 @@ impl TaskScreen {
         }
     }
 
-    pub(in crate::app) const fn is_checking_solvability(&self) -> bool {
+    pub(super) const fn is_checking_solvability(&self) -> bool {
         matches!(self.solvability, Solvability::Searching(_))
     }
 
     /// Runs the search for a solution for one time slice.
-    pub(in crate::app) fn advance_solvability_search(&mut self) {
+    pub(super) fn advance_solvability_search(&mut self) {
         if let Solvability::Searching(search) = &mut self.solvability
             && let Some(outcome) = search.advance(STEPS_PER_SLICE)
         {

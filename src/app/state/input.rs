@@ -3,19 +3,12 @@
 use crate::app::click::ClickTarget;
 use crate::app::direction::CycleDirection;
 use crate::app::faq::faq_picker;
-use crate::app::injection::Injection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
-use crate::app::overlay::{
-    CommandLine, FaultMenu, OptionsMenu, Overlay, TargetPrompt, check_intent_available,
-};
+use crate::app::overlay::Overlay;
 use crate::app::panel::{PanelSize, PanelTab};
-use crate::app::pickers::bug_picker;
-use crate::app::screen::{DemoScreen, Screen};
-use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
-use crate::narration::{HideableConcept, Wording};
-use crate::sim::{Action, next_request};
+use crate::narration::Wording;
 
 use super::{App, Effect};
 
@@ -80,17 +73,21 @@ impl App {
     ) -> Vec<Effect> {
         self.notice = None;
         self.trailing_key = None;
-        let step_before = self.step_number();
+        let step_before = self.animated_step_number();
         let result = handler(self);
         self.apply_event_chain(result);
-        let has_stepped = step_before.is_some_and(|step| self.step_number() == Some(step + 1));
+        let has_stepped =
+            step_before.is_some_and(|step| self.animated_step_number() == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
         self.save_after_input();
         self.take_effects()
     }
 
-    fn step_number(&self) -> Option<u32> {
-        let screen = Some(self.top_screen()).filter(|screen| screen.accepts_injections())?;
+    fn animated_step_number(&self) -> Option<u32> {
+        let screen = self.top_screen();
+        if !screen.capabilities().animates_steps {
+            return None;
+        }
         Some(screen.run_scene()?.run.step_number())
     }
 
@@ -133,7 +130,7 @@ impl App {
         }
         match target {
             ClickTarget::Message(envelope) => Some(ScreenEvent::Deliver(envelope.clone()).into()),
-            ClickTarget::Node(process) if self.top_screen().accepts_injections() => {
+            ClickTarget::Node(process) if self.top_screen().capabilities().has_panel => {
                 Some(AppEvent::Inspect(*process))
             }
             ClickTarget::Tab(tab) => {
@@ -146,7 +143,7 @@ impl App {
 
     fn reject_unbound_key(&mut self, key: Key) -> InputError {
         let starts_node_name = matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'));
-        if starts_node_name && self.top_screen().accepts_injections() {
+        if starts_node_name && self.top_screen().capabilities().accepts_injections {
             self.trailing_key = Some(KeyToIgnore::Digit);
             return InputError::NodeWithoutAction;
         }
@@ -160,78 +157,31 @@ impl App {
         }
     }
 
-    /// Handles the intents that are the same on every screen, and passes on the rest.
+    /// Handles the intents that don't concern the screen's contents, and passes on the rest.
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
-        let is_panel_maximized = self.panel.size == PanelSize::Maximized;
+        let has_panel = self.top_screen().capabilities().has_panel;
+        let is_panel_maximized = has_panel && self.panel.size == PanelSize::Maximized;
         match intent {
             Intent::Help => self.overlay = Some(self.top_screen().help_overlay()),
             Intent::Faq => self.overlay = Some(self.faq_overlay()),
             Intent::Blank => self.is_screen_blanked = true,
             Intent::Cancel => self.panel.reset_size_and_scroll(),
             Intent::Wording => return self.toggle_plain_english(),
-            // The remaining screens have neither a panel nor a run to change.
-            _ if !self.top_screen().accepts_injections() => return self.forward_to_screen(intent),
-            Intent::NextPanel | Intent::PreviousPanel if self.is_panel_hidden() => {
-                self.panel.open_tab(self.panel.tab);
+            Intent::NextPanel if has_panel => self.show_or_cycle_panel(CycleDirection::Next),
+            Intent::PreviousPanel if has_panel => {
+                self.show_or_cycle_panel(CycleDirection::Previous)
             }
-            Intent::NextPanel => self.panel.cycle_tab(CycleDirection::Next),
-            Intent::PreviousPanel => self.panel.cycle_tab(CycleDirection::Previous),
-            Intent::Maximize => self.panel.toggle_maximized(),
+            Intent::Maximize if has_panel => self.panel.toggle_maximized(),
             Intent::Up if is_panel_maximized => self.panel.scroll -= 1,
             Intent::Down if is_panel_maximized => self.panel.scroll += 1,
-            _ => return self.handle_run_intent(intent),
+            _ => {
+                return match self.resolve_run_intent(intent)? {
+                    Some(event) => Ok(Some(event)),
+                    None => self.forward_to_screen(intent),
+                };
+            }
         }
         Ok(None)
-    }
-
-    /// Opens the prompt or menu with which `intent` changes the run. Without one, passes it on.
-    fn handle_run_intent(&mut self, intent: Intent) -> UpdateResult {
-        let overlay = match intent {
-            Intent::OnNode(operation) => {
-                TargetPrompt::for_node(operation, &self.view_model_if_intent_available(intent)?)
-                    .into()
-            }
-            Intent::OnMessage(operation) => {
-                TargetPrompt::for_message(operation, &self.view_model_if_intent_available(intent)?)
-                    .into()
-            }
-            Intent::Partition => {
-                TargetPrompt::for_partition(&self.view_model_if_intent_available(intent)?).into()
-            }
-            Intent::FaultMenu => Overlay::FaultMenu(FaultMenu::new(
-                &self.view_model_if_intent_available(intent)?,
-            )),
-            Intent::BugMenu => {
-                self.bug_menu_overlay(&self.view_model_if_intent_available(intent)?)?
-            }
-            Intent::CommandLine => {
-                let world = self.view_model_if_intent_available(intent)?.world();
-                CommandLine::new(world, &self.command_history, None).into()
-            }
-            Intent::Submit => {
-                let world = self.view_model_if_intent_available(intent)?.world();
-                let request = next_request(world).ok_or(InputError::NoClientIsUp)?;
-                CommandLine::new(world, &self.command_history, Some(request.op.to_string())).into()
-            }
-            Intent::Options => match self.top_screen().free_play() {
-                Some(play) => Overlay::Options(Box::new(OptionsMenu::new(
-                    play.current_options(self.preferences),
-                ))),
-                None => return self.forward_to_screen(intent),
-            },
-            Intent::Heal => {
-                self.view_model_if_intent_available(intent)?;
-                let heal = Injection::Actions(vec![Action::Heal]);
-                return Ok(Some(ScreenEvent::Inject(heal).into()));
-            }
-            Intent::ReplayWithoutBug => {
-                let model = self.view_model_if_intent_available(intent)?;
-                let demo = DemoScreen::replay_without_bug(model.run, model.view)?;
-                return Ok(Some(AppEvent::OpenScreen(demo.into())));
-            }
-            _ => return self.forward_to_screen(intent),
-        };
-        Ok(Some(AppEvent::OpenOverlay(overlay)))
     }
 
     fn forward_to_screen(&mut self, intent: Intent) -> UpdateResult {
@@ -245,47 +195,30 @@ impl App {
         Ok(event)
     }
 
-    /// Returns the view model of the run, provided that `intent` has something to act on in it.
-    fn view_model_if_intent_available(
-        &self,
-        intent: Intent,
-    ) -> Result<RunViewModel<'_>, InputError> {
-        let model = self.view_model().ok_or(InputError::Unsupported(intent))?;
-        check_intent_available(intent, &model)?;
-        Ok(model)
-    }
-
-    fn bug_menu_overlay(&self, model: &RunViewModel<'_>) -> Result<Overlay, InputError> {
-        if self.is_in_task() && !model.view.shows_concept(HideableConcept::Rules) {
-            return Err(InputError::RulesAreFixed);
+    fn show_or_cycle_panel(&mut self, direction: CycleDirection) {
+        let is_hidden_by_text =
+            self.panel.size == PanelSize::Automatic && self.top_screen().text_panel().is_some();
+        if is_hidden_by_text {
+            self.panel.open_tab(self.panel.tab);
+        } else {
+            self.panel.cycle_tab(direction);
         }
-        Ok(Overlay::Picker(bug_picker(&model.world().context().config)))
-    }
-
-    fn is_panel_hidden(&self) -> bool {
-        self.panel.size == PanelSize::Automatic && self.top_screen().text_panel().is_some()
     }
 
     fn faq_overlay(&self) -> Overlay {
-        let model = self
-            .view_model()
-            .filter(|_| self.top_screen().accepts_injections());
-        let suggested = match self.top_screen() {
-            // Before a vote, the suggestions could give the answer away.
-            Screen::Lesson(lesson) if !lesson.is_awaiting_answer() => {
-                &lesson.current_frame().page_spec().related_questions[..]
-            }
-            _ => &[],
-        };
+        let screen = self.top_screen();
+        // The questions about the current run inject faults into it.
+        let accepts_injections = screen.capabilities().accepts_injections;
+        let model = self.view_model().filter(|_| accepts_injections);
+        let suggested = screen.related_questions();
         Overlay::Picker(faq_picker(&self.library, model.as_ref(), suggested))
     }
 
     fn toggle_plain_english(&mut self) -> UpdateResult {
-        let wording = self
-            .view_model_if_intent_available(Intent::Wording)?
-            .view
-            .effective_wording()
-            .toggled();
+        let model = self
+            .view_model()
+            .ok_or(InputError::Unsupported(Intent::Wording))?;
+        let wording = model.view.effective_wording().toggled();
         self.preferences.wording = Some(wording);
         let notice = match wording {
             Wording::Words => "Showing plain English. Press v again for the slides' notation.",
@@ -295,11 +228,7 @@ impl App {
     }
 
     pub(super) fn show_costs_in_timed_mode(&mut self) {
-        if self
-            .top_screen()
-            .free_play()
-            .is_some_and(|play| play.is_timed())
-        {
+        if self.top_screen().is_in_timed_mode() {
             self.panel.tab = PanelTab::Costs;
         }
     }

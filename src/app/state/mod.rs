@@ -1,6 +1,7 @@
 //! The application state, and the accessors that the widgets use.
 
 mod input;
+mod run_intents;
 mod saving;
 mod screen_stack;
 mod update;
@@ -14,9 +15,8 @@ use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{DisplayPreferences, Overlay};
 use super::panel::{PanelSize, PanelState, PanelTab};
 use super::save_data::Document;
-use super::screen::{DemoScreen, Screen};
+use super::screen::Screen;
 use super::view_model::{RunViewModel, UserViewState};
-use super::{AppEvent, UpdateResult};
 use screen_stack::ScreenStack;
 
 pub use saving::ResumedLesson;
@@ -166,16 +166,11 @@ impl App {
         self.panel.scroll = offset;
     }
 
-    /// Returns the panel's effective tab and size. A lesson page can override them to show the
-    /// costs.
+    /// Returns the panel's effective tab and size. Unless the user has opened the panel, the screen
+    /// may open a tab of its own.
     pub fn effective_panel_tab_and_size(&self) -> (PanelTab, PanelSize) {
-        match self.top_screen() {
-            Screen::Lesson(lesson)
-                if self.panel.size == PanelSize::Automatic
-                    && lesson.current_frame().page_spec().shows_costs =>
-            {
-                (PanelTab::Costs, PanelSize::Open)
-            }
+        match (self.panel.size, self.top_screen().featured_panel_tab()) {
+            (PanelSize::Automatic, Some(tab)) => (tab, PanelSize::Open),
             _ => (self.panel.tab, self.panel.size),
         }
     }
@@ -183,10 +178,10 @@ impl App {
     /// Returns the view model for the current run, with the user's preferences and any open prompt
     /// applied.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
+        let preferences = self.top_screen().effective_preferences(self.preferences);
         let user = UserViewState {
-            wording: self.preferences.wording,
-            // A task's text may refer to any message.
-            hides_stale_messages: !self.preferences.shows_stale_messages && !self.is_in_task(),
+            wording: preferences.wording,
+            hides_stale_messages: !preferences.shows_stale_messages,
             prompt: match &self.overlay {
                 Some(Overlay::Prompt(prompt)) => Some(prompt.targets_to_highlight()),
                 _ => None,
@@ -207,21 +202,18 @@ impl App {
             .as_ref()
             .map(Overlay::explanation_lines)
             .unwrap_or_default();
-        let mut lines = match (self.top_screen(), model) {
+        let screen = self.top_screen();
+        let mut lines = match (screen.status_headline(), model) {
             _ if !explanation.is_empty() => explanation
                 .into_iter()
                 .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
                 .collect(),
-            (Screen::StudentTest(test), _) => {
-                vec![StatusLine::new(
-                    StatusLineTopic::Notice,
-                    test.status_headline(),
-                )]
+            (Some(headline), _) => vec![StatusLine::new(StatusLineTopic::Notice, headline)],
+            (None, Some(model)) => {
+                let preferences = screen.effective_preferences(self.preferences);
+                narration_lines(model, preferences.shows_outcome)
             }
-            (_, Some(model)) => {
-                narration_lines(model, self.preferences.shows_outcome || self.is_in_task())
-            }
-            (_, None) => Vec::new(),
+            (None, None) => Vec::new(),
         };
         lines.extend(
             self.notice
@@ -245,15 +237,11 @@ impl App {
     /// Returns `true` if the screen is updating without input, so that [`Self::tick`] must be
     /// called every frame.
     pub fn needs_frequent_ticks(&self) -> bool {
-        self.animation_start.is_some()
-            || match (&self.overlay, self.top_screen()) {
-                (Some(Overlay::Search(search)), _) => search.is_running(),
-                (None, Screen::Demo(demo)) => demo.is_playing(),
-                (None, Screen::Task(task)) => task.is_checking_solvability(),
-                (_, Screen::StudentTest(test)) => test.is_running(),
-                (None, screen) => screen.free_play().is_some_and(|play| play.is_playing()),
-                _ => false,
-            }
+        let is_busy = match &self.overlay {
+            Some(overlay) => overlay.is_busy(),
+            None => self.top_screen().is_busy(),
+        };
+        is_busy || self.animation_start.is_some()
     }
 
     /// Advances time by `elapsed`, which drives autoplay, searches and the autosave of long runs.
@@ -263,7 +251,14 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
-        let result = self.tick_overlay_or_screen(elapsed);
+        if self.top_screen_mut().poll_background_work() {
+            self.effects.push(Effect::Redraw);
+        }
+        // An open overlay pauses the screen.
+        let result = match &mut self.overlay {
+            Some(overlay) => Ok(overlay.tick()),
+            None => self.top_screen_mut().tick(elapsed),
+        };
         self.apply_event_chain(result);
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
@@ -273,39 +268,7 @@ impl App {
         self.take_effects()
     }
 
-    /// Advances the overlay or the screen on top. A run is paused while an overlay is open.
-    fn tick_overlay_or_screen(&mut self, elapsed: Duration) -> UpdateResult {
-        match (&mut self.overlay, self.screens.top_mut()) {
-            (Some(Overlay::Search(search)), _) => Ok(search.run_time_slice().map(|found| {
-                let demo = DemoScreen::new(&found.title, found.run, found.view, found.conclusion);
-                AppEvent::OpenScreen(demo.into())
-            })),
-            (None, Screen::Demo(demo)) => {
-                demo.tick_autoplay(elapsed);
-                Ok(None)
-            }
-            (None, Screen::Task(task)) => {
-                task.advance_solvability_search();
-                Ok(None)
-            }
-            (_, Screen::StudentTest(test)) => {
-                if test.poll_test_status() {
-                    self.effects.push(Effect::Redraw);
-                }
-                Ok(None)
-            }
-            (None, screen) => screen
-                .free_play_mut()
-                .map_or(Ok(None), |play| play.tick_autoplay(elapsed)),
-            _ => Ok(None),
-        }
-    }
-
     fn take_effects(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.effects)
-    }
-
-    fn is_in_task(&self) -> bool {
-        matches!(self.top_screen(), Screen::Task(_))
     }
 }

@@ -6,7 +6,9 @@ use crate::app::library::SavedRun;
 use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
-use crate::app::screen::{ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen};
+use crate::app::screen::{
+    DemoScreen, ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen,
+};
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
 use crate::sim::rng::Rng;
@@ -147,6 +149,10 @@ impl App {
                 let search = ReachabilitySearch::new(goal, model.run.clone(), model.view);
                 AppEvent::OpenOverlay(Overlay::Search(Box::new(search)))
             })),
+            AppEvent::ShowWitness(found) => {
+                let demo = DemoScreen::new(&found.title, found.run, found.view, found.conclusion);
+                Ok(Some(AppEvent::OpenScreen(demo.into())))
+            }
             AppEvent::ApplyOptions(options) => self.apply_options(&options),
             AppEvent::SaveRunAs(path) => {
                 if let Some(scenario) = self.top_screen().to_scenario() {

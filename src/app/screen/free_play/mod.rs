@@ -52,7 +52,7 @@ impl FreePlay {
         &self.run.tree
     }
 
-    pub(in crate::app) const fn is_playing(&self) -> bool {
+    pub(in crate::app::screen) const fn is_playing(&self) -> bool {
         self.autoplay.is_playing
     }
 
@@ -60,7 +60,7 @@ impl FreePlay {
         self.scheduler.next_action().is_some()
     }
 
-    pub(in crate::app) fn is_timed(&self) -> bool {
+    pub(in crate::app::screen) fn is_timed(&self) -> bool {
         self.run_tree().clock().is_some()
     }
 
@@ -167,7 +167,7 @@ impl FreePlay {
     }
 
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
-    pub(in crate::app) fn tick_autoplay(&mut self, elapsed: Duration) -> UpdateResult {
+    pub(in crate::app::screen) fn tick_autoplay(&mut self, elapsed: Duration) -> UpdateResult {
         if !self.is_playing() {
             return Ok(None);
         }
