@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use divan::Bencher;
-use paxoscope::app::{App, Key, RunScreen};
+use paxoscope::app::{App, Key, SandboxScreen};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
 use paxoscope::sim::CommandSubmissionMode;
@@ -24,14 +24,14 @@ fn main() {
 
 /// Returns a sandbox after `steps` steps of the default run, and then `keys`.
 fn sandbox(steps: u32, keys: &str) -> App {
-    let screen = RunScreen::new_sandbox(Cluster::default()).expect("the cluster is valid");
+    let screen = SandboxScreen::new(Cluster::default()).expect("the cluster is valid");
     let mut run = screen.run_tree().clone();
     for _ in 0..steps {
         let action = run.suggested_action(CommandSubmissionMode::Continuous);
         run.apply(action.expect("the run never ends"))
             .expect("the action is enabled");
     }
-    let screen = RunScreen::sandbox_from_run("Sandbox", run, ViewOptions::default());
+    let screen = SandboxScreen::from_run("Sandbox", run, ViewOptions::default());
     let mut app = App::with_screen(screen);
     for key in keys.split_whitespace() {
         _ = app.handle_key(key.parse().expect("the key exists"));

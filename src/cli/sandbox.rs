@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use crate::app::RunScreen;
+use crate::app::SandboxScreen;
 
 use super::cluster_args::ClusterArgs;
 use super::options::DisplayFlags;
@@ -22,7 +22,7 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     let screen = match &args.file {
         Some(path) => load_run_file(path)?,
-        None => RunScreen::new_sandbox(args.cluster.cluster())?,
+        None => SandboxScreen::new(args.cluster.cluster())?,
     };
     interactive::run_app(
         load::load_library(),
@@ -32,9 +32,9 @@ pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliEr
 }
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
-fn load_run_file(path: &Path) -> Result<RunScreen, CliError> {
+fn load_run_file(path: &Path) -> Result<SandboxScreen, CliError> {
     let text = input::read_text(path)?;
-    let (screen, error) = RunScreen::load_scenario(&input::display_path(path), &text)?;
+    let (screen, error) = SandboxScreen::load_scenario(&input::display_path(path), &text)?;
     if let Some(error) = error {
         print_error(&error.to_string());
     }

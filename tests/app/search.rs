@@ -162,7 +162,7 @@ fn escape_cancels_a_running_search() {
     assert!(!session.app.needs_frequent_ticks());
     assert!(matches!(
         session.app.screens().collect::<Vec<_>>()[..],
-        [_, Screen::Run(_)]
+        [_, Screen::Sandbox(_)]
     ));
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use paxoscope::app::{
     App, ClickTarget, ContentLibrary, Document, Effect, LaunchSettings, Overlay, ResumedLesson,
-    RunScreen, Screen,
+    SandboxScreen, Screen,
 };
 use paxoscope::lesson::{LessonFrame, LessonProgress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
@@ -69,7 +69,7 @@ impl Session {
     }
 
     pub(crate) fn run(run: &RunTree) -> Self {
-        Self::of(RunScreen::sandbox_from_run(
+        Self::of(SandboxScreen::from_run(
             "Sandbox",
             run.clone(),
             ViewOptions::default(),
@@ -77,7 +77,7 @@ impl Session {
     }
 
     pub(crate) fn sandbox(cluster: Cluster) -> Self {
-        Self::of(RunScreen::new_sandbox(cluster).unwrap())
+        Self::of(SandboxScreen::new(cluster).unwrap())
     }
 
     /// Presses each of `keys`, which are separated by spaces: `c A 2 page-down`.
@@ -236,7 +236,7 @@ impl Session {
     /// Returns the run that is on screen.
     pub(crate) fn run_tree(&self) -> &RunTree {
         match self.app.top_screen() {
-            Screen::Run(screen) => screen.run_tree(),
+            Screen::Sandbox(screen) => screen.run_tree(),
             other => other.view_model().expect("a run is on screen").run,
         }
     }

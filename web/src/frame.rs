@@ -56,7 +56,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
             sandbox_size,
             slide_size,
         } => {
-            let is_sandbox = matches!(app.activity_screen(), Some(Screen::Run(_)));
+            let is_sandbox = matches!(app.activity_screen(), Some(Screen::Sandbox(_)));
             let size = if is_sandbox { sandbox_size } else { slide_size };
             (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0)
         }
@@ -76,7 +76,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
     }
     let messages = match (app.top_screen(), app.overlay(), app.view_model()) {
         (
-            Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_),
+            Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_),
             None | Some(Overlay::Prompt(_)),
             Some(model),
         ) => html::section(&narrow_layout::message_list_section(&model), &mut targets),

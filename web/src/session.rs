@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use paxoscope::app::{
     App, BuildPaxosScreen, ClickTarget, ContentLibrary, Effect, Intent, LaunchSettings,
-    ResumedLesson, RunScreen, SaveFileKey, Screen,
+    ResumedLesson, SandboxScreen, SaveFileKey, Screen,
 };
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
@@ -283,12 +283,12 @@ impl Session {
     }
 }
 
-fn new_sandbox() -> Result<RunScreen, Box<dyn Error>> {
+fn new_sandbox() -> Result<SandboxScreen, Box<dyn Error>> {
     let cluster = Cluster {
         clients: 2,
         ..Cluster::default()
     };
-    Ok(RunScreen::new_sandbox(cluster)?)
+    Ok(SandboxScreen::new(cluster)?)
 }
 
 /// Returns a link to `screen`, or `None` if it has none or the screen below it serves better.
@@ -298,7 +298,7 @@ fn link_to(screen: &Screen) -> Option<Link> {
         Screen::Exam(_) => Some(Link::Exam),
         Screen::BuildPaxos(exercise) => Some(Link::BuildPaxos(Some(exercise.to_string()))),
         Screen::Task(task) => Some(Link::File(task.attempt_as_scenario()?.to_ron())),
-        Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) => {
+        Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) => {
             Some(Link::File(screen.to_scenario()?.to_ron()))
         }
         Screen::Lesson(lesson) => {

@@ -14,7 +14,7 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let mut toolbar = vec![back_button(app)];
     if matches!(
         app.top_screen(),
-        Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)
+        Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)
     ) {
         while let Some(hint) = take(&mut hints, &[Intent::Autoplay, Intent::FaultMenu]) {
             toolbar.push(button(&hint, ""));
@@ -23,7 +23,7 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
     toolbar.push(match (primary, app.top_screen()) {
         (Some(hint), _) => button(&hint, "primary"),
-        (None, Screen::Run(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)) => {
+        (None, Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)) => {
             placeholder("tap a message")
         }
         (None, _) => placeholder("tap an answer"),
@@ -44,7 +44,7 @@ fn hints(app: &App) -> Vec<KeyHint> {
     if take(&mut hints, &[Intent::Faster]).is_some() {
         hints.extend([Intent::Faster, Intent::Slower].map(KeyHint::new));
     }
-    let is_free_play = matches!(app.top_screen(), Screen::Run(_) | Screen::Scratch(_));
+    let is_free_play = matches!(app.top_screen(), Screen::Sandbox(_) | Screen::Scratch(_));
     if is_free_play && app.overlay().is_none() {
         // The fault menu lists these.
         hints.retain(|hint| !KeyGroup::FAULTS.contains(&hint.intent.binding().group));

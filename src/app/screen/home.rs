@@ -19,7 +19,7 @@ use crate::timeline::RunTree;
 
 use super::Screen;
 use super::build_paxos::BuildPaxosScreen;
-use super::sandbox::RunScreen;
+use super::sandbox::SandboxScreen;
 
 const COMMAND_LINE_TOOLS: &str = "\
 Run these in a terminal. `paxoscope --help` lists everything.
@@ -268,6 +268,6 @@ fn open_new_sandbox_event() -> AppEvent {
         clients: 2,
         ..Cluster::default()
     };
-    let sandbox = RunScreen::new_sandbox(cluster).expect("the default cluster is valid");
+    let sandbox = SandboxScreen::new(cluster).expect("the default cluster is valid");
     AppEvent::OpenScreen(sandbox.into())
 }

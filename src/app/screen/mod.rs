@@ -35,7 +35,7 @@ pub use home::{HomeItem, HomeScreen};
 pub(super) use interactive_run::JumpDestination;
 pub use lesson::LessonScreen;
 use lesson::OpenAttempt;
-pub use sandbox::RunScreen;
+pub use sandbox::SandboxScreen;
 pub use scratch::ScratchScreen;
 pub use student_test::StudentTestScreen;
 pub use task::TaskScreen;
@@ -47,7 +47,7 @@ pub enum Screen {
     /// A lesson, the slides, or an answer from the FAQ.
     Lesson(Box<LessonScreen>),
     /// The sandbox.
-    Run(Box<RunScreen>),
+    Sandbox(Box<SandboxScreen>),
     /// Free play in a copy of the run on the screen below.
     Scratch(Box<ScratchScreen>),
     /// The playback of recorded steps.
@@ -109,9 +109,9 @@ impl From<LessonScreen> for Screen {
     }
 }
 
-impl From<RunScreen> for Screen {
-    fn from(run: RunScreen) -> Self {
-        Self::Run(Box::new(run))
+impl From<SandboxScreen> for Screen {
+    fn from(sandbox: SandboxScreen) -> Self {
+        Self::Sandbox(Box::new(sandbox))
     }
 }
 
@@ -151,7 +151,7 @@ impl Screen {
     pub(super) fn run_scene(&self) -> Option<RunScene<'_>> {
         match self {
             Self::Lesson(lesson) => Some(lesson.run_scene()),
-            Self::Run(sandbox) => Some(sandbox.play.run_scene()),
+            Self::Sandbox(sandbox) => Some(sandbox.play.run_scene()),
             Self::Scratch(scratch) => Some(scratch.play.run_scene()),
             Self::Demo(demo) => Some(demo.run_scene()),
             Self::Task(task) => Some(task.run_scene()),
@@ -170,7 +170,7 @@ impl Screen {
         match self {
             Self::Home(_) => titled("Paxoscope"),
             Self::Lesson(lesson) => lesson.heading(),
-            Self::Run(sandbox) => sandbox.play.heading(),
+            Self::Sandbox(sandbox) => sandbox.play.heading(),
             Self::Scratch(scratch) => scratch.play.heading(),
             Self::Demo(demo) => demo.heading(),
             Self::Task(task) => task.heading(),
@@ -190,20 +190,22 @@ impl Screen {
             Self::StudentTest(test) => Some(TextPanel::from_markdown(
                 test.report_paragraphs().join("\n"),
             )),
-            Self::Home(_) | Self::Run(_) | Self::Scratch(_) | Self::BuildPaxos(_) => None,
+            Self::Home(_) | Self::Sandbox(_) | Self::Scratch(_) | Self::BuildPaxos(_) => None,
         }
     }
 
     /// Returns the features that the app adds to this screen.
     pub fn capabilities(&self) -> ScreenCapabilities {
         match self {
-            Self::Lesson(_) | Self::Run(_) | Self::Scratch(_) | Self::Demo(_) | Self::Task(_) => {
-                ScreenCapabilities {
-                    has_panel: true,
-                    accepts_injections: true,
-                    animates_steps: true,
-                }
-            }
+            Self::Lesson(_)
+            | Self::Sandbox(_)
+            | Self::Scratch(_)
+            | Self::Demo(_)
+            | Self::Task(_) => ScreenCapabilities {
+                has_panel: true,
+                accepts_injections: true,
+                animates_steps: true,
+            },
             // The run of an exam question or a counterexample is only an illustration.
             Self::Home(_) | Self::BuildPaxos(_) | Self::Exam(_) | Self::StudentTest(_) => {
                 ScreenCapabilities::default()
@@ -267,7 +269,7 @@ impl Screen {
     /// Returns `true` if the screen is changing without input.
     pub(super) fn is_busy(&self) -> bool {
         match self {
-            Self::Run(sandbox) => sandbox.play.is_playing(),
+            Self::Sandbox(sandbox) => sandbox.play.is_playing(),
             Self::Scratch(scratch) => scratch.play.is_playing(),
             Self::Demo(demo) => demo.is_playing(),
             Self::Task(task) => task.is_checking_solvability(),
@@ -279,7 +281,7 @@ impl Screen {
     /// Lets `elapsed` pass, which advances autoplay or a task's search for a solution.
     pub(super) fn tick(&mut self, elapsed: Duration) -> UpdateResult {
         match self {
-            Self::Run(sandbox) => return sandbox.play.tick_autoplay(elapsed),
+            Self::Sandbox(sandbox) => return sandbox.play.tick_autoplay(elapsed),
             Self::Scratch(scratch) => return scratch.play.tick_autoplay(elapsed),
             Self::Demo(demo) => demo.tick_autoplay(elapsed),
             Self::Task(task) => task.advance_solvability_search(),
@@ -303,7 +305,7 @@ impl Screen {
     /// Returns the free play of the sandbox or a scratch run.
     pub(super) fn free_play(&self) -> Option<&FreePlay> {
         match self {
-            Self::Run(sandbox) => Some(&sandbox.play),
+            Self::Sandbox(sandbox) => Some(&sandbox.play),
             Self::Scratch(scratch) => Some(&scratch.play),
             _ => None,
         }
@@ -311,7 +313,7 @@ impl Screen {
 
     pub(super) fn free_play_mut(&mut self) -> Option<&mut FreePlay> {
         match self {
-            Self::Run(sandbox) => Some(&mut sandbox.play),
+            Self::Sandbox(sandbox) => Some(&mut sandbox.play),
             Self::Scratch(scratch) => Some(&mut scratch.play),
             _ => None,
         }
@@ -320,7 +322,7 @@ impl Screen {
     /// Returns what this screen saves to the file `key`. `child` is the screen directly on top.
     pub(super) fn save_data(&self, key: SaveFileKey, child: Option<&Self>) -> Option<SaveData> {
         Some(match (self, key) {
-            (Self::Run(run), SaveFileKey::Run(stem)) => SaveData::Run(stem, run.to_scenario()),
+            (Self::Sandbox(run), SaveFileKey::Run(stem)) => SaveData::Run(stem, run.to_scenario()),
             (Self::Lesson(lesson), _) => {
                 SaveData::LessonProgress(lesson.progress_with(child.and_then(Self::attempt)))
             }
@@ -346,7 +348,7 @@ impl Screen {
         match self {
             Self::Home(home) => home.handle_intent(intent, library),
             Self::Lesson(lesson) => lesson.handle_intent(intent),
-            Self::Run(sandbox) => sandbox.handle_intent(intent),
+            Self::Sandbox(sandbox) => sandbox.handle_intent(intent),
             Self::Scratch(scratch) => scratch.handle_intent(intent),
             Self::Demo(demo) => demo.handle_intent(intent),
             Self::Task(task) => task.handle_intent(intent),
@@ -359,7 +361,7 @@ impl Screen {
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.handle_event(event),
-            Self::Run(sandbox) => sandbox.play.handle_event(event),
+            Self::Sandbox(sandbox) => sandbox.play.handle_event(event),
             Self::Scratch(scratch) => scratch.handle_event(event),
             Self::Demo(demo) => demo.handle_event(event),
             Self::Task(task) => task.handle_event(event),
@@ -412,7 +414,7 @@ impl Screen {
             _ => "return",
         };
         let (mut hints, quit) = match self {
-            Self::Run(sandbox) => return sandbox.play.key_hints(KeyHint::new(Intent::Quit)),
+            Self::Sandbox(sandbox) => return sandbox.play.key_hints(KeyHint::new(Intent::Quit)),
             Self::Scratch(scratch) => {
                 return scratch
                     .play

@@ -16,23 +16,23 @@ use super::free_play::{FreePlay, SchedulingPolicy};
 use super::interactive_run::InteractiveRun;
 
 /// The sandbox. Its clients keep submitting commands, and only `q` closes it.
-pub struct RunScreen {
+pub struct SandboxScreen {
     pub(super) play: FreePlay,
 }
 
-impl RunScreen {
+impl SandboxScreen {
     /// Creates a sandbox in its initial state.
     ///
     /// # Errors
     ///
     /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
-    pub fn new_sandbox(cluster: Cluster) -> Result<Self, SetupError> {
+    pub fn new(cluster: Cluster) -> Result<Self, SetupError> {
         // Otherwise a client whose responses were all dropped would never get one.
         let config = ProtocolConfig {
             duplicate_request: OnDuplicateRequest::Answer,
             ..ProtocolConfig::default()
         };
-        Self::sandbox_with_config(cluster, config)
+        Self::with_config(cluster, config)
     }
 
     /// Creates a sandbox that starts with `config` and the cluster of `options`, and then applies
@@ -41,18 +41,18 @@ impl RunScreen {
         config: ProtocolConfig,
         options: &RunOptions,
     ) -> Result<Self, InputError> {
-        let mut sandbox = Self::sandbox_with_config(options.cluster, config)?;
+        let mut sandbox = Self::with_config(options.cluster, config)?;
         sandbox.play.apply_options(options)?;
         Ok(sandbox)
     }
 
-    fn sandbox_with_config(cluster: Cluster, config: ProtocolConfig) -> Result<Self, SetupError> {
+    fn with_config(cluster: Cluster, config: ProtocolConfig) -> Result<Self, SetupError> {
         let run = RunTree::new(Setup {
             cluster,
             config,
             ..Setup::default()
         })?;
-        Ok(Self::sandbox_from_run(
+        Ok(Self::from_run(
             DEFAULT_RUN_TITLE,
             run,
             ViewOptions::default(),
@@ -60,7 +60,7 @@ impl RunScreen {
     }
 
     /// Creates a sandbox that continues `run` from its current step.
-    pub fn sandbox_from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
+    pub fn from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut run = InteractiveRun::new(title, run, view);
         run.first_step = 0;
         let policy = SchedulingPolicy::FullProtocol(CommandSubmissionMode::Continuous);
@@ -86,7 +86,7 @@ impl RunScreen {
         } else {
             &scenario.title
         };
-        let screen = Self::sandbox_from_run(title, run, scenario.view_options());
+        let screen = Self::from_run(title, run, scenario.view_options());
         Ok((screen, error.map(locate)))
     }
 

@@ -7,7 +7,7 @@ use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
 use crate::app::screen::{
-    DemoScreen, ExamScreen, HomeItem, HomeScreen, LessonScreen, RunScreen, Screen,
+    DemoScreen, ExamScreen, HomeItem, HomeScreen, LessonScreen, SandboxScreen, Screen,
 };
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
@@ -166,7 +166,7 @@ impl App {
 
     fn open_screen(&mut self, screen: Screen) -> UpdateResult {
         let document = match &screen {
-            Screen::Run(sandbox) => self.new_run_document(sandbox.to_scenario()),
+            Screen::Sandbox(sandbox) => self.new_run_document(sandbox.to_scenario()),
             Screen::Exam(exam) => Document::new(
                 None,
                 SaveData::ExamPractice(exam.practice_history().clone()),
@@ -215,7 +215,7 @@ impl App {
     }
 
     /// Replaces the run on top with `sandbox`. Both are then among the saved runs.
-    fn replace_run(&mut self, sandbox: RunScreen) -> UpdateResult {
+    fn replace_run(&mut self, sandbox: SandboxScreen) -> UpdateResult {
         self.save();
         if let Some(Screen::Scratch(scratch)) = self.screens.pop() {
             self.save_as_new_run(scratch.to_scenario());
@@ -225,7 +225,7 @@ impl App {
     }
 
     fn open_sandbox_jump_picker(&self) -> UpdateResult {
-        let (Screen::Run(sandbox), Some(SaveFileKey::Run(stem))) =
+        let (Screen::Sandbox(sandbox), Some(SaveFileKey::Run(stem))) =
             (self.top_screen(), self.current_save_key())
         else {
             return Err(InputError::UnsupportedEvent);
@@ -248,7 +248,7 @@ impl App {
             Screen::Lesson(lesson) if !lesson.is_faq_answer() => {
                 HomeItem::for_lesson(&lesson.current_frame().lesson)
             }
-            Screen::Run(_) => HomeItem::Sandbox,
+            Screen::Sandbox(_) => HomeItem::Sandbox,
             _ => return,
         };
         self.screens.home = Screen::Home(Box::new(HomeScreen::new(item)));
@@ -268,7 +268,7 @@ impl App {
     /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
     /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
-        let (run, error) = RunScreen::load_scenario(name, text)?;
+        let (run, error) = SandboxScreen::load_scenario(name, text)?;
         let document = match (file_stem, &error) {
             (Some(stem), None) => {
                 Document::new(None, SaveData::Run(stem.to_owned(), run.to_scenario()))
@@ -286,7 +286,7 @@ impl App {
         let play = play.ok_or(InputError::UnsupportedEvent)?;
         let world = play.run_tree().world();
         if world.cluster() != options.cluster {
-            let sandbox = RunScreen::with_options(world.context().config.clone(), options)?;
+            let sandbox = SandboxScreen::with_options(world.context().config.clone(), options)?;
             return self.replace_run(sandbox);
         }
         let result = play.apply_options(options);
