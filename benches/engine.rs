@@ -109,7 +109,7 @@ fn model_checker(bencher: Bencher<'_, '_>) {
 mod long_run {
     use paxoscope::narration::ViewOptions;
     use paxoscope::sim::CommandSubmissionMode;
-    use paxoscope::timeline::RunTree;
+    use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run, suggested_action};
 
     use super::{Action, Bencher, ItemsCount, LeaderId, Setup, black_box};
 
@@ -131,9 +131,7 @@ mod long_run {
             .find(|(step, _)| *step == run.step_number());
         let action = match election {
             Some(&(_, leader)) => Action::StartElection(leader),
-            None => run
-                .suggested_action(CommandSubmissionMode::Continuous)
-                .unwrap(),
+            None => suggested_action(&run, CommandSubmissionMode::Continuous).unwrap(),
         };
         run.apply(action).unwrap();
     }
@@ -207,14 +205,14 @@ mod long_run {
     /// Replays a saved run, and prepares its first frame.
     #[divan::bench(args = LENGTHS, sample_count = 3)]
     fn load(bencher: Bencher<'_, '_>, length: u32) {
-        let scenario = run_of_length(length).to_scenario("", &ViewOptions::default());
-        bencher.bench_local(|| RunTree::from_scenario(&scenario).inspect(query_frame));
+        let scenario = scenario_from_run(&run_of_length(length), "", &[]);
+        bencher.bench_local(|| run_from_scenario(&scenario).inspect(query_frame));
     }
 
     /// The part of saving that can't move to a background thread. It copies a pointer per step.
     #[divan::bench(args = LENGTHS, sample_count = 20)]
     fn snapshot_for_saving(bencher: Bencher<'_, '_>, length: u32) {
         let run = run_of_length(length);
-        bencher.bench_local(|| run.to_scenario("", &ViewOptions::default()));
+        bencher.bench_local(|| scenario_from_run(&run, "", &[]));
     }
 }

@@ -11,6 +11,7 @@ use paxoscope::app::{App, Key, SandboxScreen};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
 use paxoscope::sim::CommandSubmissionMode;
+use paxoscope::timeline::suggested_action;
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -27,7 +28,7 @@ fn sandbox(steps: u32, keys: &str) -> App {
     let screen = SandboxScreen::new(Cluster::default()).expect("the cluster is valid");
     let mut run = screen.run_tree().clone();
     for _ in 0..steps {
-        let action = run.suggested_action(CommandSubmissionMode::Continuous);
+        let action = suggested_action(&run, CommandSubmissionMode::Continuous);
         run.apply(action.expect("the run never ends"))
             .expect("the action is enabled");
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use paxoscope::protocol::OnDuplicateRequest;
 use paxoscope::sim::{BackOff, Setup, Simulation, State, TimingSettings};
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, next_timed_action};
 
 #[global_allocator]
 static ALLOCATOR: divan::AllocProfiler = divan::AllocProfiler::system();
@@ -59,7 +59,7 @@ fn recorded(case: Case) -> RunTree {
     let mut run = RunTree::new(setup).expect("the setup is valid");
     run.set_timing(Some(settings))
         .expect("the settings are valid");
-    while let Some((time, action)) = run.next_timed_action()
+    while let Some((time, action)) = next_timed_action(&run)
         && time <= END
     {
         run.apply_at_time(time, action).expect("the run is short");

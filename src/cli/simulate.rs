@@ -8,12 +8,11 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use serde::Serialize;
 use strum::VariantNames;
 
-use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, OnDuplicateRequest};
 use crate::sim::{
     Action, BackOff, InvalidTiming, Machine, NotEnabled, Setup, Simulation, State, TimingSettings,
 };
-use crate::timeline::RunTree;
+use crate::timeline::{RunTree, scenario_from_run};
 
 use super::cluster_args::ClusterArgs;
 use super::output::{self, CliError};
@@ -159,7 +158,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         output::print(&report.format_table())?;
     }
     if let (Some(path), Some(run)) = (&args.save, &runner.recording) {
-        let scenario = run.to_scenario("Simulation", &ViewOptions::default());
+        let scenario = scenario_from_run(&run, "Simulation", &[]);
         output::write_new_file(path, &scenario.to_ron())?;
     }
     if !report.invariants_hold {

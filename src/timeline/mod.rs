@@ -3,25 +3,31 @@
 //! Every run from one initial state is a path in a [`RunTree`]. Applying a new action to an earlier
 //! state starts a branch and keeps the old one. The tree stores every [`Step`](crate::sim::Step),
 //! so moving around in it never replays anything. Consecutive states share most of their memory.
+//!
+//! The tree only records and navigates. [`suggested_action`] and [`next_timed_action`] choose its
+//! next step, and [`scenario_from_run`] and [`run_from_scenario`] save and load it.
 
+mod action_lines;
 mod branches;
 mod bug_free_replay;
-mod default_schedule;
 mod digit_keys;
 mod mark;
 mod message_queue;
 mod node;
 mod run_tree;
-mod serialize;
+mod scenario;
+mod schedule;
 mod timing;
 mod tree;
 mod undo_group;
 
+pub use action_lines::ApplyLineError;
 pub use branches::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
 pub use digit_keys::DigitKeys;
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;
-pub use serialize::ApplyLineError;
+pub use scenario::{run_from_scenario, run_from_scenario_until_error, scenario_from_run};
+pub use schedule::{next_timed_action, suggested_action};
 pub use tree::NodeId;

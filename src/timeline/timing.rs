@@ -1,9 +1,8 @@
 //! Timed mode in a run tree. Each node keeps its own clock, so going back restores it.
 
 use std::sync::Arc;
-use std::time::Duration;
 
-use crate::sim::{Action, Clock, InvalidTiming, TimingSettings};
+use crate::sim::{Clock, InvalidTiming, TimingSettings};
 
 use super::run_tree::RunTree;
 
@@ -34,11 +33,5 @@ impl RunTree {
     /// Returns the clock of the current state, or `None` in untimed mode.
     pub fn clock(&self) -> Option<&Clock> {
         self.nodes.current().next_clock.as_deref()
-    }
-
-    /// Returns the action that the clock schedules next, and its time. Returns `None` in untimed
-    /// mode, or if nothing will ever happen.
-    pub fn next_timed_action(&self) -> Option<(Duration, Action)> {
-        self.clock()?.next_action(self.world())
     }
 }

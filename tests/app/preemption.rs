@@ -2,6 +2,7 @@
 
 use paxoscope::protocol::{Ballot, LeaderId};
 use paxoscope::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
+use paxoscope::timeline::suggested_action;
 
 use crate::common::screen::Session;
 
@@ -30,9 +31,7 @@ fn preempt_works_at_each_of_the_first_200_steps() {
         } else {
             session.press("p").shows("No leader is active or scouting.");
         }
-        let action = run
-            .suggested_action(CommandSubmissionMode::Continuous)
-            .unwrap();
+        let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
         run.apply(action).unwrap();
     }
     assert!(preemptions > 190, "{preemptions}");

@@ -17,7 +17,7 @@ use paxoscope::sim::{
     TimingSettings,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, run_from_scenario, suggested_action};
 use strum::VariantArray;
 
 use super::run::{Run, load_scenario};
@@ -57,7 +57,7 @@ fn voters(run: &Run, slot: u32) -> Vec<u8> {
 /// Follows the default schedule until it has nothing left to do.
 fn settle(tree: &mut RunTree) {
     for _ in 0..20_000 {
-        let Some(action) = tree.suggested_action(CommandSubmissionMode::Manual) else {
+        let Some(action) = suggested_action(&tree, CommandSubmissionMode::Manual) else {
             return;
         };
         tree.apply(action).unwrap();
@@ -67,7 +67,7 @@ fn settle(tree: &mut RunTree) {
 
 fn tree_of(fields: &str) -> RunTree {
     let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
-    RunTree::from_scenario(&scenario).unwrap()
+    run_from_scenario(&scenario).unwrap()
 }
 
 fn apply_and_settle(tree: &mut RunTree, text: &str) {
@@ -311,7 +311,7 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
         setup: setup.clone(),
         ..Scenario::default()
     };
-    let mut tree = RunTree::from_scenario(&scenario).unwrap();
+    let mut tree = run_from_scenario(&scenario).unwrap();
     for action in actions {
         tree.apply(action).unwrap();
     }

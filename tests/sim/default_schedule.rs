@@ -5,7 +5,7 @@ use paxoscope::sim::{
     AcceptorStatus, Action, ActionKind, CommandSubmissionMode, Machine, Setup, World,
 };
 use paxoscope::syntax::format_action;
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, suggested_action};
 
 use super::preemption::{random_setup, reaches_majority, reconfigurable_setup, reconfiguration};
 use crate::common::random_run::Schedule;
@@ -36,7 +36,7 @@ fn follow(
 ) -> Vec<String> {
     let mut lines = Vec::new();
     while !is_done(run.world())
-        && let Some(action) = run.suggested_action(workload)
+        && let Some(action) = suggested_action(&run, workload)
     {
         assert!(!matches!(
             action.kind(),
@@ -115,7 +115,7 @@ fn no_action_is_suggested_without_a_quorum() {
     run.apply_line("crash A0").unwrap();
     run.apply_line("crash A1").unwrap();
     assert_eq!(
-        run.suggested_action(CommandSubmissionMode::Continuous),
+        suggested_action(&run, CommandSubmissionMode::Continuous),
         None
     );
 }
@@ -161,7 +161,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
             complete(&mut run, 2);
         } else {
             assert_eq!(
-                run.suggested_action(CommandSubmissionMode::Continuous),
+                suggested_action(&run, CommandSubmissionMode::Continuous),
                 None
             );
         }

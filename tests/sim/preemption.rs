@@ -7,7 +7,7 @@ use paxoscope::sim::{
     Action, ActionKind, CannotPreempt, CommandSubmissionMode, Setup, World, next_request,
     plan_preemption,
 };
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, suggested_action};
 
 use crate::common::random_run::Schedule;
 
@@ -56,11 +56,8 @@ fn preemption_succeeds_at_every_step_of_the_default_run() {
     let mut run = run_of(&[]);
     let mut attempts = 0;
     for _ in 0..200 {
-        run.apply(
-            run.suggested_action(CommandSubmissionMode::Continuous)
-                .unwrap(),
-        )
-        .unwrap();
+        run.apply(suggested_action(&run, CommandSubmissionMode::Continuous).unwrap())
+            .unwrap();
         let world = run.world();
         if leading_ballot(world, L0).is_none() {
             continue;
@@ -169,7 +166,7 @@ fn preemption_succeeds_at_every_step_of_a_reconfiguration() {
         let mut run = RunTree::new(reconfigurable_setup(seed)).unwrap();
         let mut plans = 0;
         for step in 0..200 {
-            let scheduled = run.suggested_action(CommandSubmissionMode::Continuous);
+            let scheduled = suggested_action(&run, CommandSubmissionMode::Continuous);
             let action = reconfiguration(run.world()).filter(|_| step % 80 == 0);
             run.apply(action.or(scheduled).unwrap()).unwrap();
             plans += usize::from(check_outcome(run.world(), L0) == 0);

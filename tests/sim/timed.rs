@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
@@ -11,7 +10,7 @@ use paxoscope::sim::{
     TimingSettings, World,
 };
 use paxoscope::syntax::{Scenario, parse_action};
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, next_timed_action, run_from_scenario, scenario_from_run};
 
 use super::preemption::{random_setup, reconfigurable_setup, reconfiguration};
 
@@ -62,7 +61,7 @@ fn timed_run(settings: TimingSettings) -> RunTree {
 }
 
 fn advance(run: &mut RunTree, end: Duration) {
-    while let Some((time, action)) = run.next_timed_action()
+    while let Some((time, action)) = next_timed_action(&run)
         && time <= end
     {
         run.apply_at_time(time, action).unwrap();
@@ -118,7 +117,7 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
 
     advance(&mut run, detector.deadline.saturating_sub(ms(1)));
     assert_eq!(
-        run.next_timed_action(),
+        next_timed_action(&run),
         Some((detector.deadline, Action::Timeout(L0)))
     );
     advance(&mut run, ms(7_000));
@@ -292,9 +291,9 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
             .unwrap();
         advance(&mut run, ms(2_500));
     }
-    let text = run.to_scenario("", &ViewOptions::default()).to_ron();
+    let text = scenario_from_run(&run, "", &[]).to_ron();
     let scenario = Scenario::parse("saved.ron", &text).unwrap();
-    let mut reopened = RunTree::from_scenario(&scenario).unwrap();
+    let mut reopened = run_from_scenario(&scenario).unwrap();
     let clocks = |run: &mut RunTree| -> BTreeSet<String> {
         let ends = run.branches().into_iter().map(|branch| branch.end);
         let clock_at = |end| {

@@ -5,7 +5,7 @@ use std::path::Path;
 use paxoscope::protocol::{Bug, MessageKind, ProtocolConfig};
 use paxoscope::sim::{ActionKind, Invariant, MessagePattern, Predicate};
 use paxoscope::syntax::{Scenario, parse_action, parse_actions};
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::run_from_scenario;
 
 use super::world_after;
 use crate::common::binary::paxoscope;
@@ -46,7 +46,7 @@ fn example_scenario_runs() {
     let start = reference.find("Scenario(").unwrap();
     let end = reference.find("\ncluster ").unwrap();
     let scenario = Scenario::parse("reference", &reference[start..end]).unwrap();
-    RunTree::from_scenario(&scenario).unwrap();
+    run_from_scenario(&scenario).unwrap();
 }
 
 #[test]

@@ -4,14 +4,14 @@ use paxoscope::lesson::parse_and_validate;
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::{State, World};
 use paxoscope::syntax::{Scenario, parse_actions};
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{run_from_scenario, scenario_from_run};
 
 use super::{apply, world_after};
 
 const FIVE_ACCEPTORS: &str = include_str!("../scenarios/five_acceptors.ron");
 
 fn final_state(scenario: &Scenario) -> State {
-    let mut run = RunTree::from_scenario(scenario).unwrap();
+    let mut run = run_from_scenario(scenario).unwrap();
     run.jump_to_end();
     run.state().clone()
 }
@@ -46,9 +46,9 @@ fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
 #[test]
 fn multi_step_lines_are_saved_as_single_steps_and_reload() {
     let scenario = Scenario::parse("five_acceptors.ron", FIVE_ACCEPTORS).unwrap();
-    let mut run = RunTree::from_scenario(&scenario).unwrap();
+    let mut run = run_from_scenario(&scenario).unwrap();
     run.jump_to_end();
-    let saved = run.to_scenario("saved", &scenario.view_options());
+    let saved = scenario_from_run(&run, "saved", &scenario.labels);
     assert_eq!(saved.actions.len(), run.step_number() as usize);
     let reloaded = Scenario::parse("saved.ron", &saved.to_ron()).unwrap();
     assert_eq!(final_state(&reloaded).world, *run.world());

@@ -3,7 +3,7 @@
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::MessageKind;
 use paxoscope::sim::{Action, CommandSubmissionMode, Envelope, MessageRelevance};
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, suggested_action};
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::rounds;
@@ -34,7 +34,7 @@ fn digits(run: &RunTree) -> String {
 }
 
 fn suggested_link(run: &RunTree) -> String {
-    let action = run.suggested_action(CommandSubmissionMode::Manual).unwrap();
+    let action = suggested_action(&run, CommandSubmissionMode::Manual).unwrap();
     link(action.envelope().unwrap())
 }
 
@@ -65,7 +65,7 @@ fn p2a_is_early_until_its_p1a_is_delivered() {
     assert_eq!(run.world().relevance_of(&p2a), MessageRelevance::Early);
     apply_all(&mut run, "deliver L0>A2 p1a");
     assert_eq!(
-        run.suggested_action(CommandSubmissionMode::Manual),
+        suggested_action(&run, CommandSubmissionMode::Manual),
         Some(Action::Deliver(p2a))
     );
 }
@@ -119,7 +119,7 @@ fn default_schedule_delivers_the_first_live_message_of_the_latest_step() {
 fn long_run_omits_old_stale_messages_but_no_others() {
     let mut run = run_after("crash R1");
     for _ in 0..1280 {
-        let action = run.suggested_action(CommandSubmissionMode::Continuous);
+        let action = suggested_action(&run, CommandSubmissionMode::Continuous);
         run.apply(action.unwrap()).unwrap();
     }
     let listed = envelopes(&run);

@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::narration::ViewOptions;
 use paxoscope::syntax::Scenario;
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -13,12 +12,12 @@ use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::common::strategies::{cases, schedule_seed};
 
 fn save(run: &RunTree) -> Scenario {
-    run.to_scenario("a tree", &ViewOptions::default())
+    scenario_from_run(&run, "a tree", &[])
 }
 
 fn load(text: &str) -> RunTree {
     let scenario = Scenario::parse("a.ron", text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    RunTree::from_scenario(&scenario).unwrap_or_else(|error| panic!("{error}\n{text}"))
+    run_from_scenario(&scenario).unwrap_or_else(|error| panic!("{error}\n{text}"))
 }
 
 /// Returns the actions of every run from the root to a leaf.
@@ -131,7 +130,7 @@ fn errors_in_branches_name_their_position() {
     let error = |fields: &str| {
         let text = format!("(format: 1, actions: [\"elect L0\"],\n{fields})");
         let scenario = Scenario::parse("a.ron", &text).unwrap();
-        let error = RunTree::from_scenario(&scenario).unwrap_err();
+        let error = run_from_scenario(&scenario).unwrap_err();
         error.to_file_error("a.ron", &text).to_string()
     };
     assert_eq!(

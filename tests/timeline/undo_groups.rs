@@ -1,7 +1,6 @@
 //! Groups of steps that are undone as one.
 
-use paxoscope::narration::ViewOptions;
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run};
 
 use super::run_after;
 
@@ -23,9 +22,9 @@ fn group_is_undone_and_redone_as_a_whole() {
 
 #[test]
 fn groups_survive_saving() {
-    let saved = run_with_group().to_scenario("", &ViewOptions::default());
-    let mut loaded = RunTree::from_scenario(&saved).unwrap();
-    assert_eq!(loaded.to_scenario("", &ViewOptions::default()), saved);
+    let saved = scenario_from_run(&run_with_group(), "", &[]);
+    let mut loaded = run_from_scenario(&saved).unwrap();
+    assert_eq!(scenario_from_run(&loaded, "", &[]), saved);
     loaded.undo();
     assert_eq!(loaded.step_number(), 1);
 }

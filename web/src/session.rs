@@ -12,6 +12,7 @@ use paxoscope::app::{
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
 use paxoscope::syntax::{Lesson, is_lesson_source};
+use paxoscope::timeline::scenario_from_run;
 use serde::Serialize;
 
 use crate::event::{Event, Layout, Startup};
@@ -309,7 +310,11 @@ fn link_to(screen: &Screen) -> Option<Link> {
                 return Some(Link::Lesson { id, page });
             }
             // The recipient doesn't have this lesson, but can still see its run.
-            let scenario = frame.run.to_scenario(&screen.heading().title, &frame.view);
+            let scenario = scenario_from_run(
+                &frame.run,
+                &screen.heading().title,
+                &frame.view.command_labels,
+            );
             Some(Link::File(scenario.to_ron()))
         }
     }

@@ -11,7 +11,7 @@ use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions, summarize_step};
 use crate::sim::{Action, Envelope, NotEnabled};
 use crate::syntax::Scenario;
-use crate::timeline::{MarkKind, NodeId, RunTree, TimelineMark};
+use crate::timeline::{MarkKind, NodeId, RunTree, TimelineMark, scenario_from_run};
 
 /// Maximum number of events, and of other runs, in the jump list.
 const MAX_JUMP_ENTRIES: usize = 200;
@@ -58,7 +58,7 @@ impl InteractiveRun {
     }
 
     pub(super) fn to_scenario(&self) -> Scenario {
-        self.tree.to_scenario(&self.title, &self.view)
+        scenario_from_run(&self.tree, &self.title, &self.view.command_labels)
     }
 
     pub(super) fn run_scene<'a>(

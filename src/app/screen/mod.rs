@@ -18,6 +18,7 @@ use std::time::Duration;
 
 use crate::narration::HideableConcept;
 use crate::syntax::{LessonText, Scenario};
+use crate::timeline::scenario_from_run;
 
 use super::keymap::{Intent, KeyHint};
 use super::library::ContentLibrary;
@@ -398,7 +399,11 @@ impl Screen {
             return Some(demo.run.to_scenario());
         }
         let model = self.view_model()?;
-        Some(model.run.to_scenario(&self.heading().title, &model.view))
+        Some(scenario_from_run(
+            model.run,
+            &self.heading().title,
+            &model.view.command_labels,
+        ))
     }
 
     /// Returns the rows of the key bar, each with its most important keys first.

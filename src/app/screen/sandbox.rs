@@ -10,7 +10,7 @@ use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
 use crate::sim::{CommandSubmissionMode, Setup, SetupError};
 use crate::syntax::{FieldError, FileError, Scenario};
-use crate::timeline::RunTree;
+use crate::timeline::{RunTree, run_from_scenario_until_error};
 
 use super::free_play::{FreePlay, SchedulingPolicy};
 use super::interactive_run::InteractiveRun;
@@ -80,7 +80,7 @@ impl SandboxScreen {
     pub fn load_scenario(file: &str, text: &str) -> Result<(Self, Option<FileError>), FileError> {
         let scenario = Scenario::parse(file, text)?;
         let locate = |error: FieldError| error.to_file_error(file, text);
-        let (run, error) = RunTree::from_scenario_until_error(&scenario).map_err(locate)?;
+        let (run, error) = run_from_scenario_until_error(&scenario).map_err(locate)?;
         let title = if scenario.title.is_empty() {
             DEFAULT_RUN_TITLE
         } else {

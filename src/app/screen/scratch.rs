@@ -7,7 +7,7 @@ use crate::narration::{StoryFraming, ViewOptions};
 use crate::protocol::LeaderStart;
 use crate::sim::CommandSubmissionMode;
 use crate::syntax::Scenario;
-use crate::timeline::RunTree;
+use crate::timeline::{RunTree, run_from_scenario, scenario_from_run};
 
 use super::free_play::{FreePlay, SchedulingPolicy};
 use super::interactive_run::{InteractiveRun, JumpDestination};
@@ -98,8 +98,8 @@ fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
     if !has_lone_leader || !would_be_passive || run.world().partition().is_some() {
         return None;
     }
-    let mut scenario = run.to_scenario("", &ViewOptions::default());
+    let mut scenario = scenario_from_run(run, "", &[]);
     scenario.setup.cluster.leaders += 1;
-    let replayed = RunTree::from_scenario(&scenario).ok()?;
+    let replayed = run_from_scenario(&scenario).ok()?;
     (replayed.step_number() == run.step_number()).then_some(replayed)
 }

@@ -2,7 +2,7 @@
 //! `assets/exam`.
 
 use crate::syntax::Scenario;
-use crate::timeline::RunTree;
+use crate::timeline::{RunTree, run_from_scenario};
 
 use super::misconception::Misconception;
 
@@ -24,7 +24,7 @@ impl Misconception {
     ///
     /// Panics if the built-in scenario is invalid, which is a bug in Paxoscope.
     pub fn counterexample(self) -> RunTree {
-        let run = RunTree::from_scenario(&self.scenario());
+        let run = run_from_scenario(&self.scenario());
         run.expect("the tests run every counterexample")
     }
 

@@ -4,7 +4,7 @@ use paxoscope::coursework::log_check::{LogError, check_log, export_log};
 use paxoscope::protocol::Bug;
 use paxoscope::sim::Setup;
 use paxoscope::syntax::Scenario;
-use paxoscope::timeline::RunTree;
+use paxoscope::timeline::{RunTree, run_from_scenario};
 use proptest::prelude::*;
 use proptest::sample::select;
 use strum::VariantArray;
@@ -68,7 +68,7 @@ fn safety_bugs() -> Vec<Bug> {
 fn counterexample_log(bug: Bug) -> String {
     let path = format!("tests/scenarios/bugs/{bug}.ron");
     let scenario = Scenario::parse(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
-    let mut run = RunTree::from_scenario(&scenario).unwrap();
+    let mut run = run_from_scenario(&scenario).unwrap();
     run.jump_to_end();
     export_log(&run).unwrap()
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::protocol::MessageKind;
 use crate::sim::{Action, CommandSubmissionMode, Envelope};
-use crate::timeline::{NodeId, RunTree};
+use crate::timeline::{NodeId, RunTree, next_timed_action, suggested_action};
 
 /// The rule that picks a new step outside timed mode.
 #[derive(Clone, Copy)]
@@ -19,7 +19,7 @@ pub(in crate::app::screen) enum SchedulingPolicy {
 impl SchedulingPolicy {
     fn choose_action(self, run: &RunTree) -> Option<Action> {
         match self {
-            Self::FullProtocol(workload) => run.suggested_action(workload),
+            Self::FullProtocol(workload) => suggested_action(run, workload),
             Self::RequestsOnly => {
                 let mut messages = run.world().deliverable_messages();
                 let request = messages.find(|it| it.message.kind() == MessageKind::Request);
@@ -126,7 +126,7 @@ impl Scheduler {
         let (due, action) = if let Some(node) = self.recorded_step(run) {
             (run.time_at_node(node), run.action_at_node(node).cloned())
         } else if run.clock().is_some() {
-            run.next_timed_action().unzip()
+            next_timed_action(run).unzip()
         } else {
             (None, self.policy.choose_action(run))
         };

@@ -1,0 +1,126 @@
+//! Conversion between a run tree and a scenario file.
+
+use std::sync::Arc;
+
+use crate::syntax::{Branch, FieldError, FieldPath, RunPosition, Scenario, quote_user_input};
+
+use super::branches::BranchInfo;
+use super::run_tree::RunTree;
+use super::tree::NodeId;
+
+/// Replays every branch of `scenario` and moves to its saved position. Without one, the tree is
+/// at the initial state, with the scenario's actions ahead.
+///
+/// # Errors
+///
+/// Returns a [`FieldError`] if the setup is invalid, an action can't be
+/// applied, or a branch or the saved position refers to a step that doesn't exist.
+pub fn run_from_scenario(scenario: &Scenario) -> Result<RunTree, FieldError> {
+    let (run, error) = run_from_scenario_until_error(scenario)?;
+    error.map_or(Ok(run), Err)
+}
+
+/// Like [`run_from_scenario`], but stops before an action that can't be applied, and returns
+/// the partial tree along with that error.
+///
+/// # Errors
+///
+/// Returns a [`FieldError`] for any other problem, or if the first action fails.
+pub fn run_from_scenario_until_error(
+    scenario: &Scenario,
+) -> Result<(RunTree, Option<FieldError>), FieldError> {
+    let root = FieldPath::ROOT;
+    let mut run = RunTree::new(scenario.setup.clone()).map_err(|error| root.error(error))?;
+    run.set_branch_name(run.current_node_id(), &scenario.title);
+    match replay_saved_lines(&mut run, &root, &scenario.actions) {
+        Ok(()) => {}
+        Err(error) if run.step_number() == 0 => return Err(error),
+        Err(error) => return Ok((run, Some(error))),
+    }
+    let mut ends = vec![run.current_node_id()];
+    for (index, branch) in scenario.branches.iter().enumerate() {
+        let path = root.field("branches").index(index);
+        let fork = RunPosition {
+            run: branch.run,
+            step: branch.after,
+        };
+        run.jump(find_node_at_saved_position(&run, &path, &ends, fork)?);
+        let start = run.nodes.next_id();
+        if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
+            return Ok((run, Some(error)));
+        }
+        if run.nodes.next_id() > start {
+            run.set_branch_name(start, &branch.title);
+        }
+        ends.push(run.current_node_id());
+    }
+    let position = scenario.at.unwrap_or_default();
+    let current = find_node_at_saved_position(&run, &root.field("at"), &ends, position)?;
+    run.jump(ends[position.run]);
+    run.clear_redo();
+    run.jump(current);
+    Ok((run, None))
+}
+
+/// Returns the whole tree and the current position as a scenario, whose main line is the current
+/// branch.
+pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) -> Scenario {
+    let branches = run.branches_with_current_first();
+    let side_branches = branches[1..].iter().map(|branch| Branch {
+        run: branch.parent,
+        after: branch.fork_step,
+        title: run
+            .name_of_branch_containing(branch.start)
+            .unwrap_or_default()
+            .to_owned(),
+        actions: action_lines(run, branch),
+    });
+    Scenario {
+        title: title.to_owned(),
+        setup: run.setup().clone(),
+        labels: command_labels.to_vec(),
+        actions: action_lines(run, &branches[0]),
+        branches: side_branches.collect(),
+        at: Some(RunPosition {
+            run: 0,
+            step: run.step_number(),
+        }),
+    }
+}
+
+/// Returns the node at `position`, given the last node of each branch loaded so far.
+fn find_node_at_saved_position(
+    run: &RunTree,
+    path: &FieldPath,
+    ends: &[NodeId],
+    position: RunPosition,
+) -> Result<NodeId, FieldError> {
+    let RunPosition { run: index, step } = position;
+    match ends.get(index) {
+        Some(&end) if step <= run.step_number_of(end) => Ok(run.nodes.ancestor_at(end, step)),
+        _ => Err(path.error(format!("run {index} has no step {step}"))),
+    }
+}
+
+/// Applies `lines`, the `actions` list of the struct at `owner`.
+fn replay_saved_lines(
+    run: &mut RunTree,
+    owner: &FieldPath,
+    lines: &[Arc<str>],
+) -> Result<(), FieldError> {
+    for (index, line) in lines.iter().enumerate() {
+        if let Err(error) = run.replay_saved_line(line) {
+            let message = format!("action {}, {}: {error}", index + 1, quote_user_input(line));
+            return Err(owner.field("actions").index(index).error(message));
+        }
+    }
+    Ok(())
+}
+
+fn action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
+    let path = run
+        .nodes
+        .path_below(branch.fork_step, branch.end)
+        .into_iter();
+    path.map(|node| run.saved_line(node)).collect()
+}
