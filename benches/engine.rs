@@ -107,7 +107,6 @@ fn model_checker(bencher: Bencher<'_, '_>) {
 }
 
 mod long_run {
-    use paxoscope::narration::ViewOptions;
     use paxoscope::sim::CommandSubmissionMode;
     use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run, suggested_action};
 
@@ -131,7 +130,7 @@ mod long_run {
             .find(|(step, _)| *step == run.step_number());
         let action = match election {
             Some(&(_, leader)) => Action::StartElection(leader),
-            None => suggested_action(&run, CommandSubmissionMode::Continuous).unwrap(),
+            None => suggested_action(run, CommandSubmissionMode::Continuous).unwrap(),
         };
         run.apply(action).unwrap();
     }
@@ -150,7 +149,6 @@ mod long_run {
         black_box(run.most_important_mark_in(0..=run.branch_length()));
         black_box((run.costs(), run.state().monitor.violations()));
         black_box(run.messages_in_flight().collect::<Vec<_>>());
-        black_box(run.digit_keys(&ViewOptions::default()));
         if let Some(slot) = run.history().last_slot() {
             black_box(
                 run.history()

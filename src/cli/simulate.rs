@@ -158,7 +158,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         output::print(&report.format_table())?;
     }
     if let (Some(path), Some(run)) = (&args.save, &runner.recording) {
-        let scenario = scenario_from_run(&run, "Simulation", &[]);
+        let scenario = scenario_from_run(run, "Simulation", &[]);
         output::write_new_file(path, &scenario.to_ron())?;
     }
     if !report.invariants_hold {

@@ -10,7 +10,6 @@
 mod action_lines;
 mod branches;
 mod bug_free_replay;
-mod digit_keys;
 mod mark;
 mod message_queue;
 mod node;
@@ -24,7 +23,6 @@ mod undo_group;
 pub use action_lines::ApplyLineError;
 pub use branches::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
-pub use digit_keys::DigitKeys;
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;

@@ -1,16 +1,13 @@
 //! The run tree and navigation in it.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::narration::ViewOptions;
 use crate::protocol::PValue;
 use crate::sim::{Action, History, NotEnabled, RunCosts, Setup, SetupError, State, Step, World};
 
-use super::digit_keys::{DigitKeyCache, DigitKeys};
 use super::mark::{MarkKind, TimelineMark};
 use super::message_queue::InFlightMessage;
 use super::node::Node;
@@ -53,7 +50,6 @@ pub struct RunTree {
     pub(super) nodes: Tree<Node>,
     /// Number of events in all branches.
     event_count: usize,
-    digit_key_cache: RefCell<DigitKeyCache>,
     /// Keyed by the first node of the branch.
     pub(super) branch_names: BTreeMap<NodeId, String>,
 }
@@ -75,7 +71,6 @@ impl RunTree {
             nodes: Tree::new(Node::root(&start.world)),
             start,
             event_count: 0,
-            digit_key_cache: RefCell::default(),
             branch_names: BTreeMap::new(),
         }
     }
@@ -213,18 +208,21 @@ impl RunTree {
     /// So that long runs stay fast, stale messages other than the newest 128 are dropped from this
     /// list every 64 steps. They remain in the network, where an action can still name them.
     pub fn messages_in_flight(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
-        self.nodes.current().message_queue.oldest_first()
+        self.messages_in_flight_at_node(self.current_node_id())
     }
 
-    /// Returns the digits of the messages that `view` shows.
-    pub fn digit_keys(&self, view: &ViewOptions) -> DigitKeys {
-        let states = self.nodes.ancestors(self.current_node_id()).map(|node| {
-            let world = &self.state_at_node(node).world;
-            (node, &self.nodes[node].message_queue, world)
-        });
-        self.digit_key_cache
-            .borrow_mut()
-            .get_or_assign(view, states)
+    /// Like [`Self::messages_in_flight`], but at `node`, which must be from this tree.
+    pub fn messages_in_flight_at_node(
+        &self,
+        node: NodeId,
+    ) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
+        self.nodes[node].message_queue.oldest_first()
+    }
+
+    /// Returns the current state and all those before it, newest first, each with its node.
+    pub fn past_states_newest_first(&self) -> impl Iterator<Item = (NodeId, &State)> {
+        let ancestors = self.nodes.ancestors(self.current_node_id());
+        ancestors.map(|node| (node, self.state_at_node(node)))
     }
 
     /// Returns the messages and message delays spent up to the current state.

@@ -4,6 +4,7 @@ mod build_paxos;
 mod built_in_lessons;
 mod cluster_view;
 mod colors;
+mod digit_keys;
 mod faq;
 mod faults;
 mod fixtures;

@@ -57,7 +57,7 @@ fn voters(run: &Run, slot: u32) -> Vec<u8> {
 /// Follows the default schedule until it has nothing left to do.
 fn settle(tree: &mut RunTree) {
     for _ in 0..20_000 {
-        let Some(action) = suggested_action(&tree, CommandSubmissionMode::Manual) else {
+        let Some(action) = suggested_action(tree, CommandSubmissionMode::Manual) else {
             return;
         };
         tree.apply(action).unwrap();

@@ -36,7 +36,7 @@ fn follow(
 ) -> Vec<String> {
     let mut lines = Vec::new();
     while !is_done(run.world())
-        && let Some(action) = suggested_action(&run, workload)
+        && let Some(action) = suggested_action(run, workload)
     {
         assert!(!matches!(
             action.kind(),

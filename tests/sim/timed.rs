@@ -61,7 +61,7 @@ fn timed_run(settings: TimingSettings) -> RunTree {
 }
 
 fn advance(run: &mut RunTree, end: Duration) {
-    while let Some((time, action)) = next_timed_action(&run)
+    while let Some((time, action)) = next_timed_action(run)
         && time <= end
     {
         run.apply_at_time(time, action).unwrap();

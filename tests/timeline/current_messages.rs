@@ -1,45 +1,13 @@
-//! The order and the digits of the messages in flight.
+//! The order of the messages in flight.
 
-use paxoscope::narration::ViewOptions;
-use paxoscope::protocol::MessageKind;
-use paxoscope::sim::{Action, CommandSubmissionMode, Envelope, MessageRelevance};
+use paxoscope::sim::{Action, CommandSubmissionMode, MessageRelevance};
 use paxoscope::timeline::{RunTree, suggested_action};
 
-use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
-use crate::rounds;
-
-fn link(envelope: &Envelope) -> String {
-    format!("{}>{}", envelope.from, envelope.to)
-}
-
-fn envelopes(run: &RunTree) -> Vec<&Envelope> {
-    let messages = run.messages_in_flight();
-    messages.map(|message| message.envelope).collect()
-}
-
-/// Returns the link of each digit's message, with `-` for a free digit.
-fn digits_in_view(run: &RunTree, view: &ViewOptions) -> String {
-    let keys = run.digit_keys(view);
-    let mut links = vec!["-".to_owned(); 9];
-    for envelope in envelopes(run) {
-        if let Some(digit) = keys.digit_of(envelope) {
-            links[usize::from(digit) - 1] = link(envelope);
-        }
-    }
-    links.join(" ")
-}
-
-fn digits(run: &RunTree) -> String {
-    digits_in_view(run, &ViewOptions::default())
-}
+use super::{apply_all, envelopes, is_stale, link, run_after};
 
 fn suggested_link(run: &RunTree) -> String {
-    let action = suggested_action(&run, CommandSubmissionMode::Manual).unwrap();
+    let action = suggested_action(run, CommandSubmissionMode::Manual).unwrap();
     link(action.envelope().unwrap())
-}
-
-fn is_stale(run: &RunTree, envelope: &Envelope) -> bool {
-    run.world().relevance_of(envelope) == MessageRelevance::Stale
 }
 
 #[test]
@@ -71,40 +39,6 @@ fn p2a_is_early_until_its_p1a_is_delivered() {
 }
 
 #[test]
-fn new_message_gets_the_lowest_free_digit() {
-    let mut run = run_after("elect L0, elect L1");
-    assert_eq!(digits(&run), "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
-    apply_all(&mut run, "deliver L0>A1");
-    assert_eq!(digits(&run), "L0>A0 A1>L0 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
-}
-
-#[test]
-fn messages_that_get_digits_together_are_numbered_by_receiver() {
-    let run = run_after("partition L0 L1 | A0 A1 A2, elect L0, elect L1, heal");
-    assert_eq!(digits(&run), "L0>A0 L1>A0 L0>A1 L1>A1 L0>A2 L1>A2 - - -");
-}
-
-#[test]
-fn held_message_has_no_digit_until_it_is_released() {
-    let mut run = run_after("elect L0, crash A0, partition L0 | A2");
-    assert_eq!(digits(&run), "- L0>A1 - - - - - - -");
-    assert_eq!(suggested_link(&run), "L0>A1");
-    apply_all(&mut run, "heal");
-    assert_eq!(digits(&run), "L0>A2 L0>A1 - - - - - - -");
-}
-
-#[test]
-fn hidden_messages_use_no_digits() {
-    let run = run_after("elect L0, deliver L0>A2");
-    let view = ViewOptions {
-        hidden_messages: [MessageKind::P1a].into(),
-        ..ViewOptions::default()
-    };
-    assert_eq!(digits_in_view(&run, &view), "A2>L0 - - - - - - - -");
-    assert_eq!(digits(&run), "L0>A0 L0>A1 A2>L0 - - - - - -");
-}
-
-#[test]
 fn default_schedule_delivers_the_first_live_message_of_the_latest_step() {
     let mut run = run_after("elect L0, elect L1");
     assert_eq!(suggested_link(&run), "L1>A0");
@@ -113,6 +47,12 @@ fn default_schedule_delivers_the_first_live_message_of_the_latest_step() {
         "deliver L1>A0, deliver L1>A1, deliver A0>L1, deliver A1>L1",
     );
     assert_eq!(suggested_link(&run), "L1>A2");
+}
+
+#[test]
+fn default_schedule_skips_held_messages() {
+    let run = run_after("elect L0, crash A0, partition L0 | A2");
+    assert_eq!(suggested_link(&run), "L0>A1");
 }
 
 #[test]
@@ -132,41 +72,4 @@ fn long_run_omits_old_stale_messages_but_no_others() {
             .iter()
             .all(|it| is_stale(&run, it) && !world.is_held(it))
     );
-}
-
-#[test]
-fn digits_are_stable_and_prefer_live_messages_in_random_runs() {
-    let view = ViewOptions::default();
-    for seed in 0..rounds(4) {
-        let mut run = run_after("");
-        let mut schedule = schedule_with_faults(seed);
-        for _ in 0..400 {
-            let before = run.digit_keys(&view);
-            apply_random_action(&mut run, &mut schedule);
-            let after = run.digit_keys(&view);
-            let context = format!("seed {seed}, step {}", run.step_number());
-
-            let world = run.world();
-            let mut deliverable = envelopes(&run);
-            assert!(deliverable.iter().all(|it| world.network().contains(it)));
-            deliverable.retain(|it| world.check_deliverable(it).is_ok());
-            let (numbered, unnumbered): (Vec<&Envelope>, Vec<_>) = deliverable
-                .iter()
-                .partition(|it| after.digit_of(it).is_some());
-            assert_eq!(numbered.len(), deliverable.len().min(9), "{context}");
-
-            for envelope in deliverable.iter().filter(|it| !is_stale(&run, it)) {
-                let old = before.digit_of(envelope);
-                assert!(
-                    old.is_none() || old == after.digit_of(envelope),
-                    "{context}"
-                );
-            }
-            assert!(
-                unnumbered.iter().all(|it| is_stale(&run, it))
-                    || !numbered.iter().any(|it| is_stale(&run, it)),
-                "{context}"
-            );
-        }
-    }
 }

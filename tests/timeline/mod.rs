@@ -6,30 +6,43 @@ mod navigation;
 mod saving;
 mod undo_groups;
 
-use paxoscope::sim::Setup;
+use paxoscope::sim::{Envelope, MessageRelevance, Setup};
 use paxoscope::timeline::RunTree;
 
 use crate::common::random_run::Schedule;
 
 /// Returns a run of the default cluster after the comma-separated `actions`.
-fn run_after(actions: &str) -> RunTree {
+pub(crate) fn run_after(actions: &str) -> RunTree {
     let mut run = RunTree::new(Setup::default()).unwrap();
     apply_all(&mut run, actions);
     run
 }
 
-fn apply_all(run: &mut RunTree, actions: &str) {
+pub(crate) fn apply_all(run: &mut RunTree, actions: &str) {
     for line in actions.split(", ").filter(|line| !line.is_empty()) {
         run.apply_line(line)
             .unwrap_or_else(|error| panic!("{line}: {error}"));
     }
 }
 
-fn schedule_with_faults(seed: u64) -> Schedule {
+pub(crate) fn schedule_with_faults(seed: u64) -> Schedule {
     Schedule::new(seed, Schedule::FAULTS)
 }
 
-fn apply_random_action(run: &mut RunTree, schedule: &mut Schedule) {
+pub(crate) fn apply_random_action(run: &mut RunTree, schedule: &mut Schedule) {
     let action = schedule.next(run.world()).unwrap();
     run.apply(action).unwrap();
+}
+
+pub(crate) fn link(envelope: &Envelope) -> String {
+    format!("{}>{}", envelope.from, envelope.to)
+}
+
+pub(crate) fn envelopes(run: &RunTree) -> Vec<&Envelope> {
+    let messages = run.messages_in_flight();
+    messages.map(|message| message.envelope).collect()
+}
+
+pub(crate) fn is_stale(run: &RunTree, envelope: &Envelope) -> bool {
+    run.world().relevance_of(envelope) == MessageRelevance::Stale
 }

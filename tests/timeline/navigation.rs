@@ -238,3 +238,10 @@ fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
         }
     }
 }
+
+#[test]
+fn run_tree_can_be_shared_between_threads() {
+    let run = run_after("elect L0");
+    let step = std::thread::scope(|scope| scope.spawn(|| run.step_number()).join());
+    assert_eq!(step.unwrap(), 1);
+}

@@ -1,5 +1,6 @@
 //! Exam practice: one generated question after another, until every rule is mastered.
 
+use crate::app::digit_keys::DigitKeys;
 use crate::app::direction::CycleDirection;
 use crate::app::injection::NodeOperation;
 use crate::app::keymap::{Intent, KeyHint};
@@ -77,6 +78,7 @@ impl ExamScreen {
         RunScene {
             run: &self.run,
             view: self.question.view.clone(),
+            digit_keys: DigitKeys::default(),
             next_action: None,
             presentation: PresentationMode::Exam,
         }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use strum::VariantArray;
 
+use crate::app::digit_keys::DigitKeys;
 use crate::app::direction::CycleDirection;
 use crate::app::keymap::{Intent, KeyHint};
 use crate::app::library::ContentLibrary;
@@ -169,6 +170,7 @@ impl HomeScreen {
         RunViewModel::from(RunScene {
             run,
             view: view.clone(),
+            digit_keys: DigitKeys::default(),
             next_action: just_sent.map(|message| Action::Deliver(message.envelope.clone())),
             presentation: PresentationMode::Preview,
         })

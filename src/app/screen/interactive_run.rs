@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::app::digit_keys::DigitKeyCache;
 use crate::app::direction::CycleDirection;
 use crate::app::keymap::Intent;
 use crate::app::library::SavedRun;
@@ -23,6 +24,7 @@ pub(in crate::app) struct InteractiveRun {
     pub(super) view: ViewOptions,
     /// The earliest step that the user can rewind to.
     pub(super) first_step: u32,
+    digit_keys: DigitKeyCache,
 }
 
 /// A recorded state to move to.
@@ -50,7 +52,14 @@ impl InteractiveRun {
             first_step: tree.step_number(),
             tree,
             view,
+            digit_keys: DigitKeyCache::default(),
         }
+    }
+
+    /// Continues from `tree`, which must pass through the same first step.
+    pub(super) fn replace_tree(&mut self, tree: RunTree) {
+        self.tree = tree;
+        self.digit_keys = DigitKeyCache::default();
     }
 
     pub(super) fn is_past_first_step(&self) -> bool {
@@ -69,6 +78,7 @@ impl InteractiveRun {
         RunScene {
             run: &self.tree,
             view: self.view.clone(),
+            digit_keys: self.digit_keys.get_or_assign(&self.tree, &self.view),
             next_action,
             presentation,
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::app::digit_keys::DigitKeys;
 use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, NodeOperation};
 use crate::app::keymap::{Intent, KeyHint};
@@ -45,6 +46,8 @@ pub(in crate::app) enum OpenAttempt<'a> {
 pub struct LessonScreen {
     work: LearnerWork,
     frame_index: usize,
+    /// The digits of the current frame, for prompts and handouts.
+    digit_keys: DigitKeys,
     /// Whether the learner has ever reached the last frame.
     is_finished: bool,
     /// The titles of the pages whose saved work was set aside when the lesson was resumed.
@@ -102,6 +105,7 @@ impl LessonScreen {
     fn from_frames(frames: Vec<LessonFrame>) -> Self {
         Self {
             is_finished: frames.len() == 1,
+            digit_keys: DigitKeys::new(&frames[0].run, &frames[0].view),
             work: LearnerWork::new(frames),
             frame_index: 0,
             outdated_pages: BTreeSet::new(),
@@ -167,6 +171,8 @@ impl LessonScreen {
     /// Moves to frame `index`, clamped to the last frame.
     pub fn seek_to_frame(&mut self, index: usize) {
         self.frame_index = index.min(self.frames().len() - 1);
+        let run = self.work.run(self.frame_index);
+        self.digit_keys = DigitKeys::new(run, &self.current_frame().view);
         self.choice = None;
         self.is_finished |= self.is_at_last_frame();
         if self.current_frame().page > 1 {
@@ -207,6 +213,7 @@ impl LessonScreen {
         RunScene {
             run: self.work.run(self.frame_index),
             view: frame.view.clone(),
+            digit_keys: self.digit_keys.clone(),
             next_action: self.action_toward_next_frame().cloned(),
             presentation: PresentationMode::Lesson(frame),
         }

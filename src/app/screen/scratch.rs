@@ -50,7 +50,7 @@ impl ScratchScreen {
 
     /// Continues from `tree`, an earlier experiment that started in the same state.
     pub(super) fn with_run(mut self, tree: RunTree) -> Self {
-        self.play.change_run(|run| run.tree = tree);
+        self.play.change_run(|run| run.replace_tree(tree));
         self
     }
 

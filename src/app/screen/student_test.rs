@@ -2,6 +2,7 @@
 
 use std::sync::mpsc::Receiver;
 
+use crate::app::digit_keys::DigitKeys;
 use crate::coursework::student_test::{
     StudentCounterexample, StudentRole, TestStatus, TestVerdict,
 };
@@ -162,6 +163,7 @@ impl StudentTestScreen {
         RunScene {
             run: &self.run,
             view,
+            digit_keys: DigitKeys::default(),
             next_action: None,
             presentation: PresentationMode::StudentTest { student_processes },
         }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::narration::SpoilerLevel;
 use crate::protocol::MessageKind;
 use crate::sim::{Action, Envelope, MessageRelevance, World};
-use crate::timeline::{InFlightMessage, RunTree};
+use crate::timeline::InFlightMessage;
 
 use super::RunViewModel;
 use super::scene::{PresentationMode, RunScene, UserViewState};
@@ -92,7 +92,7 @@ impl VisibleMessages {
         let selected = scene.next_action.as_ref().and_then(Action::envelope);
         let is_new = |message: &MessageView| message.sent_at_step == scene.run.step_number();
         let mut messages = just_removed_messages(scene);
-        messages.extend(visible_in_flight_messages(scene.run, &scene.view, selected));
+        messages.extend(visible_in_flight_messages(scene, selected));
         if matches!(scene.presentation, PresentationMode::Preview) {
             messages.retain(is_new);
         }
@@ -250,20 +250,19 @@ fn just_removed_messages(scene: &RunScene<'_>) -> Vec<MessageView> {
 
 /// Returns the visible messages in flight. `selected` is included even if the list is truncated.
 fn visible_in_flight_messages(
-    run: &RunTree,
-    view: &ViewOptions,
+    scene: &RunScene<'_>,
     selected: Option<&Envelope>,
 ) -> Vec<MessageView> {
+    let RunScene { run, view, .. } = scene;
     let is_displayed = |message: &InFlightMessage<'_>| {
         let to = message.envelope.to;
         view.shows_message(message.envelope) && (view.shows_process(to) || run.world().is_up(to))
     };
     let displayed: Vec<_> = run.messages_in_flight().filter(is_displayed).collect();
     let middle = MAX_MESSAGES_AT_EACH_END..displayed.len().saturating_sub(MAX_MESSAGES_AT_EACH_END);
-    let digit_keys = run.digit_keys(view);
     let mut messages = Vec::new();
     for (index, message) in displayed.into_iter().enumerate() {
-        let digit = digit_keys.digit_of(message.envelope);
+        let digit = scene.digit_keys.digit_of(message.envelope);
         if digit.is_some() || !middle.contains(&index) {
             messages.push(MessageView::in_flight(message, digit, run.world()));
         }

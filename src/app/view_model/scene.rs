@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use crate::app::digit_keys::DigitKeys;
 use crate::lesson::LessonFrame;
 use crate::narration::{SpoilerLevel, ViewOptions, Wording};
 use crate::protocol::ProcessId;
@@ -12,6 +13,8 @@ use crate::timeline::RunTree;
 pub(in crate::app) struct RunScene<'a> {
     pub(in crate::app) run: &'a RunTree,
     pub(in crate::app) view: ViewOptions,
+    /// Empty on screens where the user can't pick a message.
+    pub(in crate::app) digit_keys: DigitKeys,
     /// The action that Space applies.
     pub(in crate::app) next_action: Option<Action>,
     pub(in crate::app) presentation: PresentationMode<'a>,

@@ -1,12 +1,11 @@
 //! The keys 1 to 9, each of which selects a message in flight.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use crate::narration::ViewOptions;
 use crate::sim::{Envelope, MessageRelevance, World};
-
-use super::message_queue::MessageQueue;
-use super::tree::NodeId;
+use crate::timeline::{NodeId, RunTree};
 
 /// Maximum number of states that are numbered at once. After a longer jump to a new state, the
 /// numbering starts afresh this many steps earlier.
@@ -21,18 +20,22 @@ const MAX_REPLAYED_STATES: usize = 100;
 pub struct DigitKeys([Option<Envelope>; 9]);
 
 impl DigitKeys {
+    /// Numbers the messages that `view` shows in the current state of `run`. This replays the
+    /// numbering of the preceding states; use a [`DigitKeyCache`] for a run that changes.
+    pub fn new(run: &RunTree, view: &ViewOptions) -> Self {
+        DigitKeyCache::default().get_or_assign(run, view)
+    }
+
     /// Returns the digit that selects `envelope`, from 1 to 9.
     pub fn digit_of(&self, envelope: &Envelope) -> Option<u8> {
         let mut digits = (1..).zip(&self.0);
         digits.find_map(|(digit, holder)| (holder.as_ref() == Some(envelope)).then_some(digit))
     }
 
-    /// Updates the digits for the next state, which has `world` and `queue`.
-    fn reassign(&mut self, queue: &MessageQueue, world: &World, view: &ViewOptions) {
-        let deliverable = || {
-            let envelopes = queue.oldest_first().map(|message| message.envelope);
-            envelopes.filter(|envelope| !world.is_held(envelope))
-        };
+    /// Updates the digits for the next state, which has `world` and the messages `in_flight`,
+    /// oldest first.
+    fn reassign(&mut self, in_flight: &[&Envelope], world: &World, view: &ViewOptions) {
+        let deliverable = || in_flight.iter().copied().filter(|it| !world.is_held(it));
         let is_stale =
             |envelope: &Envelope| world.relevance_of(envelope) == MessageRelevance::Stale;
         for key in &mut self.0 {
@@ -63,36 +66,43 @@ impl DigitKeys {
     }
 }
 
-/// The digits of the states that have been displayed in one view.
-#[derive(Clone, Debug, Default)]
-pub(super) struct DigitKeyCache {
+/// The digits of the states of one [`RunTree`] that have been displayed so far.
+///
+/// A state's digits follow from those of its parent, so a step numbers only one new state, and
+/// going back shows the same digits as before. They are assigned on first display, because most
+/// states of a long run are never displayed.
+#[derive(Debug, Default)]
+pub struct DigitKeyCache(RefCell<NumberedStates>);
+
+#[derive(Debug, Default)]
+struct NumberedStates {
     view: ViewOptions,
     by_node: BTreeMap<NodeId, DigitKeys>,
 }
 
 impl DigitKeyCache {
-    /// Returns the digits of the first of `states`, which is followed by its ancestors.
-    pub(super) fn get_or_assign<'a>(
-        &mut self,
-        view: &ViewOptions,
-        states: impl Iterator<Item = (NodeId, &'a MessageQueue, &'a World)>,
-    ) -> DigitKeys {
-        if self.view != *view {
-            self.view.clone_from(view);
-            self.by_node.clear();
+    /// Returns the digits of the current state of `run`, which must be the same tree in every call.
+    /// A different `view` starts the numbering afresh.
+    pub fn get_or_assign(&self, run: &RunTree, view: &ViewOptions) -> DigitKeys {
+        let mut numbered = self.0.borrow_mut();
+        if numbered.view != *view {
+            numbered.view.clone_from(view);
+            numbered.by_node.clear();
         }
         let mut digits = DigitKeys::default();
         let mut unnumbered = Vec::new();
-        for state @ (node, ..) in states.take(MAX_REPLAYED_STATES) {
-            if let Some(known) = self.by_node.get(&node) {
+        for (node, state) in run.past_states_newest_first().take(MAX_REPLAYED_STATES) {
+            if let Some(known) = numbered.by_node.get(&node) {
                 digits.clone_from(known);
                 break;
             }
-            unnumbered.push(state);
+            unnumbered.push((node, &state.world));
         }
-        for (node, queue, world) in unnumbered.into_iter().rev() {
-            digits.reassign(queue, world, view);
-            self.by_node.insert(node, digits.clone());
+        for (node, world) in unnumbered.into_iter().rev() {
+            let messages = run.messages_in_flight_at_node(node);
+            let in_flight: Vec<_> = messages.map(|message| message.envelope).collect();
+            digits.reassign(&in_flight, world, view);
+            numbered.by_node.insert(node, digits.clone());
         }
         digits
     }
