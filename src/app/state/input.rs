@@ -169,7 +169,7 @@ impl App {
             Intent::Wording => return self.toggle_plain_english(),
             Intent::NextPanel if has_panel => self.show_or_cycle_panel(CycleDirection::Next),
             Intent::PreviousPanel if has_panel => {
-                self.show_or_cycle_panel(CycleDirection::Previous)
+                self.show_or_cycle_panel(CycleDirection::Previous);
             }
             Intent::Maximize if has_panel => self.panel.toggle_maximized(),
             Intent::Up if is_panel_maximized => self.panel.scroll -= 1,
