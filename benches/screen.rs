@@ -11,7 +11,7 @@ use paxoscope::app::{App, Key, SandboxScreen};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
 use paxoscope::sim::CommandSubmissionMode;
-use paxoscope::timeline::suggested_action;
+use paxoscope::timeline::{RunTree, suggested_action};
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -23,8 +23,8 @@ fn main() {
     divan::main();
 }
 
-/// Returns a sandbox after `steps` steps of the default run, and then `keys`.
-fn sandbox(steps: u32, keys: &str) -> App {
+/// Returns the first `steps` steps of the default run.
+fn default_run(steps: u32) -> RunTree {
     let screen = SandboxScreen::new(Cluster::default()).expect("the cluster is valid");
     let mut run = screen.run_tree().clone();
     for _ in 0..steps {
@@ -32,6 +32,11 @@ fn sandbox(steps: u32, keys: &str) -> App {
         run.apply(action.expect("the run never ends"))
             .expect("the action is enabled");
     }
+    run
+}
+
+/// Returns a sandbox that shows `run`, after `keys`.
+fn sandbox(run: RunTree, keys: &str) -> App {
     let screen = SandboxScreen::from_run("Sandbox", run, ViewOptions::default());
     let mut app = App::with_screen(screen);
     for key in keys.split_whitespace() {
@@ -52,19 +57,23 @@ fn key_to_frame(bencher: Bencher<'_, '_>, mut app: App, key: Key) {
 
 #[divan::bench(args = RUN_LENGTHS, sample_count = 50, sample_size = 1)]
 fn step(bencher: Bencher<'_, '_>, steps: u32) {
-    key_to_frame(bencher, sandbox(steps, ""), Key::SPACE);
+    key_to_frame(bencher, sandbox(default_run(steps), ""), Key::SPACE);
 }
 
 #[divan::bench(args = RUN_LENGTHS, sample_count = 50, sample_size = 1)]
 fn step_back(bencher: Bencher<'_, '_>, steps: u32) {
-    key_to_frame(bencher, sandbox(steps, ""), Key::Left);
+    key_to_frame(bencher, sandbox(default_run(steps), ""), Key::Left);
 }
 
 /// Lands on a state that has never been displayed, far from any that has.
 #[divan::bench(args = RUN_LENGTHS, sample_count = 5, sample_size = 1)]
 fn jump_to_end(bencher: Bencher<'_, '_>, steps: u32) {
     let mut buf = Buffer::empty(SCREEN);
-    let at_start = || sandbox(steps, "home");
+    let at_start = || {
+        let mut run = default_run(steps);
+        run.jump_to_start();
+        sandbox(run, "")
+    };
     bencher.with_inputs(at_start).bench_local_refs(|app| {
         let effects = app.handle_key(Key::End);
         (
@@ -77,18 +86,18 @@ fn jump_to_end(bencher: Bencher<'_, '_>, steps: u32) {
 /// The replies of phase 1 carry every accepted pvalue, and the new leader proposes them all again.
 #[divan::bench(args = RUN_LENGTHS, sample_count = 10, sample_size = 1)]
 fn step_through_preemption(bencher: Bencher<'_, '_>, steps: u32) {
-    key_to_frame(bencher, sandbox(steps, "p enter"), Key::SPACE);
+    key_to_frame(bencher, sandbox(default_run(steps), "p enter"), Key::SPACE);
 }
 
 /// Cycles through all panels, so the slowest sample is that of the slowest panel.
 #[divan::bench(args = RUN_LENGTHS, sample_count = 12, sample_size = 1)]
 fn next_panel(bencher: Bencher<'_, '_>, steps: u32) {
-    key_to_frame(bencher, sandbox(steps, ""), Key::Tab);
+    key_to_frame(bencher, sandbox(default_run(steps), ""), Key::Tab);
 }
 
 /// A long run is serialized between keys, at most once per second.
 #[divan::bench(args = RUN_LENGTHS, sample_count = 10, sample_size = 1)]
 fn step_and_autosave(bencher: Bencher<'_, '_>, steps: u32) {
-    let mut app = sandbox(steps, "");
+    let mut app = sandbox(default_run(steps), "");
     bencher.bench_local(|| (app.handle_key(Key::SPACE), app.tick(Duration::from_secs(1))));
 }
