@@ -72,6 +72,11 @@ impl LessonFrame {
         }
     }
 
+    /// Returns `true` if the frame poses a question whose answer is not shown yet.
+    pub const fn is_awaiting_answer(&self) -> bool {
+        matches!(self.kind, FrameKind::Question(_))
+    }
+
     /// Returns the page's notes for the lecturer.
     pub fn speaker_notes(&self) -> Option<&str> {
         self.page_spec().notes.as_deref()

@@ -171,10 +171,8 @@ impl Session {
 
     /// Returns the frame of the lesson on top.
     pub(crate) fn frame(&self) -> &LessonFrame {
-        let Screen::Lesson(lesson) = self.app.top_screen() else {
-            panic!("no lesson is on top:\n{}", self.text())
-        };
-        lesson.current_frame()
+        let frame = self.app.top_screen().lesson_frame();
+        frame.unwrap_or_else(|| panic!("no lesson is on top:\n{}", self.text()))
     }
 
     /// Presses `key` `count` times.

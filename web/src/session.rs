@@ -12,7 +12,6 @@ use paxoscope::app::{
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
 use paxoscope::syntax::{Lesson, is_lesson_source};
-use paxoscope::timeline::scenario_from_run;
 use serde::Serialize;
 
 use crate::event::{Event, Layout, Startup};
@@ -302,20 +301,15 @@ fn link_to(screen: &Screen) -> Option<Link> {
         Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) => {
             Some(Link::File(screen.to_scenario()?.to_ron()))
         }
-        Screen::Lesson(lesson) => {
-            let frame = lesson.current_frame();
+        Screen::Lesson(_) | Screen::FaqAnswer(_) => {
+            let frame = screen.lesson_frame()?;
             let id = &frame.lesson.id;
             if built_in_lessons().iter().any(|lesson| lesson.id == *id) {
                 let (id, page) = (id.clone(), Some(frame.page));
                 return Some(Link::Lesson { id, page });
             }
             // The recipient doesn't have this lesson, but can still see its run.
-            let scenario = scenario_from_run(
-                &frame.run,
-                &screen.heading().title,
-                &frame.view.command_labels,
-            );
-            Some(Link::File(scenario.to_ron()))
+            Some(Link::File(screen.to_scenario()?.to_ron()))
         }
     }
 }

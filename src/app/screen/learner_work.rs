@@ -43,26 +43,26 @@ impl LearnerWork {
         }
     }
 
-    /// Replays the solutions and attempts in `saved`. Those that no longer fit the lesson are set
-    /// aside, and the titles of their pages are returned.
-    pub(super) fn restore(&mut self, saved: &LessonProgress) -> BTreeSet<String> {
-        let mut outdated = Vec::new();
+    /// Replays the solutions and attempts in `saved`, and sets aside those that no longer fit.
+    pub(super) fn restore(&mut self, saved: &LessonProgress) {
+        self.outdated.clone_from(&saved.outdated);
         // Solutions come first, because an experiment can start from one.
         for (page, lines) in &saved.solutions {
             match self.replay_solution(page, lines) {
                 Some((index, run)) => self.set_solution(index, run),
-                None => outdated.push(OutdatedAttempt::new(page, lines)),
+                None => self.set_aside(page, lines),
             }
         }
         for (position, lines) in &saved.attempts {
             match self.replay_attempt(position, lines) {
                 Some((index, attempt)) => _ = self.attempts.insert(index, attempt),
-                None => outdated.push(OutdatedAttempt::new(&position.page, lines)),
+                None => self.set_aside(&position.page, lines),
             }
         }
-        let pages = outdated.iter().map(|it| it.page.clone()).collect();
-        self.outdated = saved.outdated.iter().cloned().chain(outdated).collect();
-        pages
+    }
+
+    fn set_aside(&mut self, page: &str, lines: &[String]) {
+        self.outdated.insert(OutdatedAttempt::new(page, lines));
     }
 
     fn replay_solution(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {

@@ -1,6 +1,5 @@
 //! An open lesson: paging through its frames, and opening the screens that they link to.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::app::digit_keys::DigitKeys;
@@ -12,7 +11,6 @@ use crate::app::pickers::pseudocode_line_picker;
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
 use crate::lesson::{FrameKind, LessonFrame, LessonProgress, QuizChoice, lesson_frames};
-use crate::narration::join_with_and;
 use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen};
 use crate::timeline::RunTree;
@@ -50,11 +48,7 @@ pub struct LessonScreen {
     digit_keys: DigitKeys,
     /// Whether the learner has ever reached the last frame.
     is_finished: bool,
-    /// The titles of the pages whose saved work was set aside when the lesson was resumed.
-    outdated_pages: BTreeSet<String>,
     choice: Option<QuizSelection>,
-    /// Whether this is a single page from the FAQ, which closes at its end and is not saved.
-    is_faq_answer: bool,
     /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
 }
@@ -82,7 +76,7 @@ impl LessonScreen {
         let Some(progress) = progress else {
             return Ok(screen);
         };
-        screen.outdated_pages = screen.work.restore(progress);
+        screen.work.restore(progress);
         screen.is_finished |= progress.is_finished;
         if let Some(page) = screen.work.page_with_title(&progress.position.page) {
             screen.seek_to_frame(page.start + progress.position.offset.min(page.len() - 1));
@@ -90,43 +84,15 @@ impl LessonScreen {
         Ok(screen)
     }
 
-    /// Opens only `page` (1-based), skipping the frame that poses its question.
-    pub(in crate::app) fn for_faq_answer(lesson: &Lesson, page: usize) -> Result<Self, FileError> {
-        let mut frames = lesson_frames(&Arc::new(lesson.pruned_to_page(page - 1)))?;
-        frames.retain(|frame| {
-            frame.page == page && !(frame.page_spec().is_faq_entry() && frame.text.is_empty())
-        });
-        Ok(Self {
-            is_faq_answer: true,
-            ..Self::from_frames(frames)
-        })
-    }
-
-    fn from_frames(frames: Vec<LessonFrame>) -> Self {
+    pub(super) fn from_frames(frames: Vec<LessonFrame>) -> Self {
         Self {
             is_finished: frames.len() == 1,
             digit_keys: DigitKeys::new(&frames[0].run, &frames[0].view),
             work: LearnerWork::new(frames),
             frame_index: 0,
-            outdated_pages: BTreeSet::new(),
             choice: None,
-            is_faq_answer: false,
             bookmark: None,
         }
-    }
-
-    /// Returns what to tell the learner if some of their saved work could not be restored.
-    pub(in crate::app) fn outdated_work_notice(&self) -> Option<String> {
-        let titles = self
-            .outdated_pages
-            .iter()
-            .map(|title| format!("\"{title}\""));
-        (!self.outdated_pages.is_empty()).then(|| {
-            format!(
-                "The lesson has changed. Your steps on {} were set aside in the progress file.",
-                join_with_and(titles)
-            )
-        })
     }
 
     /// Returns all frames as the author wrote them.
@@ -137,10 +103,6 @@ impl LessonScreen {
     /// Returns the current frame, which shows the learner's solution if it follows a solved task.
     pub fn current_frame(&self) -> &LessonFrame {
         self.work.frame(self.frame_index)
-    }
-
-    pub(in crate::app) const fn is_faq_answer(&self) -> bool {
-        self.is_faq_answer
     }
 
     /// Returns the progress to save while `open` is on top of the lesson.
@@ -193,11 +155,6 @@ impl LessonScreen {
             self.bookmark = Some(self.frame_index);
             self.seek_to_frame(0);
         }
-    }
-
-    /// Returns `true` if the frame poses a question that has not been answered.
-    pub(in crate::app) fn is_awaiting_answer(&self) -> bool {
-        matches!(self.current_frame().kind, FrameKind::Question(_))
     }
 
     /// Returns the view model for printing the current frame.
@@ -261,19 +218,16 @@ impl LessonScreen {
         ScreenHeading {
             title: frame.page_spec().title.to_string(),
             lesson: lesson.title.to_string(),
-            position: if self.is_faq_answer {
-                String::new()
-            } else {
-                format!("{} of {}", frame.page, lesson.pages.len())
-            },
+            position: format!("{} of {}", frame.page, lesson.pages.len()),
         }
     }
 
-    pub(super) const fn quit_label(&self) -> &'static str {
-        if self.is_faq_answer { "return" } else { "home" }
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        self.key_hints_ending_with(KeyHint::labeled(Intent::Step, "done").available_if(false))
     }
 
-    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+    /// Returns the key hints, with `done` as the key that advances from the last frame.
+    pub(super) fn key_hints_ending_with(&self, done: KeyHint) -> Vec<KeyHint> {
         let frame = self.current_frame();
         let step = |label: &str| KeyHint::labeled(Intent::Step, label);
         let mut hints = match &frame.kind {
@@ -302,9 +256,7 @@ impl LessonScreen {
                 step("skip"),
                 KeyHint::labeled(Intent::Forward, "do the task"),
             ],
-            _ if self.is_at_last_frame() => {
-                vec![step("done").available_if(self.is_faq_answer)]
-            }
+            _ if self.is_at_last_frame() => vec![done],
             _ => vec![step(frame.next_label.as_deref().unwrap_or(
                 match self.action_toward_next_frame() {
                     Some(Action::Deliver(_)) => "deliver",
@@ -404,7 +356,7 @@ impl LessonScreen {
 
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
     /// the scratch run that was open when the user left the lesson.
-    pub(in crate::app) fn open_linked_screen(&mut self) -> UpdateResult {
+    pub(super) fn open_linked_screen(&mut self) -> UpdateResult {
         let frame = self.current_frame();
         let screen = match &frame.kind {
             FrameKind::Task(task) => {
@@ -459,9 +411,6 @@ impl LessonScreen {
     }
 
     fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
-        if index >= self.frames().len() && self.is_faq_answer {
-            return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)));
-        }
         if index >= self.frames().len() {
             return Err(InputError::AtLastPage);
         }
@@ -475,15 +424,9 @@ impl LessonScreen {
 
     fn go_to_previous_frame(&mut self) -> UpdateResult {
         let is_page_frame = |frame: &LessonFrame| !matches!(frame.kind, FrameKind::OpenScreen(_));
-        let Some(previous) = self.frames()[..self.frame_index]
-            .iter()
-            .rposition(is_page_frame)
-        else {
-            if self.is_faq_answer {
-                return Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)));
-            }
-            return Err(InputError::AtFirstPage);
-        };
+        let earlier = &self.frames()[..self.frame_index];
+        let previous = earlier.iter().rposition(is_page_frame);
+        let previous = previous.ok_or(InputError::AtFirstPage)?;
         self.seek_to_frame(previous);
         let Some(mut run) = self.work.solution(previous).cloned() else {
             return Ok(None);
@@ -524,7 +467,7 @@ impl LessonScreen {
         let Some(index) = direction.next_selection(self.selected_choice(), count) else {
             return Ok(None);
         };
-        if !self.is_awaiting_answer() {
+        if !self.current_frame().is_awaiting_answer() {
             return self.confirm_choice(index);
         }
         self.choice = Some(QuizSelection::Highlighted(index));

@@ -4,6 +4,7 @@ mod autoplay;
 mod build_paxos;
 mod demo;
 mod exam;
+mod faq_answer;
 mod free_play;
 mod home;
 mod interactive_run;
@@ -16,6 +17,7 @@ mod task;
 
 use std::time::Duration;
 
+use crate::lesson::LessonFrame;
 use crate::narration::HideableConcept;
 use crate::syntax::{LessonText, Scenario};
 use crate::timeline::scenario_from_run;
@@ -31,6 +33,7 @@ use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
 pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
 pub use demo::DemoScreen;
 pub use exam::ExamScreen;
+pub use faq_answer::FaqAnswerScreen;
 use free_play::FreePlay;
 pub use home::{HomeItem, HomeScreen};
 pub(super) use interactive_run::JumpDestination;
@@ -45,8 +48,10 @@ pub use task::TaskScreen;
 pub enum Screen {
     /// The main menu, at the bottom of the stack.
     Home(Box<HomeScreen>),
-    /// A lesson, the slides, or an answer from the FAQ.
+    /// A lesson or the slides.
     Lesson(Box<LessonScreen>),
+    /// An answer from the FAQ.
+    FaqAnswer(Box<FaqAnswerScreen>),
     /// The sandbox.
     Sandbox(Box<SandboxScreen>),
     /// Free play in a copy of the run on the screen below.
@@ -152,6 +157,7 @@ impl Screen {
     pub(super) fn run_scene(&self) -> Option<RunScene<'_>> {
         match self {
             Self::Lesson(lesson) => Some(lesson.run_scene()),
+            Self::FaqAnswer(answer) => Some(answer.page.run_scene()),
             Self::Sandbox(sandbox) => Some(sandbox.play.run_scene()),
             Self::Scratch(scratch) => Some(scratch.play.run_scene()),
             Self::Demo(demo) => Some(demo.run_scene()),
@@ -159,6 +165,15 @@ impl Screen {
             Self::Exam(exam) => Some(exam.run_scene()),
             Self::StudentTest(test) => Some(test.run_scene()),
             Self::Home(_) | Self::BuildPaxos(_) => None,
+        }
+    }
+
+    /// Returns the current frame of a lesson or an FAQ answer.
+    pub fn lesson_frame(&self) -> Option<&LessonFrame> {
+        match self {
+            Self::Lesson(lesson) => Some(lesson.current_frame()),
+            Self::FaqAnswer(answer) => Some(answer.page.current_frame()),
+            _ => None,
         }
     }
 
@@ -171,6 +186,7 @@ impl Screen {
         match self {
             Self::Home(_) => titled("Paxoscope"),
             Self::Lesson(lesson) => lesson.heading(),
+            Self::FaqAnswer(answer) => answer.heading(),
             Self::Sandbox(sandbox) => sandbox.play.heading(),
             Self::Scratch(scratch) => scratch.play.heading(),
             Self::Demo(demo) => demo.heading(),
@@ -185,6 +201,7 @@ impl Screen {
     pub fn text_panel(&self) -> Option<TextPanel> {
         match self {
             Self::Lesson(lesson) => Some(lesson.text_panel()),
+            Self::FaqAnswer(answer) => Some(answer.page.text_panel()),
             Self::Demo(demo) => Some(demo.text_panel()),
             Self::Task(task) => Some(task.text_panel()),
             Self::Exam(exam) => Some(exam.text_panel()),
@@ -199,6 +216,7 @@ impl Screen {
     pub fn capabilities(&self) -> ScreenCapabilities {
         match self {
             Self::Lesson(_)
+            | Self::FaqAnswer(_)
             | Self::Sandbox(_)
             | Self::Scratch(_)
             | Self::Demo(_)
@@ -232,10 +250,7 @@ impl Screen {
 
     /// Returns the panel tab that the screen's text is about, if any.
     pub(super) fn featured_panel_tab(&self) -> Option<PanelTab> {
-        let Self::Lesson(lesson) = self else {
-            return None;
-        };
-        let page = lesson.current_frame().page_spec();
+        let page = self.lesson_frame()?.page_spec();
         page.shows_costs.then_some(PanelTab::Costs)
     }
 
@@ -249,11 +264,9 @@ impl Screen {
 
     /// Returns the questions that the FAQ lists first.
     pub(super) fn related_questions(&self) -> &[LessonText] {
-        match self {
+        match self.lesson_frame() {
             // Before a vote, the suggestions could give the answer away.
-            Self::Lesson(lesson) if !lesson.is_awaiting_answer() => {
-                &lesson.current_frame().page_spec().related_questions
-            }
+            Some(frame) if !frame.is_awaiting_answer() => &frame.page_spec().related_questions,
             _ => &[],
         }
     }
@@ -275,7 +288,11 @@ impl Screen {
             Self::Demo(demo) => demo.is_playing(),
             Self::Task(task) => task.is_checking_solvability(),
             Self::StudentTest(test) => test.is_running(),
-            Self::Home(_) | Self::Lesson(_) | Self::BuildPaxos(_) | Self::Exam(_) => false,
+            Self::Home(_)
+            | Self::Lesson(_)
+            | Self::FaqAnswer(_)
+            | Self::BuildPaxos(_)
+            | Self::Exam(_) => false,
         }
     }
 
@@ -288,6 +305,7 @@ impl Screen {
             Self::Task(task) => task.advance_solvability_search(),
             Self::Home(_)
             | Self::Lesson(_)
+            | Self::FaqAnswer(_)
             | Self::BuildPaxos(_)
             | Self::Exam(_)
             | Self::StudentTest(_) => {}
@@ -349,6 +367,7 @@ impl Screen {
         match self {
             Self::Home(home) => home.handle_intent(intent, library),
             Self::Lesson(lesson) => lesson.handle_intent(intent),
+            Self::FaqAnswer(answer) => answer.update(|page| page.handle_intent(intent)),
             Self::Sandbox(sandbox) => sandbox.handle_intent(intent),
             Self::Scratch(scratch) => scratch.handle_intent(intent),
             Self::Demo(demo) => demo.handle_intent(intent),
@@ -362,6 +381,7 @@ impl Screen {
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.handle_event(event),
+            Self::FaqAnswer(answer) => answer.update(|page| page.handle_event(event)),
             Self::Sandbox(sandbox) => sandbox.play.handle_event(event),
             Self::Scratch(scratch) => scratch.handle_event(event),
             Self::Demo(demo) => demo.handle_event(event),
@@ -378,6 +398,15 @@ impl Screen {
         }
     }
 
+    /// Starts the screen, which may open another one on top of it.
+    pub(super) fn on_opened(&mut self) -> UpdateResult {
+        match self {
+            Self::Lesson(lesson) => lesson.open_linked_screen(),
+            Self::FaqAnswer(answer) => answer.update(LessonScreen::open_linked_screen),
+            _ => Ok(None),
+        }
+    }
+
     /// Resumes the screen after the screen or overlay on top of it has closed with `attempt`.
     pub(super) fn on_child_closed(
         &mut self,
@@ -386,6 +415,7 @@ impl Screen {
     ) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.on_child_closed(exit, attempt),
+            Self::FaqAnswer(answer) => answer.update(|page| page.on_child_closed(exit, attempt)),
             _ => Ok(None),
         }
     }
@@ -413,7 +443,7 @@ impl Screen {
         library: &ContentLibrary,
     ) -> Vec<Vec<KeyHint>> {
         let return_label = match below {
-            Some(Self::Lesson(_)) => "back to lesson",
+            Some(Self::Lesson(_) | Self::FaqAnswer(_)) => "back to lesson",
             Some(Self::Task(_)) => "back to task",
             Some(Self::Demo(_)) => "back to demo",
             _ => "return",
@@ -427,7 +457,8 @@ impl Screen {
             }
             Self::Demo(demo) => (demo.key_hints(), "return"),
             Self::Home(home) => (home.key_hints(library), "quit"),
-            Self::Lesson(lesson) => (lesson.key_hints(), lesson.quit_label()),
+            Self::Lesson(lesson) => (lesson.key_hints(), "home"),
+            Self::FaqAnswer(answer) => (answer.key_hints(), "return"),
             Self::Task(task) => (task.key_hints(), "return"),
             Self::BuildPaxos(exercise) => (exercise.key_hints(), "leave"),
             Self::Exam(exam) => (exam.key_hints(), "leave"),

@@ -3,12 +3,14 @@
 //! Screens don't track their changes, and don't know their files. [`App::save`] compares the
 //! current activity with its document after each input, once a second, and before it is left.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::app::library::ContentLibrary;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
 use crate::app::screen::LessonScreen;
 use crate::lesson::LessonProgress;
+use crate::narration::join_with_and;
 use crate::syntax::{FileError, Lesson, Scenario};
 
 use super::screen_stack::Activity;
@@ -47,6 +49,19 @@ impl ResumedLesson {
     pub fn at_first_page(mut self) -> Self {
         self.screen.bookmark_and_show_first_page();
         self
+    }
+
+    /// Returns what to tell the learner if some of their work was set aside on resuming.
+    pub(super) fn outdated_work_notice(&self) -> Option<String> {
+        let outdated = self.screen.progress_with(None).outdated;
+        let newly_outdated = outdated.difference(&self.base.as_ref()?.outdated);
+        let titles: BTreeSet<_> = newly_outdated
+            .map(|it| format!("\"{}\"", it.page))
+            .collect();
+        (!titles.is_empty()).then(|| {
+            let titles = join_with_and(titles);
+            format!("The lesson has changed. Your steps on {titles} were set aside in the progress file.")
+        })
     }
 
     pub(super) fn document(&self) -> Document {

@@ -7,7 +7,8 @@ use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
 use crate::app::panel::PanelTab;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
 use crate::app::screen::{
-    DemoScreen, ExamScreen, HomeItem, HomeScreen, LessonScreen, SandboxScreen, Screen,
+    DemoScreen, ExamScreen, FaqAnswerScreen, HomeItem, HomeScreen, LessonScreen, SandboxScreen,
+    Screen,
 };
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
 use crate::coursework::exam::PracticeHistory;
@@ -128,7 +129,8 @@ impl App {
                 self.start_lesson(ResumedLesson::new(&lesson, &self.library)?.at_first_page())
             }
             AppEvent::OpenFaqAnswer(lesson, page) => {
-                self.open_screen(LessonScreen::for_faq_answer(&lesson, page)?.into())
+                let answer = FaqAnswerScreen::new(&lesson, page)?;
+                self.open_screen(Screen::FaqAnswer(Box::new(answer)))
             }
             AppEvent::OpenExam => {
                 let exam = ExamScreen::new(self.saved_or_new_exam_history());
@@ -177,6 +179,7 @@ impl App {
     }
 
     fn start_lesson(&mut self, lesson: ResumedLesson) -> UpdateResult {
+        self.notice = lesson.outdated_work_notice();
         let document = lesson.document();
         self.start_activity(lesson.screen.into(), document)
     }
@@ -194,13 +197,7 @@ impl App {
         }
         self.screens.push(screen, document);
         self.show_costs_in_timed_mode();
-        let Screen::Lesson(lesson) = self.screens.top_mut() else {
-            return Ok(None);
-        };
-        if let Some(notice) = lesson.outdated_work_notice() {
-            self.notice = Some(notice);
-        }
-        lesson.open_linked_screen()
+        self.top_screen_mut().on_opened()
     }
 
     fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
@@ -245,9 +242,7 @@ impl App {
     /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
     fn select_home_item_for(&mut self, screen: &Screen) {
         let item = match screen {
-            Screen::Lesson(lesson) if !lesson.is_faq_answer() => {
-                HomeItem::for_lesson(&lesson.current_frame().lesson)
-            }
+            Screen::Lesson(lesson) => HomeItem::for_lesson(&lesson.current_frame().lesson),
             Screen::Sandbox(_) => HomeItem::Sandbox,
             _ => return,
         };
