@@ -32,6 +32,7 @@ enum QuizSelection {
 }
 
 /// The learner's run on a screen that a lesson has opened.
+#[derive(Clone, Copy)]
 pub(in crate::app) enum OpenAttempt<'a> {
     /// An attempt at the frame's task. It is kept when the screen closes.
     Task(&'a RunTree),
