@@ -85,7 +85,7 @@ impl<'a> RunWidget<'a> {
             }
             (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => PanelSpaceRequest::Required,
             (Some(Overlay::FaultMenu(_)), _) if has_side_column => PanelSpaceRequest::Required,
-            _ if !self.app.top_screen().capabilities().has_panel => PanelSpaceRequest::Hidden,
+            _ if !self.app.top_screen().has_interactive_run() => PanelSpaceRequest::Hidden,
             (_, PanelSize::Maximized) => PanelSpaceRequest::Maximized,
             (_, PanelSize::Open) => PanelSpaceRequest::Required,
             // Keep slides and simplified views uncluttered.

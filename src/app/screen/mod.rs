@@ -68,17 +68,6 @@ pub enum Screen {
     StudentTest(Box<StudentTestScreen>),
 }
 
-/// The features that the app adds to a screen.
-#[derive(Clone, Copy, Default)]
-pub struct ScreenCapabilities {
-    /// Whether the tabbed panel can be opened, and a click on a node inspects it there.
-    pub has_panel: bool,
-    /// Whether faults can be injected, into the run itself or into a copy of it.
-    pub accepts_injections: bool,
-    /// Whether the next message's wire is animated after a step.
-    pub animates_steps: bool,
-}
-
 /// The left and right parts of the header line.
 #[derive(Default)]
 pub struct ScreenHeading {
@@ -212,24 +201,13 @@ impl Screen {
         }
     }
 
-    /// Returns the features that the app adds to this screen.
-    pub fn capabilities(&self) -> ScreenCapabilities {
-        match self {
-            Self::Lesson(_)
-            | Self::FaqAnswer(_)
-            | Self::Sandbox(_)
-            | Self::Scratch(_)
-            | Self::Demo(_)
-            | Self::Task(_) => ScreenCapabilities {
-                has_panel: true,
-                accepts_injections: true,
-                animates_steps: true,
-            },
-            // The run of an exam question or a counterexample is only an illustration.
-            Self::Home(_) | Self::BuildPaxos(_) | Self::Exam(_) | Self::StudentTest(_) => {
-                ScreenCapabilities::default()
-            }
-        }
+    /// Returns `true` if the user can inspect the screen's run in the panel and inject faults. The
+    /// run of an exam question or a student's counterexample is only an illustration.
+    pub const fn has_interactive_run(&self) -> bool {
+        !matches!(
+            self,
+            Self::Home(_) | Self::BuildPaxos(_) | Self::Exam(_) | Self::StudentTest(_)
+        )
     }
 
     /// Returns the user's `preferences`, overridden where the screen needs to show more.

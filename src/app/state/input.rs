@@ -85,7 +85,7 @@ impl App {
 
     fn animated_step_number(&self) -> Option<u32> {
         let screen = self.top_screen();
-        if !screen.capabilities().animates_steps {
+        if !screen.has_interactive_run() {
             return None;
         }
         Some(screen.run_scene()?.run.step_number())
@@ -130,7 +130,7 @@ impl App {
         }
         match target {
             ClickTarget::Message(envelope) => Some(ScreenEvent::Deliver(envelope.clone()).into()),
-            ClickTarget::Node(process) if self.top_screen().capabilities().has_panel => {
+            ClickTarget::Node(process) if self.top_screen().has_interactive_run() => {
                 Some(AppEvent::Inspect(*process))
             }
             ClickTarget::Tab(tab) => {
@@ -143,7 +143,7 @@ impl App {
 
     fn reject_unbound_key(&mut self, key: Key) -> InputError {
         let starts_node_name = matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'));
-        if starts_node_name && self.top_screen().capabilities().accepts_injections {
+        if starts_node_name && self.top_screen().has_interactive_run() {
             self.trailing_key = Some(KeyToIgnore::Digit);
             return InputError::NodeWithoutAction;
         }
@@ -159,7 +159,7 @@ impl App {
 
     /// Handles the intents that don't concern the screen's contents, and passes on the rest.
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
-        let has_panel = self.top_screen().capabilities().has_panel;
+        let has_panel = self.top_screen().has_interactive_run();
         let is_panel_maximized = has_panel && self.panel.size == PanelSize::Maximized;
         match intent {
             Intent::Help => self.overlay = Some(self.top_screen().help_overlay()),
@@ -208,7 +208,7 @@ impl App {
     fn faq_overlay(&self) -> Overlay {
         let screen = self.top_screen();
         // The questions about the current run inject faults into it.
-        let accepts_injections = screen.capabilities().accepts_injections;
+        let accepts_injections = screen.has_interactive_run();
         let model = self.view_model().filter(|_| accepts_injections);
         let suggested = screen.related_questions();
         Overlay::Picker(faq_picker(&self.library, model.as_ref(), suggested))

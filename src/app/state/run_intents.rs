@@ -20,7 +20,7 @@ impl App {
         intent: Intent,
     ) -> Result<Option<AppEvent>, InputError> {
         let screen = self.top_screen();
-        if !screen.capabilities().accepts_injections {
+        if !screen.has_interactive_run() {
             return Ok(None);
         }
         // Built on demand, because stepping doesn't need it.
