@@ -41,10 +41,10 @@ pub(super) fn faq_picker(
     let mut entries: Vec<PickerEntry> = related
         .map(|answer| answer.entry.with_group(CURRENT_PAGE_GROUP))
         .collect();
-    entries.extend(model.into_iter().flat_map(current_run_questions));
+    entries.extend(model.into_iter().flat_map(current_run_question_entries));
     entries.extend(group_into_topic_folders(others));
     entries.extend(model.into_iter().flat_map(reachability_questions));
-    Picker::new("Questions: type a keyword, or browse", entries).with_filter()
+    Picker::new("Questions: type a keyword, or browse", entries).with_filtering_enabled()
 }
 
 /// A lesson page that answers a question.
@@ -97,7 +97,7 @@ fn group_into_topic_folders(mut answers: Vec<FaqAnswer<'_>>) -> Vec<PickerEntry>
     entries
 }
 
-fn current_run_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
+fn current_run_question_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let experiment = |question: &str, keywords: &str, injection| {
         PickerEntry::new(question, ScreenEvent::Inject(injection).into())
             .with_detail("Enter tries it on this run. Space then shows what happens next.")

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::lesson::linked_pseudocode;
+use crate::lesson::pseudocode_with_lesson_links;
 use crate::protocol::{Bug, ProtocolConfig};
 use crate::sim::{Action, OptionChange, SetChange};
 use crate::syntax::{Lesson, LessonTrack};
@@ -82,14 +82,14 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
             .with_detail(bug.help_text())
             .with_keywords(bug.help_text())
     });
-    Picker::new("Turn a bug on or off", entries.collect()).with_filter()
+    Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
 }
 
 /// Returns a picker of pseudocode lines. Each links to the lesson page that shows why it is needed.
 pub(super) fn pseudocode_line_picker(run: &RunTree) -> Picker {
     let mut role = "";
     let mut entries = Vec::new();
-    for line in linked_pseudocode(&run.world().context().config) {
+    for line in pseudocode_with_lesson_links(&run.world().context().config) {
         let Some((lesson, page)) = line.linked_page() else {
             role = line.text;
             continue;

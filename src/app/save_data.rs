@@ -95,7 +95,7 @@ impl Document {
     }
 
     /// Makes `data` the current version. If that is a change, returns the document to save.
-    pub(super) fn commit(&mut self, data: SaveData) -> Option<Self> {
+    pub(super) fn update_if_changed(&mut self, data: SaveData) -> Option<Self> {
         if data == self.current {
             return None;
         }

@@ -34,7 +34,7 @@ impl SearchNode {
     fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
         let mut next = self.clone();
         let events = next.state.apply(action).ok()?;
-        next.budget = self.budget.spend(action.kind());
+        next.budget = self.budget.after_spending(action.kind());
         Some((next, events))
     }
 }
@@ -152,8 +152,8 @@ impl BreadthFirstSearch {
     }
 
     /// Returns the caveats that apply if the outcome is [`SearchOutcome::Exhausted`].
-    pub fn assumptions(&self) -> UnreachabilityCaveats {
-        self.query.replica_assumptions(&self.start)
+    pub fn unreachability_caveats(&self) -> UnreachabilityCaveats {
+        self.query.unreachability_caveats(&self.start)
     }
 
     fn current_node_id(&self) -> NodeId {
@@ -177,7 +177,7 @@ impl BreadthFirstSearch {
         let mut actions: Vec<Action> = budget
             .allowed_kinds()
             .flat_map(|kind| state.world.enabled_actions_of_kind(kind))
-            .filter(|action| !self.is_blocked(action))
+            .filter(|action| !self.delivers_blocked_message_kind(action))
             .collect();
         actions.reverse();
         self.untried_actions = actions;
@@ -204,7 +204,7 @@ impl BreadthFirstSearch {
         }
     }
 
-    fn is_blocked(&self, action: &Action) -> bool {
+    fn delivers_blocked_message_kind(&self, action: &Action) -> bool {
         matches!(action, Action::Deliver(envelope)
             if self.blocked_kinds.contains(&envelope.message.kind()))
     }

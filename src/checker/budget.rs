@@ -59,7 +59,7 @@ impl Budget {
 
     /// Returns the budget that is left after one action of `kind`.
     #[must_use]
-    pub(super) fn spend(self, kind: ActionKind) -> Self {
+    pub(super) fn after_spending(self, kind: ActionKind) -> Self {
         let remaining = self
             .remaining_of_kind(kind)
             .map(|count| count.saturating_sub(1));
@@ -76,9 +76,9 @@ mod tests {
         let budget = Budget::default()
             .with_limit(ActionKind::Drop, Some(1))
             .with_limit(ActionKind::Crash, None)
-            .spend(ActionKind::Drop)
-            .spend(ActionKind::Crash)
-            .spend(ActionKind::Elect);
+            .after_spending(ActionKind::Drop)
+            .after_spending(ActionKind::Crash)
+            .after_spending(ActionKind::Elect);
         assert!(!budget.allows(ActionKind::Drop));
         assert!(!budget.allows(ActionKind::Elect));
         assert_eq!(budget.remaining_of_kind(ActionKind::Crash), None);

@@ -168,7 +168,7 @@ impl Query {
         }
     }
 
-    pub(super) fn replica_assumptions(&self, start: &State) -> UnreachabilityCaveats {
+    pub(super) fn unreachability_caveats(&self, start: &State) -> UnreachabilityCaveats {
         let mut clients = start.world.clients().iter();
         let has_pending_request = clients.any(|client| !client.state.pending.is_empty());
         let has_requests = has_pending_request || self.max_requests(start) > 0;

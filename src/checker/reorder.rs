@@ -82,7 +82,7 @@ fn readability_penalty(schedule: &[&Action]) -> usize {
 }
 
 fn context_switch_penalty(previous: &Action, next: &Action) -> usize {
-    let mut cost = match (ballot_owner(previous), ballot_owner(next)) {
+    let mut cost = match (leader_of_action(previous), leader_of_action(next)) {
         (Some(before), Some(after)) if before != after => OTHER_LEADER_COST,
         (Some(_), None) | (None, Some(_)) => TO_OR_FROM_LEADER_COST,
         _ => 0,
@@ -101,7 +101,7 @@ fn context_switch_penalty(previous: &Action, next: &Action) -> usize {
 }
 
 /// Returns the leader whose ballot `action` concerns, if any.
-fn ballot_owner(action: &Action) -> Option<LeaderId> {
+fn leader_of_action(action: &Action) -> Option<LeaderId> {
     match action {
         Action::StartElection(leader) | Action::Timeout(leader) | Action::Ping(leader) => {
             Some(*leader)

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use crate::app::{BuildPaxosScreen, Screen};
 
-use super::options::DisplayFlags;
+use super::display_flags::DisplayFlags;
 use super::output::CliError;
 use super::{interactive, load};
 

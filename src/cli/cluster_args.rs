@@ -35,7 +35,7 @@ pub(crate) struct ClusterArgs {
 impl ClusterArgs {
     pub(crate) fn cluster(&self) -> Cluster {
         if let Some(servers) = self.servers {
-            return Cluster::colocated(servers, self.clients);
+            return Cluster::new_colocated(servers, self.clients);
         }
         Cluster {
             acceptors: self.acceptors,

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::app::App;
 use crate::coursework::exam::{Difficulty, ExamSheet};
 
-use super::options::DisplayFlags;
+use super::display_flags::DisplayFlags;
 use super::output::{self, CliError};
 use super::{interactive, load};
 

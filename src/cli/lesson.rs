@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use crate::app::ResumedLesson;
 use crate::lesson::split_page_suffix;
 
-use super::options::DisplayFlags;
+use super::display_flags::DisplayFlags;
 use super::output::{self, CliError};
 use super::{interactive, load, speaker_notes};
 
@@ -41,7 +41,10 @@ pub(crate) fn run_lesson_command(
     open_lesson(id, page, options)
 }
 
-pub(crate) fn open_slides(args: &SlidesArgs, options: &DisplayFlags) -> Result<ExitCode, CliError> {
+pub(crate) fn open_built_in_slides(
+    args: &SlidesArgs,
+    options: &DisplayFlags,
+) -> Result<ExitCode, CliError> {
     open_lesson("slides", Some(args.slide.into()), options)
 }
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use crate::app::LessonScreen;
-use crate::lesson::{FrameKind, LessonFrame, QuizChoice, linked_pseudocode};
+use crate::lesson::{FrameKind, LessonFrame, QuizChoice, pseudocode_with_lesson_links};
 use crate::sim::World;
 use crate::sim::format::format_count;
 use crate::syntax::{Emphasis, LinkedScreen, Paragraph, parse_markdown};
@@ -186,7 +186,7 @@ fn has_only_vertical_lines(row: &str) -> bool {
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.
 fn pseudocode_text_with_lesson_titles(world: &World) -> String {
     let mut text = String::new();
-    for line in linked_pseudocode(&world.context().config) {
+    for line in pseudocode_with_lesson_links(&world.context().config) {
         text += &match line.linked_page() {
             Some((lesson, _)) => format!("  {:<50} {}\n", line.text, lesson.title),
             None => format!("\n{}\n", line.text),

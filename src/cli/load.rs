@@ -66,7 +66,7 @@ pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Screen, Option<FileError
         let text = input::read_text(path)?;
         if !is_lesson_source(&text) {
             let file = input::display_path(path);
-            let (mut screen, error) = SandboxScreen::load_scenario(&file, &text)?;
+            let (mut screen, error) = SandboxScreen::from_scenario_text(&file, &text)?;
             if Scenario::parse(&file, &text)?.at.is_none() {
                 screen.jump_to_step(screen.run_tree().branch_length());
             }

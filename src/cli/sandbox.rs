@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use crate::app::SandboxScreen;
 
 use super::cluster_args::ClusterArgs;
-use super::options::DisplayFlags;
+use super::display_flags::DisplayFlags;
 use super::output::{CliError, print_error};
 use super::{input, interactive, load};
 
@@ -21,7 +21,7 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     let screen = match &args.file {
-        Some(path) => load_run_file(path)?,
+        Some(path) => load_sandbox_from_file(path)?,
         None => SandboxScreen::new(args.cluster.cluster())?,
     };
     interactive::run_app(
@@ -32,9 +32,9 @@ pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliEr
 }
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
-fn load_run_file(path: &Path) -> Result<SandboxScreen, CliError> {
+fn load_sandbox_from_file(path: &Path) -> Result<SandboxScreen, CliError> {
     let text = input::read_text(path)?;
-    let (screen, error) = SandboxScreen::load_scenario(&input::display_path(path), &text)?;
+    let (screen, error) = SandboxScreen::from_scenario_text(&input::display_path(path), &text)?;
     if let Some(error) = error {
         print_error(&error.to_string());
     }

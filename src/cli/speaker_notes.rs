@@ -38,7 +38,7 @@ fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
         let paragraph = Paragraph::new(text).wrap(Wrap::default());
         terminal.draw(|frame| frame.render_widget(paragraph, frame.area()))?;
         // Any other key was probably meant for the main window.
-        if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = terminal::next_key(POLL_INTERVAL)?
+        if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = terminal::poll_key(POLL_INTERVAL)?
         {
             return Ok(());
         }

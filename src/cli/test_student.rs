@@ -21,10 +21,10 @@ use crate::coursework::student_test::{
     DEFAULT_RUNS, ProgramError, StudentRole, TestPlan, TestProgress, TestVerdict, test_program,
 };
 
+use super::display_flags::DisplayFlags;
 use super::input;
 use super::interactive::run_app;
 use super::load::load_library;
-use super::options::DisplayFlags;
 use super::output::{self, CliError, write_new_file};
 use super::progress_line::ProgressLine;
 use driver::Driver;
@@ -68,7 +68,7 @@ pub(crate) struct Args {
 /// Runs `paxoscope test`.
 pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     if args.once {
-        return test_once(args);
+        return test_and_print_verdict(args);
     }
     let is_template = !args.file.exists();
     if is_template {
@@ -76,7 +76,7 @@ pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliEr
     }
     let tested = args.clone();
     let (watcher, updates) = Watcher::start(args.file.clone(), move |canceled, on_progress| {
-        test_file(&tested, canceled, on_progress)
+        test_student_file(&tested, canceled, on_progress)
     });
     if options.is_plain() {
         // Plain mode prints only after input, so it couldn't show a verdict that arrives later.
@@ -101,7 +101,7 @@ fn starter_template(args: &Args) -> &'static str {
 }
 
 /// Starts a driver for the file, and tests its roles until `canceled` is set.
-fn test_file(
+fn test_student_file(
     args: &Args,
     canceled: Arc<AtomicBool>,
     on_progress: &mut dyn FnMut(TestProgress),
@@ -125,9 +125,9 @@ fn test_file(
     test_program(&mut driver, &plan, on_progress)
 }
 
-fn test_once(args: &Args) -> Result<ExitCode, CliError> {
+fn test_and_print_verdict(args: &Args) -> Result<ExitCode, CliError> {
     let mut progress = ProgressLine::new();
-    let outcome = test_file(args, Arc::default(), &mut |update| progress.update(update));
+    let outcome = test_student_file(args, Arc::default(), &mut |update| progress.update(update));
     drop(progress);
     match outcome {
         Ok(TestVerdict::Passed(pass)) => {

@@ -51,11 +51,13 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, Field
             PageStart::SameAs(_) => {
                 let Some(parent) = lesson.continued_page_index(index) else {
                     let message = "`SameAs` needs the title of an earlier page";
-                    return Err(path.field("start").error(message));
+                    return Err(path.join_field("start").error(message));
                 };
                 pages[parent].start.clone()
             }
-            PageStart::NewRun(run) => start_run(&path.field("start"), run.run_setup(), &run.setup)?,
+            PageStart::NewRun(run) => {
+                start_run(&path.join_field("start"), run.run_setup(), &run.setup)?
+            }
         };
         let compiled = compile_page(&path, page, &inherited)?;
         for run in compiled.parts.iter().chain([&compiled.end]) {
@@ -77,7 +79,7 @@ fn start_run(
     actions: &[LessonText],
 ) -> Result<RunTree, FieldError> {
     let run = RunTree::new(setup).map_err(|error| path.error(error))?;
-    run_after_action_lines(&path.field("setup"), &run, actions)
+    run_after_action_lines(&path.join_field("setup"), &run, actions)
 }
 
 fn compile_page(
@@ -85,9 +87,9 @@ fn compile_page(
     page: &Page,
     inherited: &RunTree,
 ) -> Result<CompiledPage, FieldError> {
-    let start = run_after_action_lines(&path.field("setup"), inherited, &page.setup)?;
-    let path = path.field("kind");
-    let apply = |actions| run_after_action_lines(&path.field("actions"), &start, actions);
+    let start = run_after_action_lines(&path.join_field("setup"), inherited, &page.setup)?;
+    let path = path.join_field("kind");
+    let apply = |actions| run_after_action_lines(&path.join_field("actions"), &start, actions);
     let (end, parts) = match &page.kind {
         PageKind::Text => (start.clone(), Vec::new()),
         PageKind::Walkthrough { actions, .. } => (apply(actions)?, Vec::new()),
@@ -95,13 +97,15 @@ fn compile_page(
         PageKind::Task(task) => (replay_solution(&path, task, &start)?, Vec::new()),
         PageKind::Demo { actions, stages } => {
             let end = apply(actions)?;
-            let runs = run_stages(&path.field("stages"), &end, stages)?;
+            let runs = run_stages(&path.join_field("stages"), &end, stages)?;
             (end, runs)
         }
         PageKind::Comparison { alternatives, then } => {
-            let runs = run_alternatives(&path.field("alternatives"), &start, alternatives)?;
+            let runs = run_alternatives(&path.join_field("alternatives"), &start, alternatives)?;
             let continued = match then {
-                Some(name) => alternative_index_by_name(&path.field("then"), alternatives, name)?,
+                Some(name) => {
+                    alternative_index_by_name(&path.join_field("then"), alternatives, name)?
+                }
                 None => 0,
             };
             (runs[continued].clone(), runs)
@@ -123,7 +127,7 @@ fn run_stages(
 ) -> Result<Vec<RunTree>, FieldError> {
     let mut runs = Vec::new();
     for (index, stage) in stages.iter().enumerate() {
-        let path = path.index(index).field("actions");
+        let path = path.join_index(index).join_field("actions");
         let previous = runs.last().unwrap_or(start);
         runs.push(run_after_action_lines(&path, previous, &stage.actions)?);
     }
@@ -141,7 +145,7 @@ fn run_alternatives(
     }
     let mut runs = Vec::new();
     for (index, alternative) in alternatives.iter().enumerate() {
-        let path = path.index(index).field("actions");
+        let path = path.join_index(index).join_field("actions");
         runs.push(run_after_action_lines(&path, start, &alternative.actions)?);
     }
     Ok(runs)
@@ -175,10 +179,10 @@ fn run_after_action_lines(
     for (index, line) in lines.iter().enumerate() {
         if let Err(error) = apply_action_line(&mut run, line) {
             let message = format!("action {}, `{line}`: {error}", index + 1);
-            return Err(path.index(index).error(message));
+            return Err(path.join_index(index).error(message));
         }
         if run.step_number() as usize > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps_error(&path.index(index)));
+            return Err(too_many_steps_error(&path.join_index(index)));
         }
     }
     Ok(run)

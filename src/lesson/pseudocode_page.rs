@@ -33,7 +33,7 @@ impl LinkedCodeLine {
 
 /// Returns the pseudocode of every role as it reads under `config`, including lines that `config`
 /// never executes.
-pub fn linked_pseudocode(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
+pub fn pseudocode_with_lesson_links(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
     let mut lines = Vec::new();
     for listing in LISTINGS {
         let Some(title) = listing.title else { continue };
@@ -65,7 +65,7 @@ mod tests {
             let track = line.linked_page().and_then(|(lesson, _)| lesson.track);
             matches!(track, Some(LessonTrack::Course | LessonTrack::Implement))
         };
-        let mut broken = linked_pseudocode(&ProtocolConfig::default());
+        let mut broken = pseudocode_with_lesson_links(&ProtocolConfig::default());
         broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));
         assert!(broken.is_empty(), "{broken:#?}");
     }

@@ -49,7 +49,7 @@ impl Task {
 
     /// Returns the steps taken since the start of the task, in order.
     pub fn steps_taken<'a>(&self, run: &'a RunTree) -> Vec<&'a Step> {
-        let steps = run.steps_since(self.start).unwrap_or_default();
+        let steps = run.steps_since_node(self.start).unwrap_or_default();
         steps.into_iter().map(|(_, step)| step).collect()
     }
 
@@ -92,7 +92,10 @@ impl Task {
             let limit = self.search_limit_for_kind(kind, &summary, run.world());
             budget = budget.with_limit(kind, limit.and_then(|times| times.try_into().ok()));
         }
-        let start = run.state().clone().with_workload(self.requests_left(run));
+        let start = run
+            .state()
+            .clone()
+            .with_workload(self.unissued_solution_requests(run));
         solver::new_goal_search(&start, &self.rules.goal, budget)
             .with_blocked_kinds(self.hidden_messages.clone())
     }
@@ -153,7 +156,7 @@ impl Task {
     }
 
     /// Returns the requests of the solution, less one for each that the learner has issued.
-    fn requests_left(&self, run: &RunTree) -> Vec<ClientRequest> {
+    fn unissued_solution_requests(&self, run: &RunTree) -> Vec<ClientRequest> {
         let mut left: Vec<&Action> = self.solution.iter().collect();
         for step in self.steps_taken(run) {
             if let Some(index) = left.iter().position(|&action| *action == step.action) {

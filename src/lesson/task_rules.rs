@@ -167,7 +167,7 @@ pub(super) fn replay_solution(
     let goal_error = |problem: &str| {
         let field = if task.ends.is_some() { "ends" } else { "goal" };
         let goal = format_predicate(&rules.goal);
-        path.field(field)
+        path.join_field(field)
             .error(format!("the goal {goal} {problem}"))
     };
     let mut run = start.clone();
@@ -179,7 +179,7 @@ pub(super) fn replay_solution(
         let number = index + 1;
         let step_error = |error: &dyn std::error::Error| {
             let message = format!("solution step {number}, `{line}`: {error}");
-            path.field("solution").index(index).error(message)
+            path.join_field("solution").join_index(index).error(message)
         };
         for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
             if summary.is_solved {
@@ -213,13 +213,15 @@ fn check_processes_exist(
             .check_processes_exist(world)
             .map_err(|error| path.error(error))
     };
-    check(path.field("goal"), &task.goal)?;
+    check(path.join_field("goal"), &task.goal)?;
     if let Some(ends) = &task.ends {
-        check(path.field("ends"), ends)?;
+        check(path.join_field("ends"), ends)?;
     }
     for (index, dead_end) in task.dead_ends.iter().enumerate() {
         check(
-            path.field("dead_ends").index(index).field("when"),
+            path.join_field("dead_ends")
+                .join_index(index)
+                .join_field("when"),
             &dead_end.when,
         )?;
     }

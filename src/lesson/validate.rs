@@ -66,7 +66,7 @@ pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>>
     if validator.errors.is_empty() {
         for (index, (page, compiled)) in pages() {
             if let Some(task) = page.task().filter(|task| task.ends.is_some()) {
-                let path = Lesson::page_field_path(index).field("kind");
+                let path = Lesson::page_field_path(index).join_field("kind");
                 validator.check_goal_is_unreachable(&path, task, compiled.start.state());
             }
         }
@@ -92,14 +92,20 @@ impl LessonValidator {
     fn check_page(&mut self, path: &FieldPath, page: &Page, compiled: &CompiledPage) {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
-        self.check_page_kind(&path.field("kind"), &page.kind, &compiled.parts);
+        self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.parts);
         if let Some(faq) = &page.faq {
-            self.check_faq_keywords(&path.field("faq").field("keywords"), &faq.keywords);
+            self.check_faq_keywords(
+                &path.join_field("faq").join_field("keywords"),
+                &faq.keywords,
+            );
         }
         for (index, title) in page.related_questions.iter().enumerate() {
             if !matches_built_in_faq_title(title) {
                 let message = "`related_questions`: expected the title of an FAQ entry";
-                self.report_error(&path.field("related_questions").index(index), message);
+                self.report_error(
+                    &path.join_field("related_questions").join_index(index),
+                    message,
+                );
             }
         }
     }
@@ -110,26 +116,26 @@ impl LessonValidator {
             PageKind::Text | PageKind::Walkthrough { .. } => {}
             PageKind::Demo { stages, .. } => {
                 for (index, stage) in stages.iter().enumerate() {
-                    let path = path.field("stages").index(index);
+                    let path = path.join_field("stages").join_index(index);
                     self.check_assertions(&path, &stage.expect, &parts[index]);
                 }
             }
             PageKind::Comparison { alternatives, .. } => {
                 for (index, alternative) in alternatives.iter().enumerate() {
-                    let path = path.field("alternatives").index(index);
+                    let path = path.join_field("alternatives").join_index(index);
                     self.check_assertions(&path, &alternative.expect, &parts[index]);
                 }
             }
             PageKind::Question(question) => {
                 self.summary.questions += 1;
                 if question.wrong.is_empty() {
-                    self.report_error(&path.field("wrong"), "a question needs a wrong answer");
+                    self.report_error(&path.join_field("wrong"), "a question needs a wrong answer");
                 }
             }
             PageKind::Task(task) => {
                 self.summary.tasks += 1;
                 if task.hints.is_empty() {
-                    self.report_error(&path.field("hints"), "a task needs at least one hint");
+                    self.report_error(&path.join_field("hints"), "a task needs at least one hint");
                 }
             }
         }
@@ -142,7 +148,7 @@ impl LessonValidator {
                 "there are {count} keywords: expected at most {MAX_KEYWORDS} \
                  (the words of the title need not be repeated)"
             );
-            self.report_error(&path.index(MAX_KEYWORDS), message);
+            self.report_error(&path.join_index(MAX_KEYWORDS), message);
         }
         for (index, keyword) in keywords.iter().enumerate() {
             let word_count = keyword.split_whitespace().count();
@@ -151,7 +157,7 @@ impl LessonValidator {
                     "a keyword has {word_count} words: expected 1 to {MAX_WORDS_PER_KEYWORD}, \
                      as in `keywords: [\"lease\", \"stale read\"]`"
                 );
-                self.report_error(&path.index(index), message);
+                self.report_error(&path.join_index(index), message);
             }
         }
     }
@@ -161,7 +167,7 @@ impl LessonValidator {
         self.summary.assertions += assertions.len();
         for (index, assertion) in assertions.iter().enumerate() {
             if let Err(error) = check_assertion(assertion, run) {
-                self.report_error(&owner.field("expect").index(index), error);
+                self.report_error(&owner.join_field("expect").join_index(index), error);
             }
         }
     }
@@ -174,13 +180,13 @@ impl LessonValidator {
         if !allowed.keys().all(is_searched) {
             let message = "a task with `ends` may allow only `deliver` and `drop`, \
                            so that its goal can be proved unreachable";
-            return self.report_error(&path.field("allow"), message);
+            return self.report_error(&path.join_field("allow"), message);
         }
         let can_drop = allowed.contains_key(&ActionKind::Drop);
         if let Err(failure) = solver::prove_unreachable(start, &task.goal, can_drop) {
             let goal = format_predicate(&task.goal);
             let message = format!("the goal {goal} must be unreachable, but {failure}");
-            self.report_error(&path.field("goal"), message);
+            self.report_error(&path.join_field("goal"), message);
         }
     }
 }

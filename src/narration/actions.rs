@@ -54,7 +54,7 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
             format!(
                 "{} starts an election{}",
                 ballot.leader,
-                phrases.with_ballot_suffix(*ballot)
+                phrases.format_with_ballot_suffix(*ballot)
             )
         }
         Action::Propose(proposal) => {

@@ -69,7 +69,7 @@ fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
         .filter(|acceptor| world.are_connected(leader.id.into(), *acceptor))
         .count();
     // A running scout may already hold promises from acceptors that are now out of reach.
-    let may_skip_phase_1 = leader.is_leading();
+    let may_skip_phase_1 = leader.is_active_or_campaigning();
     reachable >= context.effective_quorum_size(Phase::Two)
         && (may_skip_phase_1 || reachable >= context.effective_quorum_size(Phase::One))
 }

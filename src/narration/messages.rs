@@ -90,7 +90,7 @@ fn promise_label(
     let Some(votes) = reported.format_plain_english(phrases) else {
         return "promised".to_owned();
     };
-    match (length, &reported.highest_ballot_per_slot()[..]) {
+    match (length, &reported.highest_pvalue_per_slot()[..]) {
         (LabelLength::Full, [vote]) => {
             let proposal = phrases.proposal_phrase(vote.slot, vote.command);
             format!(

@@ -187,7 +187,7 @@ impl<'a> PhraseFormatter<'a> {
     }
 
     /// Returns ` with ballot 0.1`, or nothing if ballots are hidden.
-    pub(super) fn with_ballot_suffix(self, ballot: Ballot) -> String {
+    pub(super) fn format_with_ballot_suffix(self, ballot: Ballot) -> String {
         if !self.shows_ballots() {
             return String::new();
         }
@@ -273,7 +273,7 @@ impl ReportedVotesSummary {
             Self::None => None,
             Self::Many(count) => Some(format_count(count, "vote", "votes")),
             Self::Few(_) => {
-                let latest = self.highest_ballot_per_slot();
+                let latest = self.highest_pvalue_per_slot();
                 let votes = if latest.len() == 1 { "a vote" } else { "votes" };
                 let commands = phrases.command_list(latest.iter().map(|pvalue| pvalue.command));
                 Some(format!("{votes} for {commands}"))
@@ -282,7 +282,7 @@ impl ReportedVotesSummary {
     }
 
     /// Returns the listed pvalue with the highest ballot in each slot (the paper's `pmax`).
-    pub(super) fn highest_ballot_per_slot(&self) -> Vec<PValue> {
+    pub(super) fn highest_pvalue_per_slot(&self) -> Vec<PValue> {
         let Self::Few(pvalues) = self else {
             return Vec::new();
         };

@@ -91,7 +91,7 @@ impl Default for ViewOptions {
 
 impl ViewOptions {
     /// Returns the default view for commands with these labels: the story, unless there are none.
-    pub fn with_command_labels(command_labels: Vec<String>) -> Self {
+    pub fn from_command_labels(command_labels: Vec<String>) -> Self {
         let framing = if command_labels.is_empty() {
             StoryFraming::Protocol
         } else {

@@ -99,7 +99,7 @@ impl FieldFormatter<'_> {
             (self.view.command_name(*command), is_new)
         });
         let proposals = match self.view.framing {
-            StoryFraming::TicketOffices => self.format_seat(old, new, first_slot),
+            StoryFraming::TicketOffices => self.format_proposal_as_seat_buyer(old, new, first_slot),
             _ => self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
         };
         vec![
@@ -110,7 +110,12 @@ impl FieldFormatter<'_> {
     }
 
     /// Formats a replica's proposal for `slot` as the buyer of the story's one seat.
-    fn format_seat(&self, old: &Replica, new: &Replica, slot: Slot) -> VisibleField {
+    fn format_proposal_as_seat_buyer(
+        &self,
+        old: &Replica,
+        new: &Replica,
+        slot: Slot,
+    ) -> VisibleField {
         let buyer = |replica: &Replica| match replica.proposals.get(&slot) {
             Some(buyer) => self.view.command_name(*buyer),
             None => "free".to_owned(),

@@ -41,7 +41,7 @@ impl Cluster {
     pub const MAX_PER_ROLE: u8 = 99;
 
     /// Creates a cluster of `servers` servers, each running a replica, a leader and an acceptor.
-    pub const fn colocated(servers: u8, clients: u8) -> Self {
+    pub const fn new_colocated(servers: u8, clients: u8) -> Self {
         Self {
             acceptors: servers,
             standby: 0,

@@ -98,14 +98,14 @@ impl Leader {
     /// Returns `true` if the leader is active, or is scouting and has not been preempted.
     ///
     /// A scout can outlive a preemption forever if its acceptors have been retired.
-    pub fn is_leading(&self) -> bool {
+    pub fn is_active_or_campaigning(&self) -> bool {
         self.active || (self.is_scouting() && self.preempted_by.is_none())
     }
 
     /// Returns `true` if the leader neither leads nor knows a rival, because it has not run for
     /// office since it started or restarted.
     pub fn is_idle(&self) -> bool {
-        !self.is_leading() && self.preempted_by.is_none()
+        !self.is_active_or_campaigning() && self.preempted_by.is_none()
     }
 
     /// Returns the highest known ballot of each leader that this one monitors (section 3).
@@ -322,7 +322,7 @@ impl Leader {
         effects.record_branch(LeaderBranch::Preempted {
             by,
             ballot_num,
-            outcome: self.preemption_outcome(by),
+            outcome: self.classify_preemption(by),
         });
         self.active = false;
         self.preempted_by = self.preempted_by.max(Some(by));
@@ -333,7 +333,7 @@ impl Leader {
         }
     }
 
-    fn preemption_outcome(&self, by: Ballot) -> PreemptionOutcome {
+    fn classify_preemption(&self, by: Ballot) -> PreemptionOutcome {
         match self.preempted_by {
             _ if self.active => PreemptionOutcome::SteppedDown,
             None => PreemptionOutcome::LostElection,

@@ -239,7 +239,7 @@ impl Message {
 
     /// Returns `true` if the message stays within a leader's process, where it cannot be lost or
     /// duplicated.
-    pub const fn is_local(&self) -> bool {
+    pub const fn is_leader_internal(&self) -> bool {
         matches!(self, Self::Adopted { .. } | Self::Preempted { .. })
     }
 }

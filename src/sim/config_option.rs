@@ -91,7 +91,7 @@ impl ConfigOption {
 
     /// Returns the option's value in `config`.
     pub fn value_in(&'static self, config: &ProtocolConfig) -> OptionValue {
-        let index = self.field.get(config);
+        let index = self.field.value_index(config);
         OptionValue {
             option: self,
             index,
@@ -123,9 +123,9 @@ struct Field<T: 'static> {
 /// A [`Field`] of any type. A value is represented by its index in [`Field::values`].
 trait AnyField: fmt::Debug + Sync {
     fn value_count(&self) -> usize;
-    fn display(&self, index: usize) -> &dyn fmt::Display;
-    fn get(&self, config: &ProtocolConfig) -> usize;
-    fn set(&self, config: &mut ProtocolConfig, index: usize);
+    fn displayable_value_at(&self, index: usize) -> &dyn fmt::Display;
+    fn value_index(&self, config: &ProtocolConfig) -> usize;
+    fn set_value_index(&self, config: &mut ProtocolConfig, index: usize);
 }
 
 impl<T: Copy + Eq + fmt::Debug + fmt::Display + Sync> AnyField for Field<T> {
@@ -133,17 +133,17 @@ impl<T: Copy + Eq + fmt::Debug + fmt::Display + Sync> AnyField for Field<T> {
         self.values.len()
     }
 
-    fn display(&self, index: usize) -> &dyn fmt::Display {
+    fn displayable_value_at(&self, index: usize) -> &dyn fmt::Display {
         &self.values[index]
     }
 
-    fn get(&self, config: &ProtocolConfig) -> usize {
+    fn value_index(&self, config: &ProtocolConfig) -> usize {
         let current = (self.get)(config);
         let index = self.values.iter().position(|value| *value == current);
         index.expect("`values` lists every value of the field")
     }
 
-    fn set(&self, config: &mut ProtocolConfig, index: usize) {
+    fn set_value_index(&self, config: &mut ProtocolConfig, index: usize) {
         (self.set)(config, self.values[index]);
     }
 }
@@ -157,7 +157,7 @@ pub struct OptionValue {
 
 impl fmt::Display for OptionValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.option.field.display(self.index).fmt(f)
+        self.option.field.displayable_value_at(self.index).fmt(f)
     }
 }
 
@@ -194,7 +194,7 @@ impl OptionChange {
     /// Makes the change. The new value is not validated.
     pub fn apply_to(self, config: &mut ProtocolConfig) {
         match self {
-            Self::Select(value) => value.option.field.set(config, value.index),
+            Self::Select(value) => value.option.field.set_value_index(config, value.index),
             Self::Window(slots) => config.window = slots,
             Self::Stable(change) => change.apply_to(&mut config.stable),
             Self::Bugs(change) => change.apply_to(&mut config.bugs),

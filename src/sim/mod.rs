@@ -16,7 +16,7 @@ mod costs;
 mod event;
 mod fields;
 pub mod format;
-mod guarantees;
+mod future_guarantees;
 mod history;
 mod invariants;
 mod machine;
@@ -55,7 +55,7 @@ pub use predicate::{
 pub use process::{Process, ProcessRef};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery_timers::recovery_action;
-pub use schedule::workload::{CommandSubmissionMode, next_request};
+pub use schedule::workload::{CommandSubmissionMode, next_client_request};
 pub use setup::{
     ClientRequest, DirectProposal, InvalidReconfiguration, NewOrExistingCommand, Setup, SetupError,
 };

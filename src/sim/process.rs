@@ -153,7 +153,7 @@ pub(super) fn deliver_local_messages<R: Role>(
     while let Some(index) = effects
         .sent
         .iter()
-        .position(|(_, message)| message.is_local())
+        .position(|(_, message)| message.is_leader_internal())
     {
         let (to, message) = effects.sent.remove(index);
         role.handle(ctx, to, &message, effects);

@@ -110,7 +110,7 @@ impl State {
 
 impl Step {
     /// If the action concerns a message to a leader, returns that leader before and after the step.
-    pub fn leader_before_and_after(&self) -> Option<[&Leader; 2]> {
+    pub fn receiving_leader_before_and_after(&self) -> Option<[&Leader; 2]> {
         let ProcessId::Leader(id) = self.action.envelope()?.to else {
             return None;
         };
@@ -128,7 +128,7 @@ impl Step {
             return None;
         }
         let before = State {
-            world: world.without_bugs(),
+            world: world.with_correct_paxos_config(),
             monitor: Arc::clone(&self.before.monitor),
         };
         before.step(action.with_disk_intact()).ok()

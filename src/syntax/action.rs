@@ -12,7 +12,7 @@ use crate::sim::{
 
 use super::error::ActionError;
 use super::lexer::{Lexer, Token};
-use super::message::{format_envelope, parse_envelope};
+use super::message_description::{format_envelope, parse_envelope};
 use super::option_change::parse_option_change;
 
 const EXPECTED_CLIENT: &str = "a client, such as `C0`";
@@ -57,13 +57,13 @@ pub fn format_action(action: &Action, world: &World) -> String {
 /// either none or several of those in flight.
 pub fn parse_action(text: &str, world: &World) -> Result<Action, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let kind = parse_verb(&mut lexer)?;
+    let kind = parse_action_kind(&mut lexer)?;
     let action = parse_arguments(kind, &mut lexer, world)?;
     lexer.expect_end()?;
     Ok(action)
 }
 
-fn parse_verb(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
+fn parse_action_kind(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
     // `Put k1 v1` is short for `request Put k1 v1`.
     if is_operation_name(lexer.peek()) {
         return Ok(ActionKind::Request);
@@ -120,7 +120,7 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
 
 /// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.
 fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Action, ActionError> {
-    let client = match lexer.peek().parse_id::<ProcessId>() {
+    let client = match lexer.peek().parse_id_ignoring_case::<ProcessId>() {
         Some(_) => lexer.expect_id(EXPECTED_CLIENT)?,
         None => default_client(world),
     };
@@ -226,10 +226,10 @@ fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, Action
 
 /// Parses the name of a server or a process. `world` only selects the example in the error.
 fn parse_server_or_process(token: Token<'_>, world: &World) -> Result<Machine, ActionError> {
-    if let Some(server) = token.parse_id() {
+    if let Some(server) = token.parse_id_ignoring_case() {
         return Ok(Machine::Server(server));
     }
-    match token.parse_id::<ProcessId>() {
+    match token.parse_id_ignoring_case::<ProcessId>() {
         Some(process) => Ok(process.into()),
         None if world.cluster().is_colocated => {
             Err(token.unexpected_error("a server, such as `S0`"))

@@ -28,13 +28,13 @@ impl FieldPath {
 
     /// Returns the path of the field `name` of the struct or enum variant at this path.
     #[must_use]
-    pub fn field(&self, name: &'static str) -> Self {
+    pub fn join_field(&self, name: &'static str) -> Self {
         self.join(PathSegment::Field(name))
     }
 
     /// Returns the path of the element at `index` of the list at this path.
     #[must_use]
-    pub fn index(&self, index: usize) -> Self {
+    pub fn join_index(&self, index: usize) -> Self {
         self.join(PathSegment::Index(index))
     }
 

@@ -132,7 +132,7 @@ impl Lesson {
 
     /// Returns the path of the page at `index`, for reporting an error in it.
     pub fn page_field_path(index: usize) -> FieldPath {
-        FieldPath::ROOT.field("pages").index(index)
+        FieldPath::ROOT.join_field("pages").join_index(index)
     }
 
     /// Adds the position in the lesson's file to `error`, and names the page that it is on.
@@ -149,7 +149,7 @@ impl Lesson {
     fn check_structure(&self) -> Result<(), FieldError> {
         check_setup(&self.initial_setup())?;
         if !is_valid_lesson_id(&self.id) {
-            return Err(FieldPath::ROOT.field("id").error(format!(
+            return Err(FieldPath::ROOT.join_field("id").error(format!(
                 "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
                  such as \"my-lesson\""
             )));
@@ -157,7 +157,7 @@ impl Lesson {
         let count = self.pages.len();
         if count == 0 || count > MAX_PAGES {
             let message = format!("the lesson has {count} pages: expected 1 to {MAX_PAGES}");
-            return Err(FieldPath::ROOT.field("pages").error(message));
+            return Err(FieldPath::ROOT.join_field("pages").error(message));
         }
         self.check_shown_items_exist()
     }
@@ -176,7 +176,7 @@ impl Lesson {
             let mut items = shows.iter().flatten().enumerate();
             if let Some((index, item)) = items.find(|(_, item)| !existing.contains(item)) {
                 let message = format!("can't show `{item}`: the lesson has no such process");
-                return Err(owner.field("shows").index(index).error(message));
+                return Err(owner.join_field("shows").join_index(index).error(message));
             }
         }
         Ok(())
@@ -257,7 +257,7 @@ impl Lesson {
             .rev()
             .find_map(|page| page.messages);
         let labeled =
-            ViewOptions::with_command_labels(labels.iter().map(LessonText::to_string).collect());
+            ViewOptions::from_command_labels(labels.iter().map(LessonText::to_string).collect());
         ViewOptions {
             framing: page.framing.or(self.framing).unwrap_or(labeled.framing),
             visible: shows.map_or(labeled.visible, |shows| shows.iter().copied().collect()),

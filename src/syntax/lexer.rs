@@ -16,7 +16,7 @@ pub(super) struct Token<'a> {
 
 impl Token<'_> {
     /// Parses the name of a node, such as `L0` or `l0`.
-    pub(super) fn parse_id<T: FromStr>(self) -> Option<T> {
+    pub(super) fn parse_id_ignoring_case<T: FromStr>(self) -> Option<T> {
         self.text.to_ascii_uppercase().parse().ok()
     }
 
@@ -26,7 +26,7 @@ impl Token<'_> {
         T: FromStr + Copy + Into<ProcessId>,
     {
         let process: T = self
-            .parse_id()
+            .parse_id_ignoring_case()
             .ok_or_else(|| self.unexpected_error(expected))?;
         match world.check_exists(process.into()) {
             Ok(()) => Ok(process),
@@ -123,7 +123,7 @@ impl<'a> Lexer<'a> {
     pub(super) fn expect_id<T: FromStr>(&mut self, expected: &str) -> Result<T, ActionError> {
         let token = self.next_token();
         token
-            .parse_id()
+            .parse_id_ignoring_case()
             .ok_or_else(|| token.unexpected_error(expected))
     }
 

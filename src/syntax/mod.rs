@@ -9,6 +9,7 @@
 //! This module works on strings and does no I/O. `paxoscope help formats` prints the reference.
 
 mod action;
+mod action_script;
 mod did_you_mean;
 mod error;
 mod field_path;
@@ -16,19 +17,19 @@ mod lesson;
 mod lesson_text;
 mod lexer;
 mod markdown;
-mod merge;
-mod message;
+mod message_description;
 mod option_change;
 mod page;
 mod position;
 mod predicate;
 mod ron_file;
 mod scenario;
-mod script;
+mod scenario_merge;
 mod setup_fields;
 mod step_timing;
 
 pub use action::{format_action, parse_action};
+pub use action_script::parse_actions;
 pub use did_you_mean::did_you_mean;
 pub(crate) use error::quote_user_input;
 pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion_suffix};
@@ -36,7 +37,7 @@ pub use field_path::{FieldError, FieldPath};
 pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use lesson_text::LessonText;
 pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdown};
-pub use message::format_message;
+pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, ComparisonAlternative, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec,
     Page, PageKind, PageStart, QuestionSpec, StateAfterTask, TaskSpec,
@@ -45,6 +46,5 @@ pub use position::Position;
 pub use predicate::format_predicate;
 pub use ron_file::{FormatVersion, parse_ron};
 pub use scenario::{Branch, RunPosition, Scenario};
-pub use script::parse_actions;
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
 pub use step_timing::{StepTiming, StepTimingError};

@@ -139,7 +139,7 @@ impl Scenario {
 
     /// Returns the display settings for this scenario.
     pub fn view_options(&self) -> ViewOptions {
-        ViewOptions::with_command_labels(self.labels.clone())
+        ViewOptions::from_command_labels(self.labels.clone())
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
@@ -188,10 +188,10 @@ fn parse_list_field<T>(
     lines: &[String],
     parse: impl Fn(&str) -> Result<T, ActionError>,
 ) -> Result<Vec<T>, FieldError> {
-    let path = FieldPath::ROOT.field(field);
+    let path = FieldPath::ROOT.join_field(field);
     let parse_line = |(index, line): (usize, &String)| {
         parse(line).map_err(|error| {
-            path.index(index)
+            path.join_index(index)
                 .error(format!("{}: {error}", quote_user_input(line)))
         })
     };
@@ -213,5 +213,5 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
         Ok(_) => "rules",
         Err(_) => "cluster",
     };
-    Err(FieldPath::ROOT.field(field).error(error))
+    Err(FieldPath::ROOT.join_field(field).error(error))
 }

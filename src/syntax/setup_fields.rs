@@ -51,7 +51,7 @@ impl TryFrom<ClusterSpec> for Cluster {
             if role_counts.iter().any(Option::is_some) {
                 return Err(ClusterSpecError);
             }
-            return Ok(Self::colocated(servers, clients));
+            return Ok(Self::new_colocated(servers, clients));
         }
         Ok(Self {
             acceptors: spec.acceptors.unwrap_or(default.acceptors),

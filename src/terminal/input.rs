@@ -16,7 +16,7 @@ use crate::ui::ClickAreas;
 /// # Errors
 ///
 /// Fails on a terminal I/O error.
-pub fn next_key(timeout: Duration) -> io::Result<Option<Key>> {
+pub fn poll_key(timeout: Duration) -> io::Result<Option<Key>> {
     match next_event(timeout)? {
         Some(Event::Key(key)) => Ok(translate_key(&key)),
         _ => Ok(None),

@@ -29,7 +29,7 @@ use ratatui::{DefaultTerminal, Terminal};
 use crate::app::{App, Effect};
 use crate::ui::DisplayOptions;
 
-pub use input::next_key;
+pub use input::poll_key;
 
 use event_loop::EventLoop;
 use signals::Signals;

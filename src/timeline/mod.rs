@@ -16,7 +16,7 @@ mod node;
 mod run_tree;
 mod scenario;
 mod schedule;
-mod timing;
+mod timed_mode;
 mod tree;
 mod undo_group;
 

@@ -141,7 +141,7 @@ impl RunTree {
     /// recomputing them. Both runs must be identical up to this tree's current step.
     pub fn copy_steps_from(&mut self, other: &Self, until: u32) {
         let end = other.nodes.ancestor_at(other.current_node_id(), until);
-        for node in other.nodes.path_below(self.step_number(), end) {
+        for node in other.nodes.path_below_depth(self.step_number(), end) {
             if let Some(step) = &other.nodes[node].step
                 && !self.move_to_existing_child(Duration::ZERO, &step.action)
             {
@@ -233,7 +233,7 @@ impl RunTree {
             Some((self.step_number_of(node), costs.clone()))
         });
         let (step_number, mut costs) = checkpoint.unwrap_or_default();
-        for (_, step) in self.steps_after(step_number) {
+        for (_, step) in self.steps_after_step_number(step_number) {
             costs.observe(step);
         }
         costs
@@ -261,7 +261,7 @@ impl RunTree {
 
     /// Returns the actions that led to the current state, in order.
     pub fn actions(&self) -> Vec<Action> {
-        let steps = self.steps_after(0);
+        let steps = self.steps_after_step_number(0);
         steps.map(|(_, step)| step.action.clone()).collect()
     }
 
@@ -273,20 +273,20 @@ impl RunTree {
 
     /// Returns the steps from `from` to the current state, oldest first, each with its resulting
     /// node. Returns `None` if the current run doesn't pass through `from`.
-    pub fn steps_since(&self, from: NodeId) -> Option<Vec<(NodeId, &Step)>> {
+    pub fn steps_since_node(&self, from: NodeId) -> Option<Vec<(NodeId, &Step)>> {
         let step = self.step_number_of(from);
         let is_reached = self.nodes.is_on_branch(from) && step <= self.step_number();
-        is_reached.then(|| self.steps_after(step).collect())
+        is_reached.then(|| self.steps_after_step_number(step).collect())
     }
 
-    fn steps_after(&self, step: u32) -> impl Iterator<Item = (NodeId, &Step)> {
-        let path = self.path_since(step).into_iter();
+    fn steps_after_step_number(&self, step: u32) -> impl Iterator<Item = (NodeId, &Step)> {
+        let path = self.path_after_step(step).into_iter();
         path.filter_map(|node| Some((node, self.nodes[node].step.as_deref()?)))
     }
 
     /// Returns the nodes after step number `step`, up to the current one.
-    pub(super) fn path_since(&self, step: u32) -> Vec<NodeId> {
-        self.nodes.path_below(step, self.current_node_id())
+    pub(super) fn path_after_step(&self, step: u32) -> Vec<NodeId> {
+        self.nodes.path_below_depth(step, self.current_node_id())
     }
 
     /// Returns the votes so far that completed a quorum for a new command, newest first.
@@ -305,7 +305,7 @@ impl RunTree {
 
     /// Returns the last node of the current branch.
     pub fn branch_end(&self) -> NodeId {
-        self.nodes.branch().last().copied().unwrap_or(ROOT)
+        self.nodes.current_branch().last().copied().unwrap_or(ROOT)
     }
 
     /// Returns how many times [`Self::forward`] can advance.
@@ -315,7 +315,7 @@ impl RunTree {
 
     /// Returns step `number` of the current branch. The first step is number 1.
     pub fn step_at(&self, number: u32) -> Option<&Step> {
-        let node = self.nodes.branch().get(number as usize)?;
+        let node = self.nodes.current_branch().get(number as usize)?;
         self.nodes[*node].step.as_deref()
     }
 
@@ -399,7 +399,7 @@ impl RunTree {
 
     /// Moves to the state after step `number` of the current branch, clamped to the branch's end.
     pub fn jump_to_step(&mut self, number: u32) {
-        let node = self.nodes.branch().get(number as usize).copied();
+        let node = self.nodes.current_branch().get(number as usize).copied();
         self.jump(node.unwrap_or_else(|| self.branch_end()));
     }
 

@@ -39,7 +39,7 @@ pub fn run_from_scenario_until_error(
     }
     let mut ends = vec![run.current_node_id()];
     for (index, branch) in scenario.branches.iter().enumerate() {
-        let path = root.field("branches").index(index);
+        let path = root.join_field("branches").join_index(index);
         let fork = RunPosition {
             run: branch.run,
             step: branch.after,
@@ -55,7 +55,7 @@ pub fn run_from_scenario_until_error(
         ends.push(run.current_node_id());
     }
     let position = scenario.at.unwrap_or_default();
-    let current = find_node_at_saved_position(&run, &root.field("at"), &ends, position)?;
+    let current = find_node_at_saved_position(&run, &root.join_field("at"), &ends, position)?;
     run.jump(ends[position.run]);
     run.clear_redo();
     run.jump(current);
@@ -73,13 +73,13 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
             .name_of_branch_containing(branch.start)
             .unwrap_or_default()
             .to_owned(),
-        actions: action_lines(run, branch),
+        actions: branch_action_lines(run, branch),
     });
     Scenario {
         title: title.to_owned(),
         setup: run.setup().clone(),
         labels: command_labels.to_vec(),
-        actions: action_lines(run, &branches[0]),
+        actions: branch_action_lines(run, &branches[0]),
         branches: side_branches.collect(),
         at: Some(RunPosition {
             run: 0,
@@ -111,16 +111,16 @@ fn replay_saved_lines(
     for (index, line) in lines.iter().enumerate() {
         if let Err(error) = run.replay_saved_line(line) {
             let message = format!("action {}, {}: {error}", index + 1, quote_user_input(line));
-            return Err(owner.field("actions").index(index).error(message));
+            return Err(owner.join_field("actions").join_index(index).error(message));
         }
     }
     Ok(())
 }
 
-fn action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
+fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
     let path = run
         .nodes
-        .path_below(branch.fork_step, branch.end)
+        .path_below_depth(branch.fork_step, branch.end)
         .into_iter();
     path.map(|node| run.saved_line(node)).collect()
 }

@@ -68,7 +68,7 @@ impl<T> Tree<T> {
     }
 
     /// Returns the current branch, from the root through the cursor to its end.
-    pub(super) fn branch(&self) -> &[NodeId] {
+    pub(super) fn current_branch(&self) -> &[NodeId] {
         &self.branch
     }
 
@@ -105,7 +105,7 @@ impl<T> Tree<T> {
     }
 
     /// Returns the path from the root to `node`, without the nodes up to `depth`.
-    pub(super) fn path_below(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
+    pub(super) fn path_below_depth(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
         let ancestors = self.ancestors(node);
         let mut path: Vec<_> = ancestors.take_while(|&id| self.depth(id) > depth).collect();
         path.reverse();

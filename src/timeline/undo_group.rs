@@ -11,7 +11,7 @@ impl RunTree {
     /// Groups the steps after step number `step`, up to the current state.
     pub fn group_steps_since(&mut self, step: u32) {
         let mut position = UndoGroupPosition::First;
-        for node in self.path_since(step) {
+        for node in self.path_after_step(step) {
             self.nodes[node].undo_position = position;
             position = UndoGroupPosition::Continuation;
         }

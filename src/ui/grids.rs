@@ -66,7 +66,8 @@ impl LogGridLines {
             slots: log_row(Span::styled("Log", BOLD), slots, cell_width),
             chosen: shows_chosen.then(|| log_row(Span::styled("chosen", DIM), chosen, cell_width)),
             replicas: replicas.collect(),
-            legend: reconfiguration_legend(model, &grid).or_else(|| cell_legend(model, &grid)),
+            legend: reconfiguration_legend(model, &grid)
+                .or_else(|| first_unperformed_cell_legend(model, &grid)),
         }
     }
 
@@ -119,7 +120,10 @@ fn log_cell_span(model: &RunViewModel<'_>, cell: LogCell) -> Span<'static> {
 }
 
 /// Explains the first cell of `grid` that isn't obvious.
-fn cell_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Line<'static>> {
+fn first_unperformed_cell_legend(
+    model: &RunViewModel<'_>,
+    grid: &LogGrid,
+) -> Option<Line<'static>> {
     let mut cells = grid.rows.iter().flat_map(|row| &row.cells);
     cells.find_map(|cell| {
         let meaning = match cell {

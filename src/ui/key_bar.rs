@@ -8,7 +8,7 @@ use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
 use crate::app::{App, ClickTarget, Intent, KeyAvailability, KeyHint, Overlay, TextInput};
 
 use super::ClickAreas;
-use super::text::{display_width, nth_row, side_by_side_areas};
+use super::text::{clipped_column_areas, display_width, nth_row};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 
 /// The usual number of columns between two hints.
@@ -109,7 +109,7 @@ pub(super) fn single_hint_line(hint: &KeyHint) -> Line<'static> {
 }
 
 fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let areas = side_by_side_areas(hints.iter().map(hint_width), gap, area);
+    let areas = clipped_column_areas(hints.iter().map(hint_width), gap, area);
     for (hint, area) in hints.iter().zip(areas) {
         single_hint_line(hint).render(area, buf);
         clicks.extend(
@@ -130,7 +130,7 @@ fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {
 
 fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {
     let (prompt, placeholder) = match overlay {
-        Overlay::CommandLine(line) => (": ", line.suggested_input().unwrap_or_default()),
+        Overlay::CommandLine(line) => (": ", line.default_input().unwrap_or_default()),
         _ => ("/ ", "type to filter, ↑↓ to select"),
     };
     let [prompt_area, field] = Layout::horizontal([

@@ -44,7 +44,7 @@ pub(super) fn sequence_diagram_lines(
         let is_chosen = step.after.monitor.newly_chosen_pvalue().is_some()
             && model.view.shows_concept(HideableConcept::Chosen);
         let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
-        line.extend(diagram.render_steps_row(&[step], if is_chosen { " chosen" } else { "" }));
+        line.extend(diagram.line_for_steps(&[step], if is_chosen { " chosen" } else { "" }));
         if number > model.run.step_number() {
             // Dimmed colors would be unreadable.
             line = Line::styled(line.to_string(), DIM);
@@ -152,7 +152,7 @@ impl<'a> SequenceDiagram<'a> {
     }
 
     /// Returns the arrows of `steps`, the caption of the last one, and `remark` if it fits.
-    pub(super) fn render_steps_row(&self, steps: &[&Step], remark: &'static str) -> Line<'static> {
+    pub(super) fn line_for_steps(&self, steps: &[&Step], remark: &'static str) -> Line<'static> {
         let (Some(first), Some(last)) = (steps.first(), steps.last()) else {
             return Line::default();
         };

@@ -136,7 +136,7 @@ pub(super) fn nth_row(area: Rect, index: u16) -> Rect {
 
 /// Returns areas of the given `widths` from the left of `row`, `gap` columns apart. Unlike a
 /// `Layout`, it clips the areas that don't fit instead of shrinking all of them.
-pub(super) fn side_by_side_areas(
+pub(super) fn clipped_column_areas(
     widths: impl Iterator<Item = u16>,
     gap: u16,
     row: Rect,

@@ -90,7 +90,7 @@ fn every_node_stays_on_screen_under_menus_and_panels() {
         cluster(3, 2, 2),
         cluster(5, 3, 2),
         cluster(9, 5, 5),
-        Cluster::colocated(5, 1),
+        Cluster::new_colocated(5, 1),
     ] {
         let mut session = Session::sandbox(cluster);
         session.apply("elect L0; deliver all");

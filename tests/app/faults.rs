@@ -43,7 +43,7 @@ fn space_alone_replaces_a_crashed_leader() {
 
 #[test]
 fn crash_takes_down_all_roles_of_a_server() {
-    let mut session = Session::sandbox(Cluster::colocated(3, 1));
+    let mut session = Session::sandbox(Cluster::new_colocated(3, 1));
     session.press("c A 1");
     assert!(["R1", "L1", "A1"].iter().all(|name| !session.is_up(name)));
 }

@@ -109,7 +109,7 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("empty sandbox",   sandbox),
     ("busy sandbox",    || busy_sandbox("")),
     ("faulty sandbox",  || busy_sandbox("c A 2 n L 0 enter d enter")),
-    ("servers",         || busy(Cluster::colocated(3, 2), "c S 1")),
+    ("servers",         || busy(Cluster::new_colocated(3, 2), "c S 1")),
     ("large cluster",   || busy(cluster(9, 5, 5), "e 1 e 2 e 3 e 4")),
     ("timed mode",      || busy_sandbox("t")),
     ("maximized panel", || busy_sandbox("tab m")),

@@ -22,7 +22,7 @@ fn preempt_works_at_each_of_the_first_200_steps() {
     let mut preemptions = 0;
     for step in 0..200 {
         let mut session = Session::run(&run);
-        if run.world().leaders()[0].state.is_leading() {
+        if run.world().leaders()[0].state.is_active_or_campaigning() {
             let old_ballot = ballot_of(&session, 0);
             assert_eq!(session.press("p enter").app.notice, None, "step {step}");
             session.press_until("space", 12, |session| session.is_active(1));

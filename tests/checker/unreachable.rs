@@ -251,7 +251,7 @@ fn check_search(rng: &mut Rng, state: &State, context: &str) -> bool {
     ));
 
     let mut frozen: Vec<_> = state.world.crashed_machines().collect();
-    if search.assumptions().no_replica_restarts {
+    if search.unreachability_caveats().no_replica_restarts {
         let replicas = state.world.cluster().replicas();
         frozen.extend(replicas.map(|replica| Machine::Process(replica.into())));
     }

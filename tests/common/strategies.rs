@@ -47,7 +47,7 @@ prop_compose! {
         is_colocated in prop::bool::weighted(0.3),
     ) -> Cluster {
         if is_colocated {
-            Cluster::colocated(acceptors, clients)
+            Cluster::new_colocated(acceptors, clients)
         } else {
             Cluster { acceptors, leaders, replicas, clients, ..Cluster::default() }
         }

@@ -249,7 +249,7 @@ fn facts(step: &Step) -> BTreeSet<String> {
                 .map(|command| command.to_string()),
         );
     }
-    if let Some([leader, _]) = step.leader_before_and_after() {
+    if let Some([leader, _]) = step.receiving_leader_before_and_after() {
         for scout in leader.scouts.values() {
             texts.extend(scout.pvalues.iter().map(ToString::to_string));
         }
@@ -268,7 +268,8 @@ fn facts(step: &Step) -> BTreeSet<String> {
 /// Returns `true` if no process changed and nothing was sent to another process.
 fn has_no_effect(step: &Step) -> bool {
     let [before, after] = [&step.before.world, &step.after.world];
-    step.sent_messages().all(|sent| sent.message.is_local())
+    step.sent_messages()
+        .all(|sent| sent.message.is_leader_internal())
         && leaders_without_old_scouts(before) == leaders_without_old_scouts(after)
         && before.acceptors() == after.acceptors()
         && before.replicas() == after.replicas()
@@ -325,7 +326,7 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
 
 /// Returns `true` if phase 1 reported something, and the leader now proposes all of it.
 fn proposes_what_was_reported(step: &Step) -> bool {
-    let [_, leader] = step.leader_before_and_after().unwrap();
+    let [_, leader] = step.receiving_leader_before_and_after().unwrap();
     let mut reported = step
         .handler_branches()
         .filter_map(|branch| match branch {

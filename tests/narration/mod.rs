@@ -31,7 +31,7 @@ fn words() -> ViewOptions {
 
 /// The story's view, with nothing hidden.
 fn story() -> ViewOptions {
-    ViewOptions::with_command_labels(["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec())
+    ViewOptions::from_command_labels(["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec())
 }
 
 /// The story's view, restricted to `items`.

@@ -85,7 +85,7 @@ fn costs_match_the_formulas() {
 #[test]
 fn messages_within_a_server_are_free() {
     for (servers, expected_messages) in [(1, 2), (3, 18), (5, 42)] {
-        let cluster = Cluster::colocated(servers, 1);
+        let cluster = Cluster::new_colocated(servers, 1);
         let mut run = RunTree::new(Setup {
             cluster,
             ..Setup::default()

@@ -4,7 +4,7 @@ use paxoscope::protocol::{
     Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolConfig,
 };
 use paxoscope::sim::{
-    Action, ActionKind, CannotPreempt, CommandSubmissionMode, Setup, World, next_request,
+    Action, ActionKind, CannotPreempt, CommandSubmissionMode, Setup, World, next_client_request,
     plan_preemption,
 };
 use paxoscope::timeline::{RunTree, suggested_action};
@@ -112,7 +112,7 @@ pub(super) fn reconfigurable_setup(seed: u64) -> Setup {
 
 /// Returns a request to replace an acceptor, if one can be replaced and a client is up.
 pub(super) fn reconfiguration(world: &World) -> Option<Action> {
-    let client = next_request(world)?.client;
+    let client = next_client_request(world)?.client;
     Some(Action::Request(client, world.suggested_reconfiguration()?))
 }
 
@@ -126,7 +126,7 @@ pub(super) fn random_setup(seed: u64) -> Setup {
     }
     let cluster = match seed % 3 {
         0 => Cluster::default(),
-        1 => Cluster::colocated(3, 2),
+        1 => Cluster::new_colocated(3, 2),
         _ => Cluster {
             acceptors: 5,
             leaders: 3,

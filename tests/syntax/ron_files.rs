@@ -7,12 +7,16 @@ fn path_is_located_at_its_value_or_the_closest_enclosing_one() {
     let text = "\u{feff}// ü\nFile(text: \"é\n é\", option: Some((x: 1)),\n list: [/* 0, */ 1, Task(y: 2),],)";
     let root = FieldPath::ROOT;
     for (path, line, column) in [
-        (root.field("text"), 2, 12),
-        (root.field("option").field("x"), 3, 23),
-        (root.field("list").index(0), 4, 18),
-        (root.field("list").index(1).field("y"), 4, 29),
-        (root.field("list").index(1).field("omitted"), 4, 21),
-        (root.field("omitted").index(3), 2, 1),
+        (root.join_field("text"), 2, 12),
+        (root.join_field("option").join_field("x"), 3, 23),
+        (root.join_field("list").join_index(0), 4, 18),
+        (root.join_field("list").join_index(1).join_field("y"), 4, 29),
+        (
+            root.join_field("list").join_index(1).join_field("omitted"),
+            4,
+            21,
+        ),
+        (root.join_field("omitted").join_index(3), 2, 1),
     ] {
         assert_eq!(
             path.position_in(text),

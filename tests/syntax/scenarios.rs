@@ -32,7 +32,7 @@ fn action_positions_account_for_comments_and_a_byte_order_mark() {
     let scenario = Scenario::parse("test.ron", text).expect("a scenario");
     assert_eq!(scenario.actions.len(), 2);
     let positions = [0, 1].map(|index| {
-        let path = FieldPath::ROOT.field("actions").index(index);
+        let path = FieldPath::ROOT.join_field("actions").join_index(index);
         let position = path.position_in(text).unwrap();
         (position.line, position.column)
     });

@@ -137,10 +137,10 @@ fn steps_are_found_by_number_and_by_node() {
     let middle = run.current_node_id();
     assert_eq!(run.step_at(250).map(|step| &step.action), actions.last());
     assert!(run.step_at(0).is_none() && run.step_at(251).is_none());
-    assert!(run.steps_since(end).is_none());
+    assert!(run.steps_since_node(end).is_none());
 
     run.jump_to_step(u32::MAX);
-    let since = run.steps_since(middle).unwrap();
+    let since = run.steps_since_node(middle).unwrap();
     assert!(
         since
             .iter()

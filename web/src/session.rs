@@ -88,7 +88,7 @@ impl Session {
         }
         let (frame, targets) = frame::render(&mut self.app, self.layout);
         self.targets = targets;
-        let open_work = self.app.current_save_key().filter(|_| !self.is_demo);
+        let open_work = self.app.current_save_file_key().filter(|_| !self.is_demo);
         Response {
             frame,
             is_animating: self.app.needs_frequent_ticks(),

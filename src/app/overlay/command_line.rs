@@ -41,7 +41,7 @@ impl CommandLine {
     }
 
     /// Returns the default text, which Enter submits if the input is empty.
-    pub fn suggested_input(&self) -> Option<&str> {
+    pub fn default_input(&self) -> Option<&str> {
         self.suggested_input.as_deref()
     }
 

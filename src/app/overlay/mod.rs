@@ -21,7 +21,7 @@ pub use fault_menu::FaultMenu;
 pub(super) use fault_menu::check_intent_available;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
-pub(super) use options::{DisplayPreferences, RunOptions};
+pub(super) use options::{DisplayPreferences, OptionsMenuValues};
 pub use picker::{FilterMatchQuality, Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
 pub(super) use reachability_search::{DescribedGoal, STEPS_PER_SLICE, WitnessRun, suggested_goals};

@@ -38,7 +38,7 @@ pub(in crate::app) struct DisplayPreferences {
 
 /// Everything that the options menu can change.
 #[derive(Clone, PartialEq, Debug)]
-pub(in crate::app) struct RunOptions {
+pub(in crate::app) struct OptionsMenuValues {
     /// The size of the cluster.
     pub cluster: Cluster,
     /// The protocol variants.
@@ -53,7 +53,7 @@ pub(in crate::app) struct RunOptions {
     pub preferences: DisplayPreferences,
 }
 
-impl RunOptions {
+impl OptionsMenuValues {
     /// Brings the options that depend on others back into range.
     fn clamp_dependent_options(&mut self) {
         let timing = &mut self.timing;
@@ -70,18 +70,18 @@ pub struct OptionRow {
     /// Its current value.
     pub value: String,
     help: String,
-    step: StepValue,
+    step: OptionStepper,
 }
 
 /// Changes an option by one notch.
-type StepValue = Box<dyn Fn(&mut RunOptions, CycleDirection)>;
+type OptionStepper = Box<dyn Fn(&mut OptionsMenuValues, CycleDirection)>;
 
 impl OptionRow {
     fn new(
         label: &'static str,
         value: impl Display,
         help: impl Into<String>,
-        step: impl Fn(&mut RunOptions, CycleDirection) + 'static,
+        step: impl Fn(&mut OptionsMenuValues, CycleDirection) + 'static,
     ) -> Self {
         Self {
             label,
@@ -103,11 +103,11 @@ pub struct OptionsMenu {
     /// The index of the selected row.
     pub selected: usize,
     original_cluster: Cluster,
-    draft: RunOptions,
+    draft: OptionsMenuValues,
 }
 
 impl OptionsMenu {
-    pub(in crate::app) const fn new(options: RunOptions) -> Self {
+    pub(in crate::app) const fn new(options: OptionsMenuValues) -> Self {
         Self {
             selected: 0,
             original_cluster: options.cluster,
@@ -185,19 +185,19 @@ fn cluster_rows(cluster: Cluster, config: &ProtocolConfig) -> Vec<OptionRow> {
             "Acceptors",
             cluster.acceptors,
             describe_quorums(cluster, config),
-            step_server_role(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
+            role_count_stepper(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
         ),
         OptionRow::new(
             "Leaders",
             cluster.leaders,
             "One leader is enough for progress. Tolerating f crashes takes f + 1.",
-            step_server_role(|cluster| &mut cluster.leaders, MAX_PER_OTHER_ROLE),
+            role_count_stepper(|cluster| &mut cluster.leaders, MAX_PER_OTHER_ROLE),
         ),
         OptionRow::new(
             "Replicas",
             cluster.replicas,
             "Each replica keeps a copy of the log and of the key-value state.",
-            step_server_role(|cluster| &mut cluster.replicas, MAX_PER_OTHER_ROLE),
+            role_count_stepper(|cluster| &mut cluster.replicas, MAX_PER_OTHER_ROLE),
         ),
         OptionRow::new(
             "Clients",
@@ -211,18 +211,18 @@ fn cluster_rows(cluster: Cluster, config: &ProtocolConfig) -> Vec<OptionRow> {
             "Co-located roles",
             if cluster.is_colocated { "on" } else { "off" },
             "Each server runs a replica, a leader and an acceptor, which crash together.",
-            |RunOptions { cluster, .. }, _| {
+            |OptionsMenuValues { cluster, .. }, _| {
                 if cluster.is_colocated {
                     cluster.is_colocated = false;
                 } else {
-                    *cluster = Cluster::colocated(cluster.acceptors, cluster.clients);
+                    *cluster = Cluster::new_colocated(cluster.acceptors, cluster.clients);
                 }
             },
         ),
     ]
 }
 
-fn reconfiguration_rows(options: &RunOptions) -> Vec<OptionRow> {
+fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
     let is_requested = options.requests_reconfiguration;
     let mut rows = vec![
         OptionRow::new(
@@ -250,7 +250,7 @@ fn reconfiguration_rows(options: &RunOptions) -> Vec<OptionRow> {
     rows
 }
 
-fn timed_mode_rows(options: &RunOptions) -> Vec<OptionRow> {
+fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
     let timing = &options.timing;
     let mut rows = vec![OptionRow::new(
         "Timed mode",
@@ -264,7 +264,7 @@ fn timed_mode_rows(options: &RunOptions) -> Vec<OptionRow> {
         "Seed",
         timing.seed,
         "The same seed gives the same delays and losses.",
-        |RunOptions { timing, .. }, direction| {
+        |OptionsMenuValues { timing, .. }, direction| {
             timing.seed = timing.seed.saturating_add_signed(direction.sign().into());
         },
     ));
@@ -278,13 +278,13 @@ fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             "Delay",
             format_millis(timing.delay),
             "The average time that a message takes.",
-            step_duration(|timing| &mut timing.delay, DELAY_PRESETS_MS),
+            duration_stepper(|timing| &mut timing.delay, DELAY_PRESETS_MS),
         ),
         OptionRow::new(
             "Jitter",
             format!("± {}", format_millis(timing.jitter)),
             "Each message's delay varies at random by up to this much.",
-            step_duration(|timing| &mut timing.jitter, JITTER_PRESETS_MS),
+            duration_stepper(|timing| &mut timing.jitter, JITTER_PRESETS_MS),
         ),
         OptionRow::new(
             "Loss",
@@ -303,7 +303,7 @@ fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
                 let nodes = Machine::all(draft.cluster).map(Some);
                 let choices: Vec<_> = iter::once(None).chain(nodes).collect();
                 let current = draft.timing.slow.first().copied();
-                let slow = cycle_to_neighbor(&choices, current, direction);
+                let slow = wrapping_neighbor(&choices, current, direction);
                 draft.timing.slow = slow.into_iter().collect();
             },
         ),
@@ -317,8 +317,8 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             timing.back_off,
             "A preempted leader retries at once, after a fixed timeout, or after one that doubles \
              with each preemption (AIMD).",
-            |RunOptions { timing, .. }, direction| {
-                timing.back_off = cycle_to_neighbor(BackOff::VARIANTS, timing.back_off, direction);
+            |OptionsMenuValues { timing, .. }, direction| {
+                timing.back_off = wrapping_neighbor(BackOff::VARIANTS, timing.back_off, direction);
             },
         ),
         OptionRow::new(
@@ -326,13 +326,13 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             format_millis(timing.timeout),
             "A leader starts an election after this much silence. A short timeout preempts \
              healthy leaders; a long one delays failover.",
-            step_duration(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
+            duration_stepper(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
         ),
         OptionRow::new(
             "Ping every",
             format_millis(timing.ping_interval),
             "The time between a passive leader's pings to its rival.",
-            step_duration(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
+            duration_stepper(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
         ),
     ]
 }
@@ -373,7 +373,7 @@ fn protocol_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
             option.help,
             move |draft, direction| {
                 let values: Vec<_> = option.values().collect();
-                let value = cycle_to_neighbor(&values, current, direction);
+                let value = wrapping_neighbor(&values, current, direction);
                 OptionChange::Select(value).apply_to(&mut draft.config);
             },
         )
@@ -398,14 +398,14 @@ fn stable_storage_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
 }
 
 /// Steps the number of processes in one role or, if the roles are co-located, in all three.
-fn step_server_role(
+fn role_count_stepper(
     count: fn(&mut Cluster) -> &mut u8,
     max: u8,
-) -> impl Fn(&mut RunOptions, CycleDirection) {
-    move |RunOptions { cluster, .. }, direction| {
+) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
+    move |OptionsMenuValues { cluster, .. }, direction| {
         if cluster.is_colocated {
             step_count(&mut cluster.acceptors, 1, MAX_PER_OTHER_ROLE, direction);
-            *cluster = Cluster::colocated(cluster.acceptors, cluster.clients);
+            *cluster = Cluster::new_colocated(cluster.acceptors, cluster.clients);
         } else {
             step_count(count(cluster), 1, max, direction);
         }
@@ -413,10 +413,10 @@ fn step_server_role(
 }
 
 /// Steps a duration to the next of `presets_ms` above or below it, if there is one.
-fn step_duration(
+fn duration_stepper(
     duration: fn(&mut TimingSettings) -> &mut Duration,
     presets_ms: &'static [u64],
-) -> impl Fn(&mut RunOptions, CycleDirection) {
+) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
     move |draft, direction| {
         let duration = duration(&mut draft.timing);
         let mut presets = presets_ms.iter().copied().map(Duration::from_millis);
@@ -451,7 +451,7 @@ fn describe_quorums(cluster: Cluster, config: &ProtocolConfig) -> String {
 }
 
 /// Returns the item before or after `current` in `items`, wrapping around.
-fn cycle_to_neighbor<T: Copy + PartialEq>(items: &[T], current: T, direction: CycleDirection) -> T {
+fn wrapping_neighbor<T: Copy + PartialEq>(items: &[T], current: T, direction: CycleDirection) -> T {
     let index = items.iter().position(|item| *item == current).unwrap_or(0);
     items[direction.neighbor_index(index, items.len())]
 }

@@ -127,7 +127,7 @@ impl Picker {
         }
     }
 
-    pub(in crate::app) fn with_filter(mut self) -> Self {
+    pub(in crate::app) fn with_filtering_enabled(mut self) -> Self {
         self.filter = Some(TextInput::default());
         self
     }
@@ -137,7 +137,7 @@ impl Picker {
         entry: fn(u32) -> PickerEntry,
     ) -> Self {
         self.number_entry = Some(entry);
-        self.with_filter()
+        self.with_filtering_enabled()
     }
 
     pub(in crate::app) const fn with_selected(mut self, index: usize) -> Self {

@@ -9,7 +9,7 @@ use crate::narration::{ViewOptions, join_with_and};
 use crate::protocol::{CommandId, LeaderId, MessageKind, ProcessId, Slot};
 use crate::sim::format::format_count;
 use crate::sim::{
-    Action, ActionKind, ClientRequest, Pattern, Predicate, State, World, next_request,
+    Action, ActionKind, ClientRequest, Pattern, Predicate, State, World, next_client_request,
 };
 use crate::timeline::RunTree;
 
@@ -54,7 +54,7 @@ pub struct ReachabilitySearch {
     view: ViewOptions,
     stage: SearchStage,
     breadth_first: BreadthFirstSearch,
-    prospect: GoalProspect,
+    prospect: ReachabilityBeforeSearch,
 }
 
 enum SearchStage {
@@ -67,7 +67,7 @@ enum SearchStage {
 }
 
 /// What is known about the goal before the search starts.
-enum GoalProspect {
+enum ReachabilityBeforeSearch {
     /// The protocol makes the goal unreachable. A short search only illustrates the `reason`.
     RuledOut { reason: String },
     /// Random walks look for runs that are too long for the breadth-first search.
@@ -98,17 +98,17 @@ impl ReachabilitySearch {
             Some(reason) => {
                 query.budget = Budget::default().with_limit(ActionKind::Elect, Some(1));
                 query.limits.max_states = Some(MAX_STATES / 4);
-                GoalProspect::RuledOut { reason }
+                ReachabilityBeforeSearch::RuledOut { reason }
             }
-            None => GoalProspect::Open {
+            None => ReachabilityBeforeSearch::Open {
                 random_walk: Box::new(RandomWalk::new(&start, &query)),
                 walks_left: MAX_RANDOM_WALKS,
             },
         };
         let stage = match query.goal {
-            Goal::Predicate(Predicate::Active(_)) => {
-                SearchStage::ElectionsOnly(Box::new(election_search(&start, query.clone())))
-            }
+            Goal::Predicate(Predicate::Active(_)) => SearchStage::ElectionsOnly(Box::new(
+                new_elections_only_search(&start, query.clone()),
+            )),
             _ => SearchStage::AllActions,
         };
         Self {
@@ -158,7 +158,7 @@ impl ReachabilitySearch {
             (None, _) if !is_deep => None,
             (
                 None | Some(SearchOutcome::LimitReached(_)),
-                GoalProspect::Open {
+                ReachabilityBeforeSearch::Open {
                     random_walk,
                     walks_left: walks_left @ 1..,
                 },
@@ -194,7 +194,7 @@ impl ReachabilitySearch {
     }
 
     fn describe_not_found(&self, outcome: &SearchOutcome) -> String {
-        let GoalProspect::RuledOut { reason } = &self.prospect else {
+        let ReachabilityBeforeSearch::RuledOut { reason } = &self.prospect else {
             let budget = self.breadth_first.query().budget;
             let may_restart = budget.allows(ActionKind::Restart);
             let verdict = negative_answer_prefix(self.run.world(), |_| !may_restart);
@@ -210,7 +210,7 @@ impl ReachabilitySearch {
     }
 }
 
-fn election_search(start: &State, mut query: Query) -> BreadthFirstSearch {
+fn new_elections_only_search(start: &State, mut query: Query) -> BreadthFirstSearch {
     query.budget = query.budget.with_limit(ActionKind::Request, Some(0));
     BreadthFirstSearch::new(start, query).with_blocked_kinds(NON_ELECTION_MESSAGES.into())
 }
@@ -225,14 +225,15 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
     };
     let mut predicates = Vec::new();
     if let Some(vote) = run.quorum_completing_votes().next() {
-        let rivals = commands().map(|command| command_chosen_goal(view, vote.slot, command));
+        let rivals =
+            commands().map(|command| described_command_chosen_goal(view, vote.slot, command));
         predicates.extend(rivals.map(|(text, predicate)| (format!("{text}, too"), predicate)));
     }
     let leaders = world
         .cluster()
         .leaders()
         .filter(|leader| view.shows_process((*leader).into()));
-    predicates.extend(leaders.map(leader_active_goal));
+    predicates.extend(leaders.map(described_leader_active_goal));
     let next_slot = world.replicas()[0].state.slot_out;
     if run
         .history()
@@ -240,7 +241,9 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
         .next()
         .is_none()
     {
-        predicates.extend(commands().map(|command| command_chosen_goal(view, next_slot, command)));
+        predicates.extend(
+            commands().map(|command| described_command_chosen_goal(view, next_slot, command)),
+        );
     }
     predicates.retain(|(_, predicate)| !predicate.holds(run.state()));
 
@@ -261,14 +264,18 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
     goals
 }
 
-fn leader_active_goal(leader: LeaderId) -> (String, Predicate) {
+fn described_leader_active_goal(leader: LeaderId) -> (String, Predicate) {
     (
         format!("{leader} becomes active"),
         Predicate::Active(Pattern::Exact(leader)),
     )
 }
 
-fn command_chosen_goal(view: &ViewOptions, slot: Slot, command: CommandId) -> (String, Predicate) {
+fn described_command_chosen_goal(
+    view: &ViewOptions,
+    slot: Slot,
+    command: CommandId,
+) -> (String, Predicate) {
     let text = format!("{} is chosen for slot {slot}", view.command_name(command));
     (
         text,
@@ -278,7 +285,7 @@ fn command_chosen_goal(view: &ViewOptions, slot: Slot, command: CommandId) -> (S
 
 /// Returns the client requests that the search may submit: one, or two if a bug needs two to show.
 fn client_requests_for_search(world: &World) -> Vec<ClientRequest> {
-    let Some(first) = next_request(world) else {
+    let Some(first) = next_client_request(world) else {
         return Vec::new();
     };
     let mut requests = vec![first.clone()];
@@ -290,7 +297,7 @@ fn client_requests_for_search(world: &World) -> Vec<ClientRequest> {
         .apply(&Action::Request(first.client, first.op))
         .is_ok()
     {
-        requests.extend(next_request(&later));
+        requests.extend(next_client_request(&later));
     }
     requests
 }

@@ -13,7 +13,7 @@ pub(super) fn describe_unsuccessful_search(
 ) -> String {
     let budget = describe_budget(search.query().budget);
     if *outcome == SearchOutcome::Exhausted {
-        let assumptions = describe_assumptions(search.assumptions());
+        let assumptions = describe_assumptions(search.unreachability_caveats());
         return format!("{verdict}: no run reaches that state with {budget}{assumptions}.");
     }
     let steps = format_count(search.completed_depth(), "step", "steps");

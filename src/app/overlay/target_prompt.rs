@@ -47,14 +47,17 @@ impl PartitionSide {
 
 impl TargetPrompt {
     /// Creates a prompt for the target of `operation`, which must have one.
-    pub(in crate::app) fn for_node(operation: NodeOperation, model: &RunViewModel<'_>) -> Self {
+    pub(in crate::app) fn for_node_operation(
+        operation: NodeOperation,
+        model: &RunViewModel<'_>,
+    ) -> Self {
         let targets =
             sort_visible_machines_first(operation.eligible_targets(model.world()), &model.view);
         Self::new(PendingOperation::Node(operation, targets), model)
     }
 
     /// Creates a prompt for the target of `operation`. A message must be in flight.
-    pub(in crate::app) fn for_message(
+    pub(in crate::app) fn for_message_operation(
         operation: MessageOperation,
         model: &RunViewModel<'_>,
     ) -> Self {

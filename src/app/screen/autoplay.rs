@@ -19,7 +19,7 @@ pub(super) struct Autoplay {
 }
 
 impl Autoplay {
-    pub(super) fn advance(&mut self, elapsed: Duration) {
+    pub(super) fn add_elapsed_time(&mut self, elapsed: Duration) {
         self.waited += elapsed.mul_f64(self.speed.factor());
     }
 

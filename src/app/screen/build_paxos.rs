@@ -167,7 +167,7 @@ impl BuildPaxosScreen {
         let view = ViewOptions {
             visible: VISIBLE_ITEMS.into_iter().collect(),
             hidden_messages: [MessageKind::Decision].into(),
-            ..ViewOptions::with_command_labels(BUYER_NAMES.map(str::to_owned).to_vec())
+            ..ViewOptions::from_command_labels(BUYER_NAMES.map(str::to_owned).to_vec())
         };
         let example = self.displayed_example();
         let conclusion = match example.outcome {

@@ -37,7 +37,7 @@ impl DemoScreen {
 
     /// Creates a demo of the first faulty step of `faulty` in correct Paxos. Except in the story,
     /// its view is unrestricted.
-    pub(in crate::app) fn replay_without_bug(
+    pub(in crate::app) fn new_bug_free_replay(
         faulty: &RunTree,
         mut view: ViewOptions,
     ) -> Result<Self, InputError> {
@@ -136,7 +136,7 @@ impl DemoScreen {
                 let scratch = self.scratch_copy().with_timed_autoplay()?;
                 Ok(Some(AppEvent::OpenScreen(scratch.into())))
             }
-            _ => self.run.handle_intent(intent),
+            _ => self.run.event_for_intent(intent),
         }
     }
 
@@ -151,11 +151,11 @@ impl DemoScreen {
                 self.run.take_recorded_step();
             }
             ScreenEvent::GoTo(JumpDestination::Node(end)) if end != self.run.tree.branch_end() => {
-                return self.scratch_copy().open_after(event);
+                return self.scratch_copy().handle_event_and_open(event);
             }
             ScreenEvent::GoTo(destination) => self.run.go_to(destination)?,
             ScreenEvent::RenameRun(title) => self.run.title = title,
-            _ => return self.scratch_copy().open_after(event),
+            _ => return self.scratch_copy().handle_event_and_open(event),
         }
         Ok(None)
     }
@@ -163,7 +163,7 @@ impl DemoScreen {
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
     pub(super) fn tick_autoplay(&mut self, elapsed: Duration) {
         if self.is_playing() {
-            self.autoplay.advance(elapsed);
+            self.autoplay.add_elapsed_time(elapsed);
         }
         while self.autoplay.waited >= STEP_INTERVAL {
             self.autoplay.waited -= STEP_INTERVAL;

@@ -40,7 +40,7 @@ impl FaqAnswerScreen {
     }
 
     /// Lets `handler` update the page. Moving past either end of it closes the screen.
-    pub(super) fn update(
+    pub(super) fn update_page_with(
         &mut self,
         handler: impl FnOnce(&mut LessonScreen) -> UpdateResult,
     ) -> UpdateResult {

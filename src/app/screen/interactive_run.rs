@@ -88,7 +88,7 @@ impl InteractiveRun {
     ///
     /// A key that would change the run becomes a [`ScreenEvent`], so that it reaches the screen in
     /// the same way as a click or an entry of the jump list.
-    pub(super) fn handle_intent(&self, intent: Intent) -> UpdateResult {
+    pub(super) fn event_for_intent(&self, intent: Intent) -> UpdateResult {
         let go_to = |destination| ScreenEvent::GoTo(destination).into();
         let event = match intent {
             Intent::Digit(digit) => ScreenEvent::Deliver(self.message_with_digit(digit)?).into(),
@@ -100,7 +100,7 @@ impl InteractiveRun {
             Intent::Forward => go_to(JumpDestination::Next),
             Intent::First | Intent::Reset => go_to(JumpDestination::Start),
             Intent::Last => go_to(JumpDestination::End),
-            Intent::Jump => self.open_jump_picker(&[]),
+            Intent::Jump => self.open_jump_picker_event(&[]),
             Intent::Quit => AppEvent::CloseScreen(CloseReason::Closed),
             _ => return Err(InputError::Unsupported(intent)),
         };
@@ -226,7 +226,7 @@ impl InteractiveRun {
     }
 
     /// Opens a list of the events on this branch, the other branches and `other_runs`.
-    pub(super) fn open_jump_picker(&self, other_runs: &[&SavedRun]) -> AppEvent {
+    pub(super) fn open_jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
         AppEvent::OpenOverlay(Overlay::Picker(self.jump_picker(other_runs)))
     }
 

@@ -66,17 +66,17 @@ impl LearnerWork {
     }
 
     fn replay_solution(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
-        let mut page = self.page_with_title(page)?;
+        let mut page = self.page_range_by_title(page)?;
         let (index, task) = page.find_map(|index| Some((index, self.frames[index].task()?)))?;
         let run = replay(self.frames[index].run.clone(), lines)?;
         task.is_solved(&run).then_some((index, run))
     }
 
     fn replay_attempt(&self, at: &FramePosition, lines: &[String]) -> Option<(usize, Attempt)> {
-        let index = self.page_with_title(&at.page)?.nth(at.offset)?;
+        let index = self.page_range_by_title(&at.page)?.nth(at.offset)?;
         let start = match self.frame(index).kind {
             FrameKind::OpenScreen(_) => return None,
-            FrameKind::Task(_) => self.run(index).clone(),
+            FrameKind::Task(_) => self.run_for_frame(index).clone(),
             _ => self.scratch_screen(index).play.run_tree().clone(),
         };
         let first_step = start.step_number();
@@ -88,7 +88,7 @@ impl LearnerWork {
     pub(super) fn to_progress(&self, index: usize) -> LessonProgress {
         let mut progress = LessonProgress {
             lesson: self.frames[index].lesson.id.clone(),
-            position: self.position(index),
+            position: self.position_of_frame(index),
             page_number: self.frames[index].page,
             outdated: self.outdated.clone(),
             ..LessonProgress::default()
@@ -96,10 +96,15 @@ impl LearnerWork {
         for (&task, frames) in &self.solutions {
             let first_step = self.frames[task].run.step_number();
             let lines = frames[0].run.action_lines_since(first_step);
-            progress.solutions.insert(self.position(task).page, lines);
+            progress
+                .solutions
+                .insert(self.position_of_frame(task).page, lines);
         }
         for (&index, Attempt { run, first_step }) in &self.attempts {
-            progress.set_attempt(self.position(index), run.action_lines_since(*first_step));
+            progress.set_attempt(
+                self.position_of_frame(index),
+                run.action_lines_since(*first_step),
+            );
         }
         progress
     }
@@ -118,7 +123,7 @@ impl LearnerWork {
     }
 
     /// Returns the run to show on frame `index`. That of a task includes the learner's steps.
-    pub(super) fn run(&self, index: usize) -> &RunTree {
+    pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
         let frame = self.frame(index);
         match (&frame.kind, self.attempts.get(&index)) {
             (FrameKind::Task(_), Some(attempt)) => &attempt.run,
@@ -133,7 +138,7 @@ impl LearnerWork {
         if !view.framing.is_story() {
             view.reveal_everything();
         }
-        ScratchScreen::copy_of(self.run(index), view)
+        ScratchScreen::copy_with_rival_leader(self.run_for_frame(index), view)
     }
 
     /// Removes and returns the experiment that was open on frame `index` when it was saved.
@@ -150,7 +155,7 @@ impl LearnerWork {
     /// Keeps `run` as the solution of the task on frame `index`. The task starts over, with the
     /// solution's steps ahead to be redone.
     pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
-        let following = &self.frames[index + 1..self.page_range(index).end];
+        let following = &self.frames[index + 1..self.frames_on_same_page(index).end];
         self.solutions
             .insert(index, frames_after_task(following, run.clone()));
         run.jump_to_step(self.frames[index].run.step_number());
@@ -163,22 +168,22 @@ impl LearnerWork {
     }
 
     /// Returns the frames of the page that frame `index` is on.
-    pub(super) fn page_range(&self, index: usize) -> Range<usize> {
+    pub(super) fn frames_on_same_page(&self, index: usize) -> Range<usize> {
         let page = self.frames[index].page;
         self.frames.partition_point(|frame| frame.page < page)
             ..self.frames.partition_point(|frame| frame.page <= page)
     }
 
     /// Returns the frames of the page with this `title`.
-    pub(super) fn page_with_title(&self, title: &str) -> Option<Range<usize>> {
+    pub(super) fn page_range_by_title(&self, title: &str) -> Option<Range<usize>> {
         let has_title = |frame: &LessonFrame| frame.page_spec().title.as_str() == title;
-        Some(self.page_range(self.frames.iter().position(has_title)?))
+        Some(self.frames_on_same_page(self.frames.iter().position(has_title)?))
     }
 
-    pub(super) fn position(&self, index: usize) -> FramePosition {
+    pub(super) fn position_of_frame(&self, index: usize) -> FramePosition {
         FramePosition {
             page: self.frames[index].page_spec().title.to_string(),
-            offset: index - self.page_range(index).start,
+            offset: index - self.frames_on_same_page(index).start,
         }
     }
 }

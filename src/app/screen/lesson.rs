@@ -69,7 +69,7 @@ impl LessonScreen {
     /// # Errors
     ///
     /// Returns a [`FileError`] if any page cannot be run.
-    pub(in crate::app) fn resume(
+    pub(in crate::app) fn from_saved_progress(
         lesson: &Arc<Lesson>,
         progress: Option<&LessonProgress>,
     ) -> Result<Self, FileError> {
@@ -79,7 +79,7 @@ impl LessonScreen {
         };
         screen.work.restore(progress);
         screen.is_finished |= progress.is_finished;
-        if let Some(page) = screen.work.page_with_title(&progress.position.page) {
+        if let Some(page) = screen.work.page_range_by_title(&progress.position.page) {
             screen.seek_to_frame(page.start + progress.position.offset.min(page.len() - 1));
         }
         Ok(screen)
@@ -122,7 +122,7 @@ impl LessonScreen {
             (Some(OpenAttempt::Task(run)), _) => run.action_lines_since(frame.run.step_number()),
             (Some(OpenAttempt::Experiment(run)), _) => run.user_action_lines(),
         };
-        progress.set_attempt(self.work.position(self.frame_index), lines);
+        progress.set_attempt(self.work.position_of_frame(self.frame_index), lines);
         progress
     }
 
@@ -134,7 +134,7 @@ impl LessonScreen {
     /// Moves to frame `index`, clamped to the last frame.
     pub fn seek_to_frame(&mut self, index: usize) {
         self.frame_index = index.min(self.frames().len() - 1);
-        let run = self.work.run(self.frame_index);
+        let run = self.work.run_for_frame(self.frame_index);
         self.digit_keys = DigitKeys::new(run, &self.current_frame().view);
         self.choice = None;
         self.is_finished |= self.is_at_last_frame();
@@ -169,7 +169,7 @@ impl LessonScreen {
     pub(super) fn run_scene(&self) -> RunScene<'_> {
         let frame = self.current_frame();
         RunScene {
-            run: self.work.run(self.frame_index),
+            run: self.work.run_for_frame(self.frame_index),
             view: frame.view.clone(),
             digit_keys: self.digit_keys.clone(),
             next_action: self.action_toward_next_frame().cloned(),
@@ -296,10 +296,9 @@ impl LessonScreen {
                 Some(QuizSelection::Highlighted(index)) => self.confirm_choice(index),
                 Some(QuizSelection::Picked(_)) => self.go_to_next_frame(),
             },
-            (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
-                self.go_to_frame_and_open_linked(self.work.page_range(self.frame_index).end)
-            }
-            (Intent::Forward, FrameKind::Task(_)) => self.open_linked_screen(),
+            (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => self
+                .go_to_frame_and_open_linked(self.work.frames_on_same_page(self.frame_index).end),
+            (Intent::Forward, FrameKind::Task(_)) => self.open_screen_for_frame(),
             (Intent::Step | Intent::Confirm | Intent::Advance | Intent::Forward, _) => {
                 self.go_to_next_frame()
             }
@@ -322,7 +321,7 @@ impl LessonScreen {
             },
             (Intent::Last, _) => {
                 self.go_to_page(self.frames()[self.frames().len() - 1].page);
-                self.open_linked_screen()
+                self.open_screen_for_frame()
             }
             (Intent::Jump, _) => Ok(Some(AppEvent::OpenOverlay(Overlay::Picker(
                 self.page_picker(),
@@ -348,7 +347,7 @@ impl LessonScreen {
             }
         };
         self.scratch_run_screen()
-            .open_after(ScreenEvent::Inject(injection))
+            .handle_event_and_open(ScreenEvent::Inject(injection))
     }
 
     fn scratch_run_screen(&self) -> ScratchScreen {
@@ -357,11 +356,11 @@ impl LessonScreen {
 
     /// Opens the screen that belongs on top of the current frame: its task, its linked screen, or
     /// the scratch run that was open when the user left the lesson.
-    pub(super) fn open_linked_screen(&mut self) -> UpdateResult {
+    pub(super) fn open_screen_for_frame(&mut self) -> UpdateResult {
         let frame = self.current_frame();
         let screen = match &frame.kind {
             FrameKind::Task(task) => {
-                let run = self.work.run(self.frame_index).clone();
+                let run = self.work.run_for_frame(self.frame_index).clone();
                 Screen::Task(Box::new(TaskScreen::new(task.clone(), frame, run)))
             }
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
@@ -375,7 +374,7 @@ impl LessonScreen {
                 self.scratch_run_screen().with_timed_autoplay()?.into()
             }
             _ => match self.work.take_experiment(self.frame_index) {
-                Some(run) => self.scratch_run_screen().with_run(run).into(),
+                Some(run) => self.scratch_run_screen().with_run_replaced(run).into(),
                 None => return Ok(None),
             },
         };
@@ -416,7 +415,7 @@ impl LessonScreen {
             return Err(InputError::AtLastPage);
         }
         self.seek_to_frame(index);
-        self.open_linked_screen()
+        self.open_screen_for_frame()
     }
 
     fn go_to_next_frame(&mut self) -> UpdateResult {
@@ -435,7 +434,7 @@ impl LessonScreen {
         // A solved task is undone move by move.
         run.undo();
         self.work.set_task_attempt(previous, run);
-        self.open_linked_screen()
+        self.open_screen_for_frame()
     }
 
     fn is_at_last_frame(&self) -> bool {
@@ -484,7 +483,7 @@ impl LessonScreen {
             }
             FrameKind::Question(_) => (Ok(None), QuizSelection::Picked(index)),
             FrameKind::Alternative(_) => {
-                let picked = self.work.page_range(self.frame_index).find(|&frame| {
+                let picked = self.work.frames_on_same_page(self.frame_index).find(|&frame| {
                     matches!(self.frames()[frame].kind, FrameKind::Alternative(shown) if shown == Some(index))
                 });
                 return self.go_to_frame_and_open_linked(picked.unwrap_or(self.frame_index));
@@ -510,7 +509,7 @@ impl LessonScreen {
             index += page.len();
         }
         Picker::new("Jump to a page", entries)
-            .with_filter()
+            .with_filtering_enabled()
             .with_selected(self.current_frame().page - self.frames()[0].page)
     }
 }

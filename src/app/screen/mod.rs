@@ -250,7 +250,7 @@ impl Screen {
     }
 
     /// Returns `true` for a task that doesn't show the rules, in which no bug can be injected.
-    pub(super) fn has_fixed_rules(&self) -> bool {
+    pub(super) fn forbids_bug_injection(&self) -> bool {
         matches!(self, Self::Task(task) if !task.run_scene().view.shows_concept(HideableConcept::Rules))
     }
 
@@ -332,7 +332,7 @@ impl Screen {
     pub(super) fn attempt(&self) -> Option<OpenAttempt<'_>> {
         match self {
             Self::Task(task) => Some(OpenAttempt::Task(task.run_tree())),
-            Self::Scratch(scratch) => Some(OpenAttempt::Experiment(scratch.play.run())),
+            Self::Scratch(scratch) => Some(OpenAttempt::Experiment(scratch.play.interactive_run())),
             _ => None,
         }
     }
@@ -345,7 +345,7 @@ impl Screen {
         match self {
             Self::Home(home) => home.handle_intent(intent, library),
             Self::Lesson(lesson) => lesson.handle_intent(intent),
-            Self::FaqAnswer(answer) => answer.update(|page| page.handle_intent(intent)),
+            Self::FaqAnswer(answer) => answer.update_page_with(|page| page.handle_intent(intent)),
             Self::Sandbox(sandbox) => sandbox.handle_intent(intent),
             Self::Scratch(scratch) => scratch.handle_intent(intent),
             Self::Demo(demo) => demo.handle_intent(intent),
@@ -359,7 +359,7 @@ impl Screen {
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.handle_event(event),
-            Self::FaqAnswer(answer) => answer.update(|page| page.handle_event(event)),
+            Self::FaqAnswer(answer) => answer.update_page_with(|page| page.handle_event(event)),
             Self::Sandbox(sandbox) => sandbox.play.handle_event(event),
             Self::Scratch(scratch) => scratch.handle_event(event),
             Self::Demo(demo) => demo.handle_event(event),
@@ -379,8 +379,8 @@ impl Screen {
     /// Starts the screen, which may open another one on top of it.
     pub(super) fn on_opened(&mut self) -> UpdateResult {
         match self {
-            Self::Lesson(lesson) => lesson.open_linked_screen(),
-            Self::FaqAnswer(answer) => answer.update(LessonScreen::open_linked_screen),
+            Self::Lesson(lesson) => lesson.open_screen_for_frame(),
+            Self::FaqAnswer(answer) => answer.update_page_with(LessonScreen::open_screen_for_frame),
             _ => Ok(None),
         }
     }
@@ -393,7 +393,9 @@ impl Screen {
     ) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.on_child_closed(exit, attempt),
-            Self::FaqAnswer(answer) => answer.update(|page| page.on_child_closed(exit, attempt)),
+            Self::FaqAnswer(answer) => {
+                answer.update_page_with(|page| page.on_child_closed(exit, attempt))
+            }
             _ => Ok(None),
         }
     }
@@ -401,7 +403,7 @@ impl Screen {
     /// Returns the screen's run as a scenario file, if it has one.
     pub fn to_scenario(&self) -> Option<Scenario> {
         if let Some(play) = self.free_play() {
-            return Some(play.run().to_scenario());
+            return Some(play.interactive_run().to_scenario());
         }
         if let Self::Demo(demo) = self {
             return Some(demo.run.to_scenario());

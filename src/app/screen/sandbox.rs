@@ -2,7 +2,7 @@
 
 use crate::app::keymap::Intent;
 use crate::app::library::SavedRun;
-use crate::app::overlay::RunOptions;
+use crate::app::overlay::OptionsMenuValues;
 use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, UpdateResult};
@@ -39,7 +39,7 @@ impl SandboxScreen {
     /// the other options.
     pub(in crate::app) fn with_options(
         config: ProtocolConfig,
-        options: &RunOptions,
+        options: &OptionsMenuValues,
     ) -> Result<Self, InputError> {
         let mut sandbox = Self::with_config(options.cluster, config)?;
         sandbox.play.apply_options(options)?;
@@ -77,7 +77,10 @@ impl SandboxScreen {
     /// # Errors
     ///
     /// Returns a [`FileError`] that names `file` if no part of the scenario can be run.
-    pub fn load_scenario(file: &str, text: &str) -> Result<(Self, Option<FileError>), FileError> {
+    pub fn from_scenario_text(
+        file: &str,
+        text: &str,
+    ) -> Result<(Self, Option<FileError>), FileError> {
         let scenario = Scenario::parse(file, text)?;
         let locate = |error: FieldError| error.to_file_error(file, text);
         let (run, error) = run_from_scenario_until_error(&scenario).map_err(locate)?;
@@ -97,7 +100,7 @@ impl SandboxScreen {
 
     /// Returns the run with all its branches as a scenario file.
     pub fn to_scenario(&self) -> Scenario {
-        self.play.run().to_scenario()
+        self.play.interactive_run().to_scenario()
     }
 
     /// Returns the view model for this run.
@@ -110,13 +113,15 @@ impl SandboxScreen {
         self.play.change_run(|run| run.tree.jump_to_step(step));
     }
 
-    pub(in crate::app) fn open_jump_picker(&self, other_runs: &[&SavedRun]) -> AppEvent {
-        self.play.run().open_jump_picker(other_runs)
+    pub(in crate::app) fn open_jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
+        self.play
+            .interactive_run()
+            .open_jump_picker_event(other_runs)
     }
 
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Back | Intent::Retreat if !self.play.run().is_past_first_step() => {
+            Intent::Back | Intent::Retreat if !self.play.interactive_run().is_past_first_step() => {
                 self.play.autoplay.is_playing = false;
                 Err(InputError::AtFirstStep)
             }

@@ -32,7 +32,7 @@ impl ScratchScreen {
 
     /// Creates a scratch copy of a lesson's `run`. If possible, a lone leader gets a rival to take
     /// over after a crash or preemption.
-    pub(super) fn copy_of(run: &RunTree, view: ViewOptions) -> Self {
+    pub(super) fn copy_with_rival_leader(run: &RunTree, view: ViewOptions) -> Self {
         let run = replay_with_second_leader(run).unwrap_or_else(|| run.clone());
         Self::new(DEFAULT_RUN_TITLE, run, view)
     }
@@ -49,19 +49,19 @@ impl ScratchScreen {
     }
 
     /// Continues from `tree`, an earlier experiment that started in the same state.
-    pub(super) fn with_run(mut self, tree: RunTree) -> Self {
+    pub(super) fn with_run_replaced(mut self, tree: RunTree) -> Self {
         self.play.change_run(|run| run.replace_tree(tree));
         self
     }
 
     /// Handles `event`, and opens this screen if that succeeds.
-    pub(super) fn open_after(mut self, event: ScreenEvent) -> UpdateResult {
+    pub(super) fn handle_event_and_open(mut self, event: ScreenEvent) -> UpdateResult {
         self.play.handle_event(event)?;
         Ok(Some(AppEvent::OpenScreen(self.into())))
     }
 
     pub(in crate::app) fn to_scenario(&self) -> Scenario {
-        self.play.run().to_scenario()
+        self.play.interactive_run().to_scenario()
     }
 
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
@@ -81,7 +81,7 @@ impl ScratchScreen {
         let is_undo = matches!(event, ScreenEvent::GoTo(JumpDestination::Previous));
         let result = self.play.handle_event(event);
         // The first state of a scratch run is the one that the screen below it shows.
-        if is_undo && !self.play.run().is_past_first_step() {
+        if is_undo && !self.play.interactive_run().is_past_first_step() {
             return Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)));
         }
         result

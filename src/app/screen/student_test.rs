@@ -130,7 +130,7 @@ impl StudentTestScreen {
 
     fn current_step_paragraphs(&self, counterexample: &StudentCounterexample) -> Vec<String> {
         let (step, last) = (self.run.step_number(), counterexample.step_count());
-        let lines = counterexample.report_lines(step).iter();
+        let lines = counterexample.report_lines_for_step(step).iter();
         let mut text: Vec<_> = lines
             .map(|line| match line.kind.label() {
                 Some(label) => format!("**{label}** {}", line.text),

@@ -143,14 +143,14 @@ impl TaskScreen {
             Intent::Hint | Intent::Advance => self.take_solution_step(),
             Intent::Up => self.select_adjacent_message(CycleDirection::Previous),
             Intent::Down => self.select_adjacent_message(CycleDirection::Next),
-            _ => self.run.handle_intent(intent),
+            _ => self.run.event_for_intent(intent),
         }
     }
 
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match event {
             ScreenEvent::GoTo(destination) => self.jump_in_run(destination),
-            ScreenEvent::Inject(injection) => self.inject(injection),
+            ScreenEvent::Inject(injection) => self.inject_or_open_scratch(injection),
             ScreenEvent::Deliver(envelope) => self.take_step(&Action::Deliver(envelope)),
             ScreenEvent::RenameRun(title) => {
                 self.run.title = title;
@@ -186,7 +186,7 @@ impl TaskScreen {
 
     fn jump_in_run(&mut self, destination: JumpDestination) -> UpdateResult {
         self.run.go_to(destination)?;
-        self.reset_selection_and_search();
+        self.deselect_and_restart_search();
         Ok(self.close_event_if_solved())
     }
 
@@ -194,19 +194,19 @@ impl TaskScreen {
     fn take_step(&mut self, action: &Action) -> UpdateResult {
         self.task.check_allowed(self.run_tree(), [action])?;
         let result = self.run.apply_action(action, None);
-        self.reset_selection_and_search();
+        self.deselect_and_restart_search();
         result?;
         Ok(self.close_event_if_solved())
     }
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
-    fn inject(&mut self, injection: Injection) -> UpdateResult {
+    fn inject_or_open_scratch(&mut self, injection: Injection) -> UpdateResult {
         let Some(actions) = self.allowed_move(&injection) else {
-            return ScratchScreen::copy_of(self.run_tree(), self.run.view.clone())
-                .open_after(ScreenEvent::Inject(injection));
+            return ScratchScreen::copy_with_rival_leader(self.run_tree(), self.run.view.clone())
+                .handle_event_and_open(ScreenEvent::Inject(injection));
         };
         let result = self.run.apply_group(&actions, None);
-        self.reset_selection_and_search();
+        self.deselect_and_restart_search();
         result?;
         Ok(self.close_event_if_solved())
     }
@@ -236,7 +236,7 @@ impl TaskScreen {
 
     fn undo_to_solvable_state(&mut self) {
         while self.is_at_dead_end() && self.run.tree.back() {
-            self.reset_selection_and_search();
+            self.deselect_and_restart_search();
             for _ in 0..MAX_SLICES_PER_UNDO {
                 self.advance_solvability_search();
             }
@@ -246,7 +246,7 @@ impl TaskScreen {
     }
 
     /// Resets everything that depends on the current state.
-    fn reset_selection_and_search(&mut self) {
+    fn deselect_and_restart_search(&mut self) {
         self.selected = None;
         self.solvability = Solvability::start_search(&self.task, self.run_tree());
     }

@@ -73,17 +73,17 @@ impl App {
     ) -> Vec<Effect> {
         self.notice = None;
         self.trailing_key = None;
-        let step_before = self.animated_step_number();
+        let step_before = self.interactive_step_number();
         let result = handler(self);
         self.apply_event_chain(result);
         let has_stepped =
-            step_before.is_some_and(|step| self.animated_step_number() == Some(step + 1));
+            step_before.is_some_and(|step| self.interactive_step_number() == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
-        self.save_after_input();
+        self.save_unless_large();
         self.take_effects()
     }
 
-    fn animated_step_number(&self) -> Option<u32> {
+    fn interactive_step_number(&self) -> Option<u32> {
         let screen = self.top_screen();
         if !screen.has_interactive_run() {
             return None;

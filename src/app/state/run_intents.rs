@@ -8,7 +8,7 @@ use crate::app::overlay::{
 use crate::app::pickers::bug_picker;
 use crate::app::screen::DemoScreen;
 use crate::app::{AppEvent, InputError, ScreenEvent};
-use crate::sim::{Action, next_request};
+use crate::sim::{Action, next_client_request};
 
 use super::App;
 
@@ -31,21 +31,23 @@ impl App {
         let history = &self.command_history;
         let overlay = match intent {
             Intent::OnNode(operation) => {
-                TargetPrompt::for_node(operation, &checked_model()?).into()
+                TargetPrompt::for_node_operation(operation, &checked_model()?).into()
             }
             Intent::OnMessage(operation) => {
-                TargetPrompt::for_message(operation, &checked_model()?).into()
+                TargetPrompt::for_message_operation(operation, &checked_model()?).into()
             }
             Intent::Partition => TargetPrompt::for_partition(&checked_model()?).into(),
             Intent::FaultMenu => Overlay::FaultMenu(FaultMenu::new(&checked_model()?)),
-            Intent::BugMenu if screen.has_fixed_rules() => return Err(InputError::RulesAreFixed),
+            Intent::BugMenu if screen.forbids_bug_injection() => {
+                return Err(InputError::RulesAreFixed);
+            }
             Intent::BugMenu => {
                 Overlay::Picker(bug_picker(&checked_model()?.world().context().config))
             }
             Intent::CommandLine => CommandLine::new(checked_model()?.world(), history, None).into(),
             Intent::Submit => {
                 let world = checked_model()?.world();
-                let request = next_request(world).ok_or(InputError::NoClientIsUp)?;
+                let request = next_client_request(world).ok_or(InputError::NoClientIsUp)?;
                 CommandLine::new(world, history, Some(request.op.to_string())).into()
             }
             Intent::Options => {
@@ -62,7 +64,7 @@ impl App {
             }
             Intent::ReplayWithoutBug => {
                 let model = checked_model()?;
-                let demo = DemoScreen::replay_without_bug(model.run, model.view)?;
+                let demo = DemoScreen::new_bug_free_replay(model.run, model.view)?;
                 return Ok(Some(AppEvent::OpenScreen(demo.into())));
             }
             _ => return Ok(None),

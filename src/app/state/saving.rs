@@ -34,7 +34,10 @@ impl ResumedLesson {
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn new(lesson: &Arc<Lesson>, library: &ContentLibrary) -> Result<Self, FileError> {
         Ok(Self {
-            screen: LessonScreen::resume(lesson, library.progress_to_resume(lesson).as_ref())?,
+            screen: LessonScreen::from_saved_progress(
+                lesson,
+                library.progress_to_resume(lesson).as_ref(),
+            )?,
             base: library.lesson_progress(lesson).cloned(),
         })
     }
@@ -79,7 +82,7 @@ impl App {
     }
 
     /// Returns the save key of the open run, lesson or exam practice.
-    pub fn current_save_key(&self) -> Option<SaveFileKey> {
+    pub fn current_save_file_key(&self) -> Option<SaveFileKey> {
         self.document().map(Document::key)
     }
 
@@ -90,12 +93,12 @@ impl App {
     /// Saves the current activity if it has changed.
     pub(super) fn save(&mut self) {
         if let Some(changed) = self.screens.activity_mut().and_then(Activity::commit) {
-            self.write_document(changed);
+            self.queue_document_save(changed);
         }
     }
 
     /// Saves unless that would delay the next key press. The periodic save covers a large run.
-    pub(super) fn save_after_input(&mut self) {
+    pub(super) fn save_unless_large(&mut self) {
         if !self.document().is_some_and(|it| it.current().is_large()) {
             self.save();
         }
@@ -110,11 +113,11 @@ impl App {
     /// Writes `run` to a file of its own, and returns its document.
     pub(super) fn save_as_new_run(&mut self, run: Scenario) -> Document {
         let document = self.new_run_document(run);
-        self.write_document(document.clone());
+        self.queue_document_save(document.clone());
         document
     }
 
-    fn write_document(&mut self, document: Document) {
+    fn queue_document_save(&mut self, document: Document) {
         self.library.record_save(document.current());
         self.effects.push(Effect::Save(Box::new(document)));
     }

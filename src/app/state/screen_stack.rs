@@ -83,6 +83,6 @@ impl Activity {
         let data = self
             .owner
             .save_data(document.key(), self.children.first())?;
-        document.commit(data)
+        document.update_if_changed(data)
     }
 }

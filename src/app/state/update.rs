@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::app::library::SavedRun;
-use crate::app::overlay::{Overlay, ReachabilitySearch, RunOptions};
+use crate::app::overlay::{OptionsMenuValues, Overlay, ReachabilitySearch};
 use crate::app::panel::PanelTab;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
 use crate::app::screen::{
@@ -83,7 +83,7 @@ impl App {
         // The library may have assigned an id that differs from the one in the file.
         lesson.id.clone_from(&progress.lesson);
         let file = lesson.file.clone();
-        match LessonScreen::resume(&Arc::new(lesson), Some(progress)) {
+        match LessonScreen::from_saved_progress(&Arc::new(lesson), Some(progress)) {
             Ok(screen) => {
                 let base = document.base().cloned();
                 self.save_and_close_screens();
@@ -223,13 +223,13 @@ impl App {
 
     fn open_sandbox_jump_picker(&self) -> UpdateResult {
         let (Screen::Sandbox(sandbox), Some(SaveFileKey::Run(stem))) =
-            (self.top_screen(), self.current_save_key())
+            (self.top_screen(), self.current_save_file_key())
         else {
             return Err(InputError::UnsupportedEvent);
         };
         let saved_runs = self.library.saved_runs.iter();
         let other_runs: Vec<_> = saved_runs.filter(|run| run.file_stem != stem).collect();
-        Ok(Some(sandbox.open_jump_picker(&other_runs)))
+        Ok(Some(sandbox.open_jump_picker_event(&other_runs)))
     }
 
     fn save_and_close_screens(&mut self) {
@@ -263,7 +263,7 @@ impl App {
     /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
     /// partially.
     fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
-        let (run, error) = SandboxScreen::load_scenario(name, text)?;
+        let (run, error) = SandboxScreen::from_scenario_text(name, text)?;
         let document = match (file_stem, &error) {
             (Some(stem), None) => {
                 Document::new(None, SaveData::Run(stem.to_owned(), run.to_scenario()))
@@ -275,7 +275,7 @@ impl App {
     }
 
     /// Applies `options` to the free play on top. A different cluster starts a new sandbox.
-    fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
+    fn apply_options(&mut self, options: &OptionsMenuValues) -> UpdateResult {
         self.preferences = options.preferences;
         let play = self.top_screen_mut().free_play_mut();
         let play = play.ok_or(InputError::UnsupportedEvent)?;

@@ -174,7 +174,7 @@ impl RunViewModel<'_> {
         let (command, progress) = match client.pending.last() {
             Some(&command) => (
                 command,
-                ClientWaitStatus::Waiting(self.command_waiting_time(command)),
+                ClientWaitStatus::Waiting(self.pending_command_age(command)),
             ),
             None => (
                 *client.responses.last_key_value()?.0,
@@ -184,10 +184,10 @@ impl RunViewModel<'_> {
         Some(ClientCommandStatus { command, progress })
     }
 
-    fn command_waiting_time(&self, command: CommandId) -> Option<Duration> {
+    fn pending_command_age(&self, command: CommandId) -> Option<Duration> {
         self.run
             .clock()?
             .metrics()
-            .command_waiting_time(command, self.virtual_time()?)
+            .pending_command_age(command, self.virtual_time()?)
     }
 }

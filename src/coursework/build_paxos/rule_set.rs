@@ -52,7 +52,7 @@ impl RuleSet {
     }
 
     /// Returns the text of the selected variant of `rule`.
-    pub fn variant_text(self, rule: usize) -> &'static str {
+    pub fn selected_variant_text(self, rule: usize) -> &'static str {
         match self.selected_flaw(rule) {
             Some(flaw) => &flaw.text,
             None => &rules()[rule].correct_text,

@@ -7,7 +7,7 @@ use crate::sim::rng::Rng;
 
 use super::draft::Draft;
 use super::misconception::Misconception;
-use super::{state_questions, trace_questions};
+use super::{acceptor_state_questions, trace_questions};
 
 /// The subject of an exam question.
 #[derive(
@@ -91,18 +91,20 @@ impl QuestionKind {
         target: Option<Misconception>,
     ) -> Option<Draft> {
         match self {
-            Self::AcceptorState => state_questions::draft_acceptor_state_question(rng, choice_rng),
-            Self::LeaderProposal => {
-                state_questions::draft_leader_proposal_question(rng, choice_rng, target)
+            Self::AcceptorState => {
+                acceptor_state_questions::draft_acceptor_state_question(rng, choice_rng)
             }
-            Self::ChosenCommand => state_questions::draft_chosen_command_question(rng),
+            Self::LeaderProposal => {
+                acceptor_state_questions::draft_leader_proposal_question(rng, choice_rng, target)
+            }
+            Self::ChosenCommand => acceptor_state_questions::draft_chosen_command_question(rng),
             Self::TraceOutcome => trace_questions::draft_trace_outcome_question(rng),
-            Self::DecidingMessage => state_questions::draft_deciding_message_question(rng),
-            Self::PossibleProposals => Some(state_questions::draft_possible_proposals_question(
-                rng, choice_rng,
-            )),
+            Self::DecidingMessage => acceptor_state_questions::draft_deciding_message_question(rng),
+            Self::PossibleProposals => Some(
+                acceptor_state_questions::draft_possible_proposals_question(rng, choice_rng),
+            ),
             Self::InvalidLogLine => trace_questions::draft_invalid_line_question(rng, choice_rng),
-            Self::DiskLoss => state_questions::draft_disk_loss_question(rng),
+            Self::DiskLoss => acceptor_state_questions::draft_disk_loss_question(rng),
         }
     }
 }

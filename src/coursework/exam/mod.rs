@@ -17,6 +17,7 @@
 //! assert!(history.percent_to_mock_exam() > 0);
 //! ```
 
+mod acceptor_state_questions;
 mod counterexamples;
 mod draft;
 mod kinds;
@@ -25,7 +26,6 @@ mod practice;
 mod question;
 mod run_builder;
 mod sheet;
-mod state_questions;
 mod trace_questions;
 
 pub use kinds::QuestionKind;

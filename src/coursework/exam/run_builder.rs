@@ -113,7 +113,7 @@ impl RunBuilder {
         &mut self,
         delivery: RequestDeliveryKey,
     ) -> Option<Envelope> {
-        while !self.has_reached_ballot(delivery.ballot) {
+        while !self.leader_has_reached_ballot(delivery.ballot) {
             self.apply(Action::StartElection(delivery.ballot.leader))?;
         }
         let request = self
@@ -147,7 +147,7 @@ impl RunBuilder {
         let steps = usize::from(self.setup.cluster.acceptors) * (3 + rng.next_below(4));
         for _ in 0..steps {
             let mut requests = self.acceptor_requests_in_flight();
-            requests.retain(|request| self.is_same_in_all_variants(request));
+            requests.retain(|request| self.is_delivery_variant_independent(request));
             if let Some(request) = rng.pick(&requests)
                 && rng.next_below(ELECTION_ONE_IN) > 0
             {
@@ -232,7 +232,7 @@ impl RunBuilder {
     }
 
     /// Returns the commands in the undelivered `p2a` messages of `leader`'s current ballot.
-    pub(super) fn proposals_in_flight(&self, leader: LeaderId) -> BTreeMap<Slot, CommandId> {
+    pub(super) fn p2a_commands_in_flight(&self, leader: LeaderId) -> BTreeMap<Slot, CommandId> {
         let ballot = self
             .world
             .leader(leader)
@@ -254,7 +254,7 @@ impl RunBuilder {
         let mut acceptors = cluster.acceptors();
         let mut leaders = cluster.leaders();
         acceptors.all(|id| self.acceptor(id) == other.acceptor(id))
-            && leaders.all(|id| self.proposals_in_flight(id) == other.proposals_in_flight(id))
+            && leaders.all(|id| self.p2a_commands_in_flight(id) == other.p2a_commands_in_flight(id))
     }
 
     /// Returns the pvalue with the most votes, and its voters. The higher ballot wins a tie.
@@ -305,7 +305,7 @@ impl RunBuilder {
         for promise in run.collect_promises(quorum)? {
             run.apply(Action::Deliver(promise));
         }
-        run.proposals_in_flight(NEW_LEADER).into_values().next()
+        run.p2a_commands_in_flight(NEW_LEADER).into_values().next()
     }
 
     /// Returns the acceptors that have accepted each pvalue.
@@ -320,7 +320,7 @@ impl RunBuilder {
     }
 
     /// Returns `true` if the ballot's leader has started phase 1 for it or for a higher ballot.
-    fn has_reached_ballot(&self, ballot: Ballot) -> bool {
+    fn leader_has_reached_ballot(&self, ballot: Ballot) -> bool {
         let leader = self.world.leader(ballot.leader);
         leader.is_none_or(|leader| leader.state.has_scouted && leader.state.ballot_num >= ballot)
     }
@@ -330,7 +330,7 @@ impl RunBuilder {
     ///
     /// They differ on whether an acceptor accepts a ballot above its promise, and on whether a
     /// scout gives up after a rejection.
-    fn is_same_in_all_variants(&self, request: &Envelope) -> bool {
+    fn is_delivery_variant_independent(&self, request: &Envelope) -> bool {
         let promise = self.compare_promise_to_request(request);
         match request.message {
             Message::P1a { ballot } => promise.is_lt() || !self.has_scout(ballot),

@@ -134,7 +134,8 @@ fn explain_forced_proposal(run: &RunBuilder) -> Option<String> {
 pub(super) fn draft_invalid_line_question(rng: &mut Rng, choice_rng: &mut Rng) -> Option<Draft> {
     let start = RunBuilder::new(3, 1);
     let misconception = *rng.pick(&LOGGED_MISCONCEPTIONS)?;
-    let mut log = random_message_log(rng, start.clone().with_misconception(misconception));
+    let mut log =
+        messages_logged_by_random_run(rng, start.clone().with_misconception(misconception));
     if log.len() < CANDIDATE_LINES.end {
         return None;
     }
@@ -165,7 +166,7 @@ pub(super) fn draft_invalid_line_question(rng: &mut Rng, choice_rng: &mut Rng) -
 }
 
 /// Returns the messages that a random run from `start` would log.
-fn random_message_log(rng: &mut Rng, mut start: RunBuilder) -> Vec<Envelope> {
+fn messages_logged_by_random_run(rng: &mut Rng, mut start: RunBuilder) -> Vec<Envelope> {
     let actions = start.clone().random_walk(rng, &ALL_ELECTIONS).actions;
     let mut log = Vec::new();
     for action in actions {
@@ -237,7 +238,7 @@ fn try_reproduce_logged_message(run: &mut RunBuilder, line: &Envelope) -> bool {
 /// Explains why a correct process would not have sent `line` at the end of `run`.
 fn explain_invalid_line(run: &RunBuilder, line: &Envelope) -> Option<String> {
     match line.from {
-        ProcessId::Leader(id) => Some(match run.proposals_in_flight(id).into_values().next() {
+        ProcessId::Leader(id) => Some(match run.p2a_commands_in_flight(id).into_values().next() {
             Some(command) => {
                 format!("{id} must send {command}, the command of the highest pvalue reported")
             }

@@ -34,7 +34,7 @@ impl ChosenCommands {
     }
 
     /// Returns the first slot from `slot` on that a replica may not skip.
-    pub(super) fn next_unskippable(&self, slot: LogSlot) -> LogSlot {
+    pub(super) fn next_unskippable_slot(&self, slot: LogSlot) -> LogSlot {
         let range = self.skippable.range(..=slot).next_back();
         range.map_or(slot, |(_, end)| slot.max(*end))
     }

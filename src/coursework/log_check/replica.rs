@@ -52,7 +52,7 @@ impl ReplicaNextSlots {
     ) -> CheckResult {
         let position = self.next_slot.get(node);
         let next = position.map_or(self.first_slot, |(next, _)| *next);
-        let unskippable = chosen.next_unskippable(next);
+        let unskippable = chosen.next_unskippable_slot(next);
         if (next..=unskippable).contains(&slot) {
             return Ok(());
         }

@@ -96,11 +96,12 @@ impl StudentCounterexample {
     /// Returns the steps in which the student's code returns a wrong value, in order.
     pub fn mistake_steps(&self) -> impl Iterator<Item = u32> {
         let is_mistake = |line: &ReportLine| line.kind == ReportLineKind::Mistake;
-        (1..=self.step_count()).filter(move |&step| self.report_lines(step).iter().any(is_mistake))
+        (1..=self.step_count())
+            .filter(move |&step| self.report_lines_for_step(step).iter().any(is_mistake))
     }
 
     /// Returns the report for `step`, comparing actual and expected behavior. Step 0 has no lines.
-    pub fn report_lines(&self, step: u32) -> &[ReportLine] {
+    pub fn report_lines_for_step(&self, step: u32) -> &[ReportLine] {
         let index = (step as usize).checked_sub(1);
         let report = index.and_then(|index| self.reports.get(index));
         report.map_or(&[], Vec::as_slice)
@@ -118,7 +119,7 @@ impl fmt::Display for StudentCounterexample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}\n", self.title())?;
         for step in 1..=self.step_count() {
-            for line in self.report_lines(step) {
+            for line in self.report_lines_for_step(step) {
                 match line.kind {
                     ReportLineKind::Event => writeln!(f, "{step:>3}. {line}")?,
                     _ => writeln!(f, "       {line}")?,

@@ -13,7 +13,8 @@ use super::program::{
     AcceptorCall, ChooseCall, ProgramError, StudentProgram, StudentRole, TraceMode,
 };
 use super::record::{
-    AcceptorCallRecord, ChooseResult, Delivery, ExecutedSchedule, RecordedStep, TestFailure,
+    AcceptorCallRecord, AcceptorRequestDelivery, ChooseResult, ExecutedSchedule, RecordedStep,
+    TestFailure,
 };
 use super::schedule::{Event, EventKind, Schedule};
 
@@ -134,7 +135,7 @@ impl<'a> Run<'a> {
     }
 
     /// Executes events until a p1a or p2a is about to arrive, or the run ends.
-    fn advance_to_delivery(&mut self) -> Result<Option<Delivery>, NotEnabled> {
+    fn advance_to_delivery(&mut self) -> Result<Option<AcceptorRequestDelivery>, NotEnabled> {
         while let Some(event) = self.remaining.split_off_first() {
             if let EventKind::Elect {
                 restart, proposals, ..
@@ -180,7 +181,7 @@ impl<'a> Run<'a> {
         restart: bool,
         proposals: &BTreeMap<Slot, CommandId>,
     ) -> Result<(), NotEnabled> {
-        if restart && !self.leader(ballot.leader).proposals.is_empty() {
+        if restart && !self.leader_state(ballot.leader).proposals.is_empty() {
             self.apply(RecordedStep::Plain(Action::Restart(ballot.leader.into())))?;
         }
         let proposals = proposals.clone();
@@ -189,7 +190,7 @@ impl<'a> Run<'a> {
     }
 
     /// Returns the delivery that `event` asks for, or `None` if no such message has been sent.
-    fn delivery_for(&self, event: &Event) -> Option<Delivery> {
+    fn delivery_for(&self, event: &Event) -> Option<AcceptorRequestDelivery> {
         let ballot = event.ballot;
         match event.kind {
             EventKind::Elect { .. } => None,
@@ -197,8 +198,8 @@ impl<'a> Run<'a> {
                 acceptor,
                 reply_lost,
             } => {
-                let leader = self.leader(ballot.leader);
-                Some(Delivery {
+                let leader = self.leader_state(ballot.leader);
+                Some(AcceptorRequestDelivery {
                     acceptor,
                     request: AcceptorRequest::P1a(ballot),
                     promise_reaches_scout: !reply_lost
@@ -209,7 +210,7 @@ impl<'a> Run<'a> {
             EventKind::P2a { acceptor, slot } => {
                 let mut sent = self.history.commanders_in_slot(slot);
                 let (&pvalue, _) = sent.find(|(pvalue, _)| pvalue.ballot == ballot)?;
-                Some(Delivery {
+                Some(AcceptorRequestDelivery {
                     acceptor,
                     request: AcceptorRequest::P2a(pvalue),
                     promise_reaches_scout: false,
@@ -222,7 +223,7 @@ impl<'a> Run<'a> {
     /// next, if any. All other replies are lost.
     fn deliver(
         &mut self,
-        delivery: Delivery,
+        delivery: AcceptorRequestDelivery,
         step: RecordedStep,
     ) -> Result<Option<Envelope>, NotEnabled> {
         let events = self.apply(step)?;
@@ -237,7 +238,7 @@ impl<'a> Run<'a> {
 
     /// Returns a call for each slot that the scout reports on receiving `promise`.
     fn choose_calls_after(&self, leader: LeaderId, promise: &Envelope) -> Vec<ChooseCall> {
-        let mut leader = self.leader(leader).clone();
+        let mut leader = self.leader_state(leader).clone();
         let mut effects = Effects::default();
         let ctx = self.world.context();
         leader.handle(ctx, promise.from, &promise.message, &mut effects);
@@ -261,7 +262,7 @@ impl<'a> Run<'a> {
         Ok(events)
     }
 
-    fn leader(&self, id: LeaderId) -> &Leader {
+    fn leader_state(&self, id: LeaderId) -> &Leader {
         &self.world.leaders()[usize::from(id)].state
     }
 
@@ -282,8 +283,8 @@ impl<'a> Run<'a> {
     }
 
     fn find_progress_failure(&self) -> Option<TestFailure> {
-        let (ballot, slots) = self.schedule.uncontested_ballot_and_slots()?;
-        let leader = self.leader(ballot.leader);
+        let (ballot, slots) = self.schedule.guaranteed_ballot_and_slots()?;
+        let leader = self.leader_state(ballot.leader);
         if !leader.active {
             return Some(TestFailure::NotAdopted(ballot));
         }

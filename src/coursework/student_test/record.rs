@@ -93,14 +93,14 @@ impl RecordedStep {
 
 /// The arrival of a p1a or p2a.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Delivery {
+pub(super) struct AcceptorRequestDelivery {
     pub(super) acceptor: AcceptorId,
     pub(super) request: AcceptorRequest,
     /// Whether a running scout receives the promise, if the acceptor makes one.
     pub(super) promise_reaches_scout: bool,
 }
 
-impl Delivery {
+impl AcceptorRequestDelivery {
     pub(super) fn envelope(self) -> Envelope {
         self.request.envelope_to(self.acceptor)
     }
@@ -109,7 +109,7 @@ impl Delivery {
 /// A call to `p1a` or `p2a`, with its return value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct AcceptorCallRecord {
-    pub(super) delivery: Delivery,
+    pub(super) delivery: AcceptorRequestDelivery,
     pub(super) reply: Option<AcceptorReply>,
     pub(super) trace: CallTrace,
 }

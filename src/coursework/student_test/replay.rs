@@ -87,7 +87,7 @@ fn describe_delivery(step: &Step, Envelope { from, to, message }: &Envelope) -> 
                 format!("{to} accepts {vote}.")
             }
         }
-        _ => match step.leader_before_and_after() {
+        _ => match step.receiving_leader_before_and_after() {
             Some([_, leader]) if leader.active => {
                 let list = describe_proposals(&step.after.world, leader.id);
                 let list = list.as_deref().unwrap_or("nothing");

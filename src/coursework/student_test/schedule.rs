@@ -132,7 +132,7 @@ impl Schedule {
     ///
     /// That is the case if its round is higher than all others, nothing else happens after its
     /// election, and a majority receives first its p1a and then its p2a.
-    pub(super) fn uncontested_ballot_and_slots(&self) -> Option<(Ballot, BTreeSet<Slot>)> {
+    pub(super) fn guaranteed_ballot_and_slots(&self) -> Option<(Ballot, BTreeSet<Slot>)> {
         let start = self.events.iter().rposition(Event::is_election)?;
         let ballot = self.events[start].ballot;
         let (earlier, later) = (&self.events[..start], &self.events[start + 1..]);

@@ -3,7 +3,7 @@
 use crate::protocol::{AcceptorBranch, P2aRule};
 
 use super::listing::{header, line, listing};
-use super::trace::{Relation, Trace};
+use super::trace::{BallotComparison, Trace};
 
 listing!(
     LISTING,
@@ -38,8 +38,13 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: AcceptorBranch) {
             before: ballot_num,
         }
         | AcceptorBranch::P1aReject { ballot, ballot_num } => {
-            trace.run(&[&ON_P1A, &SEND_P1B]);
-            trace.compare(&P1A_CHECK, ballot, Relation::Greater, ballot_num);
+            trace.record_lines(&[&ON_P1A, &SEND_P1B]);
+            trace.record_ballot_comparison(
+                &P1A_CHECK,
+                ballot,
+                BallotComparison::Greater,
+                ballot_num,
+            );
         }
         AcceptorBranch::P2aAccept {
             pvalue,
@@ -47,12 +52,12 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: AcceptorBranch) {
         }
         | AcceptorBranch::P2aReject { pvalue, ballot_num } => {
             let relation = match trace.context.config.p2a {
-                P2aRule::Equal => Relation::Equal,
-                P2aRule::AtLeast => Relation::AtLeast,
+                P2aRule::Equal => BallotComparison::Equal,
+                P2aRule::AtLeast => BallotComparison::AtLeast,
             };
-            trace.run(&[&ON_P2A, &SEND_P2B]);
-            trace.compare(&P2A_CHECK, pvalue.ballot, relation, ballot_num);
+            trace.record_lines(&[&ON_P2A, &SEND_P2B]);
+            trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, relation, ballot_num);
         }
-        AcceptorBranch::PValueDiscarded { .. } => trace.run(&[&DISCARD_PVALUES]),
+        AcceptorBranch::PValueDiscarded { .. } => trace.record_lines(&[&DISCARD_PVALUES]),
     }
 }

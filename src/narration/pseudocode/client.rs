@@ -16,13 +16,13 @@ listing!(
 
 pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ClientBranch) {
     match branch {
-        ClientBranch::Request { .. } => trace.run(&[&SUBMIT, &SEND_REQUEST]),
+        ClientBranch::Request { .. } => trace.record_lines(&[&SUBMIT, &SEND_REQUEST]),
         ClientBranch::Response { command, first } => {
             let adjective = if first { "first" } else { "duplicate" };
             let name = trace.view.command_name(command);
             let values = format!("{adjective} response to {name}");
-            trace.run(&[&ON_RESPONSE]);
-            trace.test(&FIRST_RESPONSE_CHECK, first, values);
+            trace.record_lines(&[&ON_RESPONSE]);
+            trace.record_condition(&FIRST_RESPONSE_CHECK, first, values);
         }
     }
 }

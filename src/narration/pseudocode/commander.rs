@@ -4,7 +4,7 @@ use crate::narration::notation::{LabelLength, pvalue_label};
 use crate::protocol::{Ballot, CommanderBranch, OnLowerP2b, Phase};
 
 use super::listing::{BUGS_LESSON, header, line, listing};
-use super::trace::{Relation, Trace};
+use super::trace::{BallotComparison, Trace};
 
 // Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
 listing!(
@@ -35,35 +35,40 @@ listing!(
 pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: CommanderBranch) {
     let label = |pvalue| pvalue_label(trace.view, pvalue, LabelLength::Full);
     match branch {
-        CommanderBranch::Spawn { pvalue } => trace.show(&SEND_P2A, label(pvalue)),
+        CommanderBranch::Spawn { pvalue } => trace.record_with_values(&SEND_P2A, label(pvalue)),
         CommanderBranch::P2bCounted {
             pvalue,
             ballot_num,
             count,
             ..
         } => {
-            trace.run(&[&ON_P2B, &COUNT_VOTE]);
-            trace.compare(&VOTE_CHECK, ballot_num, Relation::Equal, pvalue.ballot);
-            trace.test_quorum(&QUORUM_CHECK, Phase::Two, count);
+            trace.record_lines(&[&ON_P2B, &COUNT_VOTE]);
+            trace.record_ballot_comparison(
+                &VOTE_CHECK,
+                ballot_num,
+                BallotComparison::Equal,
+                pvalue.ballot,
+            );
+            trace.record_quorum_condition(&QUORUM_CHECK, Phase::Two, count);
         }
-        CommanderBranch::P2bQuorum { .. } => trace.run(&[&SEND_DECISION]),
+        CommanderBranch::P2bQuorum { .. } => trace.record_lines(&[&SEND_DECISION]),
         CommanderBranch::P2bPreempted { pvalue, by, .. } => {
-            trace.run(&[&ON_P2B, &SEND_PREEMPTED]);
+            trace.record_lines(&[&ON_P2B, &SEND_PREEMPTED]);
             compare_rejection(trace, by, pvalue.ballot);
         }
         CommanderBranch::P2bLower {
             pvalue, ballot_num, ..
         } => {
-            trace.run(&[&ON_P2B, &LOWER_P2B]);
+            trace.record_lines(&[&ON_P2B, &LOWER_P2B]);
             compare_rejection(trace, ballot_num, pvalue.ballot);
         }
         CommanderBranch::P2bWithoutCommander { pvalue } => {
-            trace.show(&ON_P2B, format!("no commander for {}", label(pvalue)));
+            trace.record_with_values(&ON_P2B, format!("no commander for {}", label(pvalue)));
         }
     }
 }
 
 fn compare_rejection(trace: &mut Trace<'_>, ballot_num: Option<Ballot>, ballot: Ballot) {
-    trace.compare(&VOTE_CHECK, ballot_num, Relation::Equal, ballot);
-    trace.compare(&HIGHER_CHECK, ballot_num, Relation::Greater, ballot);
+    trace.record_ballot_comparison(&VOTE_CHECK, ballot_num, BallotComparison::Equal, ballot);
+    trace.record_ballot_comparison(&HIGHER_CHECK, ballot_num, BallotComparison::Greater, ballot);
 }

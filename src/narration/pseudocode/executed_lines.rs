@@ -33,7 +33,7 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     for branch in branches_to_annotate(step) {
         trace_branch(&mut trace, branch);
     }
-    let first_execution = |line: &&CodeLine| trace.first_execution(line);
+    let first_execution = |line: &&CodeLine| trace.first_execution_index(line);
     let mut listings = LISTINGS;
     listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
     let handler_lines = listings.into_iter().flat_map(|listing| listing.lines);

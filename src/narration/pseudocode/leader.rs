@@ -4,7 +4,7 @@ use crate::protocol::{CommandId, LeaderBranch, OnPreempted, PValue};
 use crate::sim::format::{comma_separated, format_ballot_num};
 
 use super::listing::{header, line, listing};
-use super::trace::{Relation, Trace};
+use super::trace::{BallotComparison, Trace};
 
 listing!(
     LISTING,
@@ -61,8 +61,8 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
                 0 => format!("ballot_num = {ballot} (initial)"),
                 _ => format!("ballot_num := {ballot}"),
             };
-            trace.run(&[&START_ELECTION, &START_SCOUT]);
-            trace.show(&NEXT_BALLOT, values);
+            trace.record_lines(&[&START_ELECTION, &START_SCOUT]);
+            trace.record_with_values(&NEXT_BALLOT, values);
         }
         LeaderBranch::ProposeNew {
             slot,
@@ -71,52 +71,71 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             ..
         } => {
             let entry = trace.slot_entry(slot, replaced);
-            trace.run(&[&ON_PROPOSE, &RECORD_PROPOSAL]);
-            trace.test(&SLOT_FREE_CHECK, replaced.is_none(), entry);
-            trace.test(&ACTIVE_CHECK, active, format!("active = {active}"));
+            trace.record_lines(&[&ON_PROPOSE, &RECORD_PROPOSAL]);
+            trace.record_condition(&SLOT_FREE_CHECK, replaced.is_none(), entry);
+            trace.record_condition(&ACTIVE_CHECK, active, format!("active = {active}"));
         }
         LeaderBranch::ProposeSlotTaken { slot, kept, .. } => {
-            trace.run(&[&ON_PROPOSE]);
-            trace.test(&SLOT_FREE_CHECK, false, trace.slot_entry(slot, Some(kept)));
+            trace.record_lines(&[&ON_PROPOSE]);
+            trace.record_condition(&SLOT_FREE_CHECK, false, trace.slot_entry(slot, Some(kept)));
         }
         LeaderBranch::Adopted { ballot } => {
-            trace.run(&[&ON_ADOPTED, &PMAX, &START_COMMANDERS, &ACTIVATE]);
-            trace.compare(&ADOPTED_CHECK, ballot, Relation::Equal, ballot);
+            trace.record_lines(&[&ON_ADOPTED, &PMAX, &START_COMMANDERS, &ACTIVATE]);
+            trace.record_ballot_comparison(&ADOPTED_CHECK, ballot, BallotComparison::Equal, ballot);
         }
         LeaderBranch::AdoptedStale { ballot, ballot_num } => {
-            trace.run(&[&ON_ADOPTED]);
-            trace.compare(&ADOPTED_CHECK, ballot, Relation::Equal, ballot_num);
+            trace.record_lines(&[&ON_ADOPTED]);
+            trace.record_ballot_comparison(
+                &ADOPTED_CHECK,
+                ballot,
+                BallotComparison::Equal,
+                ballot_num,
+            );
         }
         LeaderBranch::AdoptedTwice { configuration } => {
-            trace.run(&[&ON_CONFIGURATION_ADOPTED]);
-            trace.test(&ADOPTED_TWICE_CHECK, true, configuration.to_string());
+            trace.record_lines(&[&ON_CONFIGURATION_ADOPTED]);
+            trace.record_condition(&ADOPTED_TWICE_CHECK, true, configuration.to_string());
         }
         LeaderBranch::AdoptedAfterSteppingDown => {
-            trace.run(&[&ON_CONFIGURATION_ADOPTED]);
-            trace.test(&STEPPED_DOWN_CHECK, true, "active = false".to_owned());
+            trace.record_lines(&[&ON_CONFIGURATION_ADOPTED]);
+            trace.record_condition(&STEPPED_DOWN_CHECK, true, "active = false".to_owned());
         }
         LeaderBranch::Pmax { accepted, own } => trace_pmax(trace, accepted, own),
         LeaderBranch::Preempted { by, ballot_num, .. } => {
-            trace.run(&[&ON_PREEMPTED, &DEACTIVATE, &MONITOR_RIVAL]);
-            trace.compare(&PREEMPTED_CHECK, by, Relation::Greater, ballot_num);
+            trace.record_lines(&[&ON_PREEMPTED, &DEACTIVATE, &MONITOR_RIVAL]);
+            trace.record_ballot_comparison(
+                &PREEMPTED_CHECK,
+                by,
+                BallotComparison::Greater,
+                ballot_num,
+            );
         }
         LeaderBranch::PreemptedStale { by, ballot_num } => {
-            trace.run(&[&ON_PREEMPTED]);
-            trace.compare(&PREEMPTED_CHECK, by, Relation::Greater, ballot_num);
+            trace.record_lines(&[&ON_PREEMPTED]);
+            trace.record_ballot_comparison(
+                &PREEMPTED_CHECK,
+                by,
+                BallotComparison::Greater,
+                ballot_num,
+            );
         }
-        LeaderBranch::PingSent { rival } => trace.show(&MONITOR_RIVAL, format!("rival = {rival}")),
+        LeaderBranch::PingSent { rival } => {
+            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"))
+        }
         LeaderBranch::PongReceived { rival, .. } => {
             let rival = format_ballot_num(rival);
-            trace.show(&MONITOR_RIVAL, format!("rival = {rival}"));
+            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
         }
-        LeaderBranch::PingIgnored => trace.run(&[&ON_PING]),
-        LeaderBranch::PingAnswered => trace.run(&[&ON_PING, &SEND_PONG]),
+        LeaderBranch::PingIgnored => trace.record_lines(&[&ON_PING]),
+        LeaderBranch::PingAnswered => trace.record_lines(&[&ON_PING, &SEND_PONG]),
         LeaderBranch::ScoutConfiguration { configuration, .. } => {
             let acceptors = comma_separated(trace.context.acceptors_of(configuration));
-            trace.run(&[&UNADOPTED_CHECK]);
-            trace.show(&SCOUT_CONFIGURATION, acceptors);
+            trace.record_lines(&[&UNADOPTED_CHECK]);
+            trace.record_with_values(&SCOUT_CONFIGURATION, acceptors);
         }
-        LeaderBranch::ProposalDeferred { .. } => trace.run(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL]),
+        LeaderBranch::ProposalDeferred { .. } => {
+            trace.record_lines(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL])
+        }
         // The commander's listing shows what happens.
         LeaderBranch::ProposalResumed { .. } => {}
     }
@@ -130,5 +149,5 @@ fn trace_pmax(trace: &mut Trace<'_>, accepted: PValue, own: Option<CommandId>) {
         Some(own) if own == accepted.command => format!("slot {slot}: {name} from {ballot}"),
         Some(_) => format!("{} → {name} from {ballot}", trace.slot_entry(slot, own)),
     };
-    trace.show(&PMAX, values);
+    trace.record_with_values(&PMAX, values);
 }

@@ -63,45 +63,45 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
     match branch {
         ReplicaBranch::RequestQueued { command } => {
             trace_unanswered_request(trace, command, true);
-            trace.run(&[&PROPOSE, &WINDOW_CHECK]);
+            trace.record_lines(&[&PROPOSE, &WINDOW_CHECK]);
         }
         ReplicaBranch::RequestAlreadyQueued { command } => {
             trace_unanswered_request(trace, command, false);
         }
         ReplicaBranch::RequestAlreadyPerformed { command } => {
             let values = format!("{} was performed", name(command));
-            trace.run(&[&ON_REQUEST]);
-            trace.test(&REQUEST_CHECK, true, values);
+            trace.record_lines(&[&ON_REQUEST]);
+            trace.record_condition(&REQUEST_CHECK, true, values);
         }
         ReplicaBranch::Propose { slot, command } => {
-            trace.run(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
-            trace.test(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
-            trace.show(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
+            trace.record_lines(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
+            trace.record_condition(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
+            trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
         }
         ReplicaBranch::WindowFull {
             slot_in, slot_out, ..
         } => {
             let window = trace.context.config.window;
             let values = format!("{slot_in} < {slot_out} + {window}");
-            trace.test(&WINDOW_CHECK, false, values);
+            trace.record_condition(&WINDOW_CHECK, false, values);
         }
         ReplicaBranch::DecisionNew { slot, command } => {
             let values = format!("slot {slot} := {}", name(command));
-            trace.run(&[&ON_DECISION, &CALL_PROPOSE]);
-            trace.test(&DECISION_CHECK, true, values);
+            trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
+            trace.record_condition(&DECISION_CHECK, true, values);
         }
         ReplicaBranch::DecisionKnown { slot, known, .. } => {
-            trace.run(&[&ON_DECISION, &CALL_PROPOSE]);
-            trace.test(&DECISION_CHECK, false, trace.slot_entry(slot, Some(known)));
+            trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
+            trace.record_condition(&DECISION_CHECK, false, trace.slot_entry(slot, Some(known)));
         }
         ReplicaBranch::ProposalDisplaced { slot, command, by } => {
             let values = format!("slot {slot}: {} ≠ {}", name(command), name(by));
-            trace.run(&[&PERFORM_LOOP, &REQUEUE]);
-            trace.test(&DISPLACED_CHECK, true, values);
+            trace.record_lines(&[&PERFORM_LOOP, &REQUEUE]);
+            trace.record_condition(&DISPLACED_CHECK, true, values);
         }
         ReplicaBranch::Perform { slot, command } => {
             trace_perform_call(trace, slot, command);
-            trace.run(&[&APPLY]);
+            trace.record_lines(&[&APPLY]);
         }
         ReplicaBranch::SkipDuplicate {
             slot,
@@ -109,16 +109,16 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
             earlier,
         } => {
             trace_perform_call(trace, slot, command);
-            trace.test(&DUPLICATE_CHECK, true, format!("in slot {earlier}"));
+            trace.record_condition(&DUPLICATE_CHECK, true, format!("in slot {earlier}"));
         }
         ReplicaBranch::Reconfigure { configuration } => {
             let slot = configuration.first_slot();
             let acceptors = comma_separated(trace.context.acceptors_of(configuration));
-            trace.run(&[&ON_RECONFIGURATION]);
-            trace.show(&NEW_CONFIGURATION, format!("slot {slot}: {acceptors}"));
+            trace.record_lines(&[&ON_RECONFIGURATION]);
+            trace.record_with_values(&NEW_CONFIGURATION, format!("slot {slot}: {acceptors}"));
         }
         ReplicaBranch::Learn { slot, known } => {
-            trace.test(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
+            trace.record_condition(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
         }
     }
 }
@@ -130,11 +130,11 @@ fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: b
         (false, false) => (false, "is queued"),
     };
     let name = trace.view.command_name(command);
-    trace.run(&[&ON_REQUEST, &QUEUE_REQUEST]);
-    trace.test(&REQUEST_CHECK, holds, format!("{name} {state}"));
+    trace.record_lines(&[&ON_REQUEST, &QUEUE_REQUEST]);
+    trace.record_condition(&REQUEST_CHECK, holds, format!("{name} {state}"));
 }
 
 fn trace_perform_call(trace: &mut Trace<'_>, slot: Slot, command: CommandId) {
-    trace.test(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
-    trace.run(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
+    trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
+    trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
 }

@@ -3,7 +3,7 @@
 use crate::protocol::{Phase, ScoutBranch};
 
 use super::listing::{BUGS_LESSON, header, line, listing};
-use super::trace::{Relation, Trace};
+use super::trace::{BallotComparison, Trace};
 
 listing!(
     LISTING,
@@ -30,18 +30,23 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ScoutBranch) {
             count,
             ..
         } => {
-            trace.run(&[&ON_P1B, &COUNT_PROMISE]);
-            trace.compare(&PROMISE_CHECK, ballot_num, Relation::Equal, ballot);
-            trace.test_quorum(&QUORUM_CHECK, Phase::One, count);
+            trace.record_lines(&[&ON_P1B, &COUNT_PROMISE]);
+            trace.record_ballot_comparison(
+                &PROMISE_CHECK,
+                ballot_num,
+                BallotComparison::Equal,
+                ballot,
+            );
+            trace.record_quorum_condition(&QUORUM_CHECK, Phase::One, count);
         }
-        ScoutBranch::P1bQuorum => trace.run(&[&SEND_ADOPTED]),
+        ScoutBranch::P1bQuorum => trace.record_lines(&[&SEND_ADOPTED]),
         ScoutBranch::P1bPreempted { ballot, by, .. } => {
-            trace.run(&[&ON_P1B, &SEND_PREEMPTED]);
-            trace.compare(&PROMISE_CHECK, by, Relation::Equal, ballot);
-            trace.compare(&HIGHER_CHECK, by, Relation::Greater, ballot);
+            trace.record_lines(&[&ON_P1B, &SEND_PREEMPTED]);
+            trace.record_ballot_comparison(&PROMISE_CHECK, by, BallotComparison::Equal, ballot);
+            trace.record_ballot_comparison(&HIGHER_CHECK, by, BallotComparison::Greater, ballot);
         }
         ScoutBranch::P1bWithoutScout { ballot } => {
-            trace.show(&ON_P1B, format!("no scout for {ballot}"));
+            trace.record_with_values(&ON_P1B, format!("no scout for {ballot}"));
         }
     }
 }

@@ -30,7 +30,7 @@ impl fmt::Display for ValueAnnotation {
 
 /// A comparison of two ballots.
 #[derive(Clone, Copy)]
-pub(super) enum Relation {
+pub(super) enum BallotComparison {
     Equal,
     Greater,
     AtLeast,
@@ -56,46 +56,51 @@ impl<'a> Trace<'a> {
     }
 
     /// Records `lines`, which have no values to show.
-    pub(super) fn run(&mut self, lines: &[&'static CodeLine]) {
+    pub(super) fn record_lines(&mut self, lines: &[&'static CodeLine]) {
         self.executions
             .extend(lines.iter().map(|&line| (line, None)));
     }
 
     /// Records `line` with the `values` that it used.
-    pub(super) fn show(&mut self, line: &'static CodeLine, values: String) {
+    pub(super) fn record_with_values(&mut self, line: &'static CodeLine, values: String) {
         let holds = None;
         let annotation = ValueAnnotation { values, holds };
         self.executions.push((line, Some(annotation)));
     }
 
     /// Records `line` with the `values` of its condition.
-    pub(super) fn test(&mut self, line: &'static CodeLine, holds: bool, values: String) {
+    pub(super) fn record_condition(
+        &mut self,
+        line: &'static CodeLine,
+        holds: bool,
+        values: String,
+    ) {
         let holds = Some(holds);
         let annotation = ValueAnnotation { values, holds };
         self.executions.push((line, Some(annotation)));
     }
 
     /// Records `line`, whose condition compares two ballots.
-    pub(super) fn compare(
+    pub(super) fn record_ballot_comparison(
         &mut self,
         line: &'static CodeLine,
         left: impl Into<Option<Ballot>>,
-        relation: Relation,
+        relation: BallotComparison,
         right: impl Into<Option<Ballot>>,
     ) {
         let (left, right) = (left.into(), right.into());
         let (holds, symbol) = match relation {
-            Relation::Equal => (left == right, '='),
-            Relation::Greater => (left > right, '>'),
-            Relation::AtLeast => (left >= right, '≥'),
+            BallotComparison::Equal => (left == right, '='),
+            BallotComparison::Greater => (left > right, '>'),
+            BallotComparison::AtLeast => (left >= right, '≥'),
         };
         let [left, right] = [left, right].map(format_ballot_num);
-        self.test(line, holds, format!("{left} {symbol} {right}"));
+        self.record_condition(line, holds, format!("{left} {symbol} {right}"));
     }
 
     /// Records `line`, whose condition is `|waitfor| < n/2`, or `|waitfor| ≤ n - quorum` if the
     /// quorum is not a majority.
-    pub(super) fn test_quorum(
+    pub(super) fn record_quorum_condition(
         &mut self,
         line: &'static CodeLine,
         phase: Phase,
@@ -109,7 +114,7 @@ impl<'a> Trace<'a> {
         } else {
             format!("{waiting} ≤ {acceptors} - {quorum}")
         };
-        self.test(line, waiting + quorum <= acceptors, values);
+        self.record_condition(line, waiting + quorum <= acceptors, values);
     }
 
     /// Returns `slot 1: A` or `slot 1: none`.
@@ -121,7 +126,7 @@ impl<'a> Trace<'a> {
     }
 
     /// Returns how many lines ran before `line` first did, or `None` if it never did.
-    pub(super) fn first_execution(&self, line: &CodeLine) -> Option<usize> {
+    pub(super) fn first_execution_index(&self, line: &CodeLine) -> Option<usize> {
         let mut executions = self.executions.iter();
         executions.position(|&(executed, _)| ptr::eq(executed, line))
     }

@@ -244,7 +244,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             // Leaves room for a sentence about the new proposals.
             short
         };
-        let summary = format!("{id} performs {}", self.performed_command_names());
+        let summary = format!("{id} performs {}", self.format_performed_commands());
         StepDescription { text, summary }
     }
 
@@ -303,7 +303,7 @@ impl<'a> ReplicaStepNarrator<'a> {
     }
 
     /// Returns `A` or `A, then B`.
-    fn performed_command_names(&self) -> String {
+    fn format_performed_commands(&self) -> String {
         let commands = self.performed.iter().map(|(_, command)| *command);
         match self.performed[..] {
             [(_, first), (_, second)] => [first, second]
@@ -322,7 +322,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let verb = self
             .phrases
             .notation_or_words("performs", if are_people { "serves" } else { "performs" });
-        format!("{verb} {}", self.performed_command_names())
+        format!("{verb} {}", self.format_performed_commands())
     }
 
     fn append_performed_commands(&self, description: StepDescription) -> StepDescription {

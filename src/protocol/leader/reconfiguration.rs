@@ -34,7 +34,7 @@ impl Leader {
 
     /// Returns the configurations that the leader knows to have adopted `ballot_num`.
     pub(super) fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
-        self.membership.adopted(self.active)
+        self.membership.adopted_configurations(self.active)
     }
 
     /// Returns the proposals in `slots` that `configuration` is ready to decide.
@@ -72,7 +72,7 @@ impl Leader {
                 self.spawn_commander(ctx, slot, command, configuration, effects);
             }
         }
-        if is_new_configuration && self.is_leading() {
+        if is_new_configuration && self.is_active_or_campaigning() {
             self.scout_next_configuration(ctx, effects);
         }
     }
@@ -150,7 +150,7 @@ impl Membership {
         self.known()?.latest_unadopted()
     }
 
-    fn adopted(&self, is_active: bool) -> impl Iterator<Item = Configuration> {
+    fn adopted_configurations(&self, is_active: bool) -> impl Iterator<Item = Configuration> {
         let (fixed, recorded) = match self {
             Self::Fixed => (is_active.then_some(Configuration::Initial), None),
             Self::Reconfigurable(known) => (None, Some(&known.adopted)),

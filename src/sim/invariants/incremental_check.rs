@@ -74,7 +74,7 @@ impl Transition<'_> {
         let mut changed_slots = new.decisions.keys_changed_since(&old.decisions);
         let extends_old =
             new.slot_out >= old.slot_out && changed_slots.all(|slot| *slot >= old.slot_out);
-        extends_old && self.after.check_replica(new, old).is_empty()
+        extends_old && self.after.check_newly_performed_slots(new, old).is_empty()
     }
 
     fn is_safe_leader_change(&self, old: &Leader, new: &Leader) -> bool {

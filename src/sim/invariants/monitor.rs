@@ -137,7 +137,7 @@ impl Monitor {
     fn check_scopes(&mut self, world: &World, scopes: BTreeSet<InvariantScope>) {
         let check = InvariantCheck::new(world, &self.history);
         for scope in scopes {
-            let found = check.check_scope(scope);
+            let found = check.violations_in_scope(scope);
             for invariant in found.iter().map(Violation::invariant) {
                 if self.state_violations.get(invariant, scope).is_none() {
                     self.newly_violated.insert((invariant, scope));

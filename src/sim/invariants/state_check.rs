@@ -99,10 +99,10 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// Returns the violations in `scope`, at most one per invariant.
-    pub(super) fn check_scope(&self, scope: InvariantScope) -> Vec<Violation> {
+    pub(super) fn violations_in_scope(&self, scope: InvariantScope) -> Vec<Violation> {
         match scope {
             InvariantScope::Replica(id) => {
-                self.check_replica(self.world.replica_state(id), &Replica::default())
+                self.check_newly_performed_slots(self.world.replica_state(id), &Replica::default())
             }
             InvariantScope::Leader(id) => {
                 let leader = self.world.leader_state(id);
@@ -117,8 +117,12 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// Checks the slots that `replica` has performed since it was in the state `earlier`.
-    pub(super) fn check_replica(&self, replica: &Replica, earlier: &Replica) -> Vec<Violation> {
-        violations_among([
+    pub(super) fn check_newly_performed_slots(
+        &self,
+        replica: &Replica,
+        earlier: &Replica,
+    ) -> Vec<Violation> {
+        collect_violations([
             self.check_no_decision_gaps(replica, earlier),
             self.check_performed_in_order(replica, earlier),
         ])
@@ -132,7 +136,7 @@ impl<'a> InvariantCheck<'a> {
         commanders: impl Iterator<Item = &'b PValue>,
     ) -> Vec<Violation> {
         let ballots = scouts.chain(commanders.map(|pvalue| &pvalue.ballot));
-        violations_among([
+        collect_violations([
             self.check_leader_has_majority(leader.id),
             self.check_ballots_used_once(leader),
             check_no_ballot_ahead(leader, ballots.copied()),
@@ -151,12 +155,12 @@ impl<'a> InvariantCheck<'a> {
             false_p1b = false_p1b.or_else(|| self.check_p1b_is_truthful(id, message));
             false_p2b = false_p2b.or_else(|| self.check_p2b_is_truthful(id, message));
         }
-        violations_among([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
+        collect_violations([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
     }
 
     fn check_slot(&self, slot: Slot) -> Vec<Violation> {
         let chosen = &self.chosen_commands(slot);
-        violations_among([
+        collect_violations([
             self.check_same_decisions(slot),
             self.check_one_command_per_ballot(slot),
             self.check_chosen_stays_chosen(slot, chosen),
@@ -450,7 +454,7 @@ impl<'a> InvariantCheck<'a> {
     }
 }
 
-fn violations_among<const N: usize>(results: [Option<Violation>; N]) -> Vec<Violation> {
+fn collect_violations<const N: usize>(results: [Option<Violation>; N]) -> Vec<Violation> {
     results.into_iter().flatten().collect()
 }
 

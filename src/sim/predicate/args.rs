@@ -26,7 +26,7 @@ pub enum Pattern<T> {
 
 /// An argument that may name machines, which must exist in the cluster.
 pub(super) trait MentionsMachines {
-    fn machines(&self) -> Vec<Machine> {
+    fn mentioned_machines(&self) -> Vec<Machine> {
         Vec::new()
     }
 }
@@ -34,9 +34,9 @@ pub(super) trait MentionsMachines {
 impl MentionsMachines for CountBound {}
 
 impl<T: PredicateArg> MentionsMachines for Pattern<T> {
-    fn machines(&self) -> Vec<Machine> {
+    fn mentioned_machines(&self) -> Vec<Machine> {
         if let Self::Exact(expected) = self {
-            expected.named_machine().into_iter().collect()
+            expected.as_machine().into_iter().collect()
         } else {
             Vec::new()
         }
@@ -79,7 +79,7 @@ pub trait PredicateArg: FromStr + fmt::Display {
     const EXPECTED: &'static str;
 
     /// Returns the machine that this value names, if any.
-    fn named_machine(&self) -> Option<Machine> {
+    fn as_machine(&self) -> Option<Machine> {
         None
     }
 
@@ -98,7 +98,7 @@ macro_rules! arguments {
         $(impl PredicateArg for $type {
             const EXPECTED: &'static str = $expected;
 
-            $(fn named_machine(&self) -> Option<Machine> {
+            $(fn as_machine(&self) -> Option<Machine> {
                 let machine: fn(&Self) -> Machine = $machine;
                 Some(machine(self))
             })?

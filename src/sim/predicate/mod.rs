@@ -63,8 +63,8 @@ macro_rules! predicates {
         }
 
         impl MentionsMachines for Predicate {
-            fn machines(&self) -> Vec<Machine> {
-                match self { $(Self::$name($($parameter),+) => [$($parameter.machines()),+].concat()),+ }
+            fn mentioned_machines(&self) -> Vec<Machine> {
+                match self { $(Self::$name($($parameter),+) => [$($parameter.mentioned_machines()),+].concat()),+ }
             }
         }
     };
@@ -183,14 +183,16 @@ fn is_matching_command_chosen(
 }
 
 impl MentionsMachines for Vec<Predicate> {
-    fn machines(&self) -> Vec<Machine> {
-        self.iter().flat_map(MentionsMachines::machines).collect()
+    fn mentioned_machines(&self) -> Vec<Machine> {
+        self.iter()
+            .flat_map(MentionsMachines::mentioned_machines)
+            .collect()
     }
 }
 
 impl MentionsMachines for Box<Predicate> {
-    fn machines(&self) -> Vec<Machine> {
-        self.as_ref().machines()
+    fn mentioned_machines(&self) -> Vec<Machine> {
+        self.as_ref().mentioned_machines()
     }
 }
 
@@ -201,7 +203,7 @@ impl Predicate {
     ///
     /// Returns a [`SetupError`] for the first one that does not.
     pub fn check_processes_exist(&self, world: &World) -> Result<(), SetupError> {
-        self.machines()
+        self.mentioned_machines()
             .into_iter()
             .try_for_each(|machine| world.check_exists(machine))
     }

@@ -113,7 +113,10 @@ impl TakeoverGoal {
         let rival = world.leader_state(self.rival);
         let ballot = rival.ballot_num;
         // A preempted leader ignores its adoption if another configuration has adopted it before.
-        let scout = rival.scouts.get(&ballot).filter(|_| rival.is_leading())?;
+        let scout = rival
+            .scouts
+            .get(&ballot)
+            .filter(|_| rival.is_active_or_campaigning())?;
         let (higher, willing): (Vec<_>, Vec<_>) = world
             .reachable_acceptors(self.rival)
             .filter(|acceptor| scout.waitfor.contains(acceptor))
@@ -148,7 +151,7 @@ impl TakeoverGoal {
             return Some(delivery);
         }
         let target = world.leader_state(self.target);
-        if !target.is_leading() || target.ballot_num != self.ballot {
+        if !target.is_active_or_campaigning() || target.ballot_num != self.ballot {
             return None;
         }
         let acceptors = world.cluster().acceptors();
@@ -227,6 +230,6 @@ fn next_round_trip_action(
 fn find_local_delivery_action(world: &World, leader: LeaderId) -> Option<Action> {
     let local = world
         .network()
-        .find_on_link(leader, leader, Message::is_local);
+        .find_on_link(leader, leader, Message::is_leader_internal);
     local.cloned().map(Action::Deliver)
 }

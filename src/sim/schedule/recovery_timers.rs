@@ -6,7 +6,7 @@ use crate::protocol::{ClientId, CommandId, LeaderId, Message, ReplicaId};
 use crate::sim::{Action, World};
 
 use super::retry::{
-    awaits_decision, can_learn_next_decision, highest_leading, leader_retry_action,
+    awaits_decision, highest_leading, leader_retry_action, reachable_peer_knows_next_decision,
     replica_retry_action, viable_leaders,
 };
 use super::workload::{CommandSubmissionMode, clients_round_robin, command_to_retry, next_op};
@@ -136,6 +136,8 @@ fn replica_catch_up_action(world: &World) -> Option<Action> {
     let replicas = world.cluster().replicas();
     replicas
         .map(|replica| world.replica_state(replica))
-        .find(|replica| awaits_decision(replica) && can_learn_next_decision(world, replica))
+        .find(|replica| {
+            awaits_decision(replica) && reachable_peer_knows_next_decision(world, replica)
+        })
         .map(|replica| Action::Resend(replica.id.into()))
 }

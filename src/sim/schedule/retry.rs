@@ -9,10 +9,10 @@ use crate::sim::{Action, World};
 /// Returns the leaders that can reach a quorum in both phases.
 pub(super) fn viable_leaders(world: &World) -> impl Iterator<Item = LeaderId> {
     let leaders = world.cluster().leaders();
-    leaders.filter(|&leader| is_viable(world, leader))
+    leaders.filter(|&leader| can_reach_both_quorums(world, leader))
 }
 
-fn is_viable(world: &World, leader: LeaderId) -> bool {
+fn can_reach_both_quorums(world: &World, leader: LeaderId) -> bool {
     world.can_reach_quorum(leader, Phase::One) && world.can_reach_quorum(leader, Phase::Two)
 }
 
@@ -23,14 +23,14 @@ pub(super) fn highest_leading(
 ) -> Option<&Leader> {
     leaders
         .map(|leader| world.leader_state(leader))
-        .filter(|leader| leader.is_leading())
+        .filter(|leader| leader.is_active_or_campaigning())
         .max_by_key(|leader| leader.ballot_num)
 }
 
 /// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
 /// Those of a retired configuration may never do so.
 pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
-    if !is_viable(world, leader.id) {
+    if !can_reach_both_quorums(world, leader.id) {
         return None;
     }
     let ballot = leader.ballot_num;
@@ -65,7 +65,7 @@ fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
 
 /// Returns the retry by which `replica` can learn the decision of its `slot_out`.
 pub(crate) fn replica_retry_action(world: &World, replica: &Replica) -> Option<Action> {
-    if can_learn_next_decision(world, replica) {
+    if reachable_peer_knows_next_decision(world, replica) {
         return Some(Action::Resend(replica.id.into()));
     }
     let reachable = viable_leaders(world).filter(|&leader| world.can_reach(replica.id, leader));
@@ -99,7 +99,7 @@ fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica) -> bool {
 }
 
 /// Returns `true` if a peer within reach knows the decision that `replica` waits for.
-pub(super) fn can_learn_next_decision(world: &World, replica: &Replica) -> bool {
+pub(super) fn reachable_peer_knows_next_decision(world: &World, replica: &Replica) -> bool {
     let mut peers = world.cluster().replicas();
     peers.any(|peer| {
         let decisions = &world.replica_state(peer).decisions;

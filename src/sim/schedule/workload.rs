@@ -14,7 +14,7 @@ pub enum CommandSubmissionMode {
 
 /// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
 /// the clients in turn. Crashed clients are skipped; `None` means that no client is up.
-pub fn next_request(world: &World) -> Option<ClientRequest> {
+pub fn next_client_request(world: &World) -> Option<ClientRequest> {
     let client = clients_round_robin(world).find(|&client| world.is_up(client.into()))?;
     let op = next_op(world);
     Some(ClientRequest { client, op })

@@ -189,10 +189,10 @@ impl Clock {
             Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
                 self.reset_machine_timers(*machine, world);
             }
-            Action::Ping(leader) => self.detectors.observe_ping(*leader, self.now),
-            Action::Resend(process) => self.retransmissions.reset(*process),
+            Action::Ping(leader) => self.detectors.observe_ping_sent(*leader, self.now),
+            Action::Resend(process) => self.retransmissions.cancel(*process),
             Action::Request(client, _) | Action::RetryRequest(client, _) => {
-                self.retransmissions.reset((*client).into());
+                self.retransmissions.cancel((*client).into());
             }
             _ => {}
         }
@@ -206,7 +206,7 @@ impl Clock {
     fn reset_machine_timers(&mut self, machine: Machine, world: &World) {
         self.arrivals.retain_in_flight(world);
         for process in machine.processes() {
-            self.retransmissions.reset(process);
+            self.retransmissions.cancel(process);
             if let ProcessId::Leader(leader) = process {
                 self.detectors.reset(leader);
             }

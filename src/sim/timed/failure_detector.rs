@@ -114,7 +114,7 @@ impl FailureDetectors {
     ) {
         let state = world.leader_state(leader);
         let watched = self.watches.get(&leader).map(|watch| watch.rival);
-        if !world.is_up(leader.into()) || state.is_leading() {
+        if !world.is_up(leader.into()) || state.is_active_or_campaigning() {
             if watched.is_some() {
                 self.watches.remove(&leader);
             }
@@ -135,7 +135,7 @@ impl FailureDetectors {
         self.timeouts.remove(&leader);
     }
 
-    pub(super) fn observe_ping(&mut self, leader: LeaderId, now: Duration) {
+    pub(super) fn observe_ping_sent(&mut self, leader: LeaderId, now: Duration) {
         if let Some(watch) = self.watches.get_mut(&leader) {
             watch.unanswered_pings += 1;
             watch.last_ping = Some(now);

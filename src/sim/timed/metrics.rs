@@ -100,7 +100,7 @@ impl Metrics {
 
     /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
     /// before the clock started.
-    pub fn command_waiting_time(&self, command: CommandId, now: Duration) -> Option<Duration> {
+    pub fn pending_command_age(&self, command: CommandId, now: Duration) -> Option<Duration> {
         Some(now.saturating_sub(*self.submitted.get(&command)?))
     }
 
@@ -200,7 +200,7 @@ impl Metrics {
     }
 
     fn record_completion(&mut self, now: Duration, command: CommandId) {
-        if let Some(latency) = self.command_waiting_time(command, now) {
+        if let Some(latency) = self.pending_command_age(command, now) {
             self.submitted.remove(&command);
             *self.latencies.entry(latency).or_default() += 1;
         }

@@ -30,7 +30,7 @@ impl RetransmissionTimers {
     }
 
     /// Cancels the timer of `process`. [`Self::sync_with_process_state`] restarts it if needed.
-    pub(super) fn reset(&mut self, process: ProcessId) {
+    pub(super) fn cancel(&mut self, process: ProcessId) {
         self.waiting_since.remove(&process);
     }
 
@@ -48,7 +48,7 @@ impl RetransmissionTimers {
         }
         match awaited {
             Some(awaited) => _ = self.waiting_since.insert(process, (now, awaited)),
-            None => self.reset(process),
+            None => self.cancel(process),
         }
     }
 
@@ -71,7 +71,7 @@ fn reply_awaited_by(world: &World, process: ProcessId) -> Option<AwaitedReply> {
         }
         ProcessId::Leader(leader) => {
             let leader = world.leader_state(leader);
-            if !leader.is_leading() {
+            if !leader.is_active_or_campaigning() {
                 return None;
             }
             if leader.is_scouting() {

@@ -14,7 +14,7 @@ impl World {
         if self.context.is_correct_paxos() && !matches!(action, Action::Wipe(_)) {
             return false;
         }
-        let mut correct = self.without_bugs();
+        let mut correct = self.with_correct_paxos_config();
         let Ok(correct_events) = correct.apply(&action.with_disk_intact()) else {
             return false;
         };
@@ -26,7 +26,7 @@ impl World {
     }
 
     /// Returns a copy with no bugs, the required fields in stable storage, and intersecting quorums.
-    pub(crate) fn without_bugs(&self) -> Self {
+    pub(crate) fn with_correct_paxos_config(&self) -> Self {
         let mut world = self.clone();
         let context = Arc::make_mut(&mut world.context);
         context.config.bugs.clear();

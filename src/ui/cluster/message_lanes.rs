@@ -64,7 +64,7 @@ pub(super) fn draw_message_lanes(
 
     let mut overflow = BTreeMap::new();
     for (message, node) in left_over {
-        match lanes.find_overflow_row(message, node) {
+        match lanes.free_row_below_upper_endpoint(message, node) {
             Some((other_end, row)) => lanes.draw_message(message, node, other_end, row, buf),
             None => *overflow.entry(node.process).or_default() += 1,
         }
@@ -106,7 +106,7 @@ impl MessageLanePainter<'_> {
         line.render(area, buf);
         self.labels.push((area, envelope.clone()));
         if self.model.should_draw_message_wire(message)
-            && let Some(upper) = upper_endpoint_box(self.layout, envelope, lower)
+            && let Some(upper) = endpoint_box_above_lane(self.layout, envelope, lower)
         {
             self.wires
                 .add_wire(upper.frame, row.as_position(), envelope.from);
@@ -114,12 +114,12 @@ impl MessageLanePainter<'_> {
     }
 
     /// Returns the upper end of `message`, and a free row below its box.
-    fn find_overflow_row(
+    fn free_row_below_upper_endpoint(
         &self,
         message: &MessageView,
         lower: &NodeArea,
     ) -> Option<(ProcessId, Rect)> {
-        let upper = upper_endpoint_box(self.layout, &message.envelope, lower)?;
+        let upper = endpoint_box_above_lane(self.layout, &message.envelope, lower)?;
         // Above an acceptor, a label would seem to belong to that acceptor.
         if !matches!(upper.process, ProcessId::Replica(_)) {
             return None;
@@ -150,7 +150,7 @@ fn lower_endpoint(layout: &ClusterLayout, envelope: &Envelope) -> Option<Process
 }
 
 /// Returns the message's other end, if its box is directly above the lane of `anchor`.
-fn upper_endpoint_box<'a>(
+fn endpoint_box_above_lane<'a>(
     layout: &'a ClusterLayout,
     envelope: &Envelope,
     anchor: &NodeArea,

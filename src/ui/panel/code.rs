@@ -3,7 +3,7 @@
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::lesson::linked_pseudocode;
+use crate::lesson::pseudocode_with_lesson_links;
 use crate::narration::pseudocode::{ExecutedLine, executed_lines};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{display_width, heading_line, pad_to_width, truncate, wrap_with_indent};
@@ -32,7 +32,7 @@ pub(super) fn executed_and_full_code_lines(
     width: u16,
 ) -> Vec<Line<'static>> {
     let mut lines = executed_code_lines(model, width);
-    for line in linked_pseudocode(&model.world().context().config) {
+    for line in pseudocode_with_lesson_links(&model.world().context().config) {
         match line.linked_page() {
             Some(_) => lines.push(Line::from(line.text)),
             None => lines.extend([Line::default(), heading_line(line.text, width)]),

@@ -19,7 +19,7 @@ use crate::protocol::{ProcessId, Slot};
 
 use super::grids::{self, LogGridLines, VoteGrid};
 use super::sequence_diagram::sequence_diagram_lines;
-use super::text::{display_width, draw_lines, heading_line, side_by_side_areas, tab_bar_widget};
+use super::text::{clipped_column_areas, display_width, draw_lines, heading_line, tab_bar_widget};
 use super::theme::DIM;
 use super::{ClickAreas, RenderState};
 
@@ -157,7 +157,7 @@ fn draw_tab_bar(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut C
         .iter()
         .map(|tab| display_width(&tab.to_string()));
     let targets = PanelTab::VARIANTS.iter().copied().map(ClickTarget::Tab);
-    clicks.extend(side_by_side_areas(widths, gap, area).zip(targets));
+    clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
 }
 
 /// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.

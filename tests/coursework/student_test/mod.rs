@@ -113,7 +113,7 @@ fn counterexample(program: Program, seed: u64) -> StudentCounterexample {
 }
 
 fn first_mistake(found: &StudentCounterexample) -> String {
-    let lines = found.report_lines(found.mistake_steps().next().unwrap());
+    let lines = found.report_lines_for_step(found.mistake_steps().next().unwrap());
     let kinds: Vec<_> = lines.iter().map(|line| line.kind).collect();
     assert_eq!(
         kinds[1..],
@@ -214,7 +214,7 @@ fn leader_proposes_what_choose_returns_without_running_pmax() {
     while run.step_number() > mistake && run.back() {}
 
     let step = run.last_step().unwrap();
-    let [before, after] = step.leader_before_and_after().unwrap();
+    let [before, after] = step.receiving_leader_before_and_after().unwrap();
     assert!(after.active, "{found}");
     assert_eq!(after.proposals, before.proposals, "{found}");
     let is_pmax = |branch: &_| matches!(branch, &HandlerBranch::Leader(LeaderBranch::Pmax { .. }));

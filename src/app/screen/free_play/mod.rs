@@ -8,11 +8,11 @@ use std::time::Duration;
 use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, InjectionPlan};
 use crate::app::keymap::{Intent, KeyHint};
-use crate::app::overlay::{DisplayPreferences, RunOptions};
+use crate::app::overlay::{DisplayPreferences, OptionsMenuValues};
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{SpoilerLevel, stale_leader_remark, stuck_cluster_hint};
-use crate::sim::{Action, NotEnabled, OptionChange, TimingSettings, next_request};
+use crate::sim::{Action, NotEnabled, OptionChange, TimingSettings, next_client_request};
 use crate::timeline::RunTree;
 
 use super::ScreenHeading;
@@ -44,7 +44,7 @@ impl FreePlay {
         }
     }
 
-    pub(super) const fn run(&self) -> &InteractiveRun {
+    pub(super) const fn interactive_run(&self) -> &InteractiveRun {
         &self.run
     }
 
@@ -64,12 +64,15 @@ impl FreePlay {
         self.run_tree().clock().is_some()
     }
 
-    pub(in crate::app) fn current_options(&self, preferences: DisplayPreferences) -> RunOptions {
+    pub(in crate::app) fn current_options(
+        &self,
+        preferences: DisplayPreferences,
+    ) -> OptionsMenuValues {
         let (world, timing) = (
             self.run_tree().world(),
             active_timing_settings(self.run_tree()),
         );
-        RunOptions {
+        OptionsMenuValues {
             cluster: world.cluster(),
             config: world.context().config.clone(),
             is_timed: timing.is_some(),
@@ -144,7 +147,7 @@ impl FreePlay {
             Intent::Step | Intent::Confirm | Intent::Advance => self.take_next_step(),
             Intent::Up => self.select_adjacent_message(CycleDirection::Previous),
             Intent::Down => self.select_adjacent_message(CycleDirection::Next),
-            _ => self.run.handle_intent(intent),
+            _ => self.run.event_for_intent(intent),
         }
     }
 
@@ -171,7 +174,7 @@ impl FreePlay {
         if !self.is_playing() {
             return Ok(None);
         }
-        self.autoplay.advance(elapsed);
+        self.autoplay.add_elapsed_time(elapsed);
         for _ in 0..MAX_STEPS_PER_TICK {
             let Some(overdue) = self.autoplay.waited.checked_sub(self.time_between_steps()) else {
                 return Ok(None);
@@ -192,7 +195,7 @@ impl FreePlay {
     }
 
     /// Applies the protocol and timing options, but not the cluster.
-    pub(in crate::app) fn apply_options(&mut self, options: &RunOptions) -> UpdateResult {
+    pub(in crate::app) fn apply_options(&mut self, options: &OptionsMenuValues) -> UpdateResult {
         let config = &self.run_tree().world().context().config;
         let changes = OptionChange::between(config, &options.config);
         self.timing = options.timing.clone();
@@ -203,7 +206,7 @@ impl FreePlay {
         let mut actions: Vec<Action> = changes.into_iter().map(Action::SetOption).collect();
         if options.requests_reconfiguration {
             let world = self.run_tree().world();
-            let reconfiguration = next_request(world).zip(world.suggested_reconfiguration());
+            let reconfiguration = next_client_request(world).zip(world.suggested_reconfiguration());
             let (request, op) = reconfiguration.ok_or(InputError::CannotReconfigure)?;
             actions.push(Action::Request(request.client, op));
         }
@@ -301,7 +304,7 @@ impl FreePlay {
             if run.tree.branch_end() != recorded_end {
                 run.tree.clear_redo();
             }
-            for (_, step) in run.tree.steps_since(start).into_iter().flatten() {
+            for (_, step) in run.tree.steps_since_node(start).into_iter().flatten() {
                 run.view.reveal_participants(&step.action);
             }
             result

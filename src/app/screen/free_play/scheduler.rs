@@ -60,8 +60,8 @@ impl Plan {
     }
 
     /// Returns the rest of the plan, if there is any and `run` has just taken the first action.
-    fn remainder(&self, run: &RunTree) -> Option<Self> {
-        let [(_, step)] = run.steps_since(self.start)?[..] else {
+    fn remainder_after_first_step(&self, run: &RunTree) -> Option<Self> {
+        let [(_, step)] = run.steps_since_node(self.start)?[..] else {
             return None;
         };
         let continues = self.actions.len() > 1 && self.actions[0] == step.action;
@@ -109,7 +109,7 @@ impl Scheduler {
     /// Clears the selection, and plans the step after the current state of `run`.
     pub(super) fn replan(&mut self, run: &RunTree) {
         self.selected = None;
-        let remainder = self.plan.remainder(run);
+        let remainder = self.plan.remainder_after_first_step(run);
         self.plan = remainder.unwrap_or_else(|| self.plan_one_step(run));
     }
 
@@ -123,7 +123,7 @@ impl Scheduler {
 
     /// Plans the recorded step, or else the choice of the clock or, without one, of the policy.
     fn plan_one_step(&self, run: &RunTree) -> Plan {
-        let (due, action) = if let Some(node) = self.recorded_step(run) {
+        let (due, action) = if let Some(node) = self.next_recorded_node(run) {
             (run.time_at_node(node), run.action_at_node(node).cloned())
         } else if run.clock().is_some() {
             next_timed_action(run).unzip()
@@ -134,7 +134,7 @@ impl Scheduler {
     }
 
     /// Returns the node of the recorded step to repeat.
-    fn recorded_step(&self, run: &RunTree) -> Option<NodeId> {
+    fn next_recorded_node(&self, run: &RunTree) -> Option<NodeId> {
         let next = run.redo_node()?;
         if Some(next) != self.undone_group {
             return Some(next);

@@ -12,12 +12,12 @@ use crate::sim::Step;
 /// Only the iterations of one loop can tie, so the order of a handler's lines doesn't matter.
 pub(super) fn main_branch(step: &Step) -> Option<HandlerBranch> {
     let branches = step.handler_branches().copied();
-    branches.min_by_key(|&branch| Reverse(Precedence::of(branch)))
+    branches.min_by_key(|&branch| Reverse(NarrationPrecedence::of_branch(branch)))
 }
 
 /// The claim of a branch to describe its step, from weakest to strongest.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Precedence {
+enum NarrationPrecedence {
     /// A part of another branch's work, or a thread's report that tells the leader nothing new.
     Detail,
     /// The direct response to the step's input.
@@ -30,8 +30,8 @@ enum Precedence {
     BallotOutcome,
 }
 
-impl Precedence {
-    const fn of(branch: HandlerBranch) -> Self {
+impl NarrationPrecedence {
+    const fn of_branch(branch: HandlerBranch) -> Self {
         match branch {
             HandlerBranch::Leader(branch) => Self::of_leader_branch(branch),
             HandlerBranch::Scout(ScoutBranch::P1bQuorum)

@@ -7,7 +7,7 @@ use super::LeaderStepNarrator;
 
 impl LeaderStepNarrator<'_> {
     /// Returns the further configuration in which the leader starts phase 1 in this step, if any.
-    pub(super) fn scouted_configuration(self) -> Option<Configuration> {
+    pub(super) fn newly_scouted_configuration(self) -> Option<Configuration> {
         let mut branches = self.step.handler_branches();
         branches.find_map(|branch| match *branch {
             HandlerBranch::Leader(LeaderBranch::ScoutConfiguration { configuration, .. }) => {

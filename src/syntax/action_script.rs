@@ -111,7 +111,7 @@ impl DryRun {
                 let leader = lexer
                     .next_token()
                     .parse_process(&self.world, EXPECTED_LEADER)?;
-                self.run_round_trip(PhaseRoundTrip::Phase1, leader, &mut lexer)
+                self.deliver_requests_and_replies(PhaseRoundTrip::Phase1, leader, &mut lexer)
             }
             "phase2" => {
                 let leader = lexer
@@ -121,7 +121,7 @@ impl DryRun {
                 if slot.is_some() {
                     lexer.next_token();
                 }
-                self.run_round_trip(PhaseRoundTrip::Phase2(slot), leader, &mut lexer)
+                self.deliver_requests_and_replies(PhaseRoundTrip::Phase2(slot), leader, &mut lexer)
             }
             _ => {
                 let action = parse_action(statement, &self.world)?;
@@ -160,7 +160,7 @@ impl DryRun {
     }
 
     /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
-    fn run_round_trip(
+    fn deliver_requests_and_replies(
         &mut self,
         round_trip: PhaseRoundTrip,
         leader: LeaderId,

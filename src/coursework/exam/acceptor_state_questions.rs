@@ -107,7 +107,7 @@ pub(super) fn draft_acceptor_state_question(rng: &mut Rng, choice_rng: &mut Rng)
     if acceptor.ballot_num > lower && acceptor.ballot_num != higher {
         return None;
     }
-    let mut requests = acceptor_requests_up_to_ballot(&run, id, lower);
+    let mut requests = pending_requests_up_to_ballot(&run, id, lower);
     if rng.next_below(2) == 0 {
         requests.reverse();
     }
@@ -145,7 +145,7 @@ pub(super) fn draft_acceptor_state_question(rng: &mut Rng, choice_rng: &mut Rng)
 }
 
 /// Returns the `p1a` and `p2a` messages in flight to `id` with a ballot of at most `max_ballot`.
-fn acceptor_requests_up_to_ballot(
+fn pending_requests_up_to_ballot(
     run: &RunBuilder,
     id: AcceptorId,
     max_ballot: Option<Ballot>,
@@ -239,7 +239,7 @@ pub(super) fn draft_leader_proposal_question(
             for promise in &promises {
                 run.apply(Action::Deliver(promise.clone()));
             }
-            let proposed = run.proposals_in_flight(NEW_LEADER);
+            let proposed = run.p2a_commands_in_flight(NEW_LEADER);
             if proposed.is_empty() {
                 return NO_QUORUM_YET.to_owned();
             }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::scenario::{Branch, Scenario};
 
 /// The action lines from the initial state to the end of one run.
-type Run<'a> = Vec<&'a Arc<str>>;
+type RunActionLines<'a> = Vec<&'a Arc<str>>;
 
 impl Scenario {
     /// Returns this scenario with a new branch for each run that only `other` has.
@@ -18,7 +18,7 @@ impl Scenario {
         let mut known = self.runs();
         let titles = iter::once("").chain(other.branches.iter().map(|it| it.title.as_str()));
         for (run, title) in other.runs().into_iter().zip(titles) {
-            let (parent, shared) = longest_shared_prefix(&known, &run);
+            let (parent, shared) = closest_run_and_prefix_len(&known, &run);
             if shared < run.len() {
                 merged.branches.push(Branch {
                     run: parent,
@@ -34,8 +34,8 @@ impl Scenario {
 
     /// Returns the main run and then the run of each branch. A branch that forks from a step that
     /// doesn't exist could never be opened, so its run is empty.
-    fn runs(&self) -> Vec<Run<'_>> {
-        let mut runs: Vec<Run<'_>> = vec![self.actions.iter().collect()];
+    fn runs(&self) -> Vec<RunActionLines<'_>> {
+        let mut runs: Vec<RunActionLines<'_>> = vec![self.actions.iter().collect()];
         for branch in &self.branches {
             let parent = runs.get(branch.run);
             let prefix = parent.and_then(|parent| parent.get(..branch.after as usize));
@@ -47,7 +47,10 @@ impl Scenario {
 }
 
 /// Returns the index of the first of `runs` that shares the most steps with `run`, and their number.
-fn longest_shared_prefix(runs: &[Run<'_>], run: &Run<'_>) -> (usize, usize) {
+fn closest_run_and_prefix_len(
+    runs: &[RunActionLines<'_>],
+    run: &RunActionLines<'_>,
+) -> (usize, usize) {
     let shared = |other| iter::zip(run, other).take_while(|(a, b)| a == b).count();
     let lengths = runs.iter().map(shared).enumerate();
     let longest = lengths.rev().max_by_key(|&(_, length)| length);
