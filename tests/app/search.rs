@@ -151,12 +151,25 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
 }
 
 #[test]
+fn conclusion_does_not_claim_that_merely_decided_commands_are_chosen() {
+    let mut session = sandbox();
+    session.repeat("space", 6).enter("!", "commander_q");
+    ask(&mut session, "two commands");
+    session.press("end");
+    assert!(session.run_tree().state().violates_agreement());
+    assert!((1..=3).all(|slot| chosen(session.run_tree(), Slot(slot)).len() < 2));
+    session
+        .resize(160, 40)
+        .shows("So it can happen that two commands are chosen or decided");
+}
+
+#[test]
 fn escape_cancels_a_running_search() {
     let mut session = sandbox_after(A_IS_CHOSEN);
     session
         .press("/")
         .app
-        .paste("two commands are chosen for one slot");
+        .paste("two commands are chosen or decided");
     _ = session.app.handle_key(Key::Enter);
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());

@@ -257,7 +257,7 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
     // The answer would make no sense while the lesson hides a bug.
     if !view.conceals_bug(world.context()) {
         goals.push(DescribedGoal {
-            text: "two commands are chosen for one slot".to_owned(),
+            text: "two commands are chosen or decided for one slot".to_owned(),
             goal: Goal::AgreementViolated,
         });
     }
