@@ -225,7 +225,7 @@ impl InteractiveRun {
         self.tree.action_lines_since(self.first_step)
     }
 
-    /// Opens a list of the events on this branch, the other branches and `other_runs`.
+    /// Opens a list of this branch's events after the first step, the branches and `other_runs`.
     pub(super) fn open_jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
         AppEvent::OpenOverlay(Overlay::Picker(self.jump_picker(other_runs)))
     }
@@ -237,8 +237,11 @@ impl InteractiveRun {
                 .with_status(format!("step {step}"))
         };
         let go_to_step = |step| ScreenEvent::GoTo(JumpDestination::Step(step)).into();
-        let mut entries = vec![entry("This branch", "Start", 0, go_to_step(0))];
-        for mark in self.tree.marks().iter().rev().take(MAX_JUMP_ENTRIES).rev() {
+        let start = ScreenEvent::GoTo(JumpDestination::Start).into();
+        let mut entries = vec![entry("This branch", "Start", self.first_step, start)];
+        let mut marks = self.tree.marks();
+        marks.retain(|mark| mark.step > self.first_step);
+        for mark in marks.iter().rev().take(MAX_JUMP_ENTRIES).rev() {
             let label = self.describe_timeline_mark(mark);
             entries.push(entry(
                 "This branch",
