@@ -1,5 +1,7 @@
 //! Runs a lesson's actions on the simulator, resolving each page into the states that it shows.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::sim::Setup;
 use crate::syntax::{
     ComparisonAlternative, DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind,
@@ -41,10 +43,29 @@ impl CompiledPage {
 
 /// Compiles every page of `lesson`, stopping at the first error.
 pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, FieldError> {
+    let pages = compile_pages(lesson, (0..lesson.pages.len()).collect())?;
+    Ok(pages.into_values().collect())
+}
+
+/// Compiles the page at `index`, running only the pages that it continues from.
+pub(super) fn compile_single_page(
+    lesson: &Lesson,
+    index: usize,
+) -> Result<CompiledPage, FieldError> {
+    let mut pages = compile_pages(lesson, lesson.page_ancestry(index).collect())?;
+    Ok(pages.remove(&index).expect("a page's ancestry includes it"))
+}
+
+/// Compiles the pages at `indices`, which must include every page that one of them continues from.
+fn compile_pages(
+    lesson: &Lesson,
+    indices: BTreeSet<usize>,
+) -> Result<BTreeMap<usize, CompiledPage>, FieldError> {
     let mut previous = start_run(&FieldPath::ROOT, lesson.initial_setup(), &lesson.setup)?;
     let mut total_steps = 0;
-    let mut pages: Vec<CompiledPage> = Vec::new();
-    for (index, page) in lesson.pages.iter().enumerate() {
+    let mut pages: BTreeMap<usize, CompiledPage> = BTreeMap::new();
+    for index in indices {
+        let page = &lesson.pages[index];
         let path = Lesson::page_field_path(index);
         let inherited = match &page.start {
             PageStart::Previous => previous,
@@ -53,7 +74,7 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, Field
                     let message = "`SameAs` needs the title of an earlier page";
                     return Err(path.join_field("start").error(message));
                 };
-                pages[parent].start.clone()
+                pages[&parent].start.clone()
             }
             PageStart::NewRun(run) => {
                 start_run(&path.join_field("start"), run.run_setup(), &run.setup)?
@@ -67,7 +88,7 @@ pub(super) fn compile_lesson(lesson: &Lesson) -> Result<Vec<CompiledPage>, Field
             return Err(too_many_steps_error(&path));
         }
         previous = compiled.run_for_next_page(page).clone();
-        pages.push(compiled);
+        pages.insert(index, compiled);
     }
     Ok(pages)
 }

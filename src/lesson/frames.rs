@@ -10,7 +10,7 @@ use crate::syntax::{
 };
 use crate::timeline::{BugFreeReplayPlan, RunTree};
 
-use super::compile::{CompiledPage, compile_lesson};
+use super::compile::{CompiledPage, compile_lesson, compile_single_page};
 use super::quiz::QuizChoice;
 use super::task::Task;
 
@@ -134,10 +134,38 @@ pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError
             lesson,
             index,
             compiled,
+            next_page: lesson.pages.get(index + 1),
         };
-        frames.extend(page.build_all_frames());
+        if page.page().is_faq_entry() {
+            frames.push(page.title_frame());
+        }
+        frames.extend(page.content_frames());
     }
     Ok(frames)
+}
+
+/// Returns the frames of `page` (1-based) when it is shown on its own. There is at least one.
+///
+/// Unlike in [`lesson_frames`], an FAQ entry starts with its answer.
+///
+/// # Errors
+///
+/// Returns the first problem that prevents this page, or one that it continues from, from running.
+///
+/// # Panics
+///
+/// Panics if `page` is out of range.
+pub fn frames_for_page(lesson: &Arc<Lesson>, page: usize) -> Result<Vec<LessonFrame>, FileError> {
+    let index = page - 1;
+    let compiled =
+        compile_single_page(lesson, index).map_err(|error| lesson.to_file_error(error))?;
+    let builder = PageFrameBuilder {
+        lesson,
+        index,
+        compiled: &compiled,
+        next_page: None,
+    };
+    Ok(builder.content_frames())
 }
 
 /// Returns the frames that show `solution`, a learner's run that solves a task.
@@ -166,6 +194,8 @@ struct PageFrameBuilder<'a> {
     lesson: &'a Arc<Lesson>,
     index: usize,
     compiled: &'a CompiledPage,
+    /// The page that is shown after this one.
+    next_page: Option<&'a Page>,
 }
 
 impl PageFrameBuilder<'_> {
@@ -173,24 +203,25 @@ impl PageFrameBuilder<'_> {
         &self.lesson.pages[self.index]
     }
 
-    fn build_all_frames(&self) -> Vec<LessonFrame> {
-        let page = self.page();
-        let mut frames = Vec::new();
-        if page.is_faq_entry() {
-            // Show the title alone first, so that a class can guess.
-            let mut question = self.build_frame(FrameKind::Read, &self.compiled.start, "");
-            question.next_label = Some("the answer".to_owned());
-            question.spoiler_level = SpoilerLevel::Page;
-            frames.push(question);
+    /// Returns a frame that shows an FAQ entry's question alone, so that a class can guess.
+    fn title_frame(&self) -> LessonFrame {
+        LessonFrame {
+            next_label: Some("the answer".to_owned()),
+            spoiler_level: SpoilerLevel::Page,
+            ..self.build_frame(FrameKind::Read, &self.compiled.start, "")
         }
-        frames.extend(match &page.kind {
+    }
+
+    fn content_frames(&self) -> Vec<LessonFrame> {
+        let page = self.page();
+        let mut frames = match &page.kind {
             PageKind::Text => self.demo_frames(&[]),
             PageKind::Demo { stages, .. } => self.demo_frames(stages),
             PageKind::Walkthrough { press, after, .. } => self.walkthrough_frames(press, after),
             PageKind::Comparison { alternatives, .. } => self.comparison_frames(alternatives),
             PageKind::Question(question) => self.question_frames(question),
             PageKind::Task(task) => self.task_frames(task),
-        });
+        };
         frames.extend(page.opens.map(|screen| self.linked_screen_frame(screen)));
         frames
     }
@@ -312,8 +343,9 @@ impl PageFrameBuilder<'_> {
             page.question()
                 .is_some_and(|question| question.hides_chosen)
         };
-        let next = self.lesson.pages.get(self.index + 1);
-        let next_in_run = next.filter(|next| !matches!(next.start, PageStart::NewRun(_)));
+        let next_in_run = self
+            .next_page
+            .filter(|next| !matches!(next.start, PageStart::NewRun(_)));
         if hides_chosen(self.page()) && !is_answer || next_in_run.is_some_and(hides_chosen) {
             view.hide_concept(HideableConcept::Chosen);
         }

@@ -19,7 +19,7 @@ mod task_rules;
 mod validate;
 
 pub use built_in::{BuiltInLesson, built_in_lessons, built_in_sources, split_page_suffix};
-pub use frames::{FrameKind, LessonFrame, frames_after_task, lesson_frames};
+pub use frames::{FrameKind, LessonFrame, frames_after_task, frames_for_page, lesson_frames};
 pub use progress::{FramePosition, LessonProgress, OutdatedAttempt};
 pub use pseudocode_page::{LinkedCodeLine, pseudocode_with_lesson_links};
 pub use quiz::QuizChoice;

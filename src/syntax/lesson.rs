@@ -191,28 +191,6 @@ impl Lesson {
         }
     }
 
-    /// Returns a copy that is faster to compile, because every page that the page at index `page`
-    /// does not depend on is left blank.
-    ///
-    /// # Panics
-    ///
-    /// Panics if `page` is out of range.
-    #[must_use]
-    pub fn pruned_to_page(&self, page: usize) -> Self {
-        let needed: BTreeSet<usize> = self.page_ancestry(page).collect();
-        let mut lesson = self.clone();
-        for (index, page) in lesson.pages.iter_mut().enumerate() {
-            if !needed.contains(&index) {
-                *page = Page {
-                    title: page.title.clone(),
-                    messages: page.messages,
-                    ..Page::default()
-                };
-            }
-        }
-        lesson
-    }
-
     /// Returns the index of the page that the page at `index` takes its starting state from.
     ///
     /// Returns `None` if the page starts a run, or names a page that does not precede it.
@@ -228,7 +206,7 @@ impl Lesson {
     }
 
     /// Returns `index`, its parent page and so on, back to the page that starts their run.
-    fn page_ancestry(&self, index: usize) -> impl Iterator<Item = usize> {
+    pub fn page_ancestry(&self, index: usize) -> impl Iterator<Item = usize> {
         std::iter::successors(Some(index), |&index| self.continued_page_index(index))
     }
 

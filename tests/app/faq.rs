@@ -2,6 +2,7 @@
 
 use paxoscope::app::{FilterMatchQuality, Overlay, Picker};
 use paxoscope::protocol::Cluster;
+use paxoscope::syntax::Lesson;
 
 use crate::common::screen::Session;
 
@@ -155,4 +156,43 @@ fn leader_can_be_crashed_from_the_faq() {
         .enter("/", "leader crashes");
     let leader = "L0".parse().unwrap();
     assert!(!session.run_tree().world().is_up(leader));
+}
+
+/// Opens a lesson whose second page is an FAQ entry with `fields`, and looks that entry up.
+fn open_custom_answer(fields: &str) -> Session {
+    let mut session = Session::pages(&format!(
+        r#"Page(title: "My page", say: "Text.", setup: ["elect L0"]),
+        Page(title: "Why zebras?", faq: (topic: "Zoo", keywords: ["zebra"]), {fields})"#
+    ));
+    let lesson = Lesson::clone(&session.frame().lesson);
+    session.app.library.add_custom_lesson(lesson);
+    session.enter("/", "zebra");
+    session
+}
+
+#[test]
+fn answer_without_text_opens_and_closes_at_either_end() {
+    for key in ["space", "left"] {
+        let mut session = open_custom_answer("");
+        session.shows("Why zebras?");
+        assert_eq!(session.frame().run.step_number(), 1);
+        session.press(key).shows("My page");
+    }
+}
+
+#[test]
+fn answer_that_asks_a_question_gives_feedback_before_it_closes() {
+    let mut session = open_custom_answer(
+        r#"kind: Question(
+            ask: "Are they striped?",
+            right: (text: "Yes", why: "In black and white."),
+            wrong: [(text: "No", why: "Look again.")],
+        )"#,
+    );
+    let labels = session.frame().choice_labels();
+    let digit = 1 + labels.iter().position(|&label| label == "Yes").unwrap();
+    session
+        .press(&digit.to_string())
+        .shows("Correct. In black and white.");
+    session.press("space").shows("My page");
 }

@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
-use paxoscope::lesson::{built_in_lessons, lesson_frames, parse_and_validate};
+use paxoscope::lesson::{
+    LessonFrame, built_in_lessons, frames_for_page, lesson_frames, parse_and_validate,
+};
 use paxoscope::syntax::parse_ron;
 
 use crate::checker::stateright_model::parse_budget;
@@ -132,5 +134,19 @@ fn invalid_keywords_are_rejected_with_advice() {
         ));
         let errors = parse_and_validate("mine.ron", &text).unwrap_err();
         assert!(errors[0].to_string().contains(advice), "{}", errors[0]);
+    }
+}
+
+#[test]
+fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
+    let content = |frame: &LessonFrame| (frame.text.clone(), frame.run.action_lines_since(0));
+    for lesson in [lesson("faq"), lesson("why-consensus")] {
+        let frames = lesson_frames(&lesson).unwrap();
+        for page in frames.chunk_by(|frame, next| frame.page == next.page) {
+            let title_frames = usize::from(page[0].page_spec().is_faq_entry());
+            let expected: Vec<_> = page[title_frames..].iter().map(content).collect();
+            let alone = frames_for_page(&lesson, page[0].page).unwrap();
+            assert_eq!(alone.iter().map(content).collect::<Vec<_>>(), expected);
+        }
     }
 }

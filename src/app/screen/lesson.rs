@@ -31,6 +31,15 @@ enum QuizSelection {
     Picked(usize),
 }
 
+/// What happens when the user moves past the first or the last frame.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum EndBehavior {
+    /// The screen stays open, and says that there are no more pages.
+    Stay,
+    /// The screen closes.
+    Close,
+}
+
 /// The learner's run on a screen that a lesson has opened.
 #[derive(Clone, Copy)]
 pub(in crate::app) enum OpenAttempt<'a> {
@@ -52,6 +61,7 @@ pub struct LessonScreen {
     choice: Option<QuizSelection>,
     /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
+    end_behavior: EndBehavior,
 }
 
 impl LessonScreen {
@@ -61,7 +71,7 @@ impl LessonScreen {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Ok(Self::from_frames(lesson_frames(lesson)?))
+        Ok(Self::from_frames(lesson_frames(lesson)?, EndBehavior::Stay))
     }
 
     /// Resumes `lesson` from `progress`. Work that no longer fits the lesson is set aside.
@@ -85,7 +95,7 @@ impl LessonScreen {
         Ok(screen)
     }
 
-    pub(super) fn from_frames(frames: Vec<LessonFrame>) -> Self {
+    pub(super) fn from_frames(frames: Vec<LessonFrame>, end_behavior: EndBehavior) -> Self {
         Self {
             is_finished: frames.len() == 1,
             digit_keys: DigitKeys::new(&frames[0].run, &frames[0].view),
@@ -93,6 +103,7 @@ impl LessonScreen {
             frame_index: 0,
             choice: None,
             bookmark: None,
+            end_behavior,
         }
     }
 
@@ -224,11 +235,6 @@ impl LessonScreen {
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        self.key_hints_ending_with(KeyHint::labeled(Intent::Step, "done").available_if(false))
-    }
-
-    /// Returns the key hints, with `done` as the key that advances from the last frame.
-    pub(super) fn key_hints_ending_with(&self, done: KeyHint) -> Vec<KeyHint> {
         let frame = self.current_frame();
         let step = |label: &str| KeyHint::labeled(Intent::Step, label);
         let mut hints = match &frame.kind {
@@ -257,7 +263,9 @@ impl LessonScreen {
                 step("skip"),
                 KeyHint::labeled(Intent::Forward, "do the task"),
             ],
-            _ if self.is_at_last_frame() => vec![done],
+            _ if self.is_at_last_frame() => {
+                vec![step("done").available_if(self.end_behavior == EndBehavior::Close)]
+            }
             _ => vec![step(frame.next_label.as_deref().unwrap_or(
                 match self.action_toward_next_frame() {
                     Some(Action::Deliver(_)) => "deliver",
@@ -412,7 +420,10 @@ impl LessonScreen {
 
     fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
         if index >= self.frames().len() {
-            return Err(InputError::AtLastPage);
+            return match self.end_behavior {
+                EndBehavior::Stay => Err(InputError::AtLastPage),
+                EndBehavior::Close => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
+            };
         }
         self.seek_to_frame(index);
         self.open_screen_for_frame()
@@ -425,8 +436,12 @@ impl LessonScreen {
     fn go_to_previous_frame(&mut self) -> UpdateResult {
         let is_page_frame = |frame: &LessonFrame| !matches!(frame.kind, FrameKind::OpenScreen(_));
         let earlier = &self.frames()[..self.frame_index];
-        let previous = earlier.iter().rposition(is_page_frame);
-        let previous = previous.ok_or(InputError::AtFirstPage)?;
+        let Some(previous) = earlier.iter().rposition(is_page_frame) else {
+            return match self.end_behavior {
+                EndBehavior::Stay => Err(InputError::AtFirstPage),
+                EndBehavior::Close => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
+            };
+        };
         self.seek_to_frame(previous);
         let Some(mut run) = self.work.solution(previous).cloned() else {
             return Ok(None);

@@ -345,7 +345,7 @@ impl Screen {
         match self {
             Self::Home(home) => home.handle_intent(intent, library),
             Self::Lesson(lesson) => lesson.handle_intent(intent),
-            Self::FaqAnswer(answer) => answer.update_page_with(|page| page.handle_intent(intent)),
+            Self::FaqAnswer(answer) => answer.page.handle_intent(intent),
             Self::Sandbox(sandbox) => sandbox.handle_intent(intent),
             Self::Scratch(scratch) => scratch.handle_intent(intent),
             Self::Demo(demo) => demo.handle_intent(intent),
@@ -359,7 +359,7 @@ impl Screen {
     pub(super) fn handle_event(&mut self, event: ScreenEvent) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.handle_event(event),
-            Self::FaqAnswer(answer) => answer.update_page_with(|page| page.handle_event(event)),
+            Self::FaqAnswer(answer) => answer.page.handle_event(event),
             Self::Sandbox(sandbox) => sandbox.play.handle_event(event),
             Self::Scratch(scratch) => scratch.handle_event(event),
             Self::Demo(demo) => demo.handle_event(event),
@@ -380,7 +380,7 @@ impl Screen {
     pub(super) fn on_opened(&mut self) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.open_screen_for_frame(),
-            Self::FaqAnswer(answer) => answer.update_page_with(LessonScreen::open_screen_for_frame),
+            Self::FaqAnswer(answer) => answer.page.open_screen_for_frame(),
             _ => Ok(None),
         }
     }
@@ -393,9 +393,7 @@ impl Screen {
     ) -> UpdateResult {
         match self {
             Self::Lesson(lesson) => lesson.on_child_closed(exit, attempt),
-            Self::FaqAnswer(answer) => {
-                answer.update_page_with(|page| page.on_child_closed(exit, attempt))
-            }
+            Self::FaqAnswer(answer) => answer.page.on_child_closed(exit, attempt),
             _ => Ok(None),
         }
     }
@@ -438,7 +436,7 @@ impl Screen {
             Self::Demo(demo) => (demo.key_hints(), "return"),
             Self::Home(home) => (home.key_hints(library), "quit"),
             Self::Lesson(lesson) => (lesson.key_hints(), "home"),
-            Self::FaqAnswer(answer) => (answer.key_hints(), "return"),
+            Self::FaqAnswer(answer) => (answer.page.key_hints(), "return"),
             Self::Task(task) => (task.key_hints(), "return"),
             Self::BuildPaxos(exercise) => (exercise.key_hints(), "leave"),
             Self::Exam(exam) => (exam.key_hints(), "leave"),
