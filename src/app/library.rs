@@ -18,6 +18,8 @@ pub struct SavedRun {
     pub title: String,
     /// The step at which the user left off.
     pub step: u32,
+    /// The number of actions in all its branches.
+    pub action_count: usize,
     /// The contents of its file.
     pub contents: String,
 }
@@ -37,8 +39,17 @@ impl SavedRun {
             file_stem,
             title,
             step: scenario.at.unwrap_or_default().step,
+            action_count: scenario.action_count(),
             contents,
         }
+    }
+
+    /// Returns the run's status in a list: its step, and its size if it has steps beyond that one.
+    pub(super) fn status(&self) -> String {
+        if self.action_count <= self.step as usize {
+            return format!("step {}", self.step);
+        }
+        format!("step {} ({} recorded)", self.step, self.action_count)
     }
 }
 
@@ -156,9 +167,9 @@ impl ContentLibrary {
         })
     }
 
-    /// Returns the newest saved run that has any steps to resume.
+    /// Returns the newest saved run that has any steps, on any branch.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        self.saved_runs.iter().find(|run| run.step > 0)
+        self.saved_runs.iter().find(|run| run.action_count > 0)
     }
 
     /// Updates the library with `data`, which is being saved.

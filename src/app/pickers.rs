@@ -62,8 +62,7 @@ const fn track_title(track: LessonTrack) -> &'static str {
 
 pub(super) fn saved_run_picker(library: &ContentLibrary) -> Picker {
     let entries = library.saved_runs.iter().map(|run| {
-        PickerEntry::new(&run.title, AppEvent::OpenSavedRun(run.clone()))
-            .with_status(format!("step {}", run.step))
+        PickerEntry::new(&run.title, AppEvent::OpenSavedRun(run.clone())).with_status(run.status())
     });
     Picker::new("Saved runs, newest first", entries.collect())
 }

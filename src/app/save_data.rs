@@ -47,11 +47,7 @@ impl SaveData {
 
     /// Returns `true` for a run that takes too long to save between two key presses.
     pub fn is_large(&self) -> bool {
-        let Self::Run(_, run) = self else {
-            return false;
-        };
-        let in_branches: usize = run.branches.iter().map(|branch| branch.actions.len()).sum();
-        run.actions.len() + in_branches > Self::MAX_IMMEDIATE_ACTIONS
+        matches!(self, Self::Run(_, run) if run.action_count() > Self::MAX_IMMEDIATE_ACTIONS)
     }
 
     /// Returns the key of the file that stores this data.

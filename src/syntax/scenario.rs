@@ -104,6 +104,12 @@ impl ScenarioFile {
 }
 
 impl Scenario {
+    /// Returns the number of action lines in the main run and all branches.
+    pub fn action_count(&self) -> usize {
+        let in_branches = self.branches.iter().map(|branch| branch.actions.len());
+        self.actions.len() + in_branches.sum::<usize>()
+    }
+
     /// Parses and validates a scenario, except for its actions. `file` is used in error messages.
     ///
     /// # Errors

@@ -326,6 +326,17 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
 }
 
 #[test]
+fn run_that_was_reset_is_resumed_and_listed_with_its_steps() {
+    let mut session = sandbox();
+    session.repeat("space", 6).press("q z");
+    session.press("c A 0 space z q").shows("resume at step 0");
+    session.press("space j").pick("Sandbox");
+    assert!(!session.is_up("A0"));
+    session.press("z q").click_on("Saved runs");
+    session.shows("step 0 (2 recorded)");
+}
+
+#[test]
 fn long_run_is_saved_within_a_second_and_on_quitting() {
     let mut run = sandbox().run_tree().clone();
     for _ in 0..SaveData::MAX_IMMEDIATE_ACTIONS {

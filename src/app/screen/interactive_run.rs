@@ -261,7 +261,8 @@ impl InteractiveRun {
         }
         for &run in other_runs.iter().take(MAX_JUMP_ENTRIES) {
             let event = AppEvent::OpenSavedRun(run.clone());
-            entries.push(entry("Other runs", &run.title, run.step, event));
+            let entry = PickerEntry::new(&run.title, event).with_group("Other runs");
+            entries.push(entry.with_status(run.status()));
         }
         Picker::new("Jump to a step number or event", entries).with_entry_for_typed_number(|step| {
             PickerEntry::new(
