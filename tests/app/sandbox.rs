@@ -99,6 +99,33 @@ fn reset_does_not_replay_faults_that_followed_the_same_first_steps() {
 }
 
 #[test]
+fn reset_keeps_the_options_set_at_step_0() {
+    let mut session = sandbox();
+    session.press("o up right enter");
+    let config = session.world().context().config.clone();
+    assert_ne!(config, session.run_tree().setup().config);
+    for _ in 0..2 {
+        session
+            .press("space space z")
+            .shows("keeping the initial options");
+        assert_eq!(session.world().context().config, config);
+        assert_eq!(session.run_tree().branch_length(), 1);
+    }
+}
+
+#[test]
+fn reset_says_that_it_undid_a_mid_run_option_or_bug() {
+    for keys in ["o up right enter", "! enter"] {
+        let mut session = sandbox();
+        session.press("space").press(keys).press("z");
+        session
+            .shows("Reset undid mid-run options or bugs")
+            .shows("jump list (j).");
+        assert_eq!(session.step_number(), 0);
+    }
+}
+
+#[test]
 fn reset_stays_in_timed_mode() {
     let mut session = sandbox();
     session.press("space t space z");

@@ -125,16 +125,28 @@ impl SandboxScreen {
                 self.play.autoplay.is_playing = false;
                 Err(InputError::AtFirstStep)
             }
-            Intent::Reset => {
-                self.play.reset_to_step_zero()?;
-                let notice = "Reset to step 0. The earlier run is in the jump list (j).";
-                Ok(Some(AppEvent::Notify(notice.to_owned())))
-            }
+            Intent::Reset => self.reset(),
             Intent::Jump => {
                 self.play.autoplay.is_playing = false;
                 Ok(Some(AppEvent::OpenSandboxJumpPicker))
             }
             _ => self.play.handle_intent(intent),
         }
+    }
+
+    /// Resets the run, and says what became of its options.
+    fn reset(&mut self) -> UpdateResult {
+        let old_config = self.run_tree().world().context().config.clone();
+        self.play.reset()?;
+        let run = self.run_tree();
+        let outcome = match run.step_number() {
+            _ if run.world().context().config != old_config => {
+                "Reset undid mid-run options or bugs"
+            }
+            0 => "Reset to step 0",
+            _ => "Reset, keeping the initial options",
+        };
+        let notice = format!("{outcome}. The earlier run is in the jump list (j).");
+        Ok(Some(AppEvent::Notify(notice)))
     }
 }

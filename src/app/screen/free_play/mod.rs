@@ -216,12 +216,16 @@ impl FreePlay {
         self.inject(&Injection::Actions(actions))
     }
 
-    /// Returns to step 0. Space then starts a new branch instead of repeating the recorded steps.
-    pub(super) fn reset_to_step_zero(&mut self) -> Result<(), InputError> {
+    /// Returns to the start, but keeps the options that were set before any other step. Space then
+    /// starts a new branch instead of repeating the recorded steps.
+    pub(super) fn reset(&mut self) -> Result<(), InputError> {
+        let actions = self.run_tree().actions().into_iter();
+        let initial_options = actions.take_while(|action| matches!(action, Action::SetOption(_)));
+        let start = initial_options.count() as u32;
         let timing = active_timing_settings(self.run_tree()).cloned();
         self.autoplay.is_playing = false;
         self.change_run(|run| {
-            run.tree.jump_to_start();
+            run.tree.jump_to_step(start);
             run.tree.clear_redo();
             Ok(run.tree.set_timing(timing)?)
         })
