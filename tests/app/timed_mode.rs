@@ -5,7 +5,7 @@ use std::time::Duration;
 use paxoscope::app::PanelTab;
 use paxoscope::sim::{BackOff, Clock};
 
-use crate::common::screen::Session;
+use crate::common::screen::{Session, lesson};
 
 use super::fixtures::{cluster, sandbox};
 
@@ -42,6 +42,14 @@ fn timed_mode_starts_playing_and_plots_throughput() {
     session.shows("3.00 s").shows("Commands per second");
     assert_eq!(session.app.panel().tab, PanelTab::Costs);
     assert!(clock(&session).metrics().completed_command_count() > 0);
+}
+
+#[test]
+fn t_plots_throughput_on_a_page_that_shows_the_costs() {
+    let mut session = Session::lesson(&lesson("costs"));
+    session.enter("j", "3").shows("[t] plots throughput");
+    play(session.press("t"), 3).shows("Commands per second");
+    session.press("esc").does_not_show("Commands per second");
 }
 
 #[test]

@@ -74,8 +74,15 @@ impl App {
         self.notice = None;
         self.trailing_key = None;
         let step_before = self.interactive_step_number();
+        let was_timed = self.top_screen().is_in_timed_mode();
+        let (_, panel_size) = self.effective_panel_tab_and_size();
         let result = handler(self);
         self.apply_event_chain(result);
+        if !was_timed && self.top_screen().is_in_timed_mode() {
+            self.panel.tab = PanelTab::Costs;
+            // A panel that a lesson page opened stays open in the timed run on top of it.
+            self.panel.size = panel_size;
+        }
         let has_stepped =
             step_before.is_some_and(|step| self.interactive_step_number() == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
@@ -177,22 +184,11 @@ impl App {
             _ => {
                 return match self.resolve_run_intent(intent)? {
                     Some(event) => Ok(Some(event)),
-                    None => self.forward_to_screen(intent),
+                    None => self.screens.top_mut().handle_intent(intent, &self.library),
                 };
             }
         }
         Ok(None)
-    }
-
-    fn forward_to_screen(&mut self, intent: Intent) -> UpdateResult {
-        let event = self
-            .screens
-            .top_mut()
-            .handle_intent(intent, &self.library)?;
-        if intent == Intent::Timed {
-            self.show_costs_in_timed_mode();
-        }
-        Ok(event)
     }
 
     fn show_or_cycle_panel(&mut self, direction: CycleDirection) {
@@ -225,11 +221,5 @@ impl App {
             Wording::Notation => "Showing the slides' notation. Press v again for plain English.",
         };
         Ok(Some(AppEvent::Notify(notice.to_owned())))
-    }
-
-    pub(super) fn show_costs_in_timed_mode(&mut self) {
-        if self.top_screen().is_in_timed_mode() {
-            self.panel.tab = PanelTab::Costs;
-        }
     }
 }

@@ -119,8 +119,10 @@ impl App {
     /// Creates an app that shows `screen` exactly as it is, for drawing a figure.
     pub fn with_screen(screen: impl Into<Screen>) -> Self {
         let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
-        app.screens.push(screen.into(), None);
-        app.show_costs_in_timed_mode();
+        _ = app.run_input_handler(|app| {
+            app.screens.push(screen.into(), None);
+            Ok(None)
+        });
         app
     }
 

@@ -196,7 +196,6 @@ impl App {
             self.select_home_item_for(&screen);
         }
         self.screens.push(screen, document);
-        self.show_costs_in_timed_mode();
         self.top_screen_mut().on_opened()
     }
 
@@ -284,8 +283,6 @@ impl App {
             let sandbox = SandboxScreen::with_options(world.context().config.clone(), options)?;
             return self.replace_run(sandbox);
         }
-        let result = play.apply_options(options);
-        self.show_costs_in_timed_mode();
-        result
+        play.apply_options(options)
     }
 }
