@@ -426,13 +426,13 @@ impl Screen {
             Some(Self::Demo(_)) => "back to demo",
             _ => "return",
         };
+        let return_hint = KeyHint::labeled(Intent::Quit, return_label);
         let (mut hints, quit) = match self {
-            Self::Sandbox(sandbox) => return sandbox.play.key_hints(KeyHint::new(Intent::Quit)),
-            Self::Scratch(scratch) => {
-                return scratch
-                    .play
-                    .key_hints(KeyHint::labeled(Intent::Quit, return_label));
+            Self::Sandbox(sandbox) if matches!(below, Some(Self::Home(_))) => {
+                return sandbox.play.key_hints(KeyHint::new(Intent::Quit));
             }
+            Self::Sandbox(sandbox) => return sandbox.play.key_hints(return_hint),
+            Self::Scratch(scratch) => return scratch.play.key_hints(return_hint),
             Self::Demo(demo) => (demo.key_hints(), "return"),
             Self::Home(home) => (home.key_hints(library), "quit"),
             Self::Lesson(lesson) => (lesson.key_hints(), "home"),
