@@ -56,11 +56,27 @@ fn rule_broken_by_bug(faulty_step: &Step) -> Option<&'static str> {
         return Some(Bug::Amnesia.violated_rule());
     }
     let config = &faulty_step.before.world.context().config;
-    if let Some(bug) = config.bugs.first() {
+    let mut bugs = config.bugs.iter().copied();
+    if let Some(bug) = bugs.find(|&bug| deviates_with_only(bug, faulty_step)) {
         return Some(bug.violated_rule());
     }
-    let has_volatile_fields = config.missing_stable_fields().next().is_some();
-    has_volatile_fields.then_some("state that Paxos relies on is kept in stable storage")
+    if config.missing_stable_fields().next().is_some() {
+        return Some("state that Paxos relies on is kept in stable storage");
+    }
+    // It took several bugs together.
+    config.bugs.first().map(|bug| bug.violated_rule())
+}
+
+/// Returns `true` if `step` would deviate from correct Paxos with no other flaw than `bug`.
+fn deviates_with_only(bug: Bug, step: &Step) -> bool {
+    let mut before = step.before.world.with_correct_paxos_config();
+    let enable = Action::SetOption(OptionChange::Bugs(SetChange::Add(bug)));
+    if before.apply(&enable).is_err() {
+        return false;
+    }
+    let mut after = before.clone();
+    let events = after.apply(&step.action);
+    events.is_ok_and(|events| before.step_deviates(&step.action, &events, &after))
 }
 
 /// Returns the actions that disable every bug and put the required fields back in stable storage.

@@ -1,5 +1,6 @@
 //! Replaying the first faulty step of a run in correct Paxos.
 
+use paxoscope::protocol::Bug;
 use paxoscope::timeline::BugFreeReplayPlan;
 
 use super::run_after;
@@ -29,4 +30,14 @@ fn replay_names_the_broken_rule_and_does_not_deviate() {
         }
         assert!(!replay.run.state().monitor.has_deviated(), "{fault}");
     }
+}
+
+#[test]
+fn replay_blames_the_bug_that_took_effect() {
+    let faulty = run_after(
+        "rule bugs +amnesia, rule bugs +scout_quorum1, rule bugs +ignore_pvalues, \
+         elect L0, deliver L0>A0, deliver A0>L0",
+    );
+    let replay = BugFreeReplayPlan::new(&faulty).unwrap();
+    assert_eq!(replay.restored_rule, Bug::ScoutQuorum1.violated_rule());
 }
