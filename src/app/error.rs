@@ -58,8 +58,8 @@ pub(super) enum InputError {
     NoClient,
     #[error("No client is up.")]
     NoClientIsUp,
-    #[error("This run has no bug to turn off.")]
-    NoBugToFix,
+    #[error("No bug has affected this run, so there is no step to replay.")]
+    NoFaultyStep,
     #[error("Back-off applies only in timed mode. Press t to turn it on.")]
     NotTimed,
     #[error("A reconfiguration needs a standby acceptor and a client that is up.")]

@@ -81,7 +81,7 @@ pub(in crate::app) fn check_intent_available(
             Err(InputError::BugIsConcealed)
         }
         Intent::ReplayWithoutBug if !model.state().monitor.has_deviated() => {
-            Err(InputError::NoBugToFix)
+            Err(InputError::NoFaultyStep)
         }
         _ => Ok(()),
     }

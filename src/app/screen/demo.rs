@@ -45,7 +45,7 @@ impl DemoScreen {
             mut run,
             actions,
             restored_rule,
-        } = BugFreeReplayPlan::new(faulty).ok_or(InputError::NoBugToFix)?;
+        } = BugFreeReplayPlan::new(faulty).ok_or(InputError::NoFaultyStep)?;
         run.queue_actions(actions)?;
         if !view.framing.is_story() {
             view.reveal_everything();

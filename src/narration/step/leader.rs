@@ -338,7 +338,7 @@ impl<'a> LeaderStepNarrator<'a> {
         let id = self.id;
         StepDescription {
             text: self.phrases.notation_or_words(
-                format!("{id} ignores the ping because it is neither active nor scouting."),
+                format!("{id} ignores the ping because it has not started an election."),
                 format!("{id} doesn't answer because it isn't trying to lead."),
             ),
             summary: format!("{id} ignores a ping"),
