@@ -18,8 +18,8 @@ impl CycleDirection {
         }
     }
 
-    /// Like [`Self::neighbor_index`], but enters the list at one end if nothing is selected. Returns `None`
-    /// if the list is empty.
+    /// Like [`Self::neighbor_index`], but enters the list at one end if nothing is selected.
+    /// Returns `None` if the list is empty.
     pub(super) fn next_selection(self, selected: Option<usize>, len: usize) -> Option<usize> {
         let last = len.checked_sub(1)?;
         Some(match (selected, self) {

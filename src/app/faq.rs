@@ -179,7 +179,8 @@ fn describe_chosen_commands(model: &RunViewModel<'_>) -> String {
     }
 }
 
-/// Returns the reachability questions, unless a search would give away the answer to a task or quiz.
+/// Returns the reachability questions, unless a search would give away the answer to a task or
+/// quiz.
 fn reachability_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     if model.spoiler_level() == SpoilerLevel::Nothing {
         return Vec::new();

@@ -154,7 +154,7 @@ pub const BINDINGS: &[KeyBinding] = {
         bind(Key::Home,     Intent::First,                          Step,     "first",     "first step"),
         bind(Key::End,      Intent::Last,                           Step,     "last",      "last step"),
         bind(Char('j'),     Intent::Jump,                           Step,     "jump",      "jump to a step"),
-        bind(Char('z'),     Intent::Reset,                          Step,     "reset",     "reset to step 0"),
+        bind(Char('z'),     Intent::Reset,                          Step,     "reset",     "reset the run"),
         bind(Char('H'),     Intent::Hint,                           Step,     "hint",      "hint for a task"),
         bind(Char('g'),     Intent::Autoplay,                       Play,     "autoplay",  "autoplay, pause"),
         bind(Char('+'),     Intent::Faster,                         Play,     "faster",    "faster"),

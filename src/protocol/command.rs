@@ -6,7 +6,8 @@ use std::fmt;
 use super::collections::SharedMap;
 use super::process::{AcceptorId, ClientId};
 
-/// The id of a command, unique in the whole run: an index into [`super::ProtocolContext::commands`].
+/// The id of a command, unique in the whole run: an index into
+/// [`super::ProtocolContext::commands`].
 ///
 /// It stands for the paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

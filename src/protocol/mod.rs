@@ -11,8 +11,8 @@
 //! | [`Leader`]    | Figure 7  |            |
 //!
 //! Each role is a plain struct with the paper's variables. Its handlers ([`Role::handle`]) take a
-//! read-only [`ProtocolContext`] and one [`Message`], update the struct, and append to [`Effects`] the
-//! messages to send and the [`HandlerBranch`]es taken. There is no network, clock or randomness
+//! read-only [`ProtocolContext`] and one [`Message`], update the struct, and append to [`Effects`]
+//! the messages to send and the [`HandlerBranch`]es taken. There is no network, clock or randomness
 //! here; the caller decides which message is delivered next.
 //!
 //! The handlers have the structure of the figures, with three additions: they record the branches

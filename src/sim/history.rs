@@ -200,8 +200,8 @@ impl History {
         commanders.map(|(pvalue, count)| (pvalue, *count))
     }
 
-    /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in a
-    /// later slot. Invariant D10 says that there is at most one.
+    /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in
+    /// a later slot. Invariant D10 says that there is at most one.
     pub fn configurations_of(&self, slot: Slot) -> impl Iterator<Item = Configuration> {
         self.configurations
             .iter()

@@ -153,7 +153,8 @@ impl fmt::Display for PValue {
 
 impl fmt::Display for Message {
     /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, the initial
-    /// configuration is left out, ⊥ is written `0`, and the `#` flag puts pvalues in angle brackets.
+    /// configuration is left out, ⊥ is written `0`, and the `#` flag puts pvalues in angle
+    /// brackets.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}(", self.kind())?;
         match self {

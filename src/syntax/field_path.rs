@@ -1,7 +1,8 @@
 //! Locates errors that are found after a file has been parsed.
 //!
 //! Deserialized values don't know where they came from. Such an error therefore names its value by
-//! a [`FieldPath`], and the position is found on demand, by reading the file again up to that value.
+//! a [`FieldPath`], and the position is found on demand, by reading the file again up to that
+//! value.
 
 use std::fmt;
 

@@ -46,7 +46,8 @@ impl Scenario {
     }
 }
 
-/// Returns the index of the first of `runs` that shares the most steps with `run`, and their number.
+/// Returns the index of the first of `runs` that shares the most steps with `run`, and their
+/// number.
 fn closest_run_and_prefix_len(
     runs: &[RunActionLines<'_>],
     run: &RunActionLines<'_>,

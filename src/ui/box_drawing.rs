@@ -35,8 +35,8 @@ pub enum CellSide {
     Right,
 }
 
-/// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether its
-/// lines are heavy. Returns `None` for any other symbol.
+/// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
+/// its lines are heavy. Returns `None` for any other symbol.
 pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(&'static [CellSide], bool)> {
     use CellSide::{Down, Left, Right, Up};
     let sides: &[CellSide] = match symbol {

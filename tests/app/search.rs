@@ -179,7 +179,8 @@ fn escape_cancels_a_running_search() {
     ));
 }
 
-/// The search says "that is final" if `are_chosen_commands_final` holds. Only a new bug may overturn that.
+/// The search says "that is final" if `are_chosen_commands_final` holds. Only a new bug may
+/// overturn that.
 #[test]
 fn command_reported_as_final_never_changes_in_random_runs() {
     const STEPS: usize = 100;

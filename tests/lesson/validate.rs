@@ -61,7 +61,8 @@ fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
     lines.into_iter().map(LessonText::as_str).collect()
 }
 
-/// Asserts that `text` is invalid, that its first error is at byte `offset`, and returns that error.
+/// Asserts that `text` is invalid, that its first error is at byte `offset`, and returns that
+/// error.
 #[track_caller]
 fn assert_error_at(text: &str, offset: usize) -> String {
     let error = errors(text).remove(0);

@@ -317,7 +317,8 @@ fn has_competing_proposals(world: &World) -> bool {
     slots.len() < proposals.len()
 }
 
-/// Returns "No", or for example "Not while A1 is down", counting only the relevant crashed processes.
+/// Returns "No", or for example "Not while A1 is down", counting only the relevant crashed
+/// processes.
 fn negative_answer_prefix(world: &World, is_relevant: impl Fn(&ProcessId) -> bool) -> String {
     let mut down: Vec<_> = world.cluster().processes().collect();
     down.retain(|process| !world.is_up(*process) && is_relevant(process));

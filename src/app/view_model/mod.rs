@@ -1,7 +1,8 @@
 //! The view model: everything the widgets need to draw a run, independent of input and layout.
 //!
-//! A screen describes its run as a [`RunScene`], and the app adds the [`UserViewState`]. The model built
-//! from the two answers questions about the messages, the processes and the progress of the run.
+//! A screen describes its run as a [`RunScene`], and the app adds the [`UserViewState`]. The model
+//! built from the two answers questions about the messages, the processes and the progress of the
+//! run.
 
 mod messages;
 mod processes;
@@ -62,7 +63,8 @@ impl<'a> RunViewModel<'a> {
         self.run.world()
     }
 
-    /// Returns the action that Space applies, or the delivery of the message that a prompt suggests.
+    /// Returns the action that Space applies, or the delivery of the message that a prompt
+    /// suggests.
     pub const fn next_action(&self) -> Option<&Action> {
         self.next_action.as_ref()
     }
@@ -77,7 +79,8 @@ impl<'a> RunViewModel<'a> {
         self.user.animation_progress
     }
 
-    /// Returns the virtual time in timed mode. During autoplay it runs ahead of the last step's time.
+    /// Returns the virtual time in timed mode. During autoplay it runs ahead of the last step's
+    /// time.
     pub fn virtual_time(&self) -> Option<Duration> {
         match self.presentation {
             PresentationMode::Interactive { now, .. } => now,

@@ -79,8 +79,8 @@ impl RunViewModel<'_> {
 
     /// Returns the processes on each side of the partition, the largest side first.
     ///
-    /// Returns a single side unless the cut links divide all servers into groups. Clients that reach
-    /// everyone are on the first side.
+    /// Returns a single side unless the cut links divide all servers into groups. Clients that
+    /// reach everyone are on the first side.
     pub fn partition_sides(&self) -> Vec<Vec<ProcessId>> {
         let cluster = self.world().cluster();
         let groups = self

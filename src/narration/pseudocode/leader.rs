@@ -120,7 +120,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             );
         }
         LeaderBranch::PingSent { rival } => {
-            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"))
+            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
         }
         LeaderBranch::PongReceived { rival, .. } => {
             let rival = format_ballot_num(rival);
@@ -134,7 +134,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             trace.record_with_values(&SCOUT_CONFIGURATION, acceptors);
         }
         LeaderBranch::ProposalDeferred { .. } => {
-            trace.record_lines(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL])
+            trace.record_lines(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL]);
         }
         // The commander's listing shows what happens.
         LeaderBranch::ProposalResumed { .. } => {}

@@ -72,7 +72,8 @@ impl Monitor {
 
     /// Like [`Self::violations`], but only for those that began with the last step.
     ///
-    /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from it.
+    /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from
+    /// it.
     pub fn new_violations(&self) -> Vec<Violation> {
         let newly_violated = self.newly_violated.iter();
         let mut violations = self.first_violation_per_invariant(

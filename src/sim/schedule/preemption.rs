@@ -33,9 +33,9 @@ pub enum CannotPreempt {
 /// Returns the actions by which a rival gets a ballot above that of `target` adopted by a quorum.
 ///
 /// A rival that is already scouting with a higher ballot continues that election. If `target` has
-/// a scout or commander that waits for a reachable acceptor with a higher ballot, the plan continues
-/// until `target` is preempted. Otherwise `target` still believes that it is active, and the plan
-/// is empty if a rival had already taken over.
+/// a scout or commander that waits for a reachable acceptor with a higher ballot, the plan
+/// continues until `target` is preempted. Otherwise `target` still believes that it is active, and
+/// the plan is empty if a rival had already taken over.
 ///
 /// # Errors
 ///

@@ -142,7 +142,8 @@ impl FailureDetectors {
         }
     }
 
-    /// Records a protocol branch that `leader` executed. Call this before [`Self::sync_with_leader_state`].
+    /// Records a protocol branch that `leader` executed. Call this before
+    /// [`Self::sync_with_leader_state`].
     pub(super) fn observe_branch(
         &mut self,
         leader: LeaderId,

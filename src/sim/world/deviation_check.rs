@@ -25,7 +25,8 @@ impl World {
         correct_events != events || !correct.processes().eq(actual.processes())
     }
 
-    /// Returns a copy with no bugs, the required fields in stable storage, and intersecting quorums.
+    /// Returns a copy with no bugs, the required fields in stable storage, and intersecting
+    /// quorums.
     pub(crate) fn with_correct_paxos_config(&self) -> Self {
         let mut world = self.clone();
         let context = Arc::make_mut(&mut world.context);

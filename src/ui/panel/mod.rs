@@ -106,7 +106,8 @@ impl StatefulWidget for TabbedPanel<'_> {
     }
 }
 
-/// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column `area`.
+/// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column
+/// `area`.
 pub(super) fn grids_height(model: &RunViewModel<'_>, area: Rect) -> u16 {
     let log_rows = grids::log_grid_height(model);
     if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {

@@ -527,7 +527,8 @@ fn permutations(ids: &[usize]) -> Vec<Vec<usize>> {
     result
 }
 
-/// Replays lines such as `3  p1a for ballot 0.1 reaches A0 and A2`, with the acceptors in any order.
+/// Replays lines such as `3  p1a for ballot 0.1 reaches A0 and A2`, with the acceptors in any
+/// order.
 fn trace_outcomes(
     variant: Variant,
     lines: &[String],
