@@ -34,7 +34,7 @@ pub(super) enum InputError {
     NoSuchDigit(char),
     #[error("No message is in flight.")]
     NoMessageInFlight,
-    #[error("Expected a name, as in: save run.ron, or: name My run")]
+    #[error("Expected a name, as in `save run.ron` or `name My run`.")]
     ExpectedName,
     #[error("Expected a leader, as in: preempt L0")]
     ExpectedLeader,

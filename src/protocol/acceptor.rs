@@ -128,7 +128,7 @@ impl Acceptor {
         Some(ballot) > self.ballot_num
     }
 
-    /// `ballot_num := b`
+    /// `ballot_num := b`. The caller has already compared the two.
     fn adopt(&mut self, ctx: &ProtocolContext, ballot: Ballot) {
         if ctx.has_bug(Bug::PromiseForgets) {
             self.accepted = SharedSet::new();

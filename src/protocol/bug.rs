@@ -5,7 +5,7 @@ use strum::{Display, IntoStaticStr, VariantArray};
 
 use super::stable_field::StableField;
 
-/// A deliberate bug, documented with the invariants that it violates first.
+/// An injectable bug. Each variant names the invariants that it violates first.
 ///
 /// To read a bug's code, search this module for its name.
 #[derive(

@@ -70,7 +70,7 @@ fn impossible_faults_are_rejected_with_a_reason() {
         ("h", "No link is cut."),
         ("d", "No message is in flight."),
         ("y", "No node is waiting for a reply."),
-        ("F", "This run has no bug"),
+        ("F", "No bug has affected this run"),
         ("c A 7", "This cluster has no A7."),
         ("e A 0", "A0 is not a leader."),
         ("w L 0", "L0 is not an acceptor."),

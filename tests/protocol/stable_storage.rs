@@ -103,7 +103,7 @@ fn losing_only_the_state_loses_performed_commands() {
 }
 
 #[test]
-fn losing_results_leaves_a_repeated_request_unanswered() {
+fn retried_request_goes_unanswered_if_cached_results_are_lost() {
     for (volatile, responses) in [(vec![], 2), (vec![StableField::ReplicaResults], 1)] {
         let mut run = after_first_command(&volatile, 1);
         run.apply("restart R0");

@@ -114,7 +114,7 @@ const fn describe_fault_intent(intent: Intent) -> &'static str {
         Intent::Heal => "Removes all partitions and restores all links.",
         Intent::Submit => "A client sends a command to every replica.",
         Intent::BugMenu => "Turns off one rule of Paxos, so that you can see what it is for.",
-        Intent::ReplayWithoutBug => "Replays the first faulty step in correct Paxos.",
+        Intent::ReplayWithoutBug => "Replays the first faulty step without the bug.",
         _ => "",
     }
 }

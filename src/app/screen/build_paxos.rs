@@ -339,7 +339,7 @@ impl BuildPaxosScreen {
         self.stage = BuildPaxosStage::Revealed;
     }
 
-    /// Handles a rule's digit, or a click on the rule.
+    /// Handles selecting a rule with its number key or a click.
     fn handle_rule_digit(&mut self, rule: usize) {
         if self.is_awaiting_guess() {
             self.advance_repair_or_quiz();

@@ -21,7 +21,7 @@ pub(super) struct LearnerWork {
     frames: Arc<[LessonFrame]>,
     /// Unfinished tasks and experiments, by the frame that they start from.
     attempts: BTreeMap<usize, Attempt>,
-    /// The frames that show how the learner solved a task, by the frame of that task.
+    /// The frames that show the learner's solution to each task, keyed by the task's frame index.
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
     outdated: BTreeSet<OutdatedAttempt>,
 }

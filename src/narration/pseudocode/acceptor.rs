@@ -7,7 +7,7 @@ use super::trace::{BallotComparison, Trace};
 
 listing!(
     LISTING,
-    Some("Acceptor (we add `to b` and the slot in p2b)"),
+    Some("Acceptor (our replies also name the request)"),
     ON_P1A = header("on p1a(b):").with_lesson_page("acceptors", "p1a: adopting a ballot"),
     P1A_CHECK = line("  if b > ballot_num: ballot_num := b")
         .with_lesson_page("acceptors", "p1a with a lower ballot"),

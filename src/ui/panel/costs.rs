@@ -21,7 +21,7 @@ const PLOT_SPAN: Duration = Duration::from_secs(10);
 const MESSAGE_DELAYS_PER_COMMAND: f64 = 6.0;
 /// Minimum width for showing the statistics beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
-/// The number of commands, and of elections, that even a short panel lists.
+/// The minimum number of commands and of elections to list, even in a short panel.
 const MIN_LISTED_COSTS: usize = 8;
 const FIGURES_WIDTH: u16 = 34;
 const MAX_PLOT_ROWS: u16 = 12;
