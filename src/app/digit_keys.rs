@@ -27,7 +27,7 @@ impl DigitKeys {
     }
 
     /// Returns the digit that selects `envelope`, from 1 to 9.
-    pub fn digit_of(&self, envelope: &Envelope) -> Option<u8> {
+    pub fn digit_for_message(&self, envelope: &Envelope) -> Option<u8> {
         let mut digits = (1..).zip(&self.0);
         digits.find_map(|(digit, holder)| (holder.as_ref() == Some(envelope)).then_some(digit))
     }
@@ -46,8 +46,10 @@ impl DigitKeys {
             .filter(|&index| self.0[index].as_ref().is_some_and(is_stale))
             .collect();
 
-        let waiting =
-            || deliverable().filter(|&it| view.shows_message(it) && self.digit_of(it).is_none());
+        let waiting = || {
+            deliverable()
+                .filter(|&it| view.shows_message(it) && self.digit_for_message(it).is_none())
+        };
         let mut newcomers: Vec<_> = waiting()
             .filter(|envelope| !is_stale(envelope))
             .take(free_count + stale_keys.len())
@@ -60,7 +62,7 @@ impl DigitKeys {
             self.0[index] = None;
         }
         let free_keys = self.0.iter_mut().filter(|key| key.is_none());
-        for (key, envelope) in free_keys.zip(in_display_order(newcomers)) {
+        for (key, envelope) in free_keys.zip(envelopes_in_display_order(newcomers)) {
             *key = Some(envelope.clone());
         }
     }
@@ -91,7 +93,7 @@ impl DigitKeyCache {
         }
         let mut digits = DigitKeys::default();
         let mut unnumbered = Vec::new();
-        for (node, state) in run.past_states_newest_first().take(MAX_REPLAYED_STATES) {
+        for (node, state) in run.states_newest_first().take(MAX_REPLAYED_STATES) {
             if let Some(known) = numbered.by_node.get(&node) {
                 digits.clone_from(known);
                 break;
@@ -112,7 +114,7 @@ impl DigitKeyCache {
 ///
 /// At each receiver, every sender's first message comes before any sender's second. Messages on the
 /// same link keep their order.
-fn in_display_order(envelopes: Vec<&Envelope>) -> impl Iterator<Item = &Envelope> {
+fn envelopes_in_display_order(envelopes: Vec<&Envelope>) -> impl Iterator<Item = &Envelope> {
     let mut link_lengths = BTreeMap::new();
     let mut sorted = BTreeMap::new();
     for envelope in envelopes {

@@ -26,7 +26,7 @@ pub(super) fn faq_picker(
     model: Option<&RunViewModel<'_>>,
     suggested: &[LessonText],
 ) -> Picker {
-    let answers: Vec<FaqAnswer<'_>> = library
+    let answers: Vec<FaqPickerEntry<'_>> = library
         .all_lessons()
         .flat_map(faq_answers_in_lesson)
         .collect();
@@ -48,12 +48,12 @@ pub(super) fn faq_picker(
 }
 
 /// A lesson page that answers a question.
-struct FaqAnswer<'a> {
+struct FaqPickerEntry<'a> {
     topic: &'a str,
     entry: PickerEntry,
 }
 
-fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqAnswer<'_>> {
+fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqPickerEntry<'_>> {
     lesson.pages.iter().zip(1..).filter_map(|(page, number)| {
         let faq = page.faq.as_ref()?;
         let mut detail = page.say.to_string();
@@ -68,7 +68,7 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqAnswer
         let entry = PickerEntry::new(page.title.as_str(), event)
             .with_detail(detail)
             .with_keywords(keywords.join(" "));
-        Some(FaqAnswer {
+        Some(FaqPickerEntry {
             topic: &faq.topic,
             entry,
         })
@@ -76,9 +76,9 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqAnswer
 }
 
 /// Returns a folder for each topic, in order of first appearance, each followed by its questions.
-fn group_into_topic_folders(mut answers: Vec<FaqAnswer<'_>>) -> Vec<PickerEntry> {
+fn group_into_topic_folders(mut answers: Vec<FaqPickerEntry<'_>>) -> Vec<PickerEntry> {
     let mut entries = Vec::new();
-    while let Some(&FaqAnswer { topic, .. }) = answers.first() {
+    while let Some(&FaqPickerEntry { topic, .. }) = answers.first() {
         let questions: Vec<PickerEntry> = answers
             .extract_if(.., |answer| answer.topic == topic)
             .map(|answer| answer.entry.in_folder(topic).with_group(TOPICS_GROUP))

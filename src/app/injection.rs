@@ -152,7 +152,7 @@ impl NodeOperation {
         match self {
             Self::Crash => is_up && !is_client(machine),
             Self::Restart => !is_up,
-            Self::WipeDisk => machine.acceptor().is_some(),
+            Self::WipeDisk => machine.hosted_acceptor().is_some(),
             Self::Resend => {
                 is_up
                     && machine
@@ -234,7 +234,7 @@ fn toggle_link_action(envelope: &Envelope, world: &World) -> Result<Action, Inje
         .map(|end| BTreeSet::from([Machine::hosting(end, world.cluster())]));
     let link = Partition::new(ends).ok_or(InjectionError::NoLink)?;
     Ok(match world.partition() {
-        Some(cut) if cut.is_superset(&link) => cut
+        Some(cut) if cut.cuts_all_links_of(&link) => cut
             .difference(&link)
             .map_or(Action::Heal, Action::Partition),
         _ => cut_additional_links_action(link, world),

@@ -132,7 +132,7 @@ impl ContentLibrary {
     ///
     /// Returns `None` if the lesson starts over, because it was never opened or the user left off
     /// at its end. A lecture always resumes.
-    pub fn resume_page(&self, lesson: &Lesson) -> Option<usize> {
+    pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
         let index = lesson
             .pages
@@ -145,7 +145,7 @@ impl ContentLibrary {
     /// Returns the progress with which `lesson` opens, or `None` if it was never opened.
     pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<LessonProgress> {
         let mut progress = self.lesson_progress(lesson)?.clone();
-        if self.resume_page(lesson).is_none() {
+        if self.resume_page_number(lesson).is_none() {
             progress.position = FramePosition::default();
         }
         Some(progress)
@@ -163,7 +163,7 @@ impl ContentLibrary {
             .position(|lesson| Some(&lesson.id) == self.latest_lesson.as_ref());
         lessons.rotate_left(latest.unwrap_or(0));
         lessons.into_iter().find(|lesson| {
-            self.lesson_progress(lesson).is_none() || self.resume_page(lesson).is_some()
+            self.lesson_progress(lesson).is_none() || self.resume_page_number(lesson).is_some()
         })
     }
 

@@ -30,7 +30,10 @@ pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
         .iter()
         .position(|lesson| suggested.is_some_and(|suggested| Arc::ptr_eq(suggested, lesson)));
     let entries = lessons.into_iter().map(|lesson| {
-        let status = match (library.resume_page(lesson), library.lesson_progress(lesson)) {
+        let status = match (
+            library.resume_page_number(lesson),
+            library.lesson_progress(lesson),
+        ) {
             (Some(page), _) => format!("page {page} of {}", lesson.pages.len()),
             (None, Some(_)) => "done".to_owned(),
             (None, None) => format!("{} min", lesson.minutes),

@@ -76,7 +76,7 @@ impl Document {
     }
 
     /// Returns the progress that this window last loaded or saved.
-    pub const fn base(&self) -> Option<&LessonProgress> {
+    pub const fn base_progress(&self) -> Option<&LessonProgress> {
         self.base.as_ref()
     }
 
@@ -126,7 +126,7 @@ impl Document {
             }
             SaveData::LessonProgress(progress) => {
                 let saved = LessonProgress::parse(&progress.lesson, saved).ok()?;
-                Some(progress.merged_with(saved, self.base()).to_ron())
+                Some(progress.merged_with(saved, self.base_progress()).to_ron())
             }
             SaveData::ExamPractice(history) => {
                 let mut merged = history.clone();

@@ -105,7 +105,7 @@ impl BreadthFirstSearch {
 
     /// Restricts the search to schedules that deliver no message of the given `kinds`.
     #[must_use]
-    pub fn with_blocked_kinds(mut self, kinds: BTreeSet<MessageKind>) -> Self {
+    pub fn with_blocked_message_kinds(mut self, kinds: BTreeSet<MessageKind>) -> Self {
         self.blocked_kinds = kinds;
         self
     }
@@ -121,7 +121,7 @@ impl BreadthFirstSearch {
             }
             self.outcome = match self.untried_actions.pop() {
                 Some(action) => self.try_action(action),
-                None => self.expand_next(),
+                None => self.begin_next_expansion(),
             };
         }
         self.outcome.as_ref()
@@ -165,7 +165,7 @@ impl BreadthFirstSearch {
     }
 
     /// Moves on to the next node, and lists the actions to try in it.
-    fn expand_next(&mut self) -> Option<SearchOutcome> {
+    fn begin_next_expansion(&mut self) -> Option<SearchOutcome> {
         let Some(next) = self.tree.pop_unexpanded() else {
             return Some(SearchOutcome::Exhausted);
         };
@@ -175,7 +175,7 @@ impl BreadthFirstSearch {
         }
         let SearchNode { state, budget } = self.current_node();
         let mut actions: Vec<Action> = budget
-            .allowed_kinds()
+            .allowed_action_kinds()
             .flat_map(|kind| state.world.enabled_actions_of_kind(kind))
             .filter(|action| !self.delivers_blocked_message_kind(action))
             .collect();

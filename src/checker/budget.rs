@@ -52,7 +52,7 @@ impl Budget {
     }
 
     /// Returns the kinds of action that a search may take next.
-    pub fn allowed_kinds(self) -> impl Iterator<Item = ActionKind> {
+    pub fn allowed_action_kinds(self) -> impl Iterator<Item = ActionKind> {
         let kinds = Self::SEARCHED_KINDS.into_iter();
         kinds.filter(move |&kind| self.allows(kind))
     }

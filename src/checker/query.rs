@@ -68,7 +68,7 @@ impl Goal {
     ///
     /// The search itself never needs to lose a message and then resend it, and a retransmission
     /// cannot violate agreement.
-    fn needs_resend(&self, start: &State) -> bool {
+    fn may_need_resend(&self, start: &State) -> bool {
         let mut processes = start.world.cluster().processes();
         *self != Self::AgreementViolated
             && processes.any(|process| has_lost_message_to_resend(&start.world, process))
@@ -149,7 +149,7 @@ impl Query {
         if config.has_bug(Bug::CountDuplicates) {
             budget = budget.with_limit(ActionKind::Duplicate, Some(1));
         }
-        if goal.needs_resend(start) {
+        if goal.may_need_resend(start) {
             budget = budget.with_limit(ActionKind::Resend, Some(1));
         }
         Self {

@@ -58,7 +58,7 @@ pub(crate) fn open_lecture(
     }
     let mut library = load::load_library();
     let lecture = load::find_or_load_lesson(&mut library, "lecture")?;
-    let resumed = ResumedLesson::new(&lecture, &library)?.at_first_page();
+    let resumed = ResumedLesson::new(&lecture, &library)?.showing_first_page();
     interactive::run_app(library, |app| app.open_resumed_lesson(resumed), options)
 }
 

@@ -34,7 +34,7 @@ pub(super) fn render_lesson_html(lesson: &LessonScreen, audience: Audience) -> S
     let mut body = lesson_heading_html(lesson.current_frame());
     let mut start = 0;
     for page in frames.chunk_by(|frame, next| frame.page == next.page) {
-        body += &page_heading_html(&page[0], &frames[..start], audience);
+        body += &headings_and_notes_html(&page[0], &frames[..start], audience);
         body += &page_body_html(lesson, start..start + page.len(), audience);
         start += page.len();
     }
@@ -55,7 +55,11 @@ fn presses_to_next_frame(frame: &LessonFrame) -> usize {
 
 /// Returns the headings and speaker notes of a page, given its `first` frame and all the `earlier`
 /// frames of the lesson.
-fn page_heading_html(first: &LessonFrame, earlier: &[LessonFrame], audience: Audience) -> String {
+fn headings_and_notes_html(
+    first: &LessonFrame,
+    earlier: &[LessonFrame],
+    audience: Audience,
+) -> String {
     let page = first.page_spec();
     let mut html = String::new();
     let previous = earlier
@@ -116,7 +120,7 @@ fn frame_text_html(frame: &LessonFrame) -> String {
         return markdown_to_block_html(&frame.text);
     };
     // The frame's text would repeat the page's introduction.
-    let alternative = &frame.page_spec().alternatives()[index];
+    let alternative = &frame.page_spec().comparison_alternatives()[index];
     markdown_to_block_html(&format!("**{}:** {}", alternative.name, alternative.say))
 }
 

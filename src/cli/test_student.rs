@@ -28,7 +28,7 @@ use super::load::load_library;
 use super::output::{self, CliError, write_new_file};
 use super::progress_line::ProgressLine;
 use driver::Driver;
-use watch::Watcher;
+use watch::RetestWatcher;
 
 /// The end of `paxoscope test --help`.
 pub(crate) const HELP: &str = include_str!("../../assets/student/help.txt");
@@ -75,9 +75,10 @@ pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliEr
         write_new_file(&args.file, starter_template(args))?;
     }
     let tested = args.clone();
-    let (watcher, updates) = Watcher::start(args.file.clone(), move |canceled, on_progress| {
-        test_student_file(&tested, canceled, on_progress)
-    });
+    let (watcher, updates) =
+        RetestWatcher::start(args.file.clone(), move |canceled, on_progress| {
+            test_student_file(&tested, canceled, on_progress)
+        });
     if options.is_plain() {
         // Plain mode prints only after input, so it couldn't show a verdict that arrives later.
         watcher.wait_for_first_verdict();

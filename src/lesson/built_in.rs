@@ -6,7 +6,7 @@ use crate::syntax::Lesson;
 
 /// The source of a built-in lesson.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct BuiltInLesson {
+pub struct BuiltInLessonSource {
     /// The name by which the command line refers to the lesson.
     pub id: &'static str,
     /// The path of its file in the repository, for error messages.
@@ -17,7 +17,7 @@ pub struct BuiltInLesson {
 
 macro_rules! lessons {
     ($($id:literal),+ $(,)?) => {
-        &[$(BuiltInLesson {
+        &[$(BuiltInLessonSource {
             id: $id,
             file: concat!("lessons/", $id, ".ron"),
             text: include_str!(concat!("../../lessons/", $id, ".ron")),
@@ -32,7 +32,7 @@ macro_rules! lessons {
 /// Panics if one of them has a syntax error, which is a bug in Paxoscope.
 pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
     static LESSONS: LazyLock<Vec<Arc<Lesson>>> = LazyLock::new(|| {
-        let parse = |source: &BuiltInLesson| {
+        let parse = |source: &BuiltInLessonSource| {
             let lesson = Lesson::parse(source.file, source.text);
             Arc::new(lesson.expect("the tests check that every built-in lesson parses"))
         };
@@ -42,7 +42,7 @@ pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
 }
 
 /// Returns the sources of the built-in lessons, in teaching order.
-pub fn built_in_sources() -> &'static [BuiltInLesson] {
+pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
     lessons![
         "lecture",
         "slides",

@@ -118,7 +118,7 @@ fn compile_page(
         PageKind::Task(task) => (replay_solution(&path, task, &start)?, Vec::new()),
         PageKind::Demo { actions, stages } => {
             let end = apply(actions)?;
-            let runs = run_stages(&path.join_field("stages"), &end, stages)?;
+            let runs = runs_after_demo_stages(&path.join_field("stages"), &end, stages)?;
             (end, runs)
         }
         PageKind::Comparison { alternatives, then } => {
@@ -141,7 +141,7 @@ fn compile_page(
 }
 
 /// Returns the run after each of `stages`, which follow one another from `start`.
-fn run_stages(
+fn runs_after_demo_stages(
     path: &FieldPath,
     start: &RunTree,
     stages: &[DemoStage],

@@ -96,7 +96,7 @@ impl LessonFrame {
                 choices.iter().map(|choice| choice.text.as_str()).collect()
             }
             FrameKind::Alternative(_) => {
-                let alternatives = self.page_spec().alternatives().iter();
+                let alternatives = self.page_spec().comparison_alternatives().iter();
                 alternatives.map(|choice| choice.name.as_str()).collect()
             }
             _ => Vec::new(),
@@ -137,7 +137,7 @@ pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError
             next_page: lesson.pages.get(index + 1),
         };
         if page.page().is_faq_entry() {
-            frames.push(page.title_frame());
+            frames.push(page.faq_question_frame());
         }
         frames.extend(page.content_frames());
     }
@@ -204,7 +204,7 @@ impl PageFrameBuilder<'_> {
     }
 
     /// Returns a frame that shows an FAQ entry's question alone, so that a class can guess.
-    fn title_frame(&self) -> LessonFrame {
+    fn faq_question_frame(&self) -> LessonFrame {
         LessonFrame {
             next_label: Some("the answer".to_owned()),
             spoiler_level: SpoilerLevel::Page,

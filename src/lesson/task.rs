@@ -48,7 +48,7 @@ impl Task {
     }
 
     /// Returns the steps taken since the start of the task, in order.
-    pub fn steps_taken<'a>(&self, run: &'a RunTree) -> Vec<&'a Step> {
+    pub fn steps_in_attempt<'a>(&self, run: &'a RunTree) -> Vec<&'a Step> {
         let steps = run.steps_since_node(self.start).unwrap_or_default();
         steps.into_iter().map(|(_, step)| step).collect()
     }
@@ -97,7 +97,7 @@ impl Task {
             .clone()
             .with_workload(self.unissued_solution_requests(run));
         solver::new_goal_search(&start, &self.rules.goal, budget)
-            .with_blocked_kinds(self.hidden_messages.clone())
+            .with_blocked_message_kinds(self.hidden_messages.clone())
     }
 
     /// Explains why the goal is no longer reachable, or returns `None` if it may still be.
@@ -128,7 +128,7 @@ impl Task {
     ///
     /// The suggestion follows the author's solution for as long as the learner has.
     pub fn suggest_action(&self, run: &RunTree) -> Option<Action> {
-        let steps = self.steps_taken(run);
+        let steps = self.steps_in_attempt(run);
         let taken = steps.iter().map(|step| &step.action);
         if taken.eq(self.solution.iter().take(steps.len())) {
             return self.solution.get(steps.len()).cloned();
@@ -143,7 +143,7 @@ impl Task {
     }
 
     fn summarize_attempt(&self, run: &RunTree) -> AttemptSummary {
-        let steps = self.steps_taken(run);
+        let steps = self.steps_in_attempt(run);
         let start = match steps.first() {
             Some(first) => &first.before,
             None => run.state(),
@@ -158,7 +158,7 @@ impl Task {
     /// Returns the requests of the solution, less one for each that the learner has issued.
     fn unissued_solution_requests(&self, run: &RunTree) -> Vec<ClientRequest> {
         let mut left: Vec<&Action> = self.solution.iter().collect();
-        for step in self.steps_taken(run) {
+        for step in self.steps_in_attempt(run) {
             if let Some(index) = left.iter().position(|&action| *action == step.action) {
                 left.remove(index);
             }

@@ -43,7 +43,9 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         Action::Drop(envelope) => network_fault_label(phrases, "drops", envelope),
         Action::Duplicate(envelope) => network_fault_label(phrases, "duplicates", envelope),
         Action::Request(client, op) => request_label(phrases, world, *client, op),
-        Action::RetryRequest(_, command) if plain && phrases.is_story_character(*command) => {
+        Action::RetryRequest(_, command)
+            if plain && phrases.is_command_story_character(*command) =>
+        {
             format!("{} asks again", phrases.command_name(*command))
         }
         Action::RetryRequest(client, command) => {
@@ -54,7 +56,7 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
             format!(
                 "{} starts an election{}",
                 ballot.leader,
-                phrases.format_with_ballot_suffix(*ballot)
+                phrases.with_ballot_phrase(*ballot)
             )
         }
         Action::Propose(proposal) => {
@@ -99,7 +101,7 @@ fn network_fault_label(phrases: PhraseFormatter<'_>, verb: &str, envelope: &Enve
 
 fn request_label(phrases: PhraseFormatter<'_>, world: &World, client: ClientId, op: &Op) -> String {
     let next = CommandId(world.context().commands.len() as u16);
-    if phrases.view.is_plain_english() && phrases.is_story_character(next) {
+    if phrases.view.is_plain_english() && phrases.is_command_story_character(next) {
         return format!("{} sends a request", phrases.command_name(next));
     }
     format!("{client} submits a command: {op}")

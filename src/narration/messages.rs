@@ -4,7 +4,7 @@ use crate::protocol::{CommandId, Message, PValue, ProcessId};
 use crate::sim::format::format_count;
 use crate::sim::{Envelope, World};
 
-use super::notation::{LabelLength, message_label};
+use super::notation::{LabelLength, message_in_notation};
 use super::phrases::{PhraseFormatter, ReportedVotesSummary};
 use super::view_options::ViewOptions;
 
@@ -18,7 +18,7 @@ pub fn message_label_in_view(
 ) -> String {
     let phrases = PhraseFormatter::new(view, world);
     if !view.is_plain_english() {
-        return message_label(view, &envelope.message, length);
+        return message_in_notation(view, &envelope.message, length);
     }
     let label = plain_english_label(phrases, &envelope.message, length);
     if length == LabelLength::Full && preempts_active_leader(world, envelope) {

@@ -32,7 +32,7 @@ impl LabelLength {
 }
 
 /// Returns `message` in notation, whatever the view's wording.
-pub fn message_label(view: &ViewOptions, message: &Message, length: LabelLength) -> String {
+pub fn message_in_notation(view: &ViewOptions, message: &Message, length: LabelLength) -> String {
     let kind = message.kind();
     if length == LabelLength::Minimal {
         return format!("{kind} {}", format_main_argument(view, message));

@@ -10,7 +10,7 @@ use crate::protocol::{
 use crate::sim::format::format_count;
 use crate::sim::{Machine, World};
 
-use super::notation::{LabelLength, message_label, pvalue_label};
+use super::notation::{LabelLength, message_in_notation, pvalue_label};
 use super::view_options::{ViewOptions, Wording};
 use super::visibility::HideableConcept;
 
@@ -130,7 +130,7 @@ impl<'a> PhraseFormatter<'a> {
     }
 
     /// Returns `true` if `command` is a character in the story.
-    pub(super) fn is_story_character(self, command: CommandId) -> bool {
+    pub(super) fn is_command_story_character(self, command: CommandId) -> bool {
         self.view.framing.is_story() && usize::from(command.0) < self.view.command_labels.len()
     }
 
@@ -139,7 +139,7 @@ impl<'a> PhraseFormatter<'a> {
     }
 
     pub(super) fn message_notation(self, message: &Message) -> String {
-        message_label(self.view, message, LabelLength::Full)
+        message_in_notation(self.view, message, LabelLength::Full)
     }
 
     /// Returns `Bob for slot 2`. The story starts out with one slot, so it leaves that one unnamed.
@@ -187,7 +187,7 @@ impl<'a> PhraseFormatter<'a> {
     }
 
     /// Returns ` with ballot 0.1`, or nothing if ballots are hidden.
-    pub(super) fn format_with_ballot_suffix(self, ballot: Ballot) -> String {
+    pub(super) fn with_ballot_phrase(self, ballot: Ballot) -> String {
         if !self.shows_ballots() {
             return String::new();
         }

@@ -250,7 +250,7 @@ fn describe_conflict(phrases: PhraseFormatter<'_>, conflict: CommandConflict) ->
     } = conflict;
     let are_people = commands
         .iter()
-        .all(|command| phrases.is_story_character(*command));
+        .all(|command| phrases.is_command_story_character(*command));
     let headline = if are_people && slot == phrases.first_slot && phrases.view.is_plain_english() {
         format!("Seat {slot} is sold twice")
     } else {

@@ -105,7 +105,7 @@ impl ProcessGroup {
     }
 
     /// Returns one item for each field of this group.
-    pub fn view_items(self) -> impl Iterator<Item = ViewItem> {
+    pub fn field_view_items(self) -> impl Iterator<Item = ViewItem> {
         let fields = self.fields().iter();
         fields.map(move |field| ViewItem::GroupField(self, *field))
     }
@@ -141,7 +141,7 @@ impl ViewItem {
         concepts.chain(
             ProcessGroup::ALL
                 .into_iter()
-                .flat_map(ProcessGroup::view_items),
+                .flat_map(ProcessGroup::field_view_items),
         )
     }
 }

@@ -30,7 +30,9 @@ impl VoteTable {
     pub fn new(state: &State, slot: Slot) -> Self {
         let history = state.history();
         let voted = history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue);
-        let proposed = history.commanders_in_slot(slot).map(|(pvalue, _)| *pvalue);
+        let proposed = history
+            .commander_counts_in_slot(slot)
+            .map(|(pvalue, _)| *pvalue);
         let pvalues: BTreeSet<PValue> = voted.chain(proposed).collect();
         let row_of = |pvalue| {
             let voters = history.voters(&pvalue);
@@ -38,7 +40,7 @@ impl VoteTable {
             PValueVoteRow {
                 pvalue,
                 accepted_by: acceptors.map(|id| voters.contains(id)).collect(),
-                is_chosen: history.is_chosen(&pvalue),
+                is_chosen: history.is_pvalue_chosen(&pvalue),
             }
         };
         let rows = pvalues.into_iter().rev().map(row_of).collect();
@@ -48,8 +50,8 @@ impl VoteTable {
     /// Returns the slots for which a commander was ever started, in ascending order.
     ///
     /// This visits every slot, so don't call it for each frame of a long run.
-    pub fn proposed_slots(history: &History) -> impl DoubleEndedIterator<Item = Slot> {
+    pub fn slots_with_commanders(history: &History) -> impl DoubleEndedIterator<Item = Slot> {
         let slots = history.used_slots();
-        slots.filter(|slot| history.commanders_in_slot(*slot).next().is_some())
+        slots.filter(|slot| history.commander_counts_in_slot(*slot).next().is_some())
     }
 }

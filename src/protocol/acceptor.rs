@@ -8,7 +8,7 @@ use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::AcceptorBranch;
 use super::message::Message;
-use super::process::ProcessId;
+use super::process_id::ProcessId;
 use super::role::Role;
 use super::stable_field::StableField;
 

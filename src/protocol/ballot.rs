@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::collections::SharedSet;
 use super::command::CommandId;
-use super::process::LeaderId;
+use super::process_id::LeaderId;
 
 /// A ballot number, written `seqnum.leader`: `0.1` is the first ballot of leader 1.
 ///

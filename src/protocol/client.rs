@@ -6,7 +6,7 @@ use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::ClientBranch;
 use super::message::Message;
-use super::process::ProcessId;
+use super::process_id::ProcessId;
 use super::role::Role;
 
 /// The state of a client.

@@ -1,6 +1,6 @@
 //! The processes of a cluster.
 
-use super::process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
+use super::process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 
 /// The number of processes of each role.
 ///
@@ -78,7 +78,7 @@ impl Cluster {
     }
 
     /// Returns the ids of all servers, in order. There are none unless the cluster is colocated.
-    pub fn servers(&self) -> impl Iterator<Item = ServerId> + use<> {
+    pub fn colocated_servers(&self) -> impl Iterator<Item = ServerId> + use<> {
         let count = if self.is_colocated { self.acceptors } else { 0 };
         (0..count).map(ServerId)
     }

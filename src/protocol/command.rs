@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::collections::SharedMap;
-use super::process::{AcceptorId, ClientId};
+use super::process_id::{AcceptorId, ClientId};
 
 /// The id of a command, unique in the whole run: an index into
 /// [`super::ProtocolContext::commands`].

@@ -11,7 +11,7 @@ use super::context::{Phase, ProtocolContext};
 use super::effects::Effects;
 use super::handler_branch::CommanderBranch;
 use super::message::Message;
-use super::process::{AcceptorId, LeaderId};
+use super::process_id::{AcceptorId, LeaderId};
 use super::role::ThreadStatus;
 
 /// The state of a commander (Figure 6a), which tries to get one pvalue accepted by a quorum.

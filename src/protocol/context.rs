@@ -8,7 +8,7 @@ use super::command::{Command, CommandId, Op};
 use super::config::ProtocolConfig;
 use super::configuration::Configuration;
 use super::handler_branch::QuorumProgress;
-use super::process::AcceptorId;
+use super::process_id::AcceptorId;
 
 /// A phase of the Synod protocol (section 2.2).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,7 +2,7 @@
 
 use super::handler_branch::HandlerBranch;
 use super::message::Message;
-use super::process::ProcessId;
+use super::process_id::ProcessId;
 
 /// Everything that one step of a process produces besides its new state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -5,7 +5,7 @@ use strum::{IntoStaticStr, VariantNames};
 use super::ballot::{Ballot, PValue, Slot};
 use super::command::CommandId;
 use super::configuration::Configuration;
-use super::process::AcceptorId;
+use super::process_id::AcceptorId;
 
 /// The progress of a scout or commander toward a quorum, after it has counted a reply.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

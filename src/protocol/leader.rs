@@ -19,7 +19,7 @@ use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::{CommanderBranch, LeaderBranch, PreemptionOutcome, ScoutBranch};
 use super::message::Message;
-use super::process::{AcceptorId, LeaderId, ProcessId};
+use super::process_id::{AcceptorId, LeaderId, ProcessId};
 use super::role::{Role, ThreadStatus};
 use super::scout::Scout;
 use super::stable_field::StableField;

@@ -39,7 +39,7 @@ mod effects;
 mod handler_branch;
 mod leader;
 mod message;
-mod process;
+mod process_id;
 mod replica;
 mod role;
 mod scout;
@@ -66,7 +66,7 @@ pub use handler_branch::{
 };
 pub use leader::Leader;
 pub use message::{Message, MessageKind};
-pub use process::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
+pub use process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 pub use replica::Replica;
 pub use role::Role;
 pub use scout::Scout;

@@ -10,7 +10,7 @@ use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::handler_branch::ReplicaBranch;
 use super::message::Message;
-use super::process::{ProcessId, ReplicaId};
+use super::process_id::{ProcessId, ReplicaId};
 use super::role::Role;
 use super::stable_field::StableField;
 

@@ -3,7 +3,7 @@
 use super::context::ProtocolContext;
 use super::effects::Effects;
 use super::message::Message;
-use super::process::ProcessId;
+use super::process_id::ProcessId;
 
 /// The state machine of one process. Each method call is one atomic step.
 pub trait Role: Clone {

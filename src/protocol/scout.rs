@@ -12,7 +12,7 @@ use super::context::{Phase, ProtocolContext};
 use super::effects::Effects;
 use super::handler_branch::ScoutBranch;
 use super::message::Message;
-use super::process::{AcceptorId, LeaderId};
+use super::process_id::{AcceptorId, LeaderId};
 use super::role::ThreadStatus;
 
 /// The state of a scout (Figure 6b), which tries to get one ballot adopted by a quorum.

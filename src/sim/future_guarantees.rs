@@ -8,7 +8,7 @@ impl State {
     /// Returns `true` if chosen commands are guaranteed to stay chosen.
     ///
     /// This needs correct Paxos throughout the run: turning a bug off does not undo its damage.
-    pub fn are_chosen_commands_final(&self) -> bool {
+    pub fn will_chosen_stay_chosen(&self) -> bool {
         let monitor = &self.monitor;
         self.world.context().is_correct_paxos()
             && !monitor.has_deviated()
@@ -20,7 +20,7 @@ impl State {
     /// It still can if it was proposed for that slot, or if a process or a message still holds it.
     pub fn may_choose(&self, slot: Slot, command: CommandId) -> bool {
         let world = &self.world;
-        let mut commanders = self.history().commanders_in_slot(slot);
+        let mut commanders = self.history().commander_counts_in_slot(slot);
         if commanders.any(|(pvalue, _)| pvalue.command == command) {
             return true;
         }
@@ -95,7 +95,7 @@ impl State {
                 return true;
             }
         }
-        for (pvalue, _) in self.history().commanders_in_slot(slot) {
+        for (pvalue, _) in self.history().commander_counts_in_slot(slot) {
             let voters = self.history().voters(pvalue);
             if self.may_reach_quorum(voters, pvalue.ballot.leader, Phase::Two) {
                 return true;

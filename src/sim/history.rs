@@ -92,7 +92,7 @@ impl History {
     pub fn record_events(&mut self, events: &[Event]) {
         for event in events {
             match event {
-                Event::Executed { process, branch } => self.record_branch(*process, branch),
+                Event::Executed { process, branch } => self.record_branch_effects(*process, branch),
                 Event::Sent(envelope) => self.record_sent(&envelope.message),
                 Event::Environment(_) => {}
             }
@@ -115,7 +115,7 @@ impl History {
         }
     }
 
-    fn record_branch(&mut self, process: ProcessId, branch: &HandlerBranch) {
+    fn record_branch_effects(&mut self, process: ProcessId, branch: &HandlerBranch) {
         match (process, *branch) {
             (
                 ProcessId::Acceptor(acceptor),
@@ -189,20 +189,20 @@ impl History {
     }
 
     /// Returns `true` if a quorum has accepted exactly `pvalue`.
-    pub fn is_chosen(&self, pvalue: &PValue) -> bool {
+    pub fn is_pvalue_chosen(&self, pvalue: &PValue) -> bool {
         self.voters(pvalue).count() >= self.quorum_size
     }
 
     /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order, each with
     /// the number of commanders.
-    pub fn commanders_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, u32)> {
+    pub fn commander_counts_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, u32)> {
         let commanders = self.commanders.range(PValue::range_for_slot(slot));
         commanders.map(|(pvalue, count)| (pvalue, *count))
     }
 
     /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in
     /// a later slot. Invariant D10 says that there is at most one.
-    pub fn configurations_of(&self, slot: Slot) -> impl Iterator<Item = Configuration> {
+    pub fn configurations_for_slot(&self, slot: Slot) -> impl Iterator<Item = Configuration> {
         self.configurations
             .iter()
             .filter(move |(configuration, last)| {

@@ -52,7 +52,7 @@ impl Machine {
     }
 
     /// Returns the acceptor on this machine, if there is one.
-    pub fn acceptor(self) -> Option<AcceptorId> {
+    pub fn hosted_acceptor(self) -> Option<AcceptorId> {
         self.processes().find_map(|process| match process {
             ProcessId::Acceptor(id) => Some(id),
             _ => None,
@@ -63,7 +63,7 @@ impl Machine {
     pub fn exists_in(self, cluster: Cluster) -> bool {
         match self {
             Self::Process(process) => cluster.contains(process),
-            Self::Server(server) => cluster.servers().any(|known| known == server),
+            Self::Server(server) => cluster.colocated_servers().any(|known| known == server),
         }
     }
 

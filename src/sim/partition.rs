@@ -61,7 +61,7 @@ impl Partition {
     }
 
     /// Returns `true` if this partition cuts every link that `other` cuts.
-    pub fn is_superset(&self, other: &Self) -> bool {
+    pub fn cuts_all_links_of(&self, other: &Self) -> bool {
         other.cut_links.is_subset(&self.cut_links)
     }
 

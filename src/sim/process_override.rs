@@ -154,7 +154,7 @@ impl State {
         let mut after = self.clone();
         let events = apply(&mut after.world)?;
         let monitor = Arc::make_mut(&mut after.monitor);
-        monitor.record_deviation();
+        monitor.mark_deviated();
         monitor.record_and_check_step(&self.world, &action, &events, &after.world);
         Ok(Step {
             before: self.clone(),

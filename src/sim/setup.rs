@@ -148,7 +148,7 @@ impl fmt::Display for RoleMembersDisplay {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(example, cluster) = *self;
         let members: Vec<Machine> = match example {
-            Machine::Server(_) => cluster.servers().map(Machine::Server).collect(),
+            Machine::Server(_) => cluster.colocated_servers().map(Machine::Server).collect(),
             Machine::Process(example) => cluster
                 .processes()
                 .filter(|process| discriminant(process) == discriminant(&example))

@@ -12,7 +12,7 @@ use crate::sim::{
 
 use super::error::ActionError;
 use super::lexer::{Lexer, Token};
-use super::message_description::{format_envelope, parse_envelope};
+use super::message_description::{format_envelope, parse_in_flight_envelope};
 use super::option_change::parse_option_change;
 
 const EXPECTED_CLIENT: &str = "a client, such as `C0`";
@@ -86,9 +86,9 @@ fn parse_arguments(
         ActionKind::Propose => Action::Propose(parse_proposal_arguments(lexer)?),
         ActionKind::Ping => Action::Ping(lexer.expect_id(EXPECTED_LEADER)?),
         ActionKind::Timeout => Action::Timeout(lexer.expect_id(EXPECTED_LEADER)?),
-        ActionKind::Deliver => Action::Deliver(parse_envelope(lexer, world)?),
-        ActionKind::Drop => Action::Drop(parse_envelope(lexer, world)?),
-        ActionKind::Duplicate => Action::Duplicate(parse_envelope(lexer, world)?),
+        ActionKind::Deliver => Action::Deliver(parse_in_flight_envelope(lexer, world)?),
+        ActionKind::Drop => Action::Drop(parse_in_flight_envelope(lexer, world)?),
+        ActionKind::Duplicate => Action::Duplicate(parse_in_flight_envelope(lexer, world)?),
         ActionKind::Crash => Action::Crash(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Restart => Action::Restart(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Wipe => Action::Wipe(parse_server_or_process(lexer.next_token(), world)?),

@@ -105,7 +105,7 @@ impl DryRun {
             "deliver" if lexer.peek().text.eq_ignore_ascii_case("all") => {
                 lexer.next_token();
                 lexer.expect_end()?;
-                self.deliver_all(verb.column)
+                self.deliver_until_quiescent(verb.column)
             }
             "phase1" => {
                 let leader = lexer
@@ -141,7 +141,7 @@ impl DryRun {
     }
 
     /// Delivers in rounds: first everything that is deliverable now, then the replies, and so on.
-    fn deliver_all(&mut self, column: usize) -> Result<(), ActionError> {
+    fn deliver_until_quiescent(&mut self, column: usize) -> Result<(), ActionError> {
         if self.world.deliverable_messages().next().is_none() {
             return Err(ActionError::new(column, "no message can be delivered"));
         }

@@ -43,7 +43,7 @@ pub(super) fn format_envelope(envelope: &Envelope, world: &World) -> String {
 }
 
 /// Parses `L0>A1 p1a(0.0)`, or any prefix of it that identifies exactly one in-flight message.
-pub(super) fn parse_envelope(
+pub(super) fn parse_in_flight_envelope(
     lexer: &mut Lexer<'_>,
     world: &World,
 ) -> Result<Envelope, ActionError> {

@@ -23,8 +23,8 @@ mod page;
 mod position;
 mod predicate;
 mod ron_file;
+mod saved_run_merge;
 mod scenario;
-mod scenario_merge;
 mod setup_fields;
 mod step_timing;
 

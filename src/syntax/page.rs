@@ -82,7 +82,7 @@ impl Page {
     }
 
     /// Returns the alternatives that the page compares, if any.
-    pub fn alternatives(&self) -> &[ComparisonAlternative] {
+    pub fn comparison_alternatives(&self) -> &[ComparisonAlternative] {
         match &self.kind {
             PageKind::Comparison { alternatives, .. } => alternatives,
             _ => &[],

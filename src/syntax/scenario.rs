@@ -128,12 +128,12 @@ impl Scenario {
             branches: parsed.branches,
             at: parsed.at,
         };
-        scenario.sanitize_names();
+        scenario.sanitize_titles_and_labels();
         Ok(scenario)
     }
 
     /// Removes unprintable characters, which [`parse_ron`] would reject, from titles and labels.
-    fn sanitize_names(&mut self) {
+    fn sanitize_titles_and_labels(&mut self) {
         strip_unprintable(&mut self.title);
         for label in &mut self.labels {
             strip_unprintable(label);
@@ -156,7 +156,7 @@ impl Scenario {
     )]
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
-        scenario.sanitize_names();
+        scenario.sanitize_titles_and_labels();
         let workload = scenario.setup.workload.iter();
         let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}"));
         let proposals = scenario.setup.proposals.iter();

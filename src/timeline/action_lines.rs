@@ -89,7 +89,7 @@ impl RunTree {
     }
 
     /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].
-    pub fn action_lines_since(&self, step: u32) -> Vec<String> {
+    pub fn action_lines_after_step(&self, step: u32) -> Vec<String> {
         let path = self.path_after_step(step).into_iter();
         path.map(|node| self.saved_line(node).to_string()).collect()
     }

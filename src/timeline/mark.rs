@@ -49,7 +49,7 @@ pub(super) struct Marks(OrdMap<(usize, u32), MarkKind>);
 
 impl Marks {
     /// Returns these marks and those of `step`, which is step `number` of its run.
-    pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
+    pub(super) fn with_marks_of_step(&self, number: u32, step: &Step) -> Self {
         let mut marks = self.0.clone();
         marks.extend(marks_of(step).map(|kind| ((kind.priority(), number), kind)));
         Self(marks)

@@ -61,7 +61,7 @@ impl Node {
         Self {
             line: line.into(),
             undo_position: UndoGroupPosition::Ungrouped,
-            marks: self.marks.after_step(number, &step),
+            marks: self.marks.with_marks_of_step(number, &step),
             costs_checkpoint: None,
             next_clock: clock.clone(),
             clock,

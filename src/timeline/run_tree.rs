@@ -172,7 +172,7 @@ impl RunTree {
         let number = self.step_number() + 1;
         self.event_count += step.events.len();
         let child = self.nodes.current().new_child(number, time, step);
-        self.nodes.push(child);
+        self.nodes.push_child_and_descend(child);
         if number.is_multiple_of(COSTS_CHECKPOINT_INTERVAL) {
             self.nodes.current_mut().costs_checkpoint = Some(Arc::new(self.costs()));
         }
@@ -220,7 +220,7 @@ impl RunTree {
     }
 
     /// Returns the current state and all those before it, newest first, each with its node.
-    pub fn past_states_newest_first(&self) -> impl Iterator<Item = (NodeId, &State)> {
+    pub fn states_newest_first(&self) -> impl Iterator<Item = (NodeId, &State)> {
         let ancestors = self.nodes.ancestors(self.current_node_id());
         ancestors.map(|node| (node, self.state_at_node(node)))
     }
@@ -361,7 +361,7 @@ impl RunTree {
     /// a bug.
     pub fn are_chosen_commands_final(&self) -> bool {
         self.state_at_node(self.branch_end())
-            .are_chosen_commands_final()
+            .will_chosen_stay_chosen()
     }
 
     /// Returns the children of the current node, in creation order.

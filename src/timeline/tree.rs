@@ -118,7 +118,7 @@ impl<T> Tree<T> {
     }
 
     /// Adds a child at the cursor, and moves the cursor to it.
-    pub(super) fn push(&mut self, value: T) {
+    pub(super) fn push_child_and_descend(&mut self, value: T) {
         let (parent, child) = (self.cursor, self.next_id());
         let depth = self.depth(parent) + 1;
         self.entries.push(Entry::leaf(value, parent, depth));

@@ -10,13 +10,13 @@ use unicode_width::UnicodeWidthStr;
 /// width. The run of a wide symbol includes the blank cell that it covers.
 pub fn chunk_cells_by_style(mut row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
     std::iter::from_fn(move || {
-        let run = row.chunk_by(continues_run).next()?;
+        let run = row.chunk_by(can_merge_cells).next()?;
         let length = run.len().max(run[0].symbol().width());
         row.split_off(..length.min(row.len()))
     })
 }
 
-fn continues_run(left: &Cell, right: &Cell) -> bool {
+fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
     let has_same_style = (left.fg, left.bg, left.modifier) == (right.fg, right.bg, right.modifier);
     let is_rule = left.symbol() == right.symbol() && matches!(left.symbol(), "─" | "━");
     has_same_style && (is_rule || left.symbol().is_ascii() && right.symbol().is_ascii())

@@ -188,7 +188,7 @@ impl<'a> VoteGrid<'a> {
     }
 
     /// Returns the minimum size that fits every ballot.
-    pub(super) fn size(&self) -> Size {
+    pub(super) fn min_size(&self) -> Size {
         let acceptors = self.model.world().cluster().acceptors().count() as u16;
         let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
         let footer_rows = u16::from(self.not_chosen_footer().is_some());

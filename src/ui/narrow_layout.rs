@@ -79,7 +79,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
     if let Some(model) = model.filter(|_| app.overlay().is_none())
         && let Some(grid) = VoteGrid::for_focused_slot(&model)
     {
-        let size = grid.size();
+        let size = grid.min_size();
         sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
             grid.render(area, buf);
         }));

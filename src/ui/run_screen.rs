@@ -13,7 +13,7 @@ use super::key_bar::{HintRow, KeyBar};
 use super::layout::{FooterHeights, PanelSpaceRequest, ScreenLayout, side_column_width};
 use super::panel::{self, TabbedPanel};
 use super::text::{display_width, draw_lines};
-use super::text_panel::{self, TextPanelLayout};
+use super::text_panel::{self, TextPanelFit};
 use super::theme::DIM;
 use super::{ClickAreas, RenderState, menu, status_narration};
 
@@ -61,7 +61,7 @@ impl<'a> RunWidget<'a> {
         let rows = match &self.text {
             Some(text) => FooterHeights {
                 status: 1 + u16::from(model.is_interactive()),
-                text: TextPanelLayout::new(model, text, text_size).height,
+                text: TextPanelFit::new(model, text, text_size).height,
                 keys: 1,
             },
             None => FooterHeights {
@@ -199,7 +199,7 @@ pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
         return true;
     };
     let text_fits = if model.has_visible_processes() {
-        TextPanelLayout::new(&model, &text, Size::new(width, height)).is_complete
+        TextPanelFit::new(&model, &text, Size::new(width, height)).is_complete
     } else {
         text_panel::text_only_page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
     };

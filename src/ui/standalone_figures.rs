@@ -36,7 +36,7 @@ pub fn render_cluster(
 /// Returns the vote grid, or `None` if [`RunViewModel::focused_slot_vote_table`] has none.
 pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
     let grid = VoteGrid::for_focused_slot(model)?;
-    let size = grid.size().into();
+    let size = grid.min_size().into();
     Some(render_cropped(display, size, |area, buf| {
         grid.render(area, buf);
     }))

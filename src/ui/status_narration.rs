@@ -10,7 +10,7 @@ use crate::app::{App, Intent, KeyHint, RunViewModel, StatusLine, StatusLineTopic
 use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
 use super::key_bar::single_hint_line;
 use super::layout::ScreenLayout;
-use super::text::{display_width, draw_lines, nth_row, truncate, wrap_with_indent};
+use super::text::{display_width, draw_lines, nth_row, truncate, wrap_with_hanging_indent};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
@@ -168,7 +168,7 @@ impl WrappedStatusLine {
             ""
         };
         let text_width = width.saturating_sub(label_width(label));
-        let rows = wrap_with_indent(&line.text, text_width, "");
+        let rows = wrap_with_hanging_indent(&line.text, text_width, "");
         Self {
             kind: line.kind,
             label,

@@ -108,7 +108,7 @@ pub(super) fn wrapped_paragraph<'a>(text: impl Into<Text<'a>>) -> Paragraph<'a> 
 }
 
 /// Breaks `text` into rows of at most `width` columns, and starts all but the first with `indent`.
-pub(super) fn wrap_with_indent(text: &str, width: u16, indent: &str) -> Vec<String> {
+pub(super) fn wrap_with_hanging_indent(text: &str, width: u16, indent: &str) -> Vec<String> {
     const MIN_WIDTH: u16 = 8;
     let options = textwrap::Options::new(width.max(MIN_WIDTH).into()).subsequent_indent(indent);
     let rows = textwrap::wrap(text, options).into_iter();

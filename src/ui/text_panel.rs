@@ -28,17 +28,17 @@ const MAX_TEXT_WIDTH: u16 = 110;
 const TITLE_ROWS: u16 = 4;
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 
-pub(super) struct TextPanelLayout {
+pub(super) struct TextPanelFit {
     pub(super) height: u16,
     /// Whether all of the text fits in that height.
     pub(super) is_complete: bool,
 }
 
-impl TextPanelLayout {
+impl TextPanelFit {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
-        let grid = VoteGrid::for_focused_slot(model).map(|grid| grid.size());
+        let grid = VoteGrid::for_focused_slot(model).map(|grid| grid.min_size());
         let with_grid = grid.map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -65,7 +65,7 @@ pub(super) fn draw(
         return;
     }
     if let Some(grid) = VoteGrid::for_focused_slot(model) {
-        let size = grid.size();
+        let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
         if required_panel_height(text, text_area.width).max(size.height) <= area.height {

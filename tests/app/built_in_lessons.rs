@@ -126,7 +126,7 @@ fn frames_draw_their_nodes_and_the_next_message() {
     for_each_frame(3, |session| {
         let frame = Frame::of(session);
         let model = session.app.view_model().unwrap();
-        let nodes = model.visible_processes();
+        let nodes = model.visible_non_client_processes();
         for process in &nodes {
             frame.node_area(*process);
         }
@@ -149,7 +149,12 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
     for_each_frame(17, |session| {
         let page = session.text();
         let world = session.world().clone();
-        for process in session.app.view_model().unwrap().visible_processes() {
+        for process in session
+            .app
+            .view_model()
+            .unwrap()
+            .visible_non_client_processes()
+        {
             let key = if world.is_up(process) { "c" } else { "r" };
             let name = process.to_string();
             session.press(&format!("{key} {} {}", &name[..1], &name[1..]));

@@ -15,7 +15,7 @@ use crate::timeline::{
 fn links_by_digit(run: &RunTree, keys: &DigitKeys) -> String {
     let mut links = vec!["-".to_owned(); 9];
     for envelope in envelopes(run) {
-        if let Some(digit) = keys.digit_of(envelope) {
+        if let Some(digit) = keys.digit_for_message(envelope) {
             links[usize::from(digit) - 1] = link(envelope);
         }
     }
@@ -83,13 +83,13 @@ fn digits_are_stable_and_prefer_live_messages_in_random_runs() {
             deliverable.retain(|it| world.check_deliverable(it).is_ok());
             let (numbered, unnumbered): (Vec<&Envelope>, Vec<_>) = deliverable
                 .iter()
-                .partition(|it| after.digit_of(it).is_some());
+                .partition(|it| after.digit_for_message(it).is_some());
             assert_eq!(numbered.len(), deliverable.len().min(9), "{context}");
 
             for envelope in deliverable.iter().filter(|it| !is_stale(&run, it)) {
-                let old = before.digit_of(envelope);
+                let old = before.digit_for_message(envelope);
                 assert!(
-                    old.is_none() || old == after.digit_of(envelope),
+                    old.is_none() || old == after.digit_for_message(envelope),
                     "{context}"
                 );
             }

@@ -64,7 +64,7 @@ fn query_without_matches_shows_all_topics() {
 fn two_word_query_without_matches_falls_back_to_the_rarer_word() {
     let mut session = search("leader byzantine");
     assert_eq!(
-        picker(&session).filter_outcome(),
+        picker(&session).filter_match_quality(),
         FilterMatchQuality::PartialMatches
     );
     assert_eq!(listed(&session), ["What if a node lies?"]);

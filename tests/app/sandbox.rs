@@ -290,8 +290,8 @@ fn tab_cycles_through_the_panels_and_escape_closes_them() {
         (PanelTab::Events, "14"),
     ] {
         session.press("tab m").shows(text).shows("A2");
-        assert_eq!(session.app.panel().tab, tab);
-        assert_eq!(session.app.panel().size, PanelSize::Maximized);
+        assert_eq!(session.app.panel_state().tab, tab);
+        assert_eq!(session.app.panel_state().size, PanelSize::Maximized);
         session.press("m");
     }
     assert_eq!(session.press("esc").text(), closed);

@@ -252,7 +252,7 @@ fn blocked_kinds_are_never_delivered() {
     let length_without = |kind: &str| {
         let search =
             BreadthFirstSearch::new(&start, unbounded_query(predicate_goal("Active(_)"), ""));
-        schedule_length(search.with_blocked_kinds([kind.parse().unwrap()].into()))
+        schedule_length(search.with_blocked_message_kinds([kind.parse().unwrap()].into()))
     };
     assert_eq!(
         ["p1a", "p1b", "p2a"].map(length_without),

@@ -108,7 +108,7 @@ type IsRefuted = Box<dyn Fn(&State) -> bool>;
 /// Returns the claims that the simulator makes about the future of `state` without searching.
 fn static_claims(state: &State) -> Vec<(String, IsRefuted)> {
     let mut claims: Vec<(String, IsRefuted)> = Vec::new();
-    if state.are_chosen_commands_final() {
+    if state.will_chosen_stay_chosen() {
         claims.push((
             "agreement holds from now on".to_owned(),
             Box::new(|state| state.violates_agreement()),
@@ -117,7 +117,7 @@ fn static_claims(state: &State) -> Vec<(String, IsRefuted)> {
     let commands = (0..state.world.context().commands.len() as u16).map(CommandId);
     for (command, slot) in commands.flat_map(|command| [1, 2, 3].map(|slot| (command, Slot(slot))))
     {
-        if state.are_chosen_commands_final() && !state.may_choose(slot, command) {
+        if state.will_chosen_stay_chosen() && !state.may_choose(slot, command) {
             let is_chosen = move |state: &State| {
                 state
                     .history()

@@ -139,7 +139,7 @@ fn invalid_keywords_are_rejected_with_advice() {
 
 #[test]
 fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
-    let content = |frame: &LessonFrame| (frame.text.clone(), frame.run.action_lines_since(0));
+    let content = |frame: &LessonFrame| (frame.text.clone(), frame.run.action_lines_after_step(0));
     for lesson in [lesson("faq"), lesson("why-consensus")] {
         let frames = lesson_frames(&lesson).unwrap();
         for page in frames.chunk_by(|frame, next| frame.page == next.page) {

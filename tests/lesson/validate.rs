@@ -54,7 +54,7 @@ fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
                 .chain(actions_of(page))
                 .chain(&page.expect),
         );
-        for alternative in page.alternatives() {
+        for alternative in page.comparison_alternatives() {
             lines.extend(alternative.actions.iter().chain(&alternative.expect));
         }
     }

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::narration::{
-    HideableConcept, LabelLength, StoryFraming, ViewOptions, describe_action, message_label,
+    HideableConcept, LabelLength, StoryFraming, ViewOptions, describe_action, message_in_notation,
     message_label_in_view, narrate_step, preview_action_narration, summarize_step,
 };
 
@@ -27,7 +27,7 @@ fn transcript(mut run: Run, script: &str) -> String {
         ];
         if let Some(envelope) = step.action.envelope() {
             let labels = LabelLength::ALL
-                .map(|length| message_label(&notation(), &envelope.message, length));
+                .map(|length| message_in_notation(&notation(), &envelope.message, length));
             rows.push(("labels", labels.join("  ")));
         }
         for (name, row) in rows {
@@ -188,7 +188,7 @@ fn long_lists_are_summarized_as_a_count() {
     );
     let p1b = run.message("A0>L0 p1b").message;
     assert_eq!(
-        message_label(&notation(), &p1b, LabelLength::Full),
+        message_in_notation(&notation(), &p1b, LabelLength::Full),
         "p1b(1.0, 12 pvalues)"
     );
     assert_eq!(

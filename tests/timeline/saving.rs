@@ -25,7 +25,7 @@ fn all_runs(mut run: RunTree) -> BTreeSet<Vec<String>> {
     let mut runs = BTreeSet::new();
     for branch in run.branches() {
         run.jump(branch.end);
-        runs.insert(run.action_lines_since(0));
+        runs.insert(run.action_lines_after_step(0));
     }
     runs
 }

@@ -68,7 +68,7 @@ fn back_button(app: &App) -> String {
     let intent = match app.top_screen() {
         _ if app.overlay().is_some() => Intent::Cancel,
         Screen::Home(_) => return r#"<button aria-label="back" disabled>←</button>"#.to_owned(),
-        _ if app.panel().size != PanelSize::Automatic => Intent::Cancel,
+        _ if app.panel_state().size != PanelSize::Automatic => Intent::Cancel,
         _ => Intent::Retreat,
     };
     let key = intent.binding().key;

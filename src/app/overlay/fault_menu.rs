@@ -56,7 +56,7 @@ impl FaultMenu {
             .as_deref()
             .unwrap_or("Type its key, then the target. The keys also work without this menu.");
         vec![
-            describe_fault_intent(binding.intent).to_owned(),
+            fault_explanation(binding.intent).to_owned(),
             second.to_owned(),
         ]
     }
@@ -87,7 +87,7 @@ pub(in crate::app) fn check_intent_available(
     }
 }
 
-const fn describe_fault_intent(intent: Intent) -> &'static str {
+const fn fault_explanation(intent: Intent) -> &'static str {
     match intent {
         Intent::OnNode(NodeOperation::Crash) => {
             "A crash stops a node. It keeps what is on disk and loses the rest."

@@ -168,7 +168,7 @@ impl Overlay {
             Self::FaultMenu(menu) => menu.explain_selected_fault(),
             Self::Prompt(prompt) => prompt.question_and_preview(),
             Self::CommandLine(line) => vec![line.usage_hint().to_owned()],
-            Self::Options(menu) => menu.explain_selected_setting(),
+            Self::Options(menu) => menu.selected_setting_explanation(),
             Self::Search(search) => search.progress_or_answer_lines(),
         }
     }

@@ -154,7 +154,7 @@ impl OptionsMenu {
         self.selected = row.min(self.rows().len() - 1);
     }
 
-    pub(super) fn explain_selected_setting(&self) -> Vec<String> {
+    pub(super) fn selected_setting_explanation(&self) -> Vec<String> {
         let mut sentences = vec![self.selected_row().help];
         if self.draft.cluster != self.original_cluster {
             sentences
@@ -204,7 +204,7 @@ fn cluster_rows(cluster: Cluster, config: &ProtocolConfig) -> Vec<OptionRow> {
             cluster.clients,
             "Clients take turns submitting commands. In timed mode they run concurrently.",
             |draft, direction| {
-                step_count(&mut draft.cluster.clients, 1, MAX_PER_OTHER_ROLE, direction);
+                adjust_count(&mut draft.cluster.clients, 1, MAX_PER_OTHER_ROLE, direction);
             },
         ),
         OptionRow::new(
@@ -229,7 +229,7 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
             "Standby acceptors",
             options.cluster.standby,
             "Spare acceptors that a reconfiguration can bring in.",
-            |draft, direction| step_count(&mut draft.cluster.standby, 0, MAX_STANDBY, direction),
+            |draft, direction| adjust_count(&mut draft.cluster.standby, 0, MAX_STANDBY, direction),
         ),
         OptionRow::new(
             "Replace an acceptor",
@@ -278,13 +278,13 @@ fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             "Delay",
             format_millis(timing.delay),
             "The average time that a message takes.",
-            duration_stepper(|timing| &mut timing.delay, DELAY_PRESETS_MS),
+            duration_preset_stepper(|timing| &mut timing.delay, DELAY_PRESETS_MS),
         ),
         OptionRow::new(
             "Jitter",
             format!("± {}", format_millis(timing.jitter)),
             "Each message's delay varies at random by up to this much.",
-            duration_stepper(|timing| &mut timing.jitter, JITTER_PRESETS_MS),
+            duration_preset_stepper(|timing| &mut timing.jitter, JITTER_PRESETS_MS),
         ),
         OptionRow::new(
             "Loss",
@@ -326,13 +326,13 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             format_millis(timing.timeout),
             "A leader starts an election after this much silence. A short timeout preempts \
              healthy leaders; a long one delays failover.",
-            duration_stepper(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
+            duration_preset_stepper(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
         ),
         OptionRow::new(
             "Ping every",
             format_millis(timing.ping_interval),
             "The time between a passive leader's pings to its rival.",
-            duration_stepper(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
+            duration_preset_stepper(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
         ),
     ]
 }
@@ -404,16 +404,16 @@ fn role_count_stepper(
 ) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
     move |OptionsMenuValues { cluster, .. }, direction| {
         if cluster.is_colocated {
-            step_count(&mut cluster.acceptors, 1, MAX_PER_OTHER_ROLE, direction);
+            adjust_count(&mut cluster.acceptors, 1, MAX_PER_OTHER_ROLE, direction);
             *cluster = Cluster::new_colocated(cluster.acceptors, cluster.clients);
         } else {
-            step_count(count(cluster), 1, max, direction);
+            adjust_count(count(cluster), 1, max, direction);
         }
     }
 }
 
 /// Steps a duration to the next of `presets_ms` above or below it, if there is one.
-fn duration_stepper(
+fn duration_preset_stepper(
     duration: fn(&mut TimingSettings) -> &mut Duration,
     presets_ms: &'static [u64],
 ) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
@@ -429,7 +429,7 @@ fn duration_stepper(
 }
 
 /// Adds or subtracts one. A count that is already above `max` can only shrink.
-fn step_count(count: &mut u8, min: u8, max: u8, direction: CycleDirection) {
+fn adjust_count(count: &mut u8, min: u8, max: u8, direction: CycleDirection) {
     let stepped = count.saturating_add_signed(direction.sign());
     *count = stepped.clamp(min, max.max(*count));
 }

@@ -151,7 +151,7 @@ impl Picker {
     }
 
     /// Returns all entries, whether or not they match the filter.
-    pub fn entries(&self) -> &[PickerEntry] {
+    pub fn all_entries(&self) -> &[PickerEntry] {
         &self.entries
     }
 
@@ -179,7 +179,7 @@ impl Picker {
     }
 
     /// Returns the result of applying the filter.
-    pub const fn filter_outcome(&self) -> FilterMatchQuality {
+    pub const fn filter_match_quality(&self) -> FilterMatchQuality {
         self.filter_outcome
     }
 

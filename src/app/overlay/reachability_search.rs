@@ -212,7 +212,7 @@ impl ReachabilitySearch {
 
 fn new_elections_only_search(start: &State, mut query: Query) -> BreadthFirstSearch {
     query.budget = query.budget.with_limit(ActionKind::Request, Some(0));
-    BreadthFirstSearch::new(start, query).with_blocked_kinds(NON_ELECTION_MESSAGES.into())
+    BreadthFirstSearch::new(start, query).with_blocked_message_kinds(NON_ELECTION_MESSAGES.into())
 }
 
 /// Returns the goals to offer in the current state of `run`.

@@ -38,7 +38,7 @@ fn describe_assumptions(assumptions: UnreachabilityCaveats) -> &'static str {
 /// Lists what `budget` allows, as in "1 restart and 3 elections".
 fn describe_budget(budget: Budget) -> String {
     let mut allowances = Vec::new();
-    for kind in budget.allowed_kinds() {
+    for kind in budget.allowed_action_kinds() {
         let (singular, plural) = action_noun_and_plural(kind);
         match budget.remaining_of_kind(kind) {
             Some(count) => allowances.push(format_count(count, singular, plural)),

@@ -32,7 +32,7 @@ const VISIBLE_ITEMS: [ViewItem; 7] = [
 
 /// The current stage of the exercise.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum BuildPaxosStage {
+pub enum BuildPaxosScreenState {
     /// The learner is repairing the rules.
     Repairing(RepairFeedback),
     /// Quiz: one rule is broken and the run is hidden, so that the class can predict the outcome.
@@ -72,7 +72,7 @@ pub struct BuildPaxosScreen {
     blamed_rule: Option<usize>,
     /// The index of a rule, or [`Self::SOLUTION_ROW`].
     selected_row: usize,
-    stage: BuildPaxosStage,
+    stage: BuildPaxosScreenState,
 }
 
 impl BuildPaxosScreen {
@@ -83,8 +83,11 @@ impl BuildPaxosScreen {
     pub fn new(rule_set: RuleSet) -> Self {
         let blamed_rule = rule_set.first_rule_to_demonstrate();
         let (selected_row, stage) = match blamed_rule {
-            Some(_) => (0, BuildPaxosStage::Repairing(RepairFeedback::NoAttempt)),
-            None => (Self::SOLUTION_ROW, BuildPaxosStage::Revealed),
+            Some(_) => (
+                0,
+                BuildPaxosScreenState::Repairing(RepairFeedback::NoAttempt),
+            ),
+            None => (Self::SOLUTION_ROW, BuildPaxosScreenState::Revealed),
         };
         Self {
             rule_set,
@@ -116,13 +119,13 @@ impl BuildPaxosScreen {
     }
 
     /// Returns the current stage of the exercise.
-    pub const fn stage(&self) -> BuildPaxosStage {
+    pub const fn stage(&self) -> BuildPaxosScreenState {
         self.stage
     }
 
     /// Returns `true` while the learner is repairing the rules.
     pub const fn is_repairing(&self) -> bool {
-        matches!(self.stage, BuildPaxosStage::Repairing(_))
+        matches!(self.stage, BuildPaxosScreenState::Repairing(_))
     }
 
     /// Returns `true` if the arrow keys can change the selected rule.
@@ -187,7 +190,7 @@ impl BuildPaxosScreen {
             KeyHint::new(Intent::Up),
             change.relevant_if(self.can_change_selected_rule()),
             KeyHint::labeled(Intent::Autoplay, "play")
-                .relevant_if(self.stage != BuildPaxosStage::PredictOutcome),
+                .relevant_if(self.stage != BuildPaxosScreenState::PredictOutcome),
             KeyHint::new(Intent::Faq),
         ]
     }
@@ -196,13 +199,13 @@ impl BuildPaxosScreen {
         match intent {
             Intent::Quit => return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             Intent::Step | Intent::Confirm | Intent::Advance => {
-                if self.stage == BuildPaxosStage::Finished {
+                if self.stage == BuildPaxosScreenState::Finished {
                     return Ok(Some(AppEvent::CloseScreen(CloseReason::Closed)));
                 }
                 self.advance_repair_or_quiz();
             }
             Intent::Retreat => self.go_back_in_repair_or_quiz(),
-            Intent::Autoplay if self.stage != BuildPaxosStage::PredictOutcome => {
+            Intent::Autoplay if self.stage != BuildPaxosScreenState::PredictOutcome => {
                 return Ok(Some(AppEvent::OpenScreen(
                     self.example_demo_screen().with_autoplay().into(),
                 )));
@@ -239,7 +242,7 @@ impl BuildPaxosScreen {
     fn is_awaiting_guess(&self) -> bool {
         matches!(
             self.stage,
-            BuildPaxosStage::PredictOutcome | BuildPaxosStage::SpotMistake
+            BuildPaxosScreenState::PredictOutcome | BuildPaxosScreenState::SpotMistake
         )
     }
 
@@ -250,55 +253,63 @@ impl BuildPaxosScreen {
     /// Returns `true` if the selected rule is not at fault: changing it cannot prevent the
     /// displayed run.
     fn is_selected_rule_blameless(&self) -> bool {
-        self.stage == BuildPaxosStage::Repairing(RepairFeedback::WrongRule)
+        self.stage == BuildPaxosScreenState::Repairing(RepairFeedback::WrongRule)
             || !self.can_change_selected_rule()
     }
 
     fn step_key_label(&self) -> &'static str {
         match self.stage {
-            BuildPaxosStage::Repairing(_) if self.is_selected_rule_blameless() => "next rule",
-            BuildPaxosStage::Repairing(_) => "next variant",
-            BuildPaxosStage::PredictOutcome | BuildPaxosStage::SpotMistake => "reveal",
-            BuildPaxosStage::Revealed if self.selected_rule_index().is_none() => "break a rule",
-            BuildPaxosStage::Revealed if self.selected_row + 1 == Self::SOLUTION_ROW => {
+            BuildPaxosScreenState::Repairing(_) if self.is_selected_rule_blameless() => "next rule",
+            BuildPaxosScreenState::Repairing(_) => "next variant",
+            BuildPaxosScreenState::PredictOutcome | BuildPaxosScreenState::SpotMistake => "reveal",
+            BuildPaxosScreenState::Revealed if self.selected_rule_index().is_none() => {
+                "break a rule"
+            }
+            BuildPaxosScreenState::Revealed if self.selected_row + 1 == Self::SOLUTION_ROW => {
                 "show Paxos"
             }
-            BuildPaxosStage::Revealed => "break the next rule",
-            BuildPaxosStage::Finished => "close",
+            BuildPaxosScreenState::Revealed => "break the next rule",
+            BuildPaxosScreenState::Finished => "close",
         }
     }
 
     /// Tries the next repair, or moves to the next step of the quiz.
     fn advance_repair_or_quiz(&mut self) {
         match self.stage {
-            BuildPaxosStage::Repairing(_) if self.is_selected_rule_blameless() => {
+            BuildPaxosScreenState::Repairing(_) if self.is_selected_rule_blameless() => {
                 self.select_next_flawed_rule();
             }
-            BuildPaxosStage::Repairing(_) => self.cycle_rule_variant(CycleDirection::Next),
-            BuildPaxosStage::PredictOutcome => self.stage = BuildPaxosStage::SpotMistake,
-            BuildPaxosStage::SpotMistake => self.stage = BuildPaxosStage::Revealed,
-            BuildPaxosStage::Revealed => {
+            BuildPaxosScreenState::Repairing(_) => self.cycle_rule_variant(CycleDirection::Next),
+            BuildPaxosScreenState::PredictOutcome => {
+                self.stage = BuildPaxosScreenState::SpotMistake
+            }
+            BuildPaxosScreenState::SpotMistake => self.stage = BuildPaxosScreenState::Revealed,
+            BuildPaxosScreenState::Revealed => {
                 self.select_and_break_rule((self.selected_row + 1) % (RULE_COUNT + 1));
                 self.stage = match self.selected_rule_index() {
-                    Some(_) => BuildPaxosStage::PredictOutcome,
-                    None => BuildPaxosStage::Finished,
+                    Some(_) => BuildPaxosScreenState::PredictOutcome,
+                    None => BuildPaxosScreenState::Finished,
                 };
             }
-            BuildPaxosStage::Finished => {}
+            BuildPaxosScreenState::Finished => {}
         }
     }
 
     /// Tries the previous variant, or moves to the previous step of the quiz.
     fn go_back_in_repair_or_quiz(&mut self) {
         match self.stage {
-            BuildPaxosStage::Repairing(_) => self.cycle_rule_variant(CycleDirection::Previous),
-            BuildPaxosStage::SpotMistake => self.stage = BuildPaxosStage::PredictOutcome,
-            BuildPaxosStage::Revealed if !self.shows_solution() => {
-                self.stage = BuildPaxosStage::SpotMistake;
+            BuildPaxosScreenState::Repairing(_) => {
+                self.cycle_rule_variant(CycleDirection::Previous)
             }
-            BuildPaxosStage::PredictOutcome
-            | BuildPaxosStage::Revealed
-            | BuildPaxosStage::Finished => {
+            BuildPaxosScreenState::SpotMistake => {
+                self.stage = BuildPaxosScreenState::PredictOutcome
+            }
+            BuildPaxosScreenState::Revealed if !self.shows_solution() => {
+                self.stage = BuildPaxosScreenState::SpotMistake;
+            }
+            BuildPaxosScreenState::PredictOutcome
+            | BuildPaxosScreenState::Revealed
+            | BuildPaxosScreenState::Finished => {
                 let previous_row = self.selected_row.checked_sub(1);
                 self.select_and_break_rule(previous_row.unwrap_or(Self::SOLUTION_ROW));
             }
@@ -318,7 +329,7 @@ impl BuildPaxosScreen {
 
     fn select_rule_to_repair(&mut self, rule: usize) {
         self.selected_row = rule;
-        self.stage = BuildPaxosStage::Repairing(RepairFeedback::NoAttempt);
+        self.stage = BuildPaxosScreenState::Repairing(RepairFeedback::NoAttempt);
     }
 
     fn select_next_flawed_rule(&mut self) {
@@ -336,7 +347,7 @@ impl BuildPaxosScreen {
         self.rule_set = self
             .blamed_rule
             .map_or_else(RuleSet::paxos, RuleSet::paxos_with_flaw);
-        self.stage = BuildPaxosStage::Revealed;
+        self.stage = BuildPaxosScreenState::Revealed;
     }
 
     /// Handles selecting a rule with its number key or a click.
@@ -382,22 +393,22 @@ impl BuildPaxosScreen {
     /// Switches to `changed`, which differs in `rule`, if that prevents the displayed run.
     fn try_rule_repair(&mut self, rule: usize, changed: RuleSet) {
         if self.rule_set.selected_flaw(rule).is_none() {
-            self.stage = BuildPaxosStage::Repairing(RepairFeedback::AlreadyCorrect);
+            self.stage = BuildPaxosScreenState::Repairing(RepairFeedback::AlreadyCorrect);
             return;
         }
         let still_fails = |blamed| blamed != rule && changed.can_demonstrate_flaw(blamed);
         if self.blamed_rule.is_some_and(still_fails) {
             // Keeping the change could fix this rule before the learner has seen it fail.
-            self.stage = BuildPaxosStage::Repairing(RepairFeedback::WrongRule);
+            self.stage = BuildPaxosScreenState::Repairing(RepairFeedback::WrongRule);
             return;
         }
         self.rule_set = changed;
         if changed.can_demonstrate_flaw(rule) {
             self.blamed_rule = Some(rule);
-            self.stage = BuildPaxosStage::Repairing(RepairFeedback::NewVariantFails);
+            self.stage = BuildPaxosScreenState::Repairing(RepairFeedback::NewVariantFails);
         } else if let Some(other) = changed.first_rule_to_demonstrate() {
             self.blamed_rule = Some(other);
-            self.stage = BuildPaxosStage::Repairing(RepairFeedback::OtherRuleFails);
+            self.stage = BuildPaxosScreenState::Repairing(RepairFeedback::OtherRuleFails);
         } else {
             self.select_and_break_rule(Self::SOLUTION_ROW);
         }

@@ -69,7 +69,7 @@ impl DemoScreen {
         self.run_scene().into()
     }
 
-    pub(super) const fn is_playing(&self) -> bool {
+    pub(super) const fn is_autoplaying(&self) -> bool {
         self.autoplay.is_playing
     }
 
@@ -129,7 +129,7 @@ impl DemoScreen {
         self.pause();
         match intent {
             Intent::Step | Intent::Confirm | Intent::Advance => {
-                let has_stepped = self.run.take_recorded_step();
+                let has_stepped = self.run.replay_next_step();
                 Ok((!has_stepped).then_some(AppEvent::CloseScreen(CloseReason::Closed)))
             }
             Intent::Timed => {
@@ -148,26 +148,26 @@ impl DemoScreen {
         };
         match event {
             ScreenEvent::Deliver(envelope) if Some(&envelope) == scripted_delivery => {
-                self.run.take_recorded_step();
+                self.run.replay_next_step();
             }
             ScreenEvent::GoTo(JumpDestination::Node(end)) if end != self.run.tree.branch_end() => {
-                return self.scratch_copy().handle_event_and_open(event);
+                return self.scratch_copy().open_after_event(event);
             }
             ScreenEvent::GoTo(destination) => self.run.go_to(destination)?,
             ScreenEvent::RenameRun(title) => self.run.title = title,
-            _ => return self.scratch_copy().handle_event_and_open(event),
+            _ => return self.scratch_copy().open_after_event(event),
         }
         Ok(None)
     }
 
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
     pub(super) fn tick_autoplay(&mut self, elapsed: Duration) {
-        if self.is_playing() {
+        if self.is_autoplaying() {
             self.autoplay.add_elapsed_time(elapsed);
         }
         while self.autoplay.waited >= STEP_INTERVAL {
             self.autoplay.waited -= STEP_INTERVAL;
-            let has_stepped = self.run.take_recorded_step();
+            let has_stepped = self.run.replay_next_step();
             if !has_stepped || self.run.shows_new_violation() {
                 self.pause();
             }

@@ -64,7 +64,7 @@ impl ExamScreen {
     /// the screen shows the question's own description of the state.
     pub fn diagram_shows_whole_question(&self) -> bool {
         let model = RunViewModel::from(self.run_scene());
-        let processes = model.visible_processes();
+        let processes = model.visible_non_client_processes();
         let mut fields = processes
             .iter()
             .flat_map(|process| model.visible_fields(*process, MAX_DRAWN_ENTRIES));

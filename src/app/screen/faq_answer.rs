@@ -6,7 +6,7 @@ use crate::lesson::frames_for_page;
 use crate::syntax::{FileError, Lesson};
 
 use super::ScreenHeading;
-use super::lesson::{EndBehavior, LessonScreen};
+use super::lesson::{BoundaryBehavior, LessonScreen};
 
 /// A single page of a lesson, shown on top of the screen where the question was asked.
 pub struct FaqAnswerScreen {
@@ -17,7 +17,7 @@ impl FaqAnswerScreen {
     /// Opens `page` (1-based) of `lesson`, skipping the frame that poses its question.
     pub(in crate::app) fn new(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
         let frames = frames_for_page(lesson, page)?;
-        let page = LessonScreen::from_frames(frames, EndBehavior::Close);
+        let page = LessonScreen::from_frames(frames, BoundaryBehavior::Close);
         Ok(Self { page })
     }
 

@@ -178,7 +178,7 @@ impl HomeScreen {
 
     pub(super) fn key_hints(&self, library: &ContentLibrary) -> Vec<KeyHint> {
         let lesson = self.selected_item.lesson(library);
-        let resume_page = lesson.and_then(|lesson| library.resume_page(lesson));
+        let resume_page = lesson.and_then(|lesson| library.resume_page_number(lesson));
         let (open, reset) = match (
             self.selected_item,
             library.latest_resumable_run(),

@@ -62,7 +62,7 @@ impl InteractiveRun {
         self.digit_keys = DigitKeyCache::default();
     }
 
-    pub(super) fn is_past_first_step(&self) -> bool {
+    pub(super) fn is_past_starting_step(&self) -> bool {
         self.tree.step_number() > self.first_step
     }
 
@@ -92,7 +92,7 @@ impl InteractiveRun {
         let go_to = |destination| ScreenEvent::GoTo(destination).into();
         let event = match intent {
             Intent::Digit(digit) => ScreenEvent::Deliver(self.message_with_digit(digit)?).into(),
-            Intent::Back | Intent::Retreat if self.is_past_first_step() => {
+            Intent::Back | Intent::Retreat if self.is_past_starting_step() => {
                 go_to(JumpDestination::Previous)
             }
             Intent::Back | Intent::Retreat => AppEvent::CloseScreen(CloseReason::WentBack),
@@ -100,7 +100,7 @@ impl InteractiveRun {
             Intent::Forward => go_to(JumpDestination::Next),
             Intent::First | Intent::Reset => go_to(JumpDestination::Start),
             Intent::Last => go_to(JumpDestination::End),
-            Intent::Jump => self.open_jump_picker_event(&[]),
+            Intent::Jump => self.jump_picker_event(&[]),
             Intent::Quit => AppEvent::CloseScreen(CloseReason::Closed),
             _ => return Err(InputError::Unsupported(intent)),
         };
@@ -143,7 +143,7 @@ impl InteractiveRun {
     }
 
     /// Takes the next step of the current branch. Returns `false` at its end.
-    pub(super) fn take_recorded_step(&mut self) -> bool {
+    pub(super) fn replay_next_step(&mut self) -> bool {
         let has_stepped = self.tree.forward();
         self.reveal_ballots_after_election();
         has_stepped
@@ -222,11 +222,11 @@ impl InteractiveRun {
 
     /// Returns the user's steps as action lines.
     pub(super) fn user_action_lines(&self) -> Vec<String> {
-        self.tree.action_lines_since(self.first_step)
+        self.tree.action_lines_after_step(self.first_step)
     }
 
     /// Opens a list of this branch's events after the first step, the branches and `other_runs`.
-    pub(super) fn open_jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
+    pub(super) fn jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
         AppEvent::OpenOverlay(Overlay::Picker(self.jump_picker(other_runs)))
     }
 

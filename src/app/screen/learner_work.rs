@@ -68,7 +68,7 @@ impl LearnerWork {
     fn replay_solution(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
         let mut page = self.page_range_by_title(page)?;
         let (index, task) = page.find_map(|index| Some((index, self.frames[index].task()?)))?;
-        let run = replay(self.frames[index].run.clone(), lines)?;
+        let run = replay_action_lines(self.frames[index].run.clone(), lines)?;
         task.is_solved(&run).then_some((index, run))
     }
 
@@ -80,7 +80,7 @@ impl LearnerWork {
             _ => self.scratch_screen(index).play.run_tree().clone(),
         };
         let first_step = start.step_number();
-        let run = replay(start, lines)?;
+        let run = replay_action_lines(start, lines)?;
         Some((index, Attempt { run, first_step }))
     }
 
@@ -95,7 +95,7 @@ impl LearnerWork {
         };
         for (&task, frames) in &self.solutions {
             let first_step = self.frames[task].run.step_number();
-            let lines = frames[0].run.action_lines_since(first_step);
+            let lines = frames[0].run.action_lines_after_step(first_step);
             progress
                 .solutions
                 .insert(self.position_of_frame(task).page, lines);
@@ -103,14 +103,14 @@ impl LearnerWork {
         for (&index, Attempt { run, first_step }) in &self.attempts {
             progress.set_attempt(
                 self.position_of_frame(index),
-                run.action_lines_since(*first_step),
+                run.action_lines_after_step(*first_step),
             );
         }
         progress
     }
 
     /// Returns all frames as the author wrote them.
-    pub(super) fn frames(&self) -> &[LessonFrame] {
+    pub(super) fn authored_frames(&self) -> &[LessonFrame] {
         &self.frames
     }
 
@@ -155,7 +155,7 @@ impl LearnerWork {
     /// Keeps `run` as the solution of the task on frame `index`. The task starts over, with the
     /// solution's steps ahead to be redone.
     pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
-        let following = &self.frames[index + 1..self.frames_on_same_page(index).end];
+        let following = &self.frames[index + 1..self.page_frame_range(index).end];
         self.solutions
             .insert(index, frames_after_task(following, run.clone()));
         run.jump_to_step(self.frames[index].run.step_number());
@@ -168,7 +168,7 @@ impl LearnerWork {
     }
 
     /// Returns the frames of the page that frame `index` is on.
-    pub(super) fn frames_on_same_page(&self, index: usize) -> Range<usize> {
+    pub(super) fn page_frame_range(&self, index: usize) -> Range<usize> {
         let page = self.frames[index].page;
         self.frames.partition_point(|frame| frame.page < page)
             ..self.frames.partition_point(|frame| frame.page <= page)
@@ -177,19 +177,19 @@ impl LearnerWork {
     /// Returns the frames of the page with this `title`.
     pub(super) fn page_range_by_title(&self, title: &str) -> Option<Range<usize>> {
         let has_title = |frame: &LessonFrame| frame.page_spec().title.as_str() == title;
-        Some(self.frames_on_same_page(self.frames.iter().position(has_title)?))
+        Some(self.page_frame_range(self.frames.iter().position(has_title)?))
     }
 
     pub(super) fn position_of_frame(&self, index: usize) -> FramePosition {
         FramePosition {
             page: self.frames[index].page_spec().title.to_string(),
-            offset: index - self.frames_on_same_page(index).start,
+            offset: index - self.page_frame_range(index).start,
         }
     }
 }
 
 /// Returns `run` after the action `lines`, or `None` if one of them doesn't apply.
-fn replay(mut run: RunTree, lines: &[String]) -> Option<RunTree> {
+fn replay_action_lines(mut run: RunTree, lines: &[String]) -> Option<RunTree> {
     for line in lines {
         run.apply_line(line).ok()?;
     }

@@ -33,7 +33,7 @@ enum QuizSelection {
 
 /// What happens when the user moves past the first or the last frame.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum EndBehavior {
+pub(super) enum BoundaryBehavior {
     /// The screen stays open, and says that there are no more pages.
     Stay,
     /// The screen closes.
@@ -61,7 +61,7 @@ pub struct LessonScreen {
     choice: Option<QuizSelection>,
     /// The frame to return to after jumping to the first page.
     bookmark: Option<usize>,
-    end_behavior: EndBehavior,
+    end_behavior: BoundaryBehavior,
 }
 
 impl LessonScreen {
@@ -71,7 +71,10 @@ impl LessonScreen {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn new(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Ok(Self::from_frames(lesson_frames(lesson)?, EndBehavior::Stay))
+        Ok(Self::from_frames(
+            lesson_frames(lesson)?,
+            BoundaryBehavior::Stay,
+        ))
     }
 
     /// Resumes `lesson` from `progress`. Work that no longer fits the lesson is set aside.
@@ -95,7 +98,7 @@ impl LessonScreen {
         Ok(screen)
     }
 
-    pub(super) fn from_frames(frames: Vec<LessonFrame>, end_behavior: EndBehavior) -> Self {
+    pub(super) fn from_frames(frames: Vec<LessonFrame>, end_behavior: BoundaryBehavior) -> Self {
         Self {
             is_finished: frames.len() == 1,
             digit_keys: DigitKeys::new(&frames[0].run, &frames[0].view),
@@ -109,7 +112,7 @@ impl LessonScreen {
 
     /// Returns all frames as the author wrote them.
     pub fn frames(&self) -> &[LessonFrame] {
-        self.work.frames()
+        self.work.authored_frames()
     }
 
     /// Returns the current frame, which shows the learner's solution if it follows a solved task.
@@ -118,7 +121,7 @@ impl LessonScreen {
     }
 
     /// Returns the progress to save while `open` is on top of the lesson.
-    pub(in crate::app) fn progress_with(&self, open: Option<OpenAttempt<'_>>) -> LessonProgress {
+    pub(in crate::app) fn progress_to_save(&self, open: Option<OpenAttempt<'_>>) -> LessonProgress {
         let mut progress = LessonProgress {
             is_finished: self.is_finished,
             ..self
@@ -130,7 +133,9 @@ impl LessonScreen {
             // These frames reopen with a screen of their own, not with an experiment.
             (Some(OpenAttempt::Experiment(_)), FrameKind::Task(_) | FrameKind::OpenScreen(_))
             | (None, _) => return progress,
-            (Some(OpenAttempt::Task(run)), _) => run.action_lines_since(frame.run.step_number()),
+            (Some(OpenAttempt::Task(run)), _) => {
+                run.action_lines_after_step(frame.run.step_number())
+            }
             (Some(OpenAttempt::Experiment(run)), _) => run.user_action_lines(),
         };
         progress.set_attempt(self.work.position_of_frame(self.frame_index), lines);
@@ -257,14 +262,17 @@ impl LessonScreen {
             ],
             FrameKind::Alternative(_) => vec![
                 step("next"),
-                KeyHint::for_digit_range(frame.page_spec().alternatives().len(), "compare"),
+                KeyHint::for_digit_range(
+                    frame.page_spec().comparison_alternatives().len(),
+                    "compare",
+                ),
             ],
             FrameKind::Task(_) => vec![
                 step("skip"),
                 KeyHint::labeled(Intent::Forward, "do the task"),
             ],
             _ if self.is_at_last_frame() => {
-                vec![step("done").available_if(self.end_behavior == EndBehavior::Close)]
+                vec![step("done").available_if(self.end_behavior == BoundaryBehavior::Close)]
             }
             _ => vec![step(frame.next_label.as_deref().unwrap_or(
                 match self.action_toward_next_frame() {
@@ -304,8 +312,9 @@ impl LessonScreen {
                 Some(QuizSelection::Highlighted(index)) => self.confirm_choice(index),
                 Some(QuizSelection::Picked(_)) => self.go_to_next_frame(),
             },
-            (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => self
-                .go_to_frame_and_open_linked(self.work.frames_on_same_page(self.frame_index).end),
+            (Intent::Step | Intent::Confirm | Intent::Advance, FrameKind::Task(_)) => {
+                self.go_to_frame_and_open_linked(self.work.page_frame_range(self.frame_index).end)
+            }
             (Intent::Forward, FrameKind::Task(_)) => self.open_screen_for_frame(),
             (Intent::Step | Intent::Confirm | Intent::Advance | Intent::Forward, _) => {
                 self.go_to_next_frame()
@@ -355,7 +364,7 @@ impl LessonScreen {
             }
         };
         self.scratch_run_screen()
-            .handle_event_and_open(ScreenEvent::Inject(injection))
+            .open_after_event(ScreenEvent::Inject(injection))
     }
 
     fn scratch_run_screen(&self) -> ScratchScreen {
@@ -421,8 +430,8 @@ impl LessonScreen {
     fn go_to_frame_and_open_linked(&mut self, index: usize) -> UpdateResult {
         if index >= self.frames().len() {
             return match self.end_behavior {
-                EndBehavior::Stay => Err(InputError::AtLastPage),
-                EndBehavior::Close => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
+                BoundaryBehavior::Stay => Err(InputError::AtLastPage),
+                BoundaryBehavior::Close => Ok(Some(AppEvent::CloseScreen(CloseReason::Closed))),
             };
         }
         self.seek_to_frame(index);
@@ -438,8 +447,8 @@ impl LessonScreen {
         let earlier = &self.frames()[..self.frame_index];
         let Some(previous) = earlier.iter().rposition(is_page_frame) else {
             return match self.end_behavior {
-                EndBehavior::Stay => Err(InputError::AtFirstPage),
-                EndBehavior::Close => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
+                BoundaryBehavior::Stay => Err(InputError::AtFirstPage),
+                BoundaryBehavior::Close => Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack))),
             };
         };
         self.seek_to_frame(previous);
@@ -498,7 +507,7 @@ impl LessonScreen {
             }
             FrameKind::Question(_) => (Ok(None), QuizSelection::Picked(index)),
             FrameKind::Alternative(_) => {
-                let picked = self.work.frames_on_same_page(self.frame_index).find(|&frame| {
+                let picked = self.work.page_frame_range(self.frame_index).find(|&frame| {
                     matches!(self.frames()[frame].kind, FrameKind::Alternative(shown) if shown == Some(index))
                 });
                 return self.go_to_frame_and_open_linked(picked.unwrap_or(self.frame_index));

@@ -30,7 +30,7 @@ use super::save_data::{SaveData, SaveFileKey};
 use super::view_model::{RunScene, RunViewModel};
 use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
 
-pub use build_paxos::{BuildPaxosScreen, BuildPaxosStage, RepairFeedback};
+pub use build_paxos::{BuildPaxosScreen, BuildPaxosScreenState, RepairFeedback};
 pub use demo::DemoScreen;
 pub use exam::ExamScreen;
 pub use faq_answer::FaqAnswerScreen;
@@ -261,9 +261,9 @@ impl Screen {
     /// Returns `true` if the screen is changing without input.
     pub(super) fn is_busy(&self) -> bool {
         match self {
-            Self::Sandbox(sandbox) => sandbox.play.is_playing(),
-            Self::Scratch(scratch) => scratch.play.is_playing(),
-            Self::Demo(demo) => demo.is_playing(),
+            Self::Sandbox(sandbox) => sandbox.play.is_autoplaying(),
+            Self::Scratch(scratch) => scratch.play.is_autoplaying(),
+            Self::Demo(demo) => demo.is_autoplaying(),
             Self::Task(task) => task.is_checking_solvability(),
             Self::StudentTest(test) => test.is_running(),
             Self::Home(_)
@@ -320,16 +320,16 @@ impl Screen {
     pub(super) fn save_data(&self, key: SaveFileKey, child: Option<&Self>) -> Option<SaveData> {
         Some(match (self, key) {
             (Self::Sandbox(run), SaveFileKey::Run(stem)) => SaveData::Run(stem, run.to_scenario()),
-            (Self::Lesson(lesson), _) => {
-                SaveData::LessonProgress(lesson.progress_with(child.and_then(Self::attempt)))
-            }
+            (Self::Lesson(lesson), _) => SaveData::LessonProgress(
+                lesson.progress_to_save(child.and_then(Self::attempt_in_progress)),
+            ),
             (Self::Exam(exam), _) => SaveData::ExamPractice(exam.practice_history().clone()),
             _ => return None,
         })
     }
 
     /// Returns the learner's steps on a task or a scratch run, for the lesson below it.
-    pub(super) fn attempt(&self) -> Option<OpenAttempt<'_>> {
+    pub(super) fn attempt_in_progress(&self) -> Option<OpenAttempt<'_>> {
         match self {
             Self::Task(task) => Some(OpenAttempt::Task(task.run_tree())),
             Self::Scratch(scratch) => Some(OpenAttempt::Experiment(scratch.play.interactive_run())),

@@ -113,15 +113,15 @@ impl SandboxScreen {
         self.play.change_run(|run| run.tree.jump_to_step(step));
     }
 
-    pub(in crate::app) fn open_jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
-        self.play
-            .interactive_run()
-            .open_jump_picker_event(other_runs)
+    pub(in crate::app) fn jump_picker_event(&self, other_runs: &[&SavedRun]) -> AppEvent {
+        self.play.interactive_run().jump_picker_event(other_runs)
     }
 
     pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
         match intent {
-            Intent::Back | Intent::Retreat if !self.play.interactive_run().is_past_first_step() => {
+            Intent::Back | Intent::Retreat
+                if !self.play.interactive_run().is_past_starting_step() =>
+            {
                 self.play.autoplay.is_playing = false;
                 Err(InputError::AtFirstStep)
             }

@@ -55,7 +55,7 @@ impl ScratchScreen {
     }
 
     /// Handles `event`, and opens this screen if that succeeds.
-    pub(super) fn handle_event_and_open(mut self, event: ScreenEvent) -> UpdateResult {
+    pub(super) fn open_after_event(mut self, event: ScreenEvent) -> UpdateResult {
         self.play.handle_event(event)?;
         Ok(Some(AppEvent::OpenScreen(self.into())))
     }
@@ -81,7 +81,7 @@ impl ScratchScreen {
         let is_undo = matches!(event, ScreenEvent::GoTo(JumpDestination::Previous));
         let result = self.play.handle_event(event);
         // The first state of a scratch run is the one that the screen below it shows.
-        if is_undo && !self.play.interactive_run().is_past_first_step() {
+        if is_undo && !self.play.interactive_run().is_past_starting_step() {
             return Ok(Some(AppEvent::CloseScreen(CloseReason::WentBack)));
         }
         result

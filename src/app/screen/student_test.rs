@@ -147,7 +147,7 @@ impl StudentTestScreen {
     pub(super) fn run_scene(&self) -> RunScene<'_> {
         use HideableConcept::{Ballots, Chosen, Rules, Status};
         let groups = [ProcessGroup::Leaders, ProcessGroup::Acceptors];
-        let fields = groups.into_iter().flat_map(ProcessGroup::view_items);
+        let fields = groups.into_iter().flat_map(ProcessGroup::field_view_items);
         let view = ViewOptions {
             visible: fields
                 .chain([Ballots, Chosen, Status, Rules].map(ViewItem::Concept))

@@ -71,7 +71,7 @@ impl TaskScreen {
     /// Returns the attempt as a scenario file, or `None` if it has no steps yet.
     pub fn attempt_as_scenario(&self) -> Option<Scenario> {
         self.run
-            .is_past_first_step()
+            .is_past_starting_step()
             .then(|| self.run.to_scenario())
     }
 
@@ -201,9 +201,9 @@ impl TaskScreen {
 
     /// Applies `injection`. If the task doesn't allow it, applies it to a scratch copy instead.
     fn inject_or_open_scratch(&mut self, injection: Injection) -> UpdateResult {
-        let Some(actions) = self.allowed_move(&injection) else {
+        let Some(actions) = self.actions_if_allowed_move(&injection) else {
             return ScratchScreen::copy_with_rival_leader(self.run_tree(), self.run.view.clone())
-                .handle_event_and_open(ScreenEvent::Inject(injection));
+                .open_after_event(ScreenEvent::Inject(injection));
         };
         let result = self.run.apply_group(&actions, None);
         self.deselect_and_restart_search();
@@ -262,7 +262,7 @@ impl TaskScreen {
 
     /// Returns the actions of `injection` if they are a single move: a group of allowed actions
     /// that involve at most one message.
-    fn allowed_move(&self, injection: &Injection) -> Option<Vec<Action>> {
+    fn actions_if_allowed_move(&self, injection: &Injection) -> Option<Vec<Action>> {
         let run = self.run_tree();
         let Ok(InjectionPlan::Group(actions)) = injection.plan_actions(run.world()) else {
             return None;
@@ -277,7 +277,7 @@ impl TaskScreen {
         use NodeOperation::{Crash, Elect, Resend, Restart};
         let model = RunViewModel::from(self.run_scene());
         let world = model.world();
-        let is_allowed = |injection| self.allowed_move(&injection).is_some();
+        let is_allowed = |injection| self.actions_if_allowed_move(&injection).is_some();
         let mut intents = Vec::new();
         for operation in [Elect, Crash, Restart, Resend] {
             let mut targets = operation.eligible_targets(world).into_iter();

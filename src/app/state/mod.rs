@@ -144,7 +144,7 @@ impl App {
     /// Returns the screen of the current activity, such as the lesson below a task, or `None` on
     /// the home screen.
     pub fn activity_screen(&self) -> Option<&Screen> {
-        Some(&self.screens.activity()?.owner)
+        Some(&self.screens.top_activity()?.owner)
     }
 
     /// Returns the open menu or prompt.
@@ -158,7 +158,7 @@ impl App {
     }
 
     /// Returns the state of the panel.
-    pub const fn panel(&self) -> &PanelState {
+    pub const fn panel_state(&self) -> &PanelState {
         &self.panel
     }
 
@@ -264,7 +264,7 @@ impl App {
         self.apply_event_chain(result);
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
-            self.save();
+            self.save_activity_if_changed();
             self.effects.push(Effect::PollFiles);
         }
         self.take_effects()

@@ -1,7 +1,8 @@
 //! Autosave: keeps the [`Document`] of each activity up to date, and hands its changes to storage.
 //!
-//! Screens don't track their changes, and don't know their files. [`App::save`] compares the
-//! current activity with its document after each input, once a second, and before it is left.
+//! Screens don't track their changes, and don't know their files. [`App::save_activity_if_changed`]
+//! compares the current activity with its document after each input, once a second, and before it
+//! is left.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -49,14 +50,14 @@ impl ResumedLesson {
 
     /// Shows the first page, and keeps the saved position until the user leaves that page.
     #[must_use]
-    pub fn at_first_page(mut self) -> Self {
+    pub fn showing_first_page(mut self) -> Self {
         self.screen.bookmark_and_show_first_page();
         self
     }
 
     /// Returns what to tell the learner if some of their work was set aside on resuming.
     pub(super) fn outdated_work_notice(&self) -> Option<String> {
-        let outdated = self.screen.progress_with(None).outdated;
+        let outdated = self.screen.progress_to_save(None).outdated;
         let newly_outdated = outdated.difference(&self.base.as_ref()?.outdated);
         let titles: BTreeSet<_> = newly_outdated
             .map(|it| format!("\"{}\"", it.page))
@@ -68,7 +69,7 @@ impl ResumedLesson {
     }
 
     pub(super) fn document(&self) -> Document {
-        let progress = self.screen.progress_with(None);
+        let progress = self.screen.progress_to_save(None);
         Document::new(self.base.clone(), SaveData::LessonProgress(progress))
     }
 }
@@ -77,7 +78,7 @@ impl App {
     /// Returns the effects that save all unsaved work. Call it before the program ends.
     #[must_use]
     pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
-        self.save();
+        self.save_activity_if_changed();
         self.take_effects()
     }
 
@@ -87,12 +88,16 @@ impl App {
     }
 
     pub(super) fn document(&self) -> Option<&Document> {
-        self.screens.activity()?.document.as_ref()
+        self.screens.top_activity()?.document.as_ref()
     }
 
     /// Saves the current activity if it has changed.
-    pub(super) fn save(&mut self) {
-        if let Some(changed) = self.screens.activity_mut().and_then(Activity::commit) {
+    pub(super) fn save_activity_if_changed(&mut self) {
+        if let Some(changed) = self
+            .screens
+            .top_activity_mut()
+            .and_then(Activity::refresh_document)
+        {
             self.queue_document_save(changed);
         }
     }
@@ -100,12 +105,12 @@ impl App {
     /// Saves unless that would delay the next key press. The periodic save covers a large run.
     pub(super) fn save_unless_large(&mut self) {
         if !self.document().is_some_and(|it| it.current().is_large()) {
-            self.save();
+            self.save_activity_if_changed();
         }
     }
 
     pub(super) fn save_then_emit(&mut self, effect: Effect) -> Vec<Effect> {
-        self.save();
+        self.save_activity_if_changed();
         self.effects.push(effect);
         self.take_effects()
     }

@@ -28,11 +28,11 @@ impl ScreenStack {
     }
 
     /// Returns the current activity, or `None` on the home screen.
-    pub(super) fn activity(&self) -> Option<&Activity> {
+    pub(super) fn top_activity(&self) -> Option<&Activity> {
         self.activities.last()
     }
 
-    pub(super) fn activity_mut(&mut self) -> Option<&mut Activity> {
+    pub(super) fn top_activity_mut(&mut self) -> Option<&mut Activity> {
         self.activities.last_mut()
     }
 
@@ -78,7 +78,7 @@ impl ScreenStack {
 
 impl Activity {
     /// Brings the document up to date with the screens, and returns what to save if it changed.
-    pub(super) fn commit(&mut self) -> Option<Document> {
+    pub(super) fn refresh_document(&mut self) -> Option<Document> {
         let document = self.document.as_mut()?;
         let data = self
             .owner

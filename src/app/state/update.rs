@@ -73,7 +73,7 @@ impl App {
     ///
     /// Any saves stay queued, and are returned with the effects of the next input or tick.
     pub fn reload_lesson(&mut self, mut lesson: Lesson) {
-        self.save();
+        self.save_activity_if_changed();
         let Some(document) = self.document() else {
             return;
         };
@@ -85,7 +85,7 @@ impl App {
         let file = lesson.file.clone();
         match LessonScreen::from_saved_progress(&Arc::new(lesson), Some(progress)) {
             Ok(screen) => {
-                let base = document.base().cloned();
+                let base = document.base_progress().cloned();
                 self.save_and_close_screens();
                 let opened = self.start_lesson(ResumedLesson { screen, base });
                 self.apply_event_chain(opened);
@@ -126,7 +126,7 @@ impl App {
                 self.start_lesson(ResumedLesson::new(&lesson, &self.library)?)
             }
             AppEvent::RestartLesson(lesson) => {
-                self.start_lesson(ResumedLesson::new(&lesson, &self.library)?.at_first_page())
+                self.start_lesson(ResumedLesson::new(&lesson, &self.library)?.showing_first_page())
             }
             AppEvent::OpenFaqAnswer(lesson, page) => {
                 let answer = FaqAnswerScreen::new(&lesson, page)?;
@@ -140,7 +140,7 @@ impl App {
                 self.save_and_close_screens();
                 self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
             }
-            AppEvent::OpenSandboxJumpPicker => self.open_sandbox_jump_picker(),
+            AppEvent::OpenSandboxJumpPicker => self.sandbox_jump_picker_event(),
             AppEvent::ToScreen(event) => self.top_screen_mut().handle_event(event),
             AppEvent::Inspect(process) => {
                 self.panel.inspected = Some(process);
@@ -186,7 +186,7 @@ impl App {
 
     /// Leaves the current activity for `screen`, whose work is saved to `document`.
     fn start_activity(&mut self, screen: Screen, document: Document) -> UpdateResult {
-        self.save();
+        self.save_activity_if_changed();
         self.show_screen(screen, Some(document))
     }
 
@@ -200,19 +200,19 @@ impl App {
     }
 
     fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
-        self.save();
+        self.save_activity_if_changed();
         let Some(closed) = self.screens.pop() else {
             self.effects.push(Effect::RequestQuit);
             return Ok(None);
         };
         self.panel.reset_size_and_scroll();
         self.top_screen_mut()
-            .on_child_closed(exit, closed.attempt())
+            .on_child_closed(exit, closed.attempt_in_progress())
     }
 
     /// Replaces the run on top with `sandbox`. Both are then among the saved runs.
     fn replace_run(&mut self, sandbox: SandboxScreen) -> UpdateResult {
-        self.save();
+        self.save_activity_if_changed();
         if let Some(Screen::Scratch(scratch)) = self.screens.pop() {
             self.save_as_new_run(scratch.to_scenario());
         }
@@ -220,7 +220,7 @@ impl App {
         self.start_activity(sandbox.into(), document)
     }
 
-    fn open_sandbox_jump_picker(&self) -> UpdateResult {
+    fn sandbox_jump_picker_event(&self) -> UpdateResult {
         let (Screen::Sandbox(sandbox), Some(SaveFileKey::Run(stem))) =
             (self.top_screen(), self.current_save_file_key())
         else {
@@ -228,11 +228,11 @@ impl App {
         };
         let saved_runs = self.library.saved_runs.iter();
         let other_runs: Vec<_> = saved_runs.filter(|run| run.file_stem != stem).collect();
-        Ok(Some(sandbox.open_jump_picker_event(&other_runs)))
+        Ok(Some(sandbox.jump_picker_event(&other_runs)))
     }
 
     fn save_and_close_screens(&mut self) {
-        self.save();
+        self.save_activity_if_changed();
         self.screens.return_home();
         self.overlay = None;
         self.notice = None;

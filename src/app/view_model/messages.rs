@@ -262,7 +262,7 @@ fn visible_in_flight_messages(
     let middle = MAX_MESSAGES_AT_EACH_END..displayed.len().saturating_sub(MAX_MESSAGES_AT_EACH_END);
     let mut messages = Vec::new();
     for (index, message) in displayed.into_iter().enumerate() {
-        let digit = scene.digit_keys.digit_of(message.envelope);
+        let digit = scene.digit_keys.digit_for_message(message.envelope);
         if digit.is_some() || !middle.contains(&index) {
             messages.push(MessageView::in_flight(message, digit, run.world()));
         }

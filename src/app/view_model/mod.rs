@@ -17,7 +17,7 @@ use crate::sim::{Action, Clock, State, Step, World};
 use crate::timeline::RunTree;
 
 pub use messages::{MessageState, MessageView};
-pub use processes::{ClientCommandStatus, ClientWaitStatus, ElectionCountdown, NodeBadge};
+pub use processes::{ClientCommandProgress, ClientCommandStatus, ElectionCountdown, NodeBadge};
 pub use scene::PromptTargets;
 pub(super) use scene::{PresentationMode, RunScene, UserViewState};
 

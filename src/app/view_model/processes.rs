@@ -32,12 +32,12 @@ pub struct ClientCommandStatus {
     /// The command.
     pub command: CommandId,
     /// Whether it has been answered.
-    pub progress: ClientWaitStatus,
+    pub progress: ClientCommandProgress,
 }
 
 /// The progress of a command, as its client sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ClientWaitStatus {
+pub enum ClientCommandProgress {
     /// The client is waiting for a response. In timed mode, it has waited this long.
     Waiting(Option<Duration>),
     /// The client has a response.
@@ -54,7 +54,7 @@ pub struct ElectionCountdown {
 
 impl RunViewModel<'_> {
     /// Returns the replicas, leaders and acceptors that have a box.
-    pub fn visible_processes(&self) -> Vec<ProcessId> {
+    pub fn visible_non_client_processes(&self) -> Vec<ProcessId> {
         let mut processes: Vec<ProcessId> = self.world().cluster().processes().collect();
         processes.retain(|process| {
             !matches!(process, ProcessId::Client(_)) && self.view.shows_process(*process)
@@ -64,7 +64,7 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if there is a cluster to draw.
     pub fn has_visible_processes(&self) -> bool {
-        !self.visible_processes().is_empty()
+        !self.visible_non_client_processes().is_empty()
     }
 
     /// Returns `true` if clients are shown, space permitting.
@@ -152,7 +152,7 @@ impl RunViewModel<'_> {
     }
 
     /// Returns `true` if `field` of `process` survives a crash.
-    pub fn is_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
+    pub fn is_field_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
         let config = &self.world().context().config;
         field
             .stable_field(process)
@@ -174,11 +174,11 @@ impl RunViewModel<'_> {
         let (command, progress) = match client.pending.last() {
             Some(&command) => (
                 command,
-                ClientWaitStatus::Waiting(self.pending_command_age(command)),
+                ClientCommandProgress::Waiting(self.pending_command_age(command)),
             ),
             None => (
                 *client.responses.last_key_value()?.0,
-                ClientWaitStatus::Done,
+                ClientCommandProgress::Done,
             ),
         };
         Some(ClientCommandStatus { command, progress })

@@ -148,7 +148,7 @@ impl Driver {
     fn read_line(&mut self) -> Result<Vec<u8>, ProgramError> {
         let mut last_output_at = Instant::now();
         loop {
-            self.check_limits(last_output_at.elapsed())?;
+            self.check_canceled_or_timed_out(last_output_at.elapsed())?;
             let length_before = self.process.partial_line().len();
             match self.process.read_line(POLL_INTERVAL) {
                 Ok(line) => return Ok(line),
@@ -165,7 +165,7 @@ impl Driver {
     }
 
     /// Fails if there is no point in waiting for a driver that has been quiet for `silence`.
-    fn check_limits(&self, silence: Duration) -> Result<(), ProgramError> {
+    fn check_canceled_or_timed_out(&self, silence: Duration) -> Result<(), ProgramError> {
         if self.canceled.load(Ordering::Relaxed) {
             return Err(ProgramError::Canceled);
         }

@@ -13,13 +13,13 @@ use crate::coursework::student_test::{ProgramError, TestProgress, TestStatus, Te
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A background thread that watches one file. Dropping it stops the thread and any running test.
-pub(super) struct Watcher {
+pub(super) struct RetestWatcher {
     stop: Sender<()>,
     verdicts: Receiver<()>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Watcher {
+impl RetestWatcher {
     /// Runs `test` now and after each change of `file`, and returns the statuses in order. `test`
     /// must return soon after its flag is set, which means that its result is out of date.
     pub(super) fn start<T>(file: PathBuf, test: T) -> (Self, Receiver<TestStatus>)
@@ -60,7 +60,7 @@ impl Watcher {
     }
 }
 
-impl Drop for Watcher {
+impl Drop for RetestWatcher {
     fn drop(&mut self) {
         let _ = self.stop.send(());
         if let Some(thread) = self.thread.take() {

@@ -102,7 +102,7 @@ pub struct Flaw {
 impl Flaw {
     /// Returns a run at step 0 with the example's steps ahead of it. All other rules are correct.
     pub fn example_run(&self) -> RunTree {
-        self.example.to_run_tree(self.example_config())
+        self.example.to_run_tree(self.example_initial_config())
     }
 
     /// Adds this flaw to `config`.
@@ -114,10 +114,10 @@ impl Flaw {
     /// Returns `true` if the example takes the same steps and casts the same votes under `config`.
     pub(super) fn is_reproduced_under(&self, config: ProtocolConfig) -> bool {
         let play = |config| self.example.actions_and_votes_under(config);
-        play(config) == play(self.example_config())
+        play(config) == play(self.example_initial_config())
     }
 
-    fn example_config(&self) -> ProtocolConfig {
+    fn example_initial_config(&self) -> ProtocolConfig {
         let mut config = ProtocolConfig::default();
         if !self.starts_as_paxos {
             self.apply_to(&mut config);

@@ -216,7 +216,7 @@ pub(super) fn draft_leader_proposal_question(
     let has_quorum = slots > 1 || rng.next_below(3) > 0;
     let count = run.majority_size() - usize::from(!has_quorum);
     let responders = pick_responders(rng, &run, count);
-    let promises = run.collect_promises(&responders)?;
+    let promises = run.run_elections_until_promised(&responders)?;
     let line = |id: AcceptorId| {
         if responders.contains(&id) {
             labeled_acceptor_state(&run, id)

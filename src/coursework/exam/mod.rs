@@ -18,10 +18,10 @@
 //! ```
 
 mod acceptor_state_questions;
-mod counterexamples;
 mod draft;
 mod kinds;
 mod misconception;
+mod misconception_runs;
 mod practice;
 mod question;
 mod run_builder;

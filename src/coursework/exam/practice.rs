@@ -162,7 +162,7 @@ impl PracticeHistory {
     /// Returns the number of questions answered in the current mock exam, or `None` during
     /// practice.
     pub fn mock_exam_answered_count(&self) -> Option<usize> {
-        let answered = self.mock_exam_results().len() % MOCK_EXAM_LEN;
+        let answered = self.mock_answer_correctness().len() % MOCK_EXAM_LEN;
         let is_in_progress =
             answered > 0 || self.mastered_misconception_count() == Misconception::ALL.len();
         is_in_progress.then_some(answered)
@@ -171,14 +171,19 @@ impl PracticeHistory {
     /// Returns the number of correct answers if the last answer completed a mock exam.
     pub fn just_finished_exam_score(&self) -> Option<usize> {
         let last_counts = self.answers.last()?.mock_exam_correctness().is_some();
-        if !last_counts || !self.mock_exam_results().len().is_multiple_of(MOCK_EXAM_LEN) {
+        if !last_counts
+            || !self
+                .mock_answer_correctness()
+                .len()
+                .is_multiple_of(MOCK_EXAM_LEN)
+        {
             return None;
         }
         self.mock_exam_scores().pop()
     }
 
     /// Returns, for every answer in every mock exam so far, whether it was correct.
-    fn mock_exam_results(&self) -> Vec<bool> {
+    fn mock_answer_correctness(&self) -> Vec<bool> {
         self.answers
             .iter()
             .filter_map(AnswerRecord::mock_exam_correctness)
@@ -188,7 +193,7 @@ impl PracticeHistory {
     /// Returns the number of correct answers in each completed mock exam.
     fn mock_exam_scores(&self) -> Vec<usize> {
         let score = |exam: &[bool]| exam.iter().filter(|is_correct| **is_correct).count();
-        self.mock_exam_results()
+        self.mock_answer_correctness()
             .chunks_exact(MOCK_EXAM_LEN)
             .map(score)
             .collect()

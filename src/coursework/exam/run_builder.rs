@@ -26,7 +26,7 @@ const ELECTION_ONE_IN: usize = 6;
 
 /// The delivery of a `p1a` or `p2a`, identified without its command, which depends on the run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct RequestDeliveryKey {
+pub(super) struct AcceptorDeliveryKey {
     pub(super) kind: MessageKind,
     pub(super) ballot: Ballot,
     pub(super) to: AcceptorId,
@@ -111,7 +111,7 @@ impl RunBuilder {
     /// reached the ballot. Returns the reply, or `None` if the leader never sent the request.
     pub(super) fn round_trip_electing_if_needed(
         &mut self,
-        delivery: RequestDeliveryKey,
+        delivery: AcceptorDeliveryKey,
     ) -> Option<Envelope> {
         while !self.leader_has_reached_ballot(delivery.ballot) {
             self.apply(Action::StartElection(delivery.ballot.leader))?;
@@ -127,7 +127,7 @@ impl RunBuilder {
     }
 
     /// Performs `deliveries` in order, skipping those whose request was never sent.
-    pub(super) fn perform_round_trips(&mut self, deliveries: &[RequestDeliveryKey]) {
+    pub(super) fn perform_round_trips(&mut self, deliveries: &[AcceptorDeliveryKey]) {
         for delivery in deliveries {
             self.round_trip_electing_if_needed(*delivery);
         }
@@ -162,7 +162,10 @@ impl RunBuilder {
     /// Has [`NEW_LEADER`] start elections until all of `acceptors` promise its ballot.
     ///
     /// Returns their `p1b` messages, which are still in flight.
-    pub(super) fn collect_promises(&mut self, acceptors: &[AcceptorId]) -> Option<Vec<Envelope>> {
+    pub(super) fn run_elections_until_promised(
+        &mut self,
+        acceptors: &[AcceptorId],
+    ) -> Option<Vec<Envelope>> {
         loop {
             let mut requests = self.apply(Action::StartElection(NEW_LEADER))?;
             requests.retain(|request| acceptors.iter().any(|id| request.to == (*id).into()));
@@ -217,7 +220,7 @@ impl RunBuilder {
     }
 
     /// Returns the deliveries to acceptors so far, in order.
-    pub(super) fn deliveries_to_acceptors(&self) -> Vec<RequestDeliveryKey> {
+    pub(super) fn past_deliveries_to_acceptors(&self) -> Vec<AcceptorDeliveryKey> {
         let mut deliveries = Vec::new();
         for action in &self.actions {
             if let Some(envelope) = action.envelope()
@@ -225,7 +228,7 @@ impl RunBuilder {
                 && let Some(ballot) = envelope.message.ballot()
             {
                 let kind = envelope.message.kind();
-                deliveries.push(RequestDeliveryKey { kind, ballot, to });
+                deliveries.push(AcceptorDeliveryKey { kind, ballot, to });
             }
         }
         deliveries
@@ -302,7 +305,7 @@ impl RunBuilder {
 
     fn proposal_after_promises(&self, quorum: &[AcceptorId]) -> Option<CommandId> {
         let mut run = self.clone();
-        for promise in run.collect_promises(quorum)? {
+        for promise in run.run_elections_until_promised(quorum)? {
             run.apply(Action::Deliver(promise));
         }
         run.p2a_commands_in_flight(NEW_LEADER).into_values().next()
@@ -333,12 +336,12 @@ impl RunBuilder {
     fn is_delivery_variant_independent(&self, request: &Envelope) -> bool {
         let promise = self.compare_promise_to_request(request);
         match request.message {
-            Message::P1a { ballot } => promise.is_lt() || !self.has_scout(ballot),
+            Message::P1a { ballot } => promise.is_lt() || !self.has_scout_for(ballot),
             _ => promise.is_ge(),
         }
     }
 
-    fn has_scout(&self, ballot: Ballot) -> bool {
+    fn has_scout_for(&self, ballot: Ballot) -> bool {
         let leader = self.world.leader(ballot.leader);
         leader.is_some_and(|leader| leader.state.scouts.contains_key(&ballot))
     }

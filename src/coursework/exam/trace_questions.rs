@@ -13,7 +13,7 @@ use super::draft::{
     random_subset, to_strings,
 };
 use super::misconception::Misconception;
-use super::run_builder::{ALL_ELECTIONS, RequestDeliveryKey, RunBuilder};
+use super::run_builder::{ALL_ELECTIONS, AcceptorDeliveryKey, RunBuilder};
 
 const OWN_PROPOSALS: &str = "L0's own proposal is A, L1's is B and L2's is C.";
 
@@ -40,11 +40,11 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     let deliveries = start
         .clone()
         .random_walk(rng, &ALL_ELECTIONS)
-        .deliveries_to_acceptors();
+        .past_deliveries_to_acceptors();
     // Consecutive deliveries of the same broadcast share a line.
-    let mut groups: Vec<Vec<RequestDeliveryKey>> = deliveries
+    let mut groups: Vec<Vec<AcceptorDeliveryKey>> = deliveries
         .chunk_by(|a, b| (a.kind, a.ballot) == (b.kind, b.ballot))
-        .map(<[RequestDeliveryKey]>::to_vec)
+        .map(<[AcceptorDeliveryKey]>::to_vec)
         .collect();
     for group in &mut groups {
         group.sort_unstable();
@@ -54,7 +54,7 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
     }
     let mut lines = Vec::new();
     for (group, number) in groups.iter().zip(1..) {
-        let RequestDeliveryKey { kind, ballot, .. } = group[0];
+        let AcceptorDeliveryKey { kind, ballot, .. } = group[0];
         let acceptors = join_with_and(group.iter().map(|delivery| delivery.to));
         lines.push(format!(
             "{number}  {kind} for ballot {ballot} reaches {acceptors}"
@@ -84,7 +84,7 @@ pub(super) fn draft_trace_outcome_question(rng: &mut Rng) -> Option<Draft> {
 }
 
 /// Returns `true` if the order of deliveries within each group makes no difference.
-fn is_order_independent(start: &RunBuilder, groups: &[Vec<RequestDeliveryKey>]) -> bool {
+fn is_order_independent(start: &RunBuilder, groups: &[Vec<AcceptorDeliveryKey>]) -> bool {
     let mut run = start.clone();
     for group in groups {
         let mut after = run.clone();
@@ -101,7 +101,7 @@ fn is_order_independent(start: &RunBuilder, groups: &[Vec<RequestDeliveryKey>]) 
     true
 }
 
-fn permutations(deliveries: &[RequestDeliveryKey]) -> Vec<Vec<RequestDeliveryKey>> {
+fn permutations(deliveries: &[AcceptorDeliveryKey]) -> Vec<Vec<AcceptorDeliveryKey>> {
     if deliveries.is_empty() {
         return vec![Vec::new()];
     }
@@ -230,7 +230,7 @@ fn try_reproduce_logged_message(run: &mut RunBuilder, line: &Envelope) -> bool {
     let ProcessId::Acceptor(to) = line.from else {
         return false;
     };
-    run.round_trip_electing_if_needed(RequestDeliveryKey { kind, ballot, to })
+    run.round_trip_electing_if_needed(AcceptorDeliveryKey { kind, ballot, to })
         .as_ref()
         == Some(line)
 }

@@ -41,7 +41,7 @@ impl AcceptorRecord {
         }
     }
 
-    pub(super) fn promise_for(&self, ballot: LogBallot) -> Option<&PromiseCoverage> {
+    pub(super) fn promise_for_ballot(&self, ballot: LogBallot) -> Option<&PromiseCoverage> {
         self.promises.get(&ballot)
     }
 
@@ -87,7 +87,7 @@ impl AcceptorRecord {
         self.check_reports_highest_votes(accepted, from_slot, line)?;
         // The leader may have received any of the repeated promises, so keep the widest.
         if self
-            .promise_for(ballot)
+            .promise_for_ballot(ballot)
             .is_none_or(|earlier| from_slot < earlier.from_slot)
         {
             self.promises.insert(

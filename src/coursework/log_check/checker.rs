@@ -186,7 +186,7 @@ impl Checker {
         };
         proposal.votes += usize::from(is_new);
         if proposal.votes >= self.cluster.phase2_quorum {
-            self.chosen.insert(slot, command, line);
+            self.chosen.insert_if_absent(slot, command, line);
         }
         Ok(())
     }

@@ -39,7 +39,7 @@ impl ChosenCommands {
         range.map_or(slot, |(_, end)| slot.max(*end))
     }
 
-    pub(super) fn insert(&mut self, slot: LogSlot, command: &Arc<str>, vote: &LogLine) {
+    pub(super) fn insert_if_absent(&mut self, slot: LogSlot, command: &Arc<str>, vote: &LogLine) {
         if self.by_slot.contains_key(&slot) {
             return;
         }

@@ -26,7 +26,7 @@ impl<'a> PromiseWithSlotVote<'a> {
     fn new(acceptor: &'a AcceptorRecord, ballot: LogBallot, slot: LogSlot) -> Option<Self> {
         Some(Self {
             name: &acceptor.name,
-            promise: acceptor.promise_for(ballot)?,
+            promise: acceptor.promise_for_ballot(ballot)?,
             vote: acceptor.highest_vote_below_ballot(ballot, slot),
         })
     }
@@ -40,7 +40,7 @@ impl<'a> PromiseWithSlotVote<'a> {
         };
         let (command, ballot) = (quote_command(&vote.command), vote.ballot);
         let label = format!("{name} reported {command} in ballot {ballot}");
-        error.with_evidence(line.pvalue_span(ballot, slot), label)
+        error.with_evidence(line.reported_pvalue_span(ballot, slot), label)
     }
 }
 
@@ -126,7 +126,7 @@ impl QuorumCheck<'_> {
             let label = format!("does not count for slot {slot}");
             error = error.with_evidence(promise.line.field_span("from_slot"), label);
         }
-        let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for(ballot).is_none();
+        let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for_ballot(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(is_missing) {
             return add_unlogged_self_reply_hint(error, &name, EventKind::Promise);
         }

@@ -43,7 +43,7 @@ impl LogLine {
         let children = self.full_span().json_children();
         let pairs = children.chunks_exact(2);
         pairs
-            .filter_map(|pair| Some((pair[0].parse()?, pair[1])))
+            .filter_map(|pair| Some((pair[0].parse_json()?, pair[1])))
             .collect()
     }
 
@@ -58,10 +58,10 @@ impl LogLine {
 
     /// Returns the pvalue that this promise reports for `ballot` and `slot`, or the whole
     /// `accepted` list if there is none.
-    pub(super) fn pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
+    pub(super) fn reported_pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
         let accepted = self.field_span("accepted");
         let is_match = |span: &Span<'_>| {
-            span.parse()
+            span.parse_json()
                 .is_some_and(|LogPValue(b, s, _)| (b, s) == (ballot, slot))
         };
         let pvalue = accepted.json_children().into_iter().find(is_match);
@@ -74,7 +74,7 @@ impl Span<'_> {
         &self.line.text[self.start..self.end]
     }
 
-    pub(super) fn parse<T: DeserializeOwned>(&self) -> Option<T> {
+    pub(super) fn parse_json<T: DeserializeOwned>(&self) -> Option<T> {
         serde_json::from_str(self.text()).ok()
     }
 

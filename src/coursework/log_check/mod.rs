@@ -45,7 +45,7 @@ pub use summary::LogSummary;
 use checker::Checker;
 use diagnostic::NoteKind;
 use event::EventKind;
-use parse::EventReader;
+use parse::LogReader;
 
 /// Checks a log, and returns its event counts if no event breaks a rule.
 ///
@@ -57,7 +57,7 @@ use parse::EventReader;
 /// Returns the first violation, the first line that is not in the log format, or the I/O error
 /// that interrupted reading. Nothing after that point is read.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
-    let mut reader = EventReader::new(input);
+    let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);
     // A skipped event can hide a violation or fake one, so every outcome mentions it.
     match (outcome, reader.skipped_non_json_line_warning()) {
@@ -67,7 +67,7 @@ pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     }
 }
 
-fn check_events(reader: &mut EventReader<impl BufRead>) -> Result<LogSummary, LogError> {
+fn check_events(reader: &mut LogReader<impl BufRead>) -> Result<LogSummary, LogError> {
     let mut checker = match reader.next_event()? {
         Some((LogEvent::Cluster(cluster), line)) => Checker::new(&cluster, line)?,
         Some((_, line)) => {

@@ -13,7 +13,7 @@ use super::line::{LogLine, Span};
 const MAX_LINE_BYTES: usize = 256 << 20;
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
-pub(super) struct EventReader<R> {
+pub(super) struct LogReader<R> {
     input: R,
     buffer: Vec<u8>,
     line_number: usize,
@@ -21,7 +21,7 @@ pub(super) struct EventReader<R> {
     first_skipped_event: Option<usize>,
 }
 
-impl<R: BufRead> EventReader<R> {
+impl<R: BufRead> LogReader<R> {
     pub(super) fn new(input: R) -> Self {
         Self {
             input,
@@ -79,7 +79,10 @@ impl<R: BufRead> EventReader<R> {
 
 /// Explains why `line` is not an event.
 fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {
-    let kind = line.field_span("event").parse().unwrap_or(EventKind::Vote);
+    let kind = line
+        .field_span("event")
+        .parse_json()
+        .unwrap_or(EventKind::Vote);
     // Serde stops at the first problem, so a data error can hide a syntax error further on.
     let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
         Err(syntax_error) => invalid_json_error(line, &syntax_error),
@@ -121,16 +124,23 @@ fn invalid_event_error(line: &LogLine, error: &serde_json::Error) -> LogError {
 /// Describes the type of field `name`, if `value` does not have it.
 fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static str> {
     let (is_valid, expected) = match name {
-        "event" | "node" | "command" => (value.parse::<String>().is_some(), "a string"),
-        "ballot" => (value.parse::<LogBallot>().is_some(), "a pair of integers"),
-        "acceptors" => (value.parse::<Vec<String>>().is_some(), "a list of strings"),
+        "event" | "node" | "command" => (value.parse_json::<String>().is_some(), "a string"),
+        "ballot" => (
+            value.parse_json::<LogBallot>().is_some(),
+            "a pair of integers",
+        ),
+        "acceptors" => (
+            value.parse_json::<Vec<String>>().is_some(),
+            "a list of strings",
+        ),
         "accepted" => (
-            value.parse::<Vec<LogPValue>>().is_some(),
+            value.parse_json::<Vec<LogPValue>>().is_some(),
             "a list of [ballot, slot, command] triples",
         ),
-        "slot" | "from_slot" | "first_slot" | "phase1_quorum" | "phase2_quorum" => {
-            (value.parse::<LogSlot>().is_some(), "a non-negative integer")
-        }
+        "slot" | "from_slot" | "first_slot" | "phase1_quorum" | "phase2_quorum" => (
+            value.parse_json::<LogSlot>().is_some(),
+            "a non-negative integer",
+        ),
         _ => return None,
     };
     (!is_valid).then_some(expected)

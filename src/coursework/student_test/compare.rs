@@ -10,7 +10,7 @@ use crate::protocol::{
 };
 use crate::sim::process_override::{AcceptorReply, AcceptorRequest};
 
-use super::record::{AcceptorCallRecord, ChooseResult, RecordedStep, TestFailure};
+use super::record::{AcceptorCallRecord, ChooseCallRecord, RecordedStep, TestFailure};
 use super::report::{ReportLine, report_call};
 
 /// Compares `call`, which follows the steps `earlier`, with the paper's acceptor.
@@ -199,7 +199,7 @@ fn describe_needless_refusal(
 }
 
 /// Compares a call of `choose` with the paper's `pmax`.
-pub(super) fn compare_choose_with_pmax(pick: &ChooseResult) -> Vec<ReportLine> {
+pub(super) fn compare_choose_with_pmax(pick: &ChooseCallRecord) -> Vec<ReportLine> {
     let PValue {
         ballot,
         command,

@@ -13,7 +13,7 @@ use super::program::{
     AcceptorCall, ChooseCall, ProgramError, StudentProgram, StudentRole, TraceMode,
 };
 use super::record::{
-    AcceptorCallRecord, AcceptorRequestDelivery, ChooseResult, ExecutedSchedule, RecordedStep,
+    AcceptorCallRecord, AcceptorRequestDelivery, ChooseCallRecord, ExecutedSchedule, RecordedStep,
     TestFailure,
 };
 use super::schedule::{Event, EventKind, Schedule};
@@ -48,7 +48,7 @@ impl ProgramUnderTest<'_> {
         let mut first_object = 0;
         for run in runs {
             let acceptors = usize::from(run.schedule.acceptors);
-            if let Some(delivery) = run.advance_to_delivery()? {
+            if let Some(delivery) = run.advance_to_next_delivery()? {
                 calls.push(AcceptorCall {
                     object: first_object + usize::from(delivery.acceptor),
                     request: delivery.request,
@@ -83,7 +83,7 @@ impl ProgramUnderTest<'_> {
         let mut commands = self.program.call_choose(&calls)?.into_iter();
         for (run, adoption) in paused {
             let answered = adoption.calls.into_iter().zip(&mut commands);
-            let results = answered.map(|(call, (command, trace))| ChooseResult {
+            let results = answered.map(|(call, (command, trace))| ChooseCallRecord {
                 call,
                 command,
                 trace,
@@ -99,7 +99,7 @@ impl ProgramUnderTest<'_> {
 }
 
 /// A promise that will complete a majority, and the calls of `choose` that its leader then makes.
-struct Adoption {
+struct PendingAdoption {
     leader: LeaderId,
     promise: Envelope,
     calls: Vec<ChooseCall>,
@@ -135,7 +135,7 @@ impl<'a> Run<'a> {
     }
 
     /// Executes events until a p1a or p2a is about to arrive, or the run ends.
-    fn advance_to_delivery(&mut self) -> Result<Option<AcceptorRequestDelivery>, NotEnabled> {
+    fn advance_to_next_delivery(&mut self) -> Result<Option<AcceptorRequestDelivery>, NotEnabled> {
         while let Some(event) = self.remaining.split_off_first() {
             if let EventKind::Elect {
                 restart, proposals, ..
@@ -155,16 +155,16 @@ impl<'a> Run<'a> {
     }
 
     /// Executes events with the paper's acceptors until a leader needs `choose`, or the run ends.
-    fn advance_to_adoption(&mut self) -> Result<Option<Adoption>, NotEnabled> {
-        while let Some(delivery) = self.advance_to_delivery()? {
+    fn advance_to_adoption(&mut self) -> Result<Option<PendingAdoption>, NotEnabled> {
+        while let Some(delivery) = self.advance_to_next_delivery()? {
             let step = RecordedStep::Plain(Action::Deliver(delivery.envelope()));
             let Some(promise) = self.deliver(delivery, step)? else {
                 continue;
             };
             let leader = delivery.request.ballot().leader;
-            let calls = self.choose_calls_after(leader, &promise);
+            let calls = self.choose_calls_for_promise(leader, &promise);
             if !calls.is_empty() {
-                return Ok(Some(Adoption {
+                return Ok(Some(PendingAdoption {
                     leader,
                     promise,
                     calls,
@@ -208,7 +208,7 @@ impl<'a> Run<'a> {
                 })
             }
             EventKind::P2a { acceptor, slot } => {
-                let mut sent = self.history.commanders_in_slot(slot);
+                let mut sent = self.history.commander_counts_in_slot(slot);
                 let (&pvalue, _) = sent.find(|(pvalue, _)| pvalue.ballot == ballot)?;
                 Some(AcceptorRequestDelivery {
                     acceptor,
@@ -237,7 +237,7 @@ impl<'a> Run<'a> {
     }
 
     /// Returns a call for each slot that the scout reports on receiving `promise`.
-    fn choose_calls_after(&self, leader: LeaderId, promise: &Envelope) -> Vec<ChooseCall> {
+    fn choose_calls_for_promise(&self, leader: LeaderId, promise: &Envelope) -> Vec<ChooseCall> {
         let mut leader = self.leader_state(leader).clone();
         let mut effects = Effects::default();
         let ctx = self.world.context();
@@ -267,7 +267,7 @@ impl<'a> Run<'a> {
     }
 
     fn stop_if_agreement_is_violated(&mut self, vote: PValue) {
-        if !self.history.is_chosen(&vote) {
+        if !self.history.is_pvalue_chosen(&vote) {
             return;
         }
         let mut chosen = self.history.chosen_commands_in_slot(vote.slot);
@@ -292,7 +292,7 @@ impl<'a> Run<'a> {
         let stuck = proposed.find(|pvalue| {
             pvalue.ballot == ballot
                 && slots.contains(&pvalue.slot)
-                && !self.history.is_chosen(pvalue)
+                && !self.history.is_pvalue_chosen(pvalue)
         });
         stuck.map(TestFailure::NotChosen)
     }

@@ -53,7 +53,7 @@ pub(super) enum RecordedStep {
     ChooseCalls {
         leader: LeaderId,
         promise: Envelope,
-        results: Vec<ChooseResult>,
+        results: Vec<ChooseCallRecord>,
     },
 }
 
@@ -84,7 +84,8 @@ impl RecordedStep {
                 promise,
                 results,
             } => {
-                let pick = |pick: &ChooseResult| (pick.call.highest_pvalue().slot, pick.command);
+                let pick =
+                    |pick: &ChooseCallRecord| (pick.call.highest_pvalue().slot, pick.command);
                 world.deliver_overriding_pmax(*leader, promise, &results.iter().map(pick).collect())
             }
         }
@@ -123,7 +124,7 @@ impl AcceptorCallRecord {
 
 /// A call to `choose`, with its return value.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct ChooseResult {
+pub(super) struct ChooseCallRecord {
     pub(super) call: ChooseCall,
     pub(super) command: CommandId,
     pub(super) trace: CallTrace,

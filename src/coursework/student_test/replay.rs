@@ -73,7 +73,7 @@ fn describe_step(step: &Step) -> String {
 
 fn describe_delivery(step: &Step, Envelope { from, to, message }: &Envelope) -> String {
     let is_granted = (step.sent_messages()).any(|reply| reply.message.ballot() == message.ballot());
-    let is_chosen = |state: &State, pvalue| state.history().is_chosen(pvalue);
+    let is_chosen = |state: &State, pvalue| state.history().is_pvalue_chosen(pvalue);
     match message {
         Message::P1a { ballot } if is_granted => format!("{to} promises ballot {ballot}."),
         Message::P1a { ballot } => format!("{to} doesn't promise ballot {ballot}."),

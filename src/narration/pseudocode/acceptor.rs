@@ -3,7 +3,7 @@
 use crate::protocol::{AcceptorBranch, P2aRule};
 
 use super::listing::{header, line, listing};
-use super::trace::{BallotComparison, Trace};
+use super::trace::{BallotOperator, Trace};
 
 listing!(
     LISTING,
@@ -39,12 +39,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: AcceptorBranch) {
         }
         | AcceptorBranch::P1aReject { ballot, ballot_num } => {
             trace.record_lines(&[&ON_P1A, &SEND_P1B]);
-            trace.record_ballot_comparison(
-                &P1A_CHECK,
-                ballot,
-                BallotComparison::Greater,
-                ballot_num,
-            );
+            trace.record_ballot_comparison(&P1A_CHECK, ballot, BallotOperator::Greater, ballot_num);
         }
         AcceptorBranch::P2aAccept {
             pvalue,
@@ -52,8 +47,8 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: AcceptorBranch) {
         }
         | AcceptorBranch::P2aReject { pvalue, ballot_num } => {
             let relation = match trace.context.config.p2a {
-                P2aRule::Equal => BallotComparison::Equal,
-                P2aRule::AtLeast => BallotComparison::AtLeast,
+                P2aRule::Equal => BallotOperator::Equal,
+                P2aRule::AtLeast => BallotOperator::AtLeast,
             };
             trace.record_lines(&[&ON_P2A, &SEND_P2B]);
             trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, relation, ballot_num);

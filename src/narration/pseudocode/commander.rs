@@ -4,7 +4,7 @@ use crate::narration::notation::{LabelLength, pvalue_label};
 use crate::protocol::{Ballot, CommanderBranch, OnLowerP2b, Phase};
 
 use super::listing::{BUGS_LESSON, header, line, listing};
-use super::trace::{BallotComparison, Trace};
+use super::trace::{BallotOperator, Trace};
 
 // Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
 listing!(
@@ -46,7 +46,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: CommanderBranch) {
             trace.record_ballot_comparison(
                 &VOTE_CHECK,
                 ballot_num,
-                BallotComparison::Equal,
+                BallotOperator::Equal,
                 pvalue.ballot,
             );
             trace.record_quorum_condition(&QUORUM_CHECK, Phase::Two, count);
@@ -54,13 +54,13 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: CommanderBranch) {
         CommanderBranch::P2bQuorum { .. } => trace.record_lines(&[&SEND_DECISION]),
         CommanderBranch::P2bPreempted { pvalue, by, .. } => {
             trace.record_lines(&[&ON_P2B, &SEND_PREEMPTED]);
-            compare_rejection(trace, by, pvalue.ballot);
+            trace_rejection_checks(trace, by, pvalue.ballot);
         }
         CommanderBranch::P2bLower {
             pvalue, ballot_num, ..
         } => {
             trace.record_lines(&[&ON_P2B, &LOWER_P2B]);
-            compare_rejection(trace, ballot_num, pvalue.ballot);
+            trace_rejection_checks(trace, ballot_num, pvalue.ballot);
         }
         CommanderBranch::P2bWithoutCommander { pvalue } => {
             trace.record_with_values(&ON_P2B, format!("no commander for {}", label(pvalue)));
@@ -68,7 +68,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: CommanderBranch) {
     }
 }
 
-fn compare_rejection(trace: &mut Trace<'_>, ballot_num: Option<Ballot>, ballot: Ballot) {
-    trace.record_ballot_comparison(&VOTE_CHECK, ballot_num, BallotComparison::Equal, ballot);
-    trace.record_ballot_comparison(&HIGHER_CHECK, ballot_num, BallotComparison::Greater, ballot);
+fn trace_rejection_checks(trace: &mut Trace<'_>, ballot_num: Option<Ballot>, ballot: Ballot) {
+    trace.record_ballot_comparison(&VOTE_CHECK, ballot_num, BallotOperator::Equal, ballot);
+    trace.record_ballot_comparison(&HIGHER_CHECK, ballot_num, BallotOperator::Greater, ballot);
 }

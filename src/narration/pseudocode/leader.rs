@@ -4,7 +4,7 @@ use crate::protocol::{CommandId, LeaderBranch, OnPreempted, PValue};
 use crate::sim::format::{comma_separated, format_ballot_num};
 
 use super::listing::{header, line, listing};
-use super::trace::{BallotComparison, Trace};
+use super::trace::{BallotOperator, Trace};
 
 listing!(
     LISTING,
@@ -81,14 +81,14 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
         }
         LeaderBranch::Adopted { ballot } => {
             trace.record_lines(&[&ON_ADOPTED, &PMAX, &START_COMMANDERS, &ACTIVATE]);
-            trace.record_ballot_comparison(&ADOPTED_CHECK, ballot, BallotComparison::Equal, ballot);
+            trace.record_ballot_comparison(&ADOPTED_CHECK, ballot, BallotOperator::Equal, ballot);
         }
         LeaderBranch::AdoptedStale { ballot, ballot_num } => {
             trace.record_lines(&[&ON_ADOPTED]);
             trace.record_ballot_comparison(
                 &ADOPTED_CHECK,
                 ballot,
-                BallotComparison::Equal,
+                BallotOperator::Equal,
                 ballot_num,
             );
         }
@@ -106,7 +106,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             trace.record_ballot_comparison(
                 &PREEMPTED_CHECK,
                 by,
-                BallotComparison::Greater,
+                BallotOperator::Greater,
                 ballot_num,
             );
         }
@@ -115,7 +115,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: LeaderBranch) {
             trace.record_ballot_comparison(
                 &PREEMPTED_CHECK,
                 by,
-                BallotComparison::Greater,
+                BallotOperator::Greater,
                 ballot_num,
             );
         }

@@ -3,7 +3,7 @@
 use crate::protocol::{Phase, ScoutBranch};
 
 use super::listing::{BUGS_LESSON, header, line, listing};
-use super::trace::{BallotComparison, Trace};
+use super::trace::{BallotOperator, Trace};
 
 listing!(
     LISTING,
@@ -34,7 +34,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ScoutBranch) {
             trace.record_ballot_comparison(
                 &PROMISE_CHECK,
                 ballot_num,
-                BallotComparison::Equal,
+                BallotOperator::Equal,
                 ballot,
             );
             trace.record_quorum_condition(&QUORUM_CHECK, Phase::One, count);
@@ -42,8 +42,8 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ScoutBranch) {
         ScoutBranch::P1bQuorum => trace.record_lines(&[&SEND_ADOPTED]),
         ScoutBranch::P1bPreempted { ballot, by, .. } => {
             trace.record_lines(&[&ON_P1B, &SEND_PREEMPTED]);
-            trace.record_ballot_comparison(&PROMISE_CHECK, by, BallotComparison::Equal, ballot);
-            trace.record_ballot_comparison(&HIGHER_CHECK, by, BallotComparison::Greater, ballot);
+            trace.record_ballot_comparison(&PROMISE_CHECK, by, BallotOperator::Equal, ballot);
+            trace.record_ballot_comparison(&HIGHER_CHECK, by, BallotOperator::Greater, ballot);
         }
         ScoutBranch::P1bWithoutScout { ballot } => {
             trace.record_with_values(&ON_P1B, format!("no scout for {ballot}"));

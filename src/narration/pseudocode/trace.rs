@@ -30,7 +30,7 @@ impl fmt::Display for ValueAnnotation {
 
 /// A comparison of two ballots.
 #[derive(Clone, Copy)]
-pub(super) enum BallotComparison {
+pub(super) enum BallotOperator {
     Equal,
     Greater,
     AtLeast,
@@ -85,14 +85,14 @@ impl<'a> Trace<'a> {
         &mut self,
         line: &'static CodeLine,
         left: impl Into<Option<Ballot>>,
-        relation: BallotComparison,
+        relation: BallotOperator,
         right: impl Into<Option<Ballot>>,
     ) {
         let (left, right) = (left.into(), right.into());
         let (holds, symbol) = match relation {
-            BallotComparison::Equal => (left == right, '='),
-            BallotComparison::Greater => (left > right, '>'),
-            BallotComparison::AtLeast => (left >= right, '≥'),
+            BallotOperator::Equal => (left == right, '='),
+            BallotOperator::Greater => (left > right, '>'),
+            BallotOperator::AtLeast => (left >= right, '≥'),
         };
         let [left, right] = [left, right].map(format_ballot_num);
         self.record_condition(line, holds, format!("{left} {symbol} {right}"));

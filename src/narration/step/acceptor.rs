@@ -59,7 +59,7 @@ impl AcceptorStepNarrator<'_> {
             .state
     }
 
-    fn reported_votes(self) -> ReportedVotesSummary {
+    fn reported_votes_summary(self) -> ReportedVotesSummary {
         match self.step.sent_messages().next() {
             Some(reply) => ReportedVotesSummary::from_p1b(&reply.message),
             None => ReportedVotesSummary::None,
@@ -77,7 +77,7 @@ impl AcceptorStepNarrator<'_> {
 
     fn describe_ballot_adoption(self, ballot: Ballot) -> StepDescription {
         let Self { phrases, id, .. } = self;
-        let reported = self.reported_votes();
+        let reported = self.reported_votes_summary();
         let context = self.step.after.world.context();
         let is_binding = phrases.view.may_claim_promises_hold(context);
         let promise = self.promised_ballot_phrase(ballot);
@@ -108,7 +108,7 @@ impl AcceptorStepNarrator<'_> {
         StepDescription {
             text: phrases.notation_or_words(
                 format!("{id} has already adopted ballot {ballot} and sends another p1b."),
-                match self.reported_votes().format_plain_english(phrases) {
+                match self.reported_votes_summary().format_plain_english(phrases) {
                     Some(votes) => {
                         format!("{id} repeats its promise to {leader} and reports {votes}.")
                     }

@@ -40,7 +40,7 @@ fn describe_submission(
 ) -> StepDescription {
     let name = phrases.command_name(command);
     let replicas = phrases.process_list(step.after.world.cluster().replicas(), "the replicas");
-    let sends = if phrases.is_story_character(command) {
+    let sends = if phrases.is_command_story_character(command) {
         format!("{name} sends a request to {replicas}")
     } else {
         format!("{id} sends command {name} to {replicas}")
@@ -77,7 +77,7 @@ fn describe_response(
     StepDescription {
         text: phrases.notation_or_words(
             format!("{id} receives the response to {name}: {result}."),
-            if phrases.is_story_character(command) {
+            if phrases.is_command_story_character(command) {
                 format!("{name} gets the answer.")
             } else {
                 format!("{id} gets the answer to {name}: {result}.")

@@ -126,7 +126,7 @@ pub(super) fn describe_restart(
         Some(ballot) => format!(
             ". {} starts an election{}",
             ballot.leader,
-            phrases.format_with_ballot_suffix(ballot)
+            phrases.with_ballot_phrase(ballot)
         ),
         None => recovered_state_clause(phrases, step, machine),
     };

@@ -63,7 +63,7 @@ impl<'a> LeaderStepNarrator<'a> {
             LeaderBranch::SpawnScout { ballot } if is_timeout => self.describe_timeout(ballot),
             LeaderBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
             LeaderBranch::Adopted { ballot } => match self.newly_scouted_configuration() {
-                Some(next) => self.describe_scout_after_adoption(ballot, next),
+                Some(next) => self.describe_adoption_and_next_scout(ballot, next),
                 None => self.describe_becoming_active(ballot),
             },
             LeaderBranch::Pmax { .. } => return None,
@@ -193,7 +193,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_timeout(self, ballot: Ballot) -> StepDescription {
         let Self { phrases, id, .. } = self;
         let rival = monitored_leader_names(&self.step.before.world, id);
-        let with_ballot = phrases.format_with_ballot_suffix(ballot);
+        let with_ballot = phrases.with_ballot_phrase(ballot);
         let starts = format!("starts an election with ballot {ballot}");
         StepDescription {
             text: phrases.notation_or_words(

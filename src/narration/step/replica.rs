@@ -151,13 +151,13 @@ impl<'a> ReplicaStepNarrator<'a> {
     /// Returns `A for slot 1`, naming the slot even in the story, or `A and B for slots 1 and 2`.
     fn proposal_list(&self) -> String {
         match self.proposed[..] {
-            [_] => self.paired_proposal_list(),
+            [_] => self.proposals_with_slots_phrase(),
             _ => self.phrases.proposal_list(&self.proposed),
         }
     }
 
     /// Returns `A for slot 1 and B for slot 2`.
-    fn paired_proposal_list(&self) -> String {
+    fn proposals_with_slots_phrase(&self) -> String {
         let pair =
             |&(slot, command)| format!("{} for slot {slot}", self.phrases.command_name(command));
         join_with_and(self.proposed.iter().map(pair))
@@ -318,7 +318,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let are_people = self
             .performed
             .iter()
-            .all(|(_, command)| self.phrases.is_story_character(*command));
+            .all(|(_, command)| self.phrases.is_command_story_character(*command));
         let verb = self
             .phrases
             .notation_or_words("performs", if are_people { "serves" } else { "performs" });
@@ -339,7 +339,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         }
         let proposes = self.phrases.notation_or_words("proposes", "suggests");
         let StepDescription { text, summary } = description;
-        let lists = [self.paired_proposal_list(), self.proposal_list()];
+        let lists = [self.proposals_with_slots_phrase(), self.proposal_list()];
         let texts = lists.map(|list| format!("{text} It also {proposes} {list}."));
         let text = first_fitting_narration(texts);
         StepDescription { text, summary }

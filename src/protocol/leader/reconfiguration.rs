@@ -63,7 +63,7 @@ impl Leader {
             return;
         };
         let previous = known.latest_unadopted();
-        let new_slots = known.record_slot(ctx, configuration, slot);
+        let new_slots = known.record_configuration_through(ctx, configuration, slot);
         let is_new_configuration = known.latest_unadopted() != previous;
         if self.active {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
@@ -211,7 +211,7 @@ impl KnownConfigurations {
 
     /// Records that `slot` belongs to `configuration`, and with it all earlier slots from the start
     /// of that configuration. Returns those of them that were not known before.
-    fn record_slot(
+    fn record_configuration_through(
         &mut self,
         ctx: &ProtocolContext,
         configuration: Configuration,

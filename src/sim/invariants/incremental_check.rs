@@ -40,20 +40,22 @@ impl Transition<'_> {
             let slots = new.decisions.keys_changed_since(&old.decisions);
             scopes.extend(slots.copied().map(InvariantScope::Slot));
             let scope = InvariantScope::Replica(new.id);
-            if violations.has_any_in(scope) || !self.is_safe_replica_change(old, new) {
+            if violations.has_any_in_scope(scope) || !self.is_safe_replica_change(old, new) {
                 scopes.insert(scope);
             }
         }
         for (old, new) in zip(before.leaders(), after.leaders()) {
             let scope = InvariantScope::Leader(new.state.id);
-            if violations.has_any_in(scope) || !self.is_safe_leader_change(&old.state, &new.state) {
+            if violations.has_any_in_scope(scope)
+                || !self.is_safe_leader_change(&old.state, &new.state)
+            {
                 scopes.insert(scope);
             }
         }
         let acceptors = zip(before.acceptors(), after.acceptors());
         for (id, (old, new)) in zip(after.cluster().acceptors(), acceptors) {
             let scope = InvariantScope::Acceptor(id);
-            if violations.has_any_in(scope)
+            if violations.has_any_in_scope(scope)
                 || !self.is_safe_acceptor_change(id, &old.state, &new.state)
             {
                 scopes.insert(scope);

@@ -121,7 +121,7 @@ impl Monitor {
 
     /// Records that the run has left correct Paxos in a way that no step reveals.
     #[cfg(feature = "ui")]
-    pub(crate) fn record_deviation(&mut self) {
+    pub(crate) fn mark_deviated(&mut self) {
         self.has_deviated = true;
     }
 

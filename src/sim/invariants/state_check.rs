@@ -48,7 +48,7 @@ impl Violations {
         }
     }
 
-    pub(super) fn has_any_in(&self, scope: InvariantScope) -> bool {
+    pub(super) fn has_any_in_scope(&self, scope: InvariantScope) -> bool {
         self.0.values().any(|scopes| scopes.contains_key(&scope))
     }
 
@@ -122,7 +122,7 @@ impl<'a> InvariantCheck<'a> {
         replica: &Replica,
         earlier: &Replica,
     ) -> Vec<Violation> {
-        collect_violations([
+        flatten_violations([
             self.check_no_decision_gaps(replica, earlier),
             self.check_performed_in_order(replica, earlier),
         ])
@@ -136,7 +136,7 @@ impl<'a> InvariantCheck<'a> {
         commanders: impl Iterator<Item = &'b PValue>,
     ) -> Vec<Violation> {
         let ballots = scouts.chain(commanders.map(|pvalue| &pvalue.ballot));
-        collect_violations([
+        flatten_violations([
             self.check_leader_has_majority(leader.id),
             self.check_ballots_used_once(leader),
             check_no_ballot_ahead(leader, ballots.copied()),
@@ -155,15 +155,15 @@ impl<'a> InvariantCheck<'a> {
             false_p1b = false_p1b.or_else(|| self.check_p1b_is_truthful(id, message));
             false_p2b = false_p2b.or_else(|| self.check_p2b_is_truthful(id, message));
         }
-        collect_violations([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
+        flatten_violations([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
     }
 
     fn check_slot(&self, slot: Slot) -> Vec<Violation> {
         let chosen = &self.chosen_commands(slot);
-        collect_violations([
+        flatten_violations([
             self.check_same_decisions(slot),
             self.check_one_command_per_ballot(slot),
-            self.check_chosen_stays_chosen(slot, chosen),
+            self.check_no_vote_against_chosen(slot, chosen),
             self.check_one_commander_per_ballot(slot),
             self.check_leaders_keep_chosen(slot, chosen),
             self.check_decided_is_chosen(slot, chosen),
@@ -254,7 +254,7 @@ impl<'a> InvariantCheck<'a> {
         )?))
     }
 
-    fn check_chosen_stays_chosen(
+    fn check_no_vote_against_chosen(
         &self,
         slot: Slot,
         chosen: &[(CommandId, Ballot)],
@@ -274,14 +274,14 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_one_commander_per_ballot(&self, slot: Slot) -> Option<Violation> {
-        for (pvalue, count) in self.history.commanders_in_slot(slot) {
+        for (pvalue, count) in self.history.commander_counts_in_slot(slot) {
             if count > 1 {
                 return Some(Violation::RepeatedCommander(*pvalue));
             }
         }
         let started = self
             .history
-            .commanders_in_slot(slot)
+            .commander_counts_in_slot(slot)
             .map(|(pvalue, _)| pvalue);
         Some(Violation::TwoProposalsInBallot(
             first_pair_with_same_ballot(started)?,
@@ -294,7 +294,7 @@ impl<'a> InvariantCheck<'a> {
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
         for (chosen, ballot) in chosen {
-            for (started, _) in self.history.commanders_in_slot(slot) {
+            for (started, _) in self.history.commander_counts_in_slot(slot) {
                 if started.ballot > *ballot && started.command != *chosen {
                     return Some(Violation::ProposalAgainstChosen {
                         chosen: *chosen,
@@ -416,8 +416,8 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
-        for (lower, _) in self.history.commanders_in_slot(slot) {
-            for (higher, _) in self.history.commanders_in_slot(slot) {
+        for (lower, _) in self.history.commander_counts_in_slot(slot) {
+            for (higher, _) in self.history.commander_counts_in_slot(slot) {
                 if higher.ballot > lower.ballot
                     && higher.command != lower.command
                     && self.could_be_chosen(lower)
@@ -436,7 +436,7 @@ impl<'a> InvariantCheck<'a> {
     fn could_be_chosen(&self, pvalue: &PValue) -> bool {
         let voters = self.history.voters(pvalue);
         let context = self.world.context();
-        let configuration = self.history.configurations_of(pvalue.slot).next();
+        let configuration = self.history.configurations_for_slot(pvalue.slot).next();
         let acceptors = context.acceptors_of(configuration.unwrap_or_default());
         let possible_voters = acceptors.into_iter().filter(|&id| {
             voters.contains(id) || self.world.promised_ballot(id) <= Some(pvalue.ballot)
@@ -445,7 +445,7 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_one_configuration_per_slot(&self, slot: Slot) -> Option<Violation> {
-        let mut configurations = self.history.configurations_of(slot);
+        let mut configurations = self.history.configurations_for_slot(slot);
         let configurations = [configurations.next()?, configurations.next()?];
         Some(Violation::TwoConfigurations {
             slot,
@@ -454,7 +454,7 @@ impl<'a> InvariantCheck<'a> {
     }
 }
 
-fn collect_violations<const N: usize>(results: [Option<Violation>; N]) -> Vec<Violation> {
+fn flatten_violations<const N: usize>(results: [Option<Violation>; N]) -> Vec<Violation> {
     results.into_iter().flatten().collect()
 }
 

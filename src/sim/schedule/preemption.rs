@@ -91,7 +91,7 @@ impl TakeoverGoal {
         if rival.active && rival.ballot_num > self.ballot {
             return self.next_action_preempting_target(world);
         }
-        let step = find_local_delivery_action(world, self.rival)
+        let step = find_leader_internal_delivery(world, self.rival)
             .or_else(|| self.next_rival_scout_action(world));
         Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
     }
@@ -147,7 +147,7 @@ impl TakeoverGoal {
 
     /// Advances the rejection of the target, or returns `None` if it is preempted or cannot be.
     fn next_action_preempting_target(&self, world: &World) -> Option<Action> {
-        if let Some(delivery) = find_local_delivery_action(world, self.target) {
+        if let Some(delivery) = find_leader_internal_delivery(world, self.target) {
             return Some(delivery);
         }
         let target = world.leader_state(self.target);
@@ -227,7 +227,7 @@ fn next_round_trip_action(
 }
 
 /// Returns the delivery of an `adopted` or `preempted` message that waits inside `leader`.
-fn find_local_delivery_action(world: &World, leader: LeaderId) -> Option<Action> {
+fn find_leader_internal_delivery(world: &World, leader: LeaderId) -> Option<Action> {
     let local = world
         .network()
         .find_on_link(leader, leader, Message::is_leader_internal);

@@ -6,10 +6,10 @@ use crate::protocol::{ClientId, CommandId, LeaderId, Message, ReplicaId};
 use crate::sim::{Action, World};
 
 use super::retry::{
-    awaits_decision, highest_leading, leader_retry_action, reachable_peer_knows_next_decision,
-    replica_retry_action, viable_leaders,
+    action_to_unblock_replica, awaits_decision, highest_leading, leader_retry_action,
+    reachable_peer_knows_next_decision, viable_leaders,
 };
-use super::workload::{CommandSubmissionMode, clients_round_robin, command_to_retry, next_op};
+use super::workload::{CommandSubmissionMode, clients_in_turn_order, command_to_retry, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
 ///
@@ -26,7 +26,7 @@ pub(crate) fn recovery_action(
             .iter()
             .any(|&leader| can_leader_serve_client(world, leader, client))
     };
-    let mut clients = clients_round_robin(world)
+    let mut clients = clients_in_turn_order(world)
         .filter(|&client| is_served(client))
         .peekable();
     let next_client = clients.peek().copied();
@@ -37,7 +37,7 @@ pub(crate) fn recovery_action(
     if let Some((command, client)) = waiting {
         leaders.retain(|&leader| can_leader_serve_client(world, leader, client));
         let Some(leader) = highest_leading(world, leaders.iter().copied()) else {
-            return next_election_action(world, &leaders, pinger);
+            return next_action_toward_election(world, &leaders, pinger);
         };
         return leader_retry_action(world, leader)
             .or_else(|| command_retry_action(world, leader.id, client, command));
@@ -45,7 +45,7 @@ pub(crate) fn recovery_action(
     let repair = match highest_leading(world, leaders.iter().copied()) {
         Some(leader) => leader_retry_action(world, leader),
         None if is_before_first_election(world) => None,
-        None => next_election_action(world, &leaders, pinger),
+        None => next_action_toward_election(world, &leaders, pinger),
     };
     repair
         .or_else(|| replica_catch_up_action(world))
@@ -82,7 +82,7 @@ pub(crate) fn is_before_first_election(world: &World) -> bool {
 ///
 /// The first election needs no failure detector. Nor does one that the failure detector would
 /// never start, because the monitored leader answers pings although it is cut off from a quorum.
-fn next_election_action(
+fn next_action_toward_election(
     world: &World,
     candidates: &[LeaderId],
     pinger: Option<LeaderId>,
@@ -128,7 +128,7 @@ fn command_retry_action(
     if !is_proposing || replica.results.contains_key(&command) {
         return Some(Action::RetryRequest(client, command));
     }
-    replica_retry_action(world, replica)
+    action_to_unblock_replica(world, replica)
 }
 
 /// Makes a replica that missed a decision ask its peers for it.

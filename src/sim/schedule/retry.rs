@@ -64,7 +64,7 @@ fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
 }
 
 /// Returns the retry by which `replica` can learn the decision of its `slot_out`.
-pub(crate) fn replica_retry_action(world: &World, replica: &Replica) -> Option<Action> {
+pub(crate) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Option<Action> {
     if reachable_peer_knows_next_decision(world, replica) {
         return Some(Action::Resend(replica.id.into()));
     }

@@ -15,13 +15,13 @@ pub enum CommandSubmissionMode {
 /// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
 /// the clients in turn. Crashed clients are skipped; `None` means that no client is up.
 pub fn next_client_request(world: &World) -> Option<ClientRequest> {
-    let client = clients_round_robin(world).find(|&client| world.is_up(client.into()))?;
+    let client = clients_in_turn_order(world).find(|&client| world.is_up(client.into()))?;
     let op = next_op(world);
     Some(ClientRequest { client, op })
 }
 
 /// Returns all clients, starting with the one whose turn it is.
-pub(crate) fn clients_round_robin(world: &World) -> impl Iterator<Item = ClientId> + use<> {
+pub(crate) fn clients_in_turn_order(world: &World) -> impl Iterator<Item = ClientId> + use<> {
     let count = world.clients().len();
     let submitted = world.context().commands.len();
     (0..count).map(move |offset| ClientId(((submitted + offset) % count) as u8))

@@ -99,7 +99,7 @@ impl ArrivalQueue {
     }
 
     /// Returns the next arrival. A message to a crashed node or over a cut link is dropped.
-    pub(super) fn next_arrival(&self, world: &World) -> Option<(Duration, Action)> {
+    pub(super) fn next_delivery_or_drop(&self, world: &World) -> Option<(Duration, Action)> {
         let ((time, _), arrival) = self.queue.get_min()?;
         let envelope = arrival.envelope.clone();
         if arrival.is_lost || world.check_deliverable(&envelope).is_err() {

@@ -7,7 +7,7 @@ use imbl::OrdSet;
 
 use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::schedule::recovery_timers::is_before_first_election;
-use crate::sim::schedule::workload::{clients_round_robin, next_op};
+use crate::sim::schedule::workload::{clients_in_turn_order, next_op};
 use crate::sim::{Action, Envelope, Event, Machine, World};
 
 use super::arrival_queue::ArrivalQueue;
@@ -131,7 +131,7 @@ impl Clock {
         if let Some(action) = self.immediate_action(world) {
             return Some((self.now, action));
         }
-        let arrival = self.arrivals.next_arrival(world);
+        let arrival = self.arrivals.next_delivery_or_drop(world);
         let detection = self.detectors.next_ping_or_timeout(world, &self.settings);
         let events = arrival.into_iter().chain(detection);
         let event = events.min_by_key(|(time, _)| self.now.max(*time));
@@ -150,7 +150,7 @@ impl Clock {
             return Some(Action::StartElection(leader));
         }
         let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
-        let client = clients_round_robin(world).find(|&client| is_ready(client.into()))?;
+        let client = clients_in_turn_order(world).find(|&client| is_ready(client.into()))?;
         Some(Action::Request(client, next_op(world)))
     }
 

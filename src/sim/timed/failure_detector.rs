@@ -163,7 +163,7 @@ impl FailureDetectors {
                 }
             }
             HandlerBranch::Leader(LeaderBranch::Preempted { .. })
-                if is_aimd && !self.has_rival(leader) =>
+                if is_aimd && !self.is_watching_rival(leader) =>
             {
                 let limit = settings.timeout * MAX_AIMD_FACTOR;
                 self.timeouts.insert(leader, limit.min(timeout * 2));
@@ -181,7 +181,7 @@ impl FailureDetectors {
         }
     }
 
-    fn has_rival(&self, leader: LeaderId) -> bool {
+    fn is_watching_rival(&self, leader: LeaderId) -> bool {
         self.watches
             .get(&leader)
             .is_some_and(|watch| watch.rival.is_some())

@@ -5,7 +5,9 @@ use std::time::Duration;
 use imbl::OrdMap;
 
 use crate::protocol::{Ballot, ClientId, CommandId, PValue, ProcessId, Slot};
-use crate::sim::schedule::retry::{awaits_decision, leader_retry_action, replica_retry_action};
+use crate::sim::schedule::retry::{
+    action_to_unblock_replica, awaits_decision, leader_retry_action,
+};
 use crate::sim::schedule::workload::{command_to_retry, next_op};
 use crate::sim::{Action, World};
 
@@ -103,7 +105,7 @@ pub(super) fn action_on_timeout(world: &World, process: ProcessId) -> Action {
             Some(command) => Action::RetryRequest(client, command),
             None => Action::Request(client, next_op(world)),
         }),
-        ProcessId::Replica(id) => replica_retry_action(world, world.replica_state(id)),
+        ProcessId::Replica(id) => action_to_unblock_replica(world, world.replica_state(id)),
         ProcessId::Leader(id) => leader_retry_action(world, world.leader_state(id)),
         ProcessId::Acceptor(_) => None,
     };

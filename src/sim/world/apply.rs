@@ -185,7 +185,7 @@ impl World {
     fn wipe_disk_and_restart(&mut self, machine: Machine) -> ApplyResult {
         self.require_whole_machine(machine)?;
         let acceptor = machine
-            .acceptor()
+            .hosted_acceptor()
             .ok_or(NotEnabled::NotAnAcceptor(machine))?;
         self.acceptors[usize::from(acceptor)].state = Arc::default();
         self.restart(machine)

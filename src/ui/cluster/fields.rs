@@ -101,7 +101,7 @@ fn fit_newest_entries(
     max_rows: u16,
 ) -> Option<Vec<Line<'static>>> {
     let room = usize::from(width) * usize::from(max_rows);
-    let min_skipped = field.values.len() - max_fitting_entries(field, room);
+    let min_skipped = field.values.len() - fitting_entries_upper_bound(field, room);
     let max_skipped = field.values.len().saturating_sub(1);
     for skipped in min_skipped..=max_skipped {
         for (spacing, count) in LIST_FORMATS {
@@ -118,7 +118,7 @@ fn fit_newest_entries(
 
 /// Returns an upper bound on how many of the newest entries fit in `room` cells. Laying out entries
 /// is slow, so longer lists are not tried.
-fn max_fitting_entries(field: &VisibleField, room: usize) -> usize {
+fn fitting_entries_upper_bound(field: &VisibleField, room: usize) -> usize {
     let mut used = 0;
     for (count, (value, _)) in field.values.iter().rev().enumerate() {
         used += usize::from(display_width(&remove_spaces_after_commas(value))) + ",".len();

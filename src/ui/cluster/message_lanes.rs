@@ -16,7 +16,7 @@ use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::ClickAreas;
 
-use super::layout::{ClusterLayout, NodeArea};
+use super::layout::{ClusterLayout, NodeBoxAndLane};
 use super::message_labels::{ArrowSymbols, message_label};
 use super::message_wires::Wires;
 
@@ -70,7 +70,7 @@ pub(super) fn draw_message_lanes(
         }
     }
     for (area, envelope) in lanes.labels {
-        lanes.wires.hide_wires_crossing(area);
+        lanes.wires.add_obstacle(area);
         clicks.push((area, ClickTarget::Message(envelope)));
     }
     (lanes.wires, overflow)
@@ -89,7 +89,7 @@ impl MessageLanePainter<'_> {
     fn draw_message(
         &mut self,
         message: &MessageView,
-        lower: &NodeArea,
+        lower: &NodeBoxAndLane,
         nearest: ProcessId,
         row: Rect,
         buf: &mut Buffer,
@@ -117,7 +117,7 @@ impl MessageLanePainter<'_> {
     fn free_row_below_upper_endpoint(
         &self,
         message: &MessageView,
-        lower: &NodeArea,
+        lower: &NodeBoxAndLane,
     ) -> Option<(ProcessId, Rect)> {
         let upper = endpoint_box_above_lane(self.layout, &message.envelope, lower)?;
         // Above an acceptor, a label would seem to belong to that acceptor.
@@ -153,8 +153,8 @@ fn lower_endpoint(layout: &ClusterLayout, envelope: &Envelope) -> Option<Process
 fn endpoint_box_above_lane<'a>(
     layout: &'a ClusterLayout,
     envelope: &Envelope,
-    anchor: &NodeArea,
-) -> Option<&'a NodeArea> {
+    anchor: &NodeBoxAndLane,
+) -> Option<&'a NodeBoxAndLane> {
     let ends = [envelope.from, envelope.to].into_iter();
     ends.filter_map(|end| layout.node_area(end))
         .find(|node| node.frame.bottom() == anchor.lane.y)

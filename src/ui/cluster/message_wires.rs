@@ -41,7 +41,7 @@ impl Wires {
     }
 
     /// Removes any wire that would cross `label`.
-    pub(super) fn hide_wires_crossing(&mut self, label: Rect) {
+    pub(super) fn add_obstacle(&mut self, label: Rect) {
         self.obstacles.push(label);
     }
 
@@ -58,8 +58,8 @@ impl Wires {
             }
             for cells in path.windows(3).take(length) {
                 let sides = junctions.entry((cells[1].x, cells[1].y)).or_default();
-                *sides |= side_facing_neighbor(cells[1], cells[0])
-                    | side_facing_neighbor(cells[1], cells[2]);
+                *sides |= cell_side_facing_neighbor(cells[1], cells[0])
+                    | cell_side_facing_neighbor(cells[1], cells[2]);
             }
         }
         for (position, sides) in junctions {
@@ -75,7 +75,7 @@ impl Wires {
     }
 }
 
-const fn side_facing_neighbor(cell: Position, neighbor: Position) -> Borders {
+const fn cell_side_facing_neighbor(cell: Position, neighbor: Position) -> Borders {
     if neighbor.x < cell.x {
         Borders::LEFT
     } else if neighbor.x > cell.x {

@@ -165,7 +165,7 @@ impl NodeBox<'_> {
     fn crashed_contents(&self, area: Rect) -> NodeBoxText {
         let fields = self.visible_fields(area).into_iter();
         let (on_disk, lost): (Vec<_>, Vec<_>) =
-            fields.partition(|field| self.model.is_on_disk(self.process, field.field));
+            fields.partition(|field| self.model.is_field_on_disk(self.process, field.field));
         let lost: Vec<&str> = lost.iter().map(|field| field.label).collect();
         let needed_rows = on_disk.len() as u16 + u16::from(!lost.is_empty());
         let mut spare_rows = area.height.saturating_sub(needed_rows);
@@ -218,7 +218,7 @@ impl NodeBox<'_> {
             spare_rows -= lines.len() as u16 - 1;
             let text_width = width.saturating_sub(display_width(DISK_TAG));
             if self.shows_disk_tags
-                && self.model.is_on_disk(self.process, field.field)
+                && self.model.is_field_on_disk(self.process, field.field)
                 && lines[0].width() <= text_width.into()
             {
                 pad_to_width(&mut lines[0], text_width);

@@ -63,7 +63,7 @@ impl TableBorder {
 
 /// How much a table says about each node.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum CellFormat {
+enum TableDensity {
     /// Column titles, and badges in words.
     Wide,
     /// A single heading, and badges as symbols. A field may take the room of a missing message.
@@ -72,7 +72,7 @@ enum CellFormat {
 
 /// The arrangement that all tables share.
 #[derive(Clone, Copy)]
-struct SharedTableStyle {
+struct TableArrangement {
     nodes_per_line: u16,
     border: TableBorder,
 }
@@ -85,7 +85,7 @@ struct RoleTable<'a> {
 
 /// Returns the height of the tables with one node per line.
 pub(in crate::ui) fn tables_height(model: &RunViewModel<'_>, border: TableBorder) -> u16 {
-    SharedTableStyle {
+    TableArrangement {
         nodes_per_line: 1,
         border,
     }
@@ -99,7 +99,7 @@ pub(super) fn draw(
     clicks: &mut ClickAreas,
 ) {
     let tables = role_tables(model);
-    let arrangement = SharedTableStyle::best_fit(&tables, area);
+    let arrangement = TableArrangement::best_fit(&tables, area);
     let heights = tables
         .iter()
         .map(|table| Constraint::Max(arrangement.table_height(table)));
@@ -110,7 +110,10 @@ pub(super) fn draw(
 }
 
 fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
-    let (visible, sides) = (model.visible_processes(), model.partition_sides());
+    let (visible, sides) = (
+        model.visible_non_client_processes(),
+        model.partition_sides(),
+    );
     let mut tables = Vec::new();
     for role in Role::ALL {
         let is_listed = |process: &&ProcessId| {
@@ -133,7 +136,7 @@ fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
     tables
 }
 
-impl SharedTableStyle {
+impl TableArrangement {
     /// Returns the most spacious arrangement that fits in `area`, or else the densest.
     fn best_fit(tables: &[RoleTable<'_>], area: Rect) -> Self {
         let bordered = Self {
@@ -180,12 +183,12 @@ impl RoleTable<'_> {
 
     fn draw(
         &self,
-        arrangement: SharedTableStyle,
+        arrangement: TableArrangement,
         area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
     ) {
-        let SharedTableStyle {
+        let TableArrangement {
             nodes_per_line,
             border,
         } = arrangement;
@@ -203,11 +206,11 @@ impl RoleTable<'_> {
             for cell in cells.iter() {
                 self.draw_column_titles(nth_row(*cell, 0), buf);
             }
-            CellFormat::Wide
+            TableDensity::Wide
         } else {
             let heading = heading_line(&self.narrow_heading_text(capacity), area.width);
             heading.render(nth_row(area, 0), buf);
-            CellFormat::Narrow
+            TableDensity::Narrow
         };
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
@@ -241,7 +244,7 @@ impl RoleTable<'_> {
         let titles = [title, first.name(), second.name(), "in flight"];
         for (title, cell) in titles
             .into_iter()
-            .zip(self.column_areas(CellFormat::Wide, row))
+            .zip(self.column_areas(TableDensity::Wide, row))
         {
             // The space before a title goes in the gap between the columns.
             let area = cell.union(cell - Offset::new(1, 0));
@@ -250,12 +253,12 @@ impl RoleTable<'_> {
     }
 
     /// Splits a line into the name, the two fields and the messages.
-    fn column_areas(&self, format: CellFormat, cell: Rect) -> [Rect; 4] {
+    fn column_areas(&self, format: TableDensity, cell: Rect) -> [Rect; 4] {
         use Constraint::{Fill, Length};
         let widths = match (format, self.role) {
-            (CellFormat::Wide, _) => [Length(13), Length(11), Fill(4), Fill(5)],
-            (CellFormat::Narrow, Role::Replica) => [Length(5), Length(7), Fill(1), Length(14)],
-            (CellFormat::Narrow, _) => [Length(5), Length(5), Fill(1), Length(14)],
+            (TableDensity::Wide, _) => [Length(13), Length(11), Fill(4), Fill(5)],
+            (TableDensity::Narrow, Role::Replica) => [Length(5), Length(7), Fill(1), Length(14)],
+            (TableDensity::Narrow, _) => [Length(5), Length(5), Fill(1), Length(14)],
         };
         Layout::horizontal(widths).spacing(1).areas(cell)
     }
@@ -263,7 +266,7 @@ impl RoleTable<'_> {
     fn draw_node(
         &self,
         process: ProcessId,
-        format: CellFormat,
+        format: TableDensity,
         cell: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
@@ -273,7 +276,7 @@ impl RoleTable<'_> {
             self.column_areas(format, cell);
         if let Some(message) = draw_most_relevant_message(model, process, message_area, buf) {
             clicks.push((message_area, ClickTarget::Message(message)));
-        } else if format == CellFormat::Narrow {
+        } else if format == TableDensity::Narrow {
             second_area = second_area.union(message_area);
         }
         let badge = model.status_badge(process);
@@ -281,8 +284,8 @@ impl RoleTable<'_> {
         if let Some(badge) = badge {
             let span = badge_span(badge, process);
             match format {
-                CellFormat::Wide => name.extend([Span::raw(" "), span]),
-                CellFormat::Narrow => name.push_span(span.content(badge_symbol(badge))),
+                TableDensity::Wide => name.extend([Span::raw(" "), span]),
+                TableDensity::Narrow => name.push_span(span.content(badge_symbol(badge))),
             }
         }
         name.render(name_area, buf);
@@ -294,7 +297,7 @@ impl RoleTable<'_> {
             let Some(field) = fields.iter().find(|field| field.field == wanted) else {
                 continue;
             };
-            if badge == Some(NodeBadge::Crashed) && !model.is_on_disk(process, wanted) {
+            if badge == Some(NodeBadge::Crashed) && !model.is_field_on_disk(process, wanted) {
                 Line::styled("lost", FAULT).render(area, buf);
             } else {
                 field_value_line(model, field, area.width).render(area, buf);

@@ -55,7 +55,7 @@ pub(super) fn draw_overlay(
 pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Help(_) | Overlay::Text { .. } => true,
-        Overlay::Picker(picker) => picker.entries().iter().any(PickerEntry::is_folder),
+        Overlay::Picker(picker) => picker.all_entries().iter().any(PickerEntry::is_folder),
         _ => false,
     }
 }
@@ -63,7 +63,7 @@ pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
 /// Returns `true` if the entries of `picker` are too long for the side column.
 pub(super) fn picker_needs_full_width(picker: &Picker) -> bool {
     let mut entries = picker
-        .entries()
+        .all_entries()
         .iter()
         .filter(|entry| !entry.detail.is_empty());
     entries.any(|entry| display_width(&entry.label) > MAX_SIDE_COLUMN_LABEL_WIDTH)
@@ -72,7 +72,11 @@ pub(super) fn picker_needs_full_width(picker: &Picker) -> bool {
 fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let list = picker_list(picker);
     let detail = picker.selected_entry().map_or("", |entry| &entry.detail);
-    if picker.entries().iter().all(|entry| entry.detail.is_empty()) {
+    if picker
+        .all_entries()
+        .iter()
+        .all(|entry| entry.detail.is_empty())
+    {
         list.render(area, buf, clicks);
         return;
     }
@@ -135,7 +139,7 @@ fn picker_list(picker: &Picker) -> GroupedList {
             },
             ..ListRow::new(index, picker_row_label(picker, entry), entry.status.clone())
         });
-    let title = match picker.filter_outcome() {
+    let title = match picker.filter_match_quality() {
         FilterMatchQuality::Unfiltered | FilterMatchQuality::Matches => &picker.title,
         FilterMatchQuality::PartialMatches => "Only one of the two words matches",
         FilterMatchQuality::NoMatch => "No match. Try one keyword, or browse",

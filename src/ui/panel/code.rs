@@ -6,7 +6,9 @@ use crate::app::RunViewModel;
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::narration::pseudocode::{ExecutedLine, executed_lines};
 use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{display_width, heading_line, pad_to_width, truncate, wrap_with_indent};
+use crate::ui::text::{
+    display_width, heading_line, pad_to_width, truncate, wrap_with_hanging_indent,
+};
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 /// Column at which values start, if they fit beside the code.
@@ -27,7 +29,7 @@ pub(super) fn executed_code_lines(model: &RunViewModel<'_>, width: u16) -> Vec<L
 }
 
 /// Returns the lines that just ran, followed by the pseudocode of every role.
-pub(super) fn executed_and_full_code_lines(
+pub(super) fn executed_then_full_code_lines(
     model: &RunViewModel<'_>,
     width: u16,
 ) -> Vec<Line<'static>> {
@@ -48,7 +50,7 @@ fn annotated_code_rows(
     width: u16,
 ) -> Vec<Line<'static>> {
     let style = if line.is_header { BOLD } else { PLAIN };
-    let rows = wrap_with_indent(line.text, width, CONTINUATION_INDENT).into_iter();
+    let rows = wrap_with_hanging_indent(line.text, width, CONTINUATION_INDENT).into_iter();
     let mut rows: Vec<Line<'static>> = rows.map(|row| Span::styled(row, style).into()).collect();
     let values: Vec<String> = line
         .annotations

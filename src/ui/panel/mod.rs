@@ -51,7 +51,7 @@ impl<'a> TabbedPanel<'a> {
             model,
             tab,
             size,
-            inspected: app.panel().inspected,
+            inspected: app.panel_state().inspected,
         }
     }
 
@@ -72,7 +72,7 @@ impl<'a> TabbedPanel<'a> {
                 None => costs::cost_table_lines(model, height),
             },
             PanelTab::Code if self.size == PanelSize::Maximized => {
-                code::executed_and_full_code_lines(model, width)
+                code::executed_then_full_code_lines(model, width)
             }
             PanelTab::Code => code::executed_code_lines(model, width),
             PanelTab::State => state::state_tab_lines(model, self.inspected, width),

@@ -7,7 +7,7 @@ use crate::narration::with_command_names;
 use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::{FieldValue, Invariant, process_fields};
 use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{heading_line, wrap_with_indent};
+use crate::ui::text::{heading_line, wrap_with_hanging_indent};
 use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// Maximum number of list entries shown. The newest are kept.
@@ -25,12 +25,12 @@ pub(super) fn state_tab_lines(
         .and_then(|action| action.involved_processes().next());
     let inspected = inspected.filter(|process| world.cluster().contains(*process));
     let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
-    let wrap = |text: &str| wrap_with_indent(text, width, "  ");
+    let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
 
     let mut lines = vec![heading_line(&format!("{process} ([i] select node)"), width)];
     for (field, value) in process_fields(world, process) {
         let value = format_abbreviated_value(with_command_names(&model.view, value));
-        let tag = if model.is_on_disk(process, field) {
+        let tag = if model.is_field_on_disk(process, field) {
             " (disk)"
         } else {
             ""

@@ -52,7 +52,7 @@ impl FreePlay {
         &self.run.tree
     }
 
-    pub(in crate::app::screen) const fn is_playing(&self) -> bool {
+    pub(in crate::app::screen) const fn is_autoplaying(&self) -> bool {
         self.autoplay.is_playing
     }
 
@@ -95,7 +95,7 @@ impl FreePlay {
 
     pub(super) fn run_scene(&self) -> RunScene<'_> {
         let presentation = PresentationMode::Interactive {
-            shows_digits: !self.is_playing(),
+            shows_digits: !self.is_autoplaying(),
             spoiler_level: SpoilerLevel::All,
             now: self.virtual_time(),
         };
@@ -155,7 +155,7 @@ impl FreePlay {
         match event {
             ScreenEvent::GoTo(JumpDestination::Previous) => {
                 self.scheduler.undo(&mut self.run.tree);
-                self.plan_next_step();
+                self.replan_next_step();
             }
             ScreenEvent::GoTo(destination) => self.change_run(|run| run.go_to(destination))?,
             ScreenEvent::Inject(injection) => return self.inject(&injection),
@@ -171,7 +171,7 @@ impl FreePlay {
 
     /// Lets `elapsed` pass, and takes the autoplay steps that are due.
     pub(in crate::app::screen) fn tick_autoplay(&mut self, elapsed: Duration) -> UpdateResult {
-        if !self.is_playing() {
+        if !self.is_autoplaying() {
             return Ok(None);
         }
         self.autoplay.add_elapsed_time(elapsed);
@@ -272,7 +272,7 @@ impl FreePlay {
 
     /// Applies `action`. The planned action happens when it is due, and any other happens now.
     fn take_step(&mut self, action: &Action) -> UpdateResult {
-        let time = if self.scheduler.is_planned(action) {
+        let time = if self.scheduler.is_next_in_plan(action) {
             Some(self.scheduler.due_time())
         } else {
             self.virtual_time()
@@ -319,11 +319,11 @@ impl FreePlay {
     /// Applies `change` to the run, and plans the next step from wherever that leads.
     pub(super) fn change_run<T>(&mut self, change: impl FnOnce(&mut InteractiveRun) -> T) -> T {
         let result = change(&mut self.run);
-        self.plan_next_step();
+        self.replan_next_step();
         result
     }
 
-    fn plan_next_step(&mut self) {
+    fn replan_next_step(&mut self) {
         self.scheduler.replan(&self.run.tree);
         self.autoplay.waited = Duration::ZERO;
         if let Some(action) = self.scheduler.next_action() {

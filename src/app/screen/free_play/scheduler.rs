@@ -91,7 +91,7 @@ impl Scheduler {
         self.plan.due
     }
 
-    pub(super) fn is_planned(&self, action: &Action) -> bool {
+    pub(super) fn is_next_in_plan(&self, action: &Action) -> bool {
         self.plan.actions.front() == Some(action)
     }
 

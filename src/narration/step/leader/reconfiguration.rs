@@ -39,7 +39,7 @@ impl LeaderStepNarrator<'_> {
         }
     }
 
-    pub(super) fn describe_scout_after_adoption(
+    pub(super) fn describe_adoption_and_next_scout(
         self,
         ballot: Ballot,
         configuration: Configuration,
