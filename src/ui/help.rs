@@ -89,7 +89,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("crash A2", "Crash a node. `restart A2` starts it again."),
     ("partition L0 A0 | L1 A1", "Cut the links between groups. `heal` restores them."),
     ("resend L0", "Send unanswered requests again."),
-    ("ping L1", "Ping the rival. timeout L1 gives up on it."),
+    ("ping L1", "Ping the rival. `timeout L1` gives up on it."),
     ("reconfigure A0 A1 A3", "Change the acceptors. Add a standby with [o]."),
     ("save run.ron", "Write the run to a file."),
     ("name My run", "Give the run a title."),

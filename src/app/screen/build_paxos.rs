@@ -281,7 +281,7 @@ impl BuildPaxosScreen {
             }
             BuildPaxosScreenState::Repairing(_) => self.cycle_rule_variant(CycleDirection::Next),
             BuildPaxosScreenState::PredictOutcome => {
-                self.stage = BuildPaxosScreenState::SpotMistake
+                self.stage = BuildPaxosScreenState::SpotMistake;
             }
             BuildPaxosScreenState::SpotMistake => self.stage = BuildPaxosScreenState::Revealed,
             BuildPaxosScreenState::Revealed => {
@@ -299,10 +299,10 @@ impl BuildPaxosScreen {
     fn go_back_in_repair_or_quiz(&mut self) {
         match self.stage {
             BuildPaxosScreenState::Repairing(_) => {
-                self.cycle_rule_variant(CycleDirection::Previous)
+                self.cycle_rule_variant(CycleDirection::Previous);
             }
             BuildPaxosScreenState::SpotMistake => {
-                self.stage = BuildPaxosScreenState::PredictOutcome
+                self.stage = BuildPaxosScreenState::PredictOutcome;
             }
             BuildPaxosScreenState::Revealed if !self.shows_solution() => {
                 self.stage = BuildPaxosScreenState::SpotMistake;

@@ -35,7 +35,7 @@ impl LeaderStepNarrator<'_> {
                 exits,
                 ..
             } => {
-                let cause = self.lower_ballot_clause(from, pvalue.ballot);
+                let cause = self.not_yet_adopted_reason(from, pvalue.ballot);
                 if exits {
                     self.describe_commander_exit(pvalue, &cause)
                 } else {
@@ -125,7 +125,7 @@ impl LeaderStepNarrator<'_> {
     }
 
     /// Returns the reason why `acceptor`, which is at a lower ballot, rejects `ballot`.
-    fn lower_ballot_clause(self, acceptor: AcceptorId, ballot: Ballot) -> String {
+    fn not_yet_adopted_reason(self, acceptor: AcceptorId, ballot: Ballot) -> String {
         self.phrases.notation_or_words(
             format!("{acceptor} had not adopted ballot {ballot}"),
             format!("{acceptor} had not promised yet"),
