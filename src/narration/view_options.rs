@@ -141,8 +141,8 @@ impl ViewOptions {
             || ProcessGroup::of_process(process).is_some_and(for_group)
     }
 
-    /// Returns `true` if `process` is displayed. A replica, leader or acceptor needs a visible
-    /// field.
+    /// Returns `true` if `process` is displayed. A replica, leader or acceptor is displayed only if
+    /// one of its fields is.
     pub fn shows_process(&self, process: ProcessId) -> bool {
         let Some(group) = ProcessGroup::of_process(process) else {
             return self.shows_concept(HideableConcept::Clients);

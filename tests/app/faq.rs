@@ -181,7 +181,7 @@ fn answer_without_text_opens_and_closes_at_either_end() {
 }
 
 #[test]
-fn answer_that_asks_a_question_gives_feedback_before_it_closes() {
+fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
     let mut session = open_custom_answer(
         r#"kind: Question(
             ask: "Are they striped?",

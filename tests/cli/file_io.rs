@@ -132,7 +132,7 @@ fn exit_code_is_kept_when_stdout_closes_early() {
 }
 
 #[test]
-fn scenario_opens_up_to_its_first_invalid_action() {
+fn loading_a_scenario_stops_at_the_first_invalid_action() {
     let dir = populated_dir();
     let run = "Scenario(format: 1, actions: [\"elect L0\", \"deliver L0>A0\", \"deliver L1>A0\", \"crash A2\"])";
     fs::write(dir.path().join("run.ron"), run).unwrap();

@@ -127,7 +127,7 @@ impl App {
         self.effects.push(Effect::Save(Box::new(document)));
     }
 
-    /// Returns a document for `run` in a file of its own.
+    /// Creates a document that saves `run` to a new file.
     pub(super) fn new_run_document(&mut self, run: Scenario) -> Document {
         self.run_file_count += 1;
         let stem = format!("{}-{}", self.settings.window_id, self.run_file_count);

@@ -9,7 +9,7 @@ use super::trace::{BallotOperator, Trace};
 // Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
 listing!(
     LISTING,
-    Some("Commander (we add the last line)"),
+    Some("Commander (the last line is not in the paper)"),
     SEND_P2A = header("commander(b, s, c): send p2a(b, s, c) to all")
         .with_lesson_page("proposals", "The commander"),
     ON_P2B = header("on p2b(b', s, to b) from a:"),

@@ -226,7 +226,7 @@ fn next_round_trip_action(
     }
 }
 
-/// Returns the delivery of an `adopted` or `preempted` message that waits inside `leader`.
+/// Returns an action that delivers a pending `adopted` or `preempted` message to `leader`.
 fn find_leader_internal_delivery(world: &World, leader: LeaderId) -> Option<Action> {
     let local = world
         .network()
