@@ -155,7 +155,7 @@ impl App {
                 let demo = DemoScreen::new(&found.title, found.run, found.view, found.conclusion);
                 Ok(Some(AppEvent::OpenScreen(demo.into())))
             }
-            AppEvent::ApplyOptions(options) => self.apply_options(&options),
+            AppEvent::ApplyOptions(options) => self.apply_options_menu(&options),
             AppEvent::SaveRunAs(path) => {
                 if let Some(scenario) = self.top_screen().to_scenario() {
                     let contents = scenario.to_ron();
@@ -274,7 +274,7 @@ impl App {
     }
 
     /// Applies `options` to the free play on top. A different cluster starts a new sandbox.
-    fn apply_options(&mut self, options: &OptionsMenuValues) -> UpdateResult {
+    fn apply_options_menu(&mut self, options: &OptionsMenuValues) -> UpdateResult {
         self.preferences = options.preferences;
         let play = self.top_screen_mut().free_play_mut();
         let play = play.ok_or(InputError::UnsupportedEvent)?;

@@ -53,7 +53,7 @@ enum AnswerOutcome {
 
 impl AnswerRecord {
     /// Returns whether the answer was correct, or `None` if it doesn't count toward a mock exam.
-    fn mock_exam_correctness(&self) -> Option<bool> {
+    fn was_correct_in_mock_exam(&self) -> Option<bool> {
         let counts = self.is_in_mock_exam && self.outcome != AnswerOutcome::Skipped;
         counts.then_some(matches!(self.outcome, AnswerOutcome::Correct(_)))
     }
@@ -170,7 +170,7 @@ impl PracticeHistory {
 
     /// Returns the number of correct answers if the last answer completed a mock exam.
     pub fn just_finished_exam_score(&self) -> Option<usize> {
-        let last_counts = self.answers.last()?.mock_exam_correctness().is_some();
+        let last_counts = self.answers.last()?.was_correct_in_mock_exam().is_some();
         if !last_counts
             || !self
                 .mock_answer_correctness()
@@ -186,7 +186,7 @@ impl PracticeHistory {
     fn mock_answer_correctness(&self) -> Vec<bool> {
         self.answers
             .iter()
-            .filter_map(AnswerRecord::mock_exam_correctness)
+            .filter_map(AnswerRecord::was_correct_in_mock_exam)
             .collect()
     }
 
