@@ -4,7 +4,7 @@
 //! try to reach that state anyway. They may use faults that the search did not try.
 
 use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
-use paxoscope::protocol::{Bug, CommandId, Slot};
+use paxoscope::protocol::{Bug, CommandId, MessageKind, ProcessId, Slot};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ActionKind, Machine, State, World};
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_ron};
@@ -158,13 +158,13 @@ fn random_action(
 
 /// Returns a random run from `start` to a state that satisfies `is_refuted`, if it finds one.
 ///
-/// The machines in `frozen` are never crashed or restarted.
+/// The run takes no action that `is_excluded`.
 fn find_refutation(
     rng: &mut Rng,
     start: &State,
     is_refuted: impl Fn(&State) -> bool,
     allowance: &Allowance,
-    frozen: &[Machine],
+    is_excluded: impl Fn(&Action) -> bool,
 ) -> Option<Vec<String>> {
     for _ in 0..RUNS {
         let mut state = start.clone();
@@ -173,14 +173,9 @@ fn find_refutation(
         let fault_one_in = *rng.pick(&[3, 8, 20]).unwrap();
         for _ in 0..STEPS_PER_RUN {
             let attempt = |_| random_action(rng, &state.world, &mut allowance, fault_one_in);
-            let action = match (0..8).find_map(attempt) {
-                None => continue,
-                Some(Action::Crash(machine) | Action::Restart(machine))
-                    if frozen.contains(&machine) =>
-                {
-                    continue;
-                }
-                Some(action) => action,
+            let action = (0..8).find_map(attempt);
+            let Some(action) = action.filter(|action| !is_excluded(action)) else {
+                continue;
             };
             state.apply(&action).unwrap();
             schedule.push(action);
@@ -190,6 +185,18 @@ fn find_refutation(
         }
     }
     None
+}
+
+fn crashes_or_restarts(action: &Action, machines: &[Machine]) -> bool {
+    matches!(action, Action::Crash(machine) | Action::Restart(machine) if machines.contains(machine))
+}
+
+fn repeats_a_request(action: &Action) -> bool {
+    match action {
+        Action::Resend(process) => matches!(process, ProcessId::Client(_)),
+        Action::Duplicate(envelope) => envelope.message.kind() == MessageKind::Request,
+        _ => false,
+    }
 }
 
 fn format_schedule(start: &State, actions: &[Action]) -> Vec<String> {
@@ -212,7 +219,8 @@ fn check_static_claims(rng: &mut Rng, state: &State, context: &str) {
     let allowance = parse_allowance(&format!("{UNLIMITED_FAULTS},request,elect=*"));
     // The claims assume that crashed machines stay down.
     let frozen: Vec<_> = state.world.crashed_machines().collect();
-    if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, &frozen) {
+    let is_excluded = |action: &Action| crashes_or_restarts(action, &frozen);
+    if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, is_excluded) {
         panic!("{context}\none of {claims:?} is refuted by {run:?}");
     }
 }
@@ -251,12 +259,17 @@ fn check_search(rng: &mut Rng, state: &State, context: &str) -> bool {
     ));
 
     let mut frozen: Vec<_> = state.world.crashed_machines().collect();
-    if search.unreachability_caveats().no_replica_restarts {
+    let caveats = search.unreachability_caveats();
+    if caveats.no_replica_restarts {
         let replicas = state.world.cluster().replicas();
         frozen.extend(replicas.map(|replica| Machine::Process(replica.into())));
     }
+    let is_excluded = |action: &Action| {
+        crashes_or_restarts(action, &frozen)
+            || (caveats.no_repeated_requests && repeats_a_request(action))
+    };
     let is_refuted = |state: &State| goal.is_reached_in(state);
-    if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, &frozen) {
+    if let Some(run) = find_refutation(rng, state, is_refuted, &allowance, is_excluded) {
         panic!("{context}\n{goal:?} was reported unreachable, but is reached by {run:?}");
     }
     true
