@@ -32,7 +32,7 @@ impl Case {
     fn parameters(self) -> (Setup, TimingSettings) {
         let mut setup = Setup::default();
         let mut settings = TimingSettings::default();
-        setup.config.duplicate_request = OnDuplicateRequest::Answer;
+        setup.options.duplicate_request = OnDuplicateRequest::Answer;
         match self {
             Self::Default => setup.cluster.clients = 2,
             Self::Duel => {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::lesson::pseudocode_with_lesson_links;
-use crate::protocol::{Bug, ProtocolConfig};
+use crate::protocol::{Bug, ProtocolOptions};
 use crate::sim::{Action, OptionChange, SetChange};
 use crate::syntax::{Lesson, LessonTrack};
 use crate::timeline::RunTree;
@@ -71,9 +71,9 @@ pub(super) fn saved_run_picker(library: &ContentLibrary) -> Picker {
 }
 
 /// Returns a picker of the injectable bugs. Picking a bug toggles it.
-pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
+pub(super) fn bug_picker(options: &ProtocolOptions) -> Picker {
     let entries = Bug::ALL.iter().map(|bug| {
-        let (change, status) = if config.has_bug(*bug) {
+        let (change, status) = if options.has_bug(*bug) {
             (SetChange::Remove(*bug), "ON")
         } else {
             (SetChange::Add(*bug), "off")
@@ -91,7 +91,7 @@ pub(super) fn bug_picker(config: &ProtocolConfig) -> Picker {
 pub(super) fn pseudocode_line_picker(run: &RunTree) -> Picker {
     let mut role = "";
     let mut entries = Vec::new();
-    for line in pseudocode_with_lesson_links(&run.world().context().config) {
+    for line in pseudocode_with_lesson_links(&run.world().context().options) {
         let Some((lesson, page)) = line.linked_page() else {
             role = line.text;
             continue;

@@ -129,7 +129,7 @@ impl Query {
     /// stable storage, it adds one restart, and another for each machine that is down. It also adds
     /// one duplicate for [`Bug::CountDuplicates`], and one resend if a message has been lost.
     pub fn new(start: &State, goal: Goal) -> Self {
-        let config = &start.world.context().config;
+        let options = &start.world.context().options;
         // Some bugs need a third election before they violate agreement.
         let elections = if goal.needs_competing_commands() {
             3
@@ -141,12 +141,12 @@ impl Query {
             .with_limit(ActionKind::Elect, Some(elections));
         if !StableField::REQUIRED
             .iter()
-            .all(|&field| config.survives_crash(field))
+            .all(|&field| options.survives_crash(field))
         {
             let restarts = 1 + start.world.crashed_machines().count();
             budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
         }
-        if config.has_bug(Bug::CountDuplicates) {
+        if options.has_bug(Bug::CountDuplicates) {
             budget = budget.with_limit(ActionKind::Duplicate, Some(1));
         }
         if goal.may_need_resend(start) {

@@ -190,7 +190,7 @@ fn has_only_vertical_lines(row: &str) -> bool {
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.
 fn pseudocode_text_with_lesson_titles(world: &World) -> String {
     let mut text = String::new();
-    for line in pseudocode_with_lesson_links(&world.context().config) {
+    for line in pseudocode_with_lesson_links(&world.context().options) {
         text += &match line.linked_page() {
             Some((lesson, _)) => format!("  {:<50} {}\n", line.text, lesson.title),
             None => format!("\n{}\n", line.text),

@@ -183,7 +183,7 @@ impl SimulationRunner {
             ..Setup::default()
         };
         // Otherwise a client whose responses are all lost never gets one.
-        setup.config.duplicate_request = OnDuplicateRequest::Answer;
+        setup.options.duplicate_request = OnDuplicateRequest::Answer;
         args.validate(setup.cluster)?;
         let simulation = Simulation::new(State::new(&setup)?, args.timing_settings())
             .map_err(SimulateError::from)?;

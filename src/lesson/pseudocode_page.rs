@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::narration::pseudocode::LISTINGS;
-use crate::protocol::ProtocolConfig;
+use crate::protocol::ProtocolOptions;
 use crate::syntax::Lesson;
 
 use super::built_in::built_in_lessons;
@@ -31,9 +31,9 @@ impl LinkedCodeLine {
     }
 }
 
-/// Returns the pseudocode of every role as it reads under `config`, including lines that `config`
+/// Returns the pseudocode of every role as it reads under `options`, including lines that `options`
 /// never executes.
-pub fn pseudocode_with_lesson_links(config: &ProtocolConfig) -> Vec<LinkedCodeLine> {
+pub fn pseudocode_with_lesson_links(options: &ProtocolOptions) -> Vec<LinkedCodeLine> {
     let mut lines = Vec::new();
     for listing in LISTINGS {
         let Some(title) = listing.title else { continue };
@@ -45,7 +45,7 @@ pub fn pseudocode_with_lesson_links(config: &ProtocolConfig) -> Vec<LinkedCodeLi
         for line in listing.lines {
             lesson_link = line.lesson_page.or(lesson_link);
             lines.push(LinkedCodeLine {
-                text: line.text(config),
+                text: line.text(options),
                 lesson_link,
             });
         }
@@ -65,7 +65,7 @@ mod tests {
             let track = line.linked_page().and_then(|(lesson, _)| lesson.track);
             matches!(track, Some(LessonTrack::Course | LessonTrack::Implement))
         };
-        let mut broken = pseudocode_with_lesson_links(&ProtocolConfig::default());
+        let mut broken = pseudocode_with_lesson_links(&ProtocolOptions::default());
         broken.retain(|line| !is_heading(line.text) && !has_valid_link(line));
         assert!(broken.is_empty(), "{broken:#?}");
     }

@@ -62,7 +62,7 @@ impl LogGrid {
     /// Returns a grid of `columns` slots that follows the end of the log, but never scrolls past
     /// the lowest slot that a running replica has yet to perform.
     pub fn following_log_end(state: &State, columns: usize) -> Self {
-        let first_slot = state.world.context().config.first_slot;
+        let first_slot = state.world.context().options.first_slot;
         let replicas = state.world.replicas();
         let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
         let after_last_vote = state.history().last_slot().map(Slot::next);

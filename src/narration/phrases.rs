@@ -109,7 +109,7 @@ pub(super) struct PhraseFormatter<'a> {
 
 impl<'a> PhraseFormatter<'a> {
     pub(super) fn new(view: &'a ViewOptions, world: &World) -> Self {
-        let first_slot = world.context().config.first_slot;
+        let first_slot = world.context().options.first_slot;
         Self { view, first_slot }
     }
 

@@ -175,11 +175,11 @@ impl ViewOptions {
         if self.conceals_bug(context) {
             return false;
         }
-        let config = &context.config;
+        let options = &context.options;
         let mut acceptor_bugs = [Bug::AdoptLower, Bug::AcceptLower, Bug::NoTiebreak].iter();
-        let has_bug = acceptor_bugs.any(|bug| config.has_bug(*bug));
-        let has_disk = config.survives_crash(StableField::AcceptorBallotNum)
-            && config.survives_crash(StableField::AcceptorAccepted);
+        let has_bug = acceptor_bugs.any(|bug| options.has_bug(*bug));
+        let has_disk = options.survives_crash(StableField::AcceptorBallotNum)
+            && options.survives_crash(StableField::AcceptorAccepted);
         has_disk && !has_bug
     }
 

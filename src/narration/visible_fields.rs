@@ -38,7 +38,7 @@ pub fn visible_fields(
     let before = before.unwrap_or(after);
     let mut fields = match (before.process(process), after.process(process)) {
         (Some(ProcessRef::Replica(old)), Some(ProcessRef::Replica(new))) => {
-            let first_slot = after.context().config.first_slot;
+            let first_slot = after.context().options.first_slot;
             formatter.format_replica_fields(&old.state, &new.state, first_slot)
         }
         (Some(ProcessRef::Leader(old)), Some(ProcessRef::Leader(new))) => {

@@ -65,7 +65,7 @@ impl State {
     /// Returns `true` if every replica would answer a repeated request for `command` from its
     /// cached result, instead of proposing the command again.
     pub fn is_result_cached_everywhere(&self, command: CommandId) -> bool {
-        if self.world.context().config.duplicate_request != OnDuplicateRequest::Answer {
+        if self.world.context().options.duplicate_request != OnDuplicateRequest::Answer {
             return false;
         }
         let mut replicas = self.world.replicas().iter();

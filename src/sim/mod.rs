@@ -11,7 +11,6 @@
 //! is the seeded [`rng::Rng`].
 
 mod action;
-mod config_option;
 mod costs;
 mod event;
 mod fields;
@@ -22,6 +21,7 @@ mod invariants;
 mod machine;
 mod network;
 mod notation;
+mod option_change;
 mod partition;
 mod predicate;
 mod process;
@@ -35,7 +35,6 @@ mod timed;
 mod world;
 
 pub use action::{Action, ActionKind};
-pub use config_option::{ConfigOption, OptionChange, OptionValue, SetChange};
 pub use costs::{MessageCost, RunCosts};
 pub use event::{EnvironmentEvent, Event};
 pub use fields::{
@@ -47,6 +46,7 @@ pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violatio
 pub use machine::Machine;
 pub use network::{Envelope, Network};
 pub use notation::{BallotNum, ParseNameError};
+pub use option_change::{OptionChange, OptionValue, ProtocolOption, SetChange};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
 pub use predicate::{

@@ -4,7 +4,7 @@ use std::fmt;
 use std::mem::discriminant;
 
 use crate::protocol::{
-    AcceptorId, Bug, ClientId, Cluster, CommandId, LeaderId, Op, ProtocolConfig, Slot,
+    AcceptorId, Bug, ClientId, Cluster, CommandId, LeaderId, Op, ProtocolOptions, Slot,
 };
 
 use super::machine::Machine;
@@ -18,7 +18,7 @@ pub struct Setup {
     /// The number of processes in each role.
     pub cluster: Cluster,
     /// The protocol variant and the enabled bugs.
-    pub config: ProtocolConfig,
+    pub options: ProtocolOptions,
     /// The requests that searches and random runs may submit, in this order.
     pub workload: Vec<ClientRequest>,
     /// The proposals that leaders hold from the start.
@@ -193,20 +193,20 @@ pub(super) fn check_cluster(cluster: Cluster) -> Result<(), SetupError> {
     Ok(())
 }
 
-/// Checks that `config` is valid for `cluster`.
-pub(super) fn check_config(cluster: Cluster, config: &ProtocolConfig) -> Result<(), SetupError> {
+/// Checks that `options` is valid for `cluster`.
+pub(super) fn check_options(cluster: Cluster, options: &ProtocolOptions) -> Result<(), SetupError> {
     let valid_sizes = 1..=u32::from(cluster.acceptors);
-    let mut quorum_sizes = config.phase1_quorum.iter().chain(&config.phase2_quorum);
+    let mut quorum_sizes = options.phase1_quorum.iter().chain(&options.phase2_quorum);
     if !quorum_sizes.all(|size| valid_sizes.contains(size)) {
         return Err(SetupError::QuorumOutOfRange);
     }
-    if config.window == 0 {
+    if options.window == 0 {
         return Err(SetupError::EmptyWindow);
     }
-    if config.first_slot.0 > MAX_FIRST_SLOT {
+    if options.first_slot.0 > MAX_FIRST_SLOT {
         return Err(SetupError::FirstSlotTooHigh);
     }
-    if config.has_bug(Bug::HalfQuorum) && !cluster.acceptors.is_multiple_of(2) {
+    if options.has_bug(Bug::HalfQuorum) && !cluster.acceptors.is_multiple_of(2) {
         return Err(SetupError::HalfQuorumWithOddCluster);
     }
     Ok(())

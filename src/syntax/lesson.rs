@@ -8,7 +8,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 
 use crate::narration::{StoryFraming, ViewItem, ViewOptions, Wording};
-use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
+use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::Setup;
 
 use super::did_you_mean::did_you_mean;
@@ -70,7 +70,7 @@ pub struct Lesson {
     pub cluster: Cluster,
     /// The initial protocol options.
     #[serde(default)]
-    pub rules: ProtocolConfig,
+    pub rules: ProtocolOptions,
     /// Actions applied silently before the first page.
     #[serde(default)]
     pub setup: Vec<LessonText>,
@@ -186,7 +186,7 @@ impl Lesson {
     pub fn initial_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster,
-            config: self.rules.clone(),
+            options: self.rules.clone(),
             ..Setup::default()
         }
     }

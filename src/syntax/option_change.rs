@@ -3,20 +3,20 @@
 use std::fmt::Display;
 use std::num::NonZeroU32;
 
-use crate::protocol::{Bug, ProtocolConfig, StableField};
-use crate::sim::{ConfigOption, OptionChange, SetChange};
+use crate::protocol::{Bug, ProtocolOptions, StableField};
+use crate::sim::{OptionChange, ProtocolOption, SetChange};
 
 use super::error::{ActionError, format_or_list};
 use super::lexer::Lexer;
 
 /// Parses the arguments of `rule`: the name of an option and its new value.
 pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
-    let names = ConfigOption::ALL.iter().map(|option| option.name);
+    let names = ProtocolOption::ALL.iter().map(|option| option.name);
     let names = names.chain(["window", "stable", "bugs"]);
     let name =
         lexer.require_next_token(&format!("an option: {}", format_or_list(names.clone())))?;
     let expected = format!("the new value of `{}`", name.text);
-    if let Some(option) = ConfigOption::ALL
+    if let Some(option) = ProtocolOption::ALL
         .iter()
         .find(|option| option.name == name.text)
     {
@@ -26,7 +26,7 @@ pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange,
         "window" => parse_window(lexer, &expected).map(OptionChange::Window),
         "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),
         "bugs" => parse_set_change(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
-        fixed if is_config_field(fixed) => Err(ActionError::new(
+        fixed if is_option_name(fixed) => Err(ActionError::new(
             name.column,
             format!("`{fixed}` cannot change during a run; set it in the scenario's `rules`"),
         )),
@@ -34,8 +34,8 @@ pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange,
     }
 }
 
-fn is_config_field(name: &str) -> bool {
-    serde_json::to_value(ProtocolConfig::default()).is_ok_and(|fields| fields.get(name).is_some())
+fn is_option_name(name: &str) -> bool {
+    serde_json::to_value(ProtocolOptions::default()).is_ok_and(|fields| fields.get(name).is_some())
 }
 
 fn parse_window(lexer: &mut Lexer<'_>, expected: &str) -> Result<u32, ActionError> {

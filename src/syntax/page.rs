@@ -6,7 +6,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
 use crate::narration::{StoryFraming, ViewItem, Wording};
-use crate::protocol::{Cluster, MessageKind, ProtocolConfig};
+use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::{ActionKind, Predicate, Setup};
 
 use super::error::unknown_name_message;
@@ -147,7 +147,7 @@ pub struct NewRunSpec {
     /// The number of processes of each role.
     pub cluster: Cluster,
     /// The initial protocol options.
-    pub rules: ProtocolConfig,
+    pub rules: ProtocolOptions,
     /// Actions applied silently before the run's first page.
     pub setup: Vec<LessonText>,
     /// Overrides [`Lesson::labels`](super::Lesson::labels) for this run.
@@ -159,7 +159,7 @@ impl NewRunSpec {
     pub fn run_setup(&self) -> Setup {
         Setup {
             cluster: self.cluster,
-            config: self.rules.clone(),
+            options: self.rules.clone(),
             ..Setup::default()
         }
     }

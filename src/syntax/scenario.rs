@@ -6,7 +6,7 @@ use ron::ser::PrettyConfig;
 use serde::{Deserialize, Serialize};
 
 use crate::narration::ViewOptions;
-use crate::protocol::{Cluster, ProtocolConfig};
+use crate::protocol::{Cluster, ProtocolOptions};
 use crate::sim::{ClientRequest, Setup, World};
 
 use super::action::{format_initial_proposal, parse_initial_proposal, parse_workload_request};
@@ -71,7 +71,7 @@ struct ScenarioFile {
     cluster: Cluster,
     #[serde(default, skip_serializing_if = "is_default")]
     #[serde(serialize_with = "serialize_changed_options")]
-    rules: ProtocolConfig,
+    rules: ProtocolOptions,
     #[serde(default, skip_serializing_if = "is_default")]
     workload: Vec<String>,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -94,7 +94,7 @@ impl ScenarioFile {
     fn setup(&self) -> Result<Setup, FieldError> {
         let setup = Setup {
             cluster: self.cluster,
-            config: self.rules.clone(),
+            options: self.rules.clone(),
             workload: parse_list_field("workload", &self.workload, parse_workload_request)?,
             proposals: parse_list_field("proposals", &self.proposals, parse_initial_proposal)?,
         };
@@ -167,7 +167,7 @@ impl Scenario {
             cluster: scenario.setup.cluster,
             workload: workload.collect(),
             proposals: proposals.collect(),
-            rules: scenario.setup.config,
+            rules: scenario.setup.options,
             labels: scenario.labels,
             actions: scenario.actions,
             branches: scenario.branches,
@@ -212,7 +212,7 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
         return Ok(());
     };
     let with_default_rules = Setup {
-        config: ProtocolConfig::default(),
+        options: ProtocolOptions::default(),
         ..setup.clone()
     };
     let field = match World::new(&with_default_rules) {

@@ -10,7 +10,7 @@ use serde::de::Error as _;
 use serde::ser::{self, SerializeStruct};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::protocol::{Cluster, ProtocolConfig};
+use crate::protocol::{Cluster, ProtocolOptions};
 
 use super::ron_file::ron_options;
 
@@ -96,19 +96,19 @@ impl Serialize for Cluster {
 
 /// Serializes the options that differ from their defaults, on one line.
 pub(super) fn serialize_changed_options<S: Serializer>(
-    config: &ProtocolConfig,
+    options: &ProtocolOptions,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let changed = format_changed_options(config).map_err(ser::Error::custom)?;
+    let changed = format_changed_options(options).map_err(ser::Error::custom)?;
     changed.serialize(serializer)
 }
 
-fn format_changed_options(config: &ProtocolConfig) -> ron::Result<Box<RawValue>> {
-    let one_field_per_line = |config: &ProtocolConfig| {
-        ron_options().to_string_pretty(config, PrettyConfig::new().depth_limit(1))
+fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue>> {
+    let one_field_per_line = |options: &ProtocolOptions| {
+        ron_options().to_string_pretty(options, PrettyConfig::new().depth_limit(1))
     };
-    let fields = one_field_per_line(config)?;
-    let defaults = one_field_per_line(&ProtocolConfig::default())?;
+    let fields = one_field_per_line(options)?;
+    let defaults = one_field_per_line(&ProtocolOptions::default())?;
     let changed: Vec<&str> = iter::zip(fields.lines(), defaults.lines())
         .filter(|(field, default)| field != default)
         .map(|(field, _)| field.trim_matches([' ', ',']))

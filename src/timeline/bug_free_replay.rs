@@ -55,21 +55,21 @@ fn rule_broken_by_bug(faulty_step: &Step) -> Option<&'static str> {
     if let Action::Wipe(_) = faulty_step.action {
         return Some(Bug::Amnesia.violated_rule());
     }
-    let config = &faulty_step.before.world.context().config;
-    let mut bugs = config.bugs.iter().copied();
+    let options = &faulty_step.before.world.context().options;
+    let mut bugs = options.bugs.iter().copied();
     if let Some(bug) = bugs.find(|&bug| deviates_with_only(bug, faulty_step)) {
         return Some(bug.violated_rule());
     }
-    if config.missing_stable_fields().next().is_some() {
+    if options.missing_stable_fields().next().is_some() {
         return Some("state that Paxos relies on is kept in stable storage");
     }
     // It took several bugs together.
-    config.bugs.first().map(|bug| bug.violated_rule())
+    options.bugs.first().map(|bug| bug.violated_rule())
 }
 
 /// Returns `true` if `step` would deviate from correct Paxos with no other flaw than `bug`.
 fn deviates_with_only(bug: Bug, step: &Step) -> bool {
-    let mut before = step.before.world.with_correct_paxos_config();
+    let mut before = step.before.world.with_correct_paxos_options();
     let enable = Action::SetOption(OptionChange::Bugs(SetChange::Add(bug)));
     if before.apply(&enable).is_err() {
         return false;
@@ -81,9 +81,9 @@ fn deviates_with_only(bug: Bug, step: &Step) -> bool {
 
 /// Returns the actions that disable every bug and put the required fields back in stable storage.
 fn actions_to_disable_bugs(world: &World) -> Vec<Action> {
-    let config = &world.context().config;
-    let bugs = config.bugs.iter().copied();
-    let volatile = config.missing_stable_fields();
+    let options = &world.context().options;
+    let bugs = options.bugs.iter().copied();
+    let volatile = options.missing_stable_fields();
     bugs.map(|bug| OptionChange::Bugs(SetChange::Remove(bug)))
         .chain(volatile.map(|field| OptionChange::Stable(SetChange::Add(field))))
         .map(Action::SetOption)

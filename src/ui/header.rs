@@ -142,7 +142,7 @@ fn warning_spans(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     let context = model.world().context();
     // In the story of seats, the protocol is not claimed to be Paxos.
     if !context.is_correct_paxos() && model.view.framing != StoryFraming::TicketOffices {
-        let text = match context.config.bugs.len() {
+        let text = match context.options.bugs.len() {
             1 if !model.view.is_plain_english() => "bug enabled".to_owned(),
             count @ 2.. if !model.view.is_plain_english() => format!("{count} bugs enabled"),
             _ => "unsafe variant".to_owned(),

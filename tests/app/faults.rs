@@ -141,7 +141,7 @@ fn wiping_a_disk_is_one_undoable_step() {
     let before = session.world().clone();
     session.press("w 1");
     assert_eq!(session.world().acceptors()[1].state.ballot_num, None);
-    assert!(session.world().context().config.bugs.is_empty());
+    assert!(session.world().context().options.bugs.is_empty());
     session.does_not_show("invariants hold");
     assert_eq!(*session.press("left").world(), before);
 }

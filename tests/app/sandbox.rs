@@ -102,13 +102,13 @@ fn reset_does_not_replay_faults_that_followed_the_same_first_steps() {
 fn reset_keeps_the_options_set_at_step_0() {
     let mut session = sandbox();
     session.press("o up right enter");
-    let config = session.world().context().config.clone();
-    assert_ne!(config, session.run_tree().setup().config);
+    let options = session.world().context().options.clone();
+    assert_ne!(options, session.run_tree().setup().options);
     for _ in 0..2 {
         session
             .press("space space z")
             .shows("keeping the initial options");
-        assert_eq!(session.world().context().config, config);
+        assert_eq!(session.world().context().options, options);
         assert_eq!(session.run_tree().branch_length(), 1);
     }
 }

@@ -64,16 +64,16 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
           proposals: [{proposals}], workload: [{workload}])"
     );
     let mut scenario = Scenario::parse("random", &text).unwrap();
-    let config = &mut scenario.setup.config;
-    config.on_preempted = pick(rng, OnPreempted::VARIANTS);
-    config.p2a = pick(rng, P2aRule::VARIANTS);
-    config.lower_p2b = pick(rng, OnLowerP2b::VARIANTS);
-    config.start = pick(rng, LeaderStart::VARIANTS);
-    config.local = pick(rng, LocalDelivery::VARIANTS);
-    config.duplicate_request = pick(rng, OnDuplicateRequest::VARIANTS);
-    config.window = pick(rng, &[1, 5]);
+    let options = &mut scenario.setup.options;
+    options.on_preempted = pick(rng, OnPreempted::VARIANTS);
+    options.p2a = pick(rng, P2aRule::VARIANTS);
+    options.lower_p2b = pick(rng, OnLowerP2b::VARIANTS);
+    options.start = pick(rng, LeaderStart::VARIANTS);
+    options.local = pick(rng, LocalDelivery::VARIANTS);
+    options.duplicate_request = pick(rng, OnDuplicateRequest::VARIANTS);
+    options.window = pick(rng, &[1, 5]);
     if rng.next_below(3) == 0 {
-        config.stable = StableField::ALL
+        options.stable = StableField::ALL
             .iter()
             .copied()
             .filter(|_| rng.next_below(2) == 0)
@@ -81,7 +81,7 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
     }
     for _ in 0..rng.next_below(3) {
         let without_bug = scenario.setup.clone();
-        scenario.setup.config.bugs.insert(pick(rng, Bug::ALL));
+        scenario.setup.options.bugs.insert(pick(rng, Bug::ALL));
         if World::new(&scenario.setup).is_err() {
             scenario.setup = without_bug;
         }

@@ -52,7 +52,7 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
 /// Returns a state after a random prefix, and a description of that prefix.
 fn random_state(rng: &mut Rng) -> (State, Vec<String>) {
     let mut state = State::new(&random_scenario(rng).setup).unwrap();
-    let mut steps = vec![format!("{:?}", state.world.context().config.bugs)];
+    let mut steps = vec![format!("{:?}", state.world.context().options.bugs)];
     for _ in 0..rng.next_below(MAX_PREFIX_STEPS) {
         let enabled = state.world.enabled_actions();
         let deliveries: Vec<&Action> = enabled

@@ -2,7 +2,7 @@
 
 use paxoscope::protocol::{
     Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
-    ProtocolConfig, Slot,
+    ProtocolOptions, Slot,
 };
 use paxoscope::sim::Setup;
 use proptest::prelude::*;
@@ -31,9 +31,9 @@ pub(crate) fn schedule_seed() -> impl Strategy<Value = u64> {
 
 /// Generates a cluster that runs a correct variant of Paxos with majority quorums.
 pub(crate) fn correct_setup() -> impl Strategy<Value = Setup> {
-    (cluster(), correct_config()).prop_map(|(cluster, config)| Setup {
+    (cluster(), correct_options()).prop_map(|(cluster, options)| Setup {
         cluster,
-        config,
+        options,
         ..Setup::default()
     })
 }
@@ -55,7 +55,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    fn correct_config()(
+    fn correct_options()(
         p2a in select(P2aRule::VARIANTS),
         lower_p2b in select(OnLowerP2b::VARIANTS),
         on_preempted in select(OnPreempted::VARIANTS),
@@ -65,8 +65,8 @@ prop_compose! {
         first_slot in (0..=2_u32).prop_map(Slot),
         window in 1..=5_u32,
         state_reduction in any::<bool>(),
-    ) -> ProtocolConfig {
-        ProtocolConfig {
+    ) -> ProtocolOptions {
+        ProtocolOptions {
             p2a,
             lower_p2b,
             on_preempted,
@@ -76,7 +76,7 @@ prop_compose! {
             first_slot,
             window,
             state_reduction,
-            ..ProtocolConfig::default()
+            ..ProtocolOptions::default()
         }
     }
 }

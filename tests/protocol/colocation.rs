@@ -137,7 +137,7 @@ fn leaders_duel_unless_they_wait_after_a_preemption() {
     assert_eq!(ballots, ["3.0", "2.1"]);
 
     let mut setup = scenario.setup;
-    setup.config.on_preempted = OnPreempted::Wait;
+    setup.options.on_preempted = OnPreempted::Wait;
     let runner = RandomRunner {
         setup,
         max_steps: 4_000,

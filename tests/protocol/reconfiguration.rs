@@ -8,7 +8,7 @@ use paxoscope::coursework::log_check::{UnsupportedReconfiguration, export_log};
 use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate_step};
 use paxoscope::protocol::{
     AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,
-    P2aRule, ProtocolConfig, Slot,
+    P2aRule, ProtocolOptions, Slot,
 };
 use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
@@ -259,18 +259,18 @@ fn random_setup(rng: &mut Rng) -> Setup {
         leaders: *rng.pick(&[2, 3]).unwrap(),
         ..Cluster::default()
     };
-    let config = ProtocolConfig {
+    let options = ProtocolOptions {
         window: *rng.pick(&[1, 2, 3]).unwrap(),
         p2a: *rng.pick(P2aRule::VARIANTS).unwrap(),
         local: *rng.pick(LocalDelivery::VARIANTS).unwrap(),
         on_preempted: *rng.pick(OnPreempted::VARIANTS).unwrap(),
         state_reduction: rng.next_below(2) == 0,
         duplicate_request: OnDuplicateRequest::Answer,
-        ..ProtocolConfig::default()
+        ..ProtocolOptions::default()
     };
     Setup {
         cluster,
-        config,
+        options,
         ..Setup::default()
     }
 }
@@ -348,7 +348,7 @@ fn random_runs_with_faults_keep_all_invariants_and_recover() {
 fn random_runs_find_the_reconfigure_at_once_bug() {
     let is_caught = (0..50).any(|seed| {
         let mut setup = random_setup(&mut Rng::new(seed));
-        setup.config.bugs.insert(Bug::ReconfigureAtOnce);
+        setup.options.bugs.insert(Bug::ReconfigureAtOnce);
         let (state, _) = random_run(&setup, seed);
         !state.monitor.violations().is_empty()
     });

@@ -145,7 +145,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
     for seed in 0..rounds {
         let mut setup = random_setup(seed);
         if seed % 2 == 0 {
-            setup.config.duplicate_request = OnDuplicateRequest::Answer;
+            setup.options.duplicate_request = OnDuplicateRequest::Answer;
         }
         let mut run = RunTree::new(setup).unwrap();
         let mut schedule = Schedule::new(seed, [Crash, Drop, Duplicate, Partition, Resend]);

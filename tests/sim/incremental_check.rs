@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::{Bug, ClientId, Cluster, Op, ProtocolConfig, StableField};
+use paxoscope::protocol::{Bug, ClientId, Cluster, Op, ProtocolOptions, StableField};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, ActionKind, ConfigOption, Invariant, Machine, Monitor, OptionChange, SetChange, Setup,
-    State,
+    Action, ActionKind, Invariant, Machine, Monitor, OptionChange, ProtocolOption, SetChange,
+    Setup, State,
 };
 
 use crate::common::random_run::Schedule;
@@ -19,9 +19,9 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
     let field = *rng.pick(StableField::ALL).unwrap();
-    let values: Vec<_> = ConfigOption::ALL
+    let values: Vec<_> = ProtocolOption::ALL
         .iter()
-        .flat_map(ConfigOption::values)
+        .flat_map(ProtocolOption::values)
         .collect();
     Action::SetOption(match rng.next_below(15) {
         0 => OptionChange::Bugs(SetChange::Add(bug)),
@@ -47,12 +47,12 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
             standby: 1,
             ..Cluster::default()
         },
-        config: ProtocolConfig {
+        options: ProtocolOptions {
             bugs: [bug].into(),
             window: 2,
             phase1_quorum: quorum(),
             phase2_quorum: quorum(),
-            ..ProtocolConfig::default()
+            ..ProtocolOptions::default()
         },
         ..Setup::default()
     };

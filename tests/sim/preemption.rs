@@ -1,7 +1,7 @@
 //! `plan_preemption` succeeds, or gives a reason that is true.
 
 use paxoscope::protocol::{
-    Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolConfig,
+    Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolOptions,
 };
 use paxoscope::sim::{
     Action, ActionKind, CannotPreempt, CommandSubmissionMode, Setup, World, next_client_request,
@@ -106,7 +106,7 @@ fn higher_ballot_in_flight_is_reused() {
 pub(super) fn reconfigurable_setup(seed: u64) -> Setup {
     let mut setup = random_setup(seed * 3);
     setup.cluster.standby = 2;
-    setup.config.window = 1 + (seed % 3) as u32;
+    setup.options.window = 1 + (seed % 3) as u32;
     setup
 }
 
@@ -117,11 +117,11 @@ pub(super) fn reconfiguration(world: &World) -> Option<Action> {
 }
 
 pub(super) fn random_setup(seed: u64) -> Setup {
-    let mut config = ProtocolConfig::default();
+    let mut options = ProtocolOptions::default();
     match seed % 5 {
-        0 => config.local = LocalDelivery::Stepped,
-        1 => config.on_preempted = OnPreempted::Rescout,
-        2 => config.p2a = P2aRule::AtLeast,
+        0 => options.local = LocalDelivery::Stepped,
+        1 => options.on_preempted = OnPreempted::Rescout,
+        2 => options.p2a = P2aRule::AtLeast,
         _ => {}
     }
     let cluster = match seed % 3 {
@@ -135,7 +135,7 @@ pub(super) fn random_setup(seed: u64) -> Setup {
     };
     Setup {
         cluster,
-        config,
+        options,
         ..Setup::default()
     }
 }

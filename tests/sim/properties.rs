@@ -84,7 +84,7 @@ proptest! {
         }
 
         // Faults can prevent progress. A run that decides almost nothing doesn't count as a case.
-        let second_slot = setup.config.first_slot.next();
+        let second_slot = setup.options.first_slot.next();
         prop_assume!(state.history().decided_commands_in_slot(second_slot).next().is_some());
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use paxoscope::protocol::{
-    Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolConfig,
+    Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolOptions,
 };
 use paxoscope::sim::{Action, ActionKind, Machine, Setup, State};
 use strum::VariantArray;
@@ -25,15 +25,15 @@ fn variants() -> Vec<Setup> {
             .flat_map(|p2a| OnLowerP2b::VARIANTS.iter().map(move |lower| (p2a, lower)))
         {
             for &on_preempted in OnPreempted::VARIANTS {
-                let config = ProtocolConfig {
+                let options = ProtocolOptions {
                     p2a,
                     lower_p2b,
                     on_preempted,
-                    ..ProtocolConfig::default()
+                    ..ProtocolOptions::default()
                 };
                 variants.push(Setup {
                     cluster,
-                    config,
+                    options,
                     ..Setup::default()
                 });
             }
@@ -65,7 +65,7 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
                     [],
                     "seed {seed} of {:?} {:?}",
                     setup.cluster,
-                    setup.config
+                    setup.options
                 );
                 steps += actions.len();
             }
@@ -93,11 +93,11 @@ fn correct_variants_answer_every_request_when_faults_stop() {
     // Leaders that retry at once may duel forever.
     let waiting = variants()
         .into_iter()
-        .filter(|setup| setup.config.on_preempted == OnPreempted::Wait);
+        .filter(|setup| setup.options.on_preempted == OnPreempted::Wait);
     for (seed, mut setup) in (0..).zip(waiting) {
         setup.workload = put_workload(&setup, 10);
         // In the paper, a client whose responses were all lost never gets another.
-        setup.config.duplicate_request = OnDuplicateRequest::Answer;
+        setup.options.duplicate_request = OnDuplicateRequest::Answer;
         let runner = RandomRunner {
             setup,
             max_steps: 300,

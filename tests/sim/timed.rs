@@ -25,7 +25,7 @@ fn setup(acceptors: u8, leaders: u8) -> Setup {
     let mut setup = Setup::default();
     setup.cluster.acceptors = acceptors;
     setup.cluster.leaders = leaders;
-    setup.config.duplicate_request = OnDuplicateRequest::Answer;
+    setup.options.duplicate_request = OnDuplicateRequest::Answer;
     setup
 }
 
@@ -353,7 +353,7 @@ fn check_faulty_run(seed: u64) {
         _ => random_setup(seed),
     };
     if !seed.is_multiple_of(4) {
-        setup.config.duplicate_request = OnDuplicateRequest::Answer;
+        setup.options.duplicate_request = OnDuplicateRequest::Answer;
     }
     let calm = TimingSettings {
         seed,
@@ -366,7 +366,7 @@ fn check_faulty_run(seed: u64) {
         ..calm.clone()
     };
     // With `Rescout` the protocol itself retries at once, which promises no progress.
-    let must_recover = setup.config.on_preempted == OnPreempted::Wait;
+    let must_recover = setup.options.on_preempted == OnPreempted::Wait;
     let mut simulation = simulate(&setup, stormy, ms(0));
     let mut now = ms(0);
     while now < ms(8_000) {

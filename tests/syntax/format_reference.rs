@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use paxoscope::protocol::{Bug, MessageKind, ProtocolConfig};
+use paxoscope::protocol::{Bug, MessageKind, ProtocolOptions};
 use paxoscope::sim::{ActionKind, Invariant, MessagePattern, Predicate};
 use paxoscope::syntax::{Scenario, parse_action, parse_actions};
 use paxoscope::timeline::run_from_scenario;
@@ -28,7 +28,7 @@ fn format_reference_lists_every_name() {
         .lines()
         .filter_map(|line| line.split([' ', '(']).next())
         .collect();
-    let options = serde_json::to_value(ProtocolConfig::default()).unwrap();
+    let options = serde_json::to_value(ProtocolOptions::default()).unwrap();
     let names = ActionKind::all_names()
         .chain(MessageKind::ALL.iter().map(|kind| kind.name()))
         .chain(Bug::ALL.iter().map(|bug| bug.name()))

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolConfig};
+use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolOptions};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, NotEnabled, RunCosts, Setup, State};
 use paxoscope::timeline::{MarkKind, NodeId, RunTree};
@@ -210,12 +210,12 @@ fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedul
 #[test]
 fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
     for (seed, bug) in [(0, None), (1, Some(Bug::AcceptLower))] {
-        let config = ProtocolConfig {
+        let options = ProtocolOptions {
             bugs: bug.into_iter().collect(),
-            ..ProtocolConfig::default()
+            ..ProtocolOptions::default()
         };
         let setup = Setup {
-            config,
+            options,
             ..Setup::default()
         };
         let mut run = RunTree::new(setup).unwrap();

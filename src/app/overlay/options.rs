@@ -11,9 +11,9 @@ use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::Wording;
-use crate::protocol::{Cluster, ProtocolConfig, StableField};
+use crate::protocol::{Cluster, ProtocolOptions, StableField};
 use crate::sim::format::format_count;
-use crate::sim::{BackOff, ConfigOption, Machine, OptionChange, TimingSettings};
+use crate::sim::{BackOff, Machine, OptionChange, ProtocolOption, TimingSettings};
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
@@ -42,7 +42,7 @@ pub(in crate::app) struct OptionsMenuValues {
     /// The size of the cluster.
     pub cluster: Cluster,
     /// The protocol variants.
-    pub config: ProtocolConfig,
+    pub protocol: ProtocolOptions,
     /// Whether timed mode is on, so that the virtual clock schedules the steps.
     pub is_timed: bool,
     /// The settings of timed mode, which are remembered while it is off.
@@ -119,12 +119,12 @@ impl OptionsMenu {
     pub fn rows(&self) -> Vec<(&'static str, OptionRow)> {
         let draft = &self.draft;
         let groups = [
-            ("Cluster", cluster_rows(draft.cluster, &draft.config)),
+            ("Cluster", cluster_rows(draft.cluster, &draft.protocol)),
             ("Reconfiguration", reconfiguration_rows(draft)),
             ("Timed mode", timed_mode_rows(draft)),
             ("Display", display_rows(draft.preferences)),
-            ("Protocol", protocol_rows(&draft.config)),
-            ("Stable storage", stable_storage_rows(&draft.config)),
+            ("Protocol", protocol_rows(&draft.protocol)),
+            ("Stable storage", stable_storage_rows(&draft.protocol)),
         ];
         groups
             .into_iter()
@@ -179,12 +179,12 @@ impl OptionsMenu {
     }
 }
 
-fn cluster_rows(cluster: Cluster, config: &ProtocolConfig) -> Vec<OptionRow> {
+fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> {
     vec![
         OptionRow::new(
             "Acceptors",
             cluster.acceptors,
-            describe_quorums(cluster, config),
+            describe_quorums(cluster, protocol),
             role_count_stepper(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
         ),
         OptionRow::new(
@@ -355,18 +355,18 @@ fn display_rows(preferences: DisplayPreferences) -> Vec<OptionRow> {
     ]
 }
 
-fn protocol_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
+fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
     let window = OptionRow::new(
         "window",
-        config.window,
+        protocol.window,
         "A replica proposes at most this many slots beyond those it has performed.",
         |draft, direction| {
-            let window = &mut draft.config.window;
+            let window = &mut draft.protocol.window;
             *window = window.saturating_add_signed(direction.sign().into()).max(1);
         },
     );
-    let variants = ConfigOption::ALL.iter().map(|option| {
-        let current = option.value_in(config);
+    let variants = ProtocolOption::ALL.iter().map(|option| {
+        let current = option.value_in(protocol);
         OptionRow::new(
             option.name,
             current,
@@ -374,16 +374,16 @@ fn protocol_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
             move |draft, direction| {
                 let values: Vec<_> = option.values().collect();
                 let value = wrapping_neighbor(&values, current, direction);
-                OptionChange::Select(value).apply_to(&mut draft.config);
+                OptionChange::Select(value).apply_to(&mut draft.protocol);
             },
         )
     });
     iter::once(window).chain(variants).collect()
 }
 
-fn stable_storage_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
+fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
     let row = |field: StableField| {
-        let is_stable = config.stable.contains(&field);
+        let is_stable = protocol.stable.contains(&field);
         let value = if is_stable { "on disk" } else { "lost" };
         let help = if field == StableField::ReplicaProposals {
             "Whether a replica's proposals survive a crash. Safety does not require it.".to_owned()
@@ -391,7 +391,7 @@ fn stable_storage_rows(config: &ProtocolConfig) -> Vec<OptionRow> {
             format!("In correct Paxos, {}.", field.durability_rule())
         };
         OptionRow::new(field.name(), value, help, move |draft, _| {
-            draft.config.stable = &draft.config.stable ^ &[field].into();
+            draft.protocol.stable = &draft.protocol.stable ^ &[field].into();
         })
     };
     StableField::ALL.iter().copied().map(row).collect()
@@ -438,10 +438,10 @@ fn format_millis(duration: Duration) -> String {
     format!("{} ms", duration.as_millis())
 }
 
-fn describe_quorums(cluster: Cluster, config: &ProtocolConfig) -> String {
+fn describe_quorums(cluster: Cluster, protocol: &ProtocolOptions) -> String {
     let acceptors = usize::from(cluster.acceptors);
     let majority = acceptors / 2 + 1;
-    let sizes = [config.phase1_quorum, config.phase2_quorum];
+    let sizes = [protocol.phase1_quorum, protocol.phase2_quorum];
     let [phase1, phase2] = sizes.map(|size| size.map_or(majority, |size| size as usize));
     if [phase1, phase2] != [majority; 2] {
         return format!("A quorum is {phase1} of {acceptors} in phase 1, and {phase2} in phase 2.");

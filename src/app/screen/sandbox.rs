@@ -7,7 +7,7 @@ use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::view_model::RunViewModel;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::narration::ViewOptions;
-use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolConfig};
+use crate::protocol::{Cluster, OnDuplicateRequest, ProtocolOptions};
 use crate::sim::{CommandSubmissionMode, Setup, SetupError};
 use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{RunTree, run_from_scenario_until_error};
@@ -28,28 +28,28 @@ impl SandboxScreen {
     /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
     pub fn new(cluster: Cluster) -> Result<Self, SetupError> {
         // Otherwise a client whose responses were all dropped would never get one.
-        let config = ProtocolConfig {
+        let protocol = ProtocolOptions {
             duplicate_request: OnDuplicateRequest::Answer,
-            ..ProtocolConfig::default()
+            ..ProtocolOptions::default()
         };
-        Self::with_config(cluster, config)
+        Self::with_protocol(cluster, protocol)
     }
 
-    /// Creates a sandbox that starts with `config` and the cluster of `options`, and then applies
+    /// Creates a sandbox that starts with `protocol` and the cluster of `options`, and then applies
     /// the other options.
     pub(in crate::app) fn with_options(
-        config: ProtocolConfig,
+        protocol: ProtocolOptions,
         options: &OptionsMenuValues,
     ) -> Result<Self, InputError> {
-        let mut sandbox = Self::with_config(options.cluster, config)?;
+        let mut sandbox = Self::with_protocol(options.cluster, protocol)?;
         sandbox.play.apply_options(options)?;
         Ok(sandbox)
     }
 
-    fn with_config(cluster: Cluster, config: ProtocolConfig) -> Result<Self, SetupError> {
+    fn with_protocol(cluster: Cluster, protocol: ProtocolOptions) -> Result<Self, SetupError> {
         let run = RunTree::new(Setup {
             cluster,
-            config,
+            options: protocol,
             ..Setup::default()
         })?;
         Ok(Self::from_run(
@@ -136,11 +136,11 @@ impl SandboxScreen {
 
     /// Resets the run, and says what became of its options.
     fn reset(&mut self) -> UpdateResult {
-        let old_config = self.run_tree().world().context().config.clone();
+        let old_options = self.run_tree().world().context().options.clone();
         self.play.reset()?;
         let run = self.run_tree();
         let outcome = match run.step_number() {
-            _ if run.world().context().config != old_config => {
+            _ if run.world().context().options != old_options => {
                 "Reset undid mid-run options or bugs"
             }
             0 => "Reset to step 0",

@@ -93,7 +93,7 @@ impl ScratchScreen {
 fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
     let setup = run.setup();
     let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
-    let would_be_passive = setup.config.start == LeaderStart::Idle;
+    let would_be_passive = setup.options.start == LeaderStart::Idle;
     // The new leader would be in no group of a partition, and so could reach both sides.
     if !has_lone_leader || !would_be_passive || run.world().partition().is_some() {
         return None;

@@ -42,7 +42,7 @@ impl App {
                 return Err(InputError::RulesAreFixed);
             }
             Intent::BugMenu => {
-                Overlay::Picker(bug_picker(&checked_model()?.world().context().config))
+                Overlay::Picker(bug_picker(&checked_model()?.world().context().options))
             }
             Intent::CommandLine => CommandLine::new(checked_model()?.world(), history, None).into(),
             Intent::Submit => {

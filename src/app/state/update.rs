@@ -280,7 +280,7 @@ impl App {
         let play = play.ok_or(InputError::UnsupportedEvent)?;
         let world = play.run_tree().world();
         if world.cluster() != options.cluster {
-            let sandbox = SandboxScreen::with_options(world.context().config.clone(), options)?;
+            let sandbox = SandboxScreen::with_options(world.context().options.clone(), options)?;
             return self.replace_run(sandbox);
         }
         play.apply_options(options)

@@ -153,10 +153,10 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if `field` of `process` survives a crash.
     pub fn is_field_on_disk(&self, process: ProcessId, field: ProcessField) -> bool {
-        let config = &self.world().context().config;
+        let options = &self.world().context().options;
         field
             .stable_field(process)
-            .is_some_and(|field| config.survives_crash(field))
+            .is_some_and(|field| options.survives_crash(field))
     }
 
     /// Returns `true` if `process` handled the last step.

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use crate::protocol::{Cluster, LeaderId, Op, PValue, Phase, ProtocolConfig, Slot};
+use crate::protocol::{Cluster, LeaderId, Op, PValue, Phase, ProtocolOptions, Slot};
 use crate::sim::{AcceptorSet, Action, DirectProposal, NewOrExistingCommand, Setup, State};
 use crate::syntax::parse_action;
 use crate::timeline::RunTree;
@@ -48,13 +48,14 @@ impl Example {
         self.before.len()
     }
 
-    /// Runs the example under `config`, and returns its actions and the votes that they lead to.
+    /// Runs the example under `options`, and returns its actions and the votes that they lead to.
     /// Returns `None` if one of its steps is not enabled.
     pub(super) fn actions_and_votes_under(
         &self,
-        config: ProtocolConfig,
+        options: ProtocolOptions,
     ) -> Option<(Vec<Action>, Vec<PValueVotes>)> {
-        let mut state = State::new(&competing_proposals_setup(config)).expect("the setup is valid");
+        let mut state =
+            State::new(&competing_proposals_setup(options)).expect("the setup is valid");
         let mut actions = Vec::new();
         for step in self.before.iter().chain(&self.after) {
             let action = parse_action(step, &state.world).ok()?;
@@ -66,11 +67,11 @@ impl Example {
 
     /// Returns a run at step 0 with the example's steps ahead of it.
     ///
-    /// `config` must be the configuration that the example was written for.
-    pub(super) fn to_run_tree(&self, config: ProtocolConfig) -> RunTree {
-        let played = self.actions_and_votes_under(config.clone());
+    /// `options` must be the configuration that the example was written for.
+    pub(super) fn to_run_tree(&self, options: ProtocolOptions) -> RunTree {
+        let played = self.actions_and_votes_under(options.clone());
         let (actions, _) = played.expect("the tests play every example");
-        let mut run = RunTree::new(competing_proposals_setup(config)).expect("the setup is valid");
+        let mut run = RunTree::new(competing_proposals_setup(options)).expect("the setup is valid");
         run.queue_actions(actions)
             .expect("the same actions were just applied");
         run
@@ -100,7 +101,7 @@ pub fn tally_votes(state: &State) -> impl Iterator<Item = PValueVotes> {
 }
 
 /// Returns a setup in which each leader has its own buyer to propose for the seat.
-fn competing_proposals_setup(config: ProtocolConfig) -> Setup {
+fn competing_proposals_setup(options: ProtocolOptions) -> Setup {
     let proposal = |(leader, buyer)| DirectProposal {
         leader: LeaderId(leader),
         slot: SEAT,
@@ -115,7 +116,7 @@ fn competing_proposals_setup(config: ProtocolConfig) -> Setup {
             clients: 1,
             ..Cluster::default()
         },
-        config,
+        options,
         proposals: (0..).zip(BUYER_NAMES).map(proposal).collect(),
         ..Setup::default()
     }

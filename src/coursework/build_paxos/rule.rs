@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::protocol::ProtocolConfig;
+use crate::protocol::ProtocolOptions;
 use crate::syntax::parse_ron;
 use crate::timeline::RunTree;
 
@@ -37,7 +37,7 @@ pub fn paxos_example() -> &'static Example {
 
 /// Returns a run at step 0 with the steps of [`paxos_example`] ahead of it.
 pub fn paxos_example_run() -> RunTree {
-    paxos_example().to_run_tree(ProtocolConfig::default())
+    paxos_example().to_run_tree(ProtocolOptions::default())
 }
 
 /// The part of the protocol that a rule governs.
@@ -91,8 +91,8 @@ pub struct Flaw {
     pub text: String,
     /// The bugs or the phase 1 quorum size that implement the variant.
     #[serde(default)]
-    config: ProtocolConfig,
-    /// Whether the example starts without `config` and enables it in one of its steps.
+    options: ProtocolOptions,
+    /// Whether the example starts without `options` and enables it in one of its steps.
     #[serde(default)]
     starts_as_paxos: bool,
     /// A run in which this flaw alone causes a failure.
@@ -105,23 +105,23 @@ impl Flaw {
         self.example.to_run_tree(self.example_initial_config())
     }
 
-    /// Adds this flaw to `config`.
-    pub(super) fn apply_to(&self, config: &mut ProtocolConfig) {
-        config.bugs.extend(&self.config.bugs);
-        config.phase1_quorum = config.phase1_quorum.or(self.config.phase1_quorum);
+    /// Adds this flaw to `options`.
+    pub(super) fn apply_to(&self, options: &mut ProtocolOptions) {
+        options.bugs.extend(&self.options.bugs);
+        options.phase1_quorum = options.phase1_quorum.or(self.options.phase1_quorum);
     }
 
-    /// Returns `true` if the example takes the same steps and casts the same votes under `config`.
-    pub(super) fn is_reproduced_under(&self, config: ProtocolConfig) -> bool {
-        let play = |config| self.example.actions_and_votes_under(config);
-        play(config) == play(self.example_initial_config())
+    /// Returns `true` if the example takes the same steps and casts the same votes under `options`.
+    pub(super) fn is_reproduced_under(&self, options: ProtocolOptions) -> bool {
+        let play = |options| self.example.actions_and_votes_under(options);
+        play(options) == play(self.example_initial_config())
     }
 
-    fn example_initial_config(&self) -> ProtocolConfig {
-        let mut config = ProtocolConfig::default();
+    fn example_initial_config(&self) -> ProtocolOptions {
+        let mut options = ProtocolOptions::default();
         if !self.starts_as_paxos {
-            self.apply_to(&mut config);
+            self.apply_to(&mut options);
         }
-        config
+        options
     }
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::protocol::ProtocolConfig;
+use crate::protocol::ProtocolOptions;
 
 use super::example::Outcome;
 use super::rule::{Flaw, RULE_COUNT, rules};
@@ -65,12 +65,12 @@ impl RuleSet {
     }
 
     /// Returns the configuration that has all the selected flaws.
-    pub fn protocol_config(self) -> ProtocolConfig {
-        let mut config = ProtocolConfig::default();
+    pub fn protocol_config(self) -> ProtocolOptions {
+        let mut options = ProtocolOptions::default();
         for flaw in self.flaws() {
-            flaw.apply_to(&mut config);
+            flaw.apply_to(&mut options);
         }
-        config
+        options
     }
 
     /// Returns `true` if `rule` is flawed and the other selected flaws leave its example unchanged.

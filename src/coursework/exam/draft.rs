@@ -6,7 +6,7 @@
 //! run doesn't make a good question.
 
 use crate::narration::join_with_and;
-use crate::protocol::{MessageKind, P2aRule, ProcessId, ProtocolConfig};
+use crate::protocol::{MessageKind, P2aRule, ProcessId, ProtocolOptions};
 use crate::sim::format::format_count;
 use crate::sim::rng::Rng;
 
@@ -56,11 +56,11 @@ impl Draft {
     /// Returns the answer in the variant of Paxos where an acceptor accepts a ballot above its
     /// promise. A fair question has the same answer in both.
     pub(super) fn answer_if_higher_ballots_are_accepted(&self) -> String {
-        let config = ProtocolConfig {
+        let options = ProtocolOptions {
             p2a: P2aRule::AtLeast,
-            ..ProtocolConfig::default()
+            ..ProtocolOptions::default()
         };
-        (self.solve)(&mut self.run.clone().continue_with_config(config))
+        (self.solve)(&mut self.run.clone().continue_with_config(options))
     }
 }
 

@@ -80,7 +80,7 @@ mod tests {
             let run = misconception.counterexample();
             let setup = run.setup();
             assert_eq!(
-                setup.config,
+                setup.options,
                 misconception.protocol_config(setup.cluster.acceptors)
             );
             assert!((3..=12).contains(&run.steps_ahead()), "{misconception}");

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::protocol::{
     Acceptor, AcceptorId, Ballot, Cluster, CommandId, LeaderId, Message, MessageKind, Op, PValue,
-    Phase, ProcessId, ProtocolConfig, Slot,
+    Phase, ProcessId, ProtocolOptions, Slot,
 };
 use crate::sim::rng::Rng;
 use crate::sim::{Action, DirectProposal, Envelope, Event, NewOrExistingCommand, Setup, World};
@@ -79,13 +79,13 @@ impl RunBuilder {
     /// Makes the rest of the run follow `misconception`.
     pub(super) fn with_misconception(mut self, misconception: Misconception) -> Self {
         self.misconception = Some(misconception);
-        let config = misconception.protocol_config(self.setup.cluster.acceptors);
-        self.continue_with_config(config)
+        let options = misconception.protocol_config(self.setup.cluster.acceptors);
+        self.continue_with_config(options)
     }
 
-    /// Makes the rest of the run use `config`.
-    pub(super) fn continue_with_config(mut self, config: ProtocolConfig) -> Self {
-        Arc::make_mut(&mut self.world.context).config = config;
+    /// Makes the rest of the run use `options`.
+    pub(super) fn continue_with_config(mut self, options: ProtocolOptions) -> Self {
+        Arc::make_mut(&mut self.world.context).options = options;
         self
     }
 

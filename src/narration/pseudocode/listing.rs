@@ -1,6 +1,6 @@
 //! The structure of a pseudocode listing.
 
-use crate::protocol::ProtocolConfig;
+use crate::protocol::ProtocolOptions;
 
 /// Id of the lesson that demonstrates the common bugs.
 pub(super) const BUGS_LESSON: &str = "common-bugs";
@@ -19,20 +19,20 @@ pub struct Listing {
 pub struct CodeLine {
     pub(super) text: &'static str,
     /// The text that replaces `text` in some protocol variants.
-    pub(super) variant: Option<(ConfigPredicate, &'static str)>,
+    pub(super) variant: Option<(OptionsPredicate, &'static str)>,
     pub(super) is_header: bool,
     /// The id of a lesson and the title of its page that shows why the line is needed. `None`
     /// means the same page as for the previous line.
     pub lesson_page: Option<(&'static str, &'static str)>,
 }
 
-type ConfigPredicate = fn(&ProtocolConfig) -> bool;
+type OptionsPredicate = fn(&ProtocolOptions) -> bool;
 
 impl CodeLine {
-    /// Returns the text of the line in the protocol variant that `config` selects.
-    pub fn text(&self, config: &ProtocolConfig) -> &'static str {
+    /// Returns the text of the line in the protocol variant that `options` selects.
+    pub fn text(&self, options: &ProtocolOptions) -> &'static str {
         match self.variant {
-            Some((applies, text)) if applies(config) => text,
+            Some((applies, text)) if applies(options) => text,
             _ => self.text,
         }
     }
@@ -48,7 +48,7 @@ impl CodeLine {
 
     pub(super) const fn with_variant_text(
         mut self,
-        applies: ConfigPredicate,
+        applies: OptionsPredicate,
         text: &'static str,
     ) -> Self {
         self.variant = Some((applies, text));

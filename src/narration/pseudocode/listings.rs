@@ -69,7 +69,7 @@ pub(super) static CLIENT_TIMER: Listing = Listing {
         &line("  for c without a response: resend request(c)"),
         &header("replica, on request(c) that it has performed:"),
         &line("  resend result[c] to the client").with_variant_text(
-            |config| !caches_results(config),
+            |options| !caches_results(options),
             "  propose it again, as the paper does",
         ),
     ],
@@ -97,7 +97,7 @@ pub(super) static LEADER_TIMER: Listing = Listing {
         &line("  each scout: resend p1a to all in waitfor"),
         &line("  each commander: resend p2a to all in waitfor"),
         &line("    (a p2b with a lower ballot doesn't end it)").with_variant_text(
-            |config| config.lower_p2b == OnLowerP2b::Exit,
+            |options| options.lower_p2b == OnLowerP2b::Exit,
             "    (in the paper, any rejection ends it)",
         ),
     ],

@@ -1,6 +1,6 @@
 //! The replica's pseudocode (Figure 1), and the lines that each of its branches executes.
 
-use crate::protocol::{CommandId, OnDuplicateRequest, ProtocolConfig, ReplicaBranch, Slot};
+use crate::protocol::{CommandId, OnDuplicateRequest, ProtocolOptions, ReplicaBranch, Slot};
 use crate::sim::format::comma_separated;
 
 use super::listing::{BUGS_LESSON, header, line, listing};
@@ -53,8 +53,8 @@ listing!(
     NEW_CONFIGURATION = line("  from slot s + WINDOW: acceptors := c's acceptors"),
 );
 
-pub(super) fn caches_results(config: &ProtocolConfig) -> bool {
-    config.duplicate_request == OnDuplicateRequest::Answer
+pub(super) fn caches_results(options: &ProtocolOptions) -> bool {
+    options.duplicate_request == OnDuplicateRequest::Answer
 }
 
 pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
@@ -81,7 +81,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
         ReplicaBranch::WindowFull {
             slot_in, slot_out, ..
         } => {
-            let window = trace.context.config.window;
+            let window = trace.context.options.window;
             let values = format!("{slot_in} < {slot_out} + {window}");
             trace.record_condition(&WINDOW_CHECK, false, values);
         }
@@ -124,7 +124,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
 }
 
 fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
-    let (holds, state) = match (caches_results(&trace.context.config), is_new) {
+    let (holds, state) = match (caches_results(&trace.context.options), is_new) {
         (true, _) => (false, "not performed"),
         (false, true) => (true, "is new"),
         (false, false) => (false, "is queued"),

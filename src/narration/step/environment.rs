@@ -158,7 +158,7 @@ fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Ma
     let context = step.after.world.context();
     let fields = machine.processes().flat_map(required_stable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
-        fields.partition(|field| context.config.survives_crash(**field));
+        fields.partition(|field| context.options.survives_crash(**field));
     // "A0 crashes and restarts" already has its "and".
     let and = if step.before.world.is_machine_up(machine) {
         ". It"

@@ -232,7 +232,7 @@ impl KnownConfigurations {
     fn end_of_known_slots(&self, ctx: &ProtocolContext, configuration: Configuration) -> Slot {
         let certain = match configuration {
             // No reconfiguration can take effect within the first window.
-            Configuration::Initial => ctx.config.first_slot.plus(ctx.config.window),
+            Configuration::Initial => ctx.options.first_slot.plus(ctx.options.window),
             Configuration::Installed { first_slot, .. } => first_slot,
         };
         let learned = self.ends.get(&configuration).copied();

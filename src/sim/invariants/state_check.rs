@@ -202,7 +202,9 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_no_decision_gaps(&self, replica: &Replica, earlier: &Replica) -> Option<Violation> {
-        let first = earlier.slot_out.max(self.world.context().config.first_slot);
+        let first = earlier
+            .slot_out
+            .max(self.world.context().options.first_slot);
         let mut slots = (first.0..replica.slot_out.0).map(Slot);
         Some(Violation::MissingDecision {
             replica: replica.id,

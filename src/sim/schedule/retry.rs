@@ -44,7 +44,7 @@ pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Acti
         pvalue.ballot == ballot && can_complete_phase2(world, leader, pvalue.slot)
     })?;
     // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.
-    let accepts_higher = world.context().config.p2a == P2aRule::AtLeast;
+    let accepts_higher = world.context().options.p2a == P2aRule::AtLeast;
     let can_get_reply = world
         .reachable_acceptors(leader.id)
         .filter(|acceptor| commander.waitfor.contains(acceptor))

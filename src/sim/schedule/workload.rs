@@ -40,7 +40,8 @@ pub(crate) fn next_op(world: &World) -> Op {
 /// In Figure 1 a replica responds only when it first performs a command. If all those responses
 /// are lost, retrying is futile unless replicas answer duplicate requests.
 pub(crate) fn command_to_retry(world: &World, client: ClientId) -> Option<CommandId> {
-    let answers_duplicates = world.context().config.duplicate_request == OnDuplicateRequest::Answer;
+    let answers_duplicates =
+        world.context().options.duplicate_request == OnDuplicateRequest::Answer;
     let is_performed = |command: &CommandId| {
         let mut replicas = world.cluster().replicas();
         replicas.any(|id| {

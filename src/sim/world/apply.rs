@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::protocol::{ClientId, Command, CommandId, LeaderId, Op, ProcessId};
 use crate::sim::process::ProcessInput;
-use crate::sim::setup::check_config;
+use crate::sim::setup::check_options;
 use crate::sim::{Action, Envelope, EnvironmentEvent, Event, Machine, OptionChange, Partition};
 
 use super::{NotEnabled, World};
@@ -231,15 +231,15 @@ impl World {
     }
 
     fn set_option(&mut self, change: OptionChange) -> ApplyResult {
-        let mut config = self.context.config.clone();
-        change.apply_to(&mut config);
-        check_config(self.cluster(), &config)?;
+        let mut options = self.context.options.clone();
+        change.apply_to(&mut options);
+        check_options(self.cluster(), &options)?;
         let has_fixed_window =
             self.cluster().is_reconfigurable() && !self.context.commands.is_empty();
-        if has_fixed_window && config.window != self.context.config.window {
+        if has_fixed_window && options.window != self.context.options.window {
             return Err(NotEnabled::WindowIsFixed);
         }
-        Arc::make_mut(&mut self.context).config = config;
+        Arc::make_mut(&mut self.context).options = options;
         Ok(vec![Event::Environment(EnvironmentEvent::OptionChanged)])
     }
 

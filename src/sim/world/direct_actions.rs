@@ -52,7 +52,7 @@ impl World {
     }
 
     fn require_slot_in_range(&self, slot: Slot) -> Result<(), NotEnabled> {
-        let first = self.context.config.first_slot;
+        let first = self.context.options.first_slot;
         let last = Slot(first.0 + self.context.commands.len() as u32 + MAX_SLOT_GAP);
         if !(first..=last).contains(&slot) {
             return Err(NotEnabled::SlotOutOfRange { slot, first, last });

@@ -19,7 +19,7 @@ use crate::protocol::{
 use super::process::ProcessInput;
 use super::setup::{
     ClientRequest, DirectProposal, NewOrExistingCommand, Setup, SetupError, check_cluster,
-    check_config,
+    check_options,
 };
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
@@ -55,10 +55,10 @@ impl World {
     /// is invalid.
     pub fn new(setup: &Setup) -> Result<Self, SetupError> {
         check_cluster(setup.cluster)?;
-        check_config(setup.cluster, &setup.config)?;
+        check_options(setup.cluster, &setup.options)?;
         let context = ProtocolContext {
             cluster: setup.cluster,
-            config: setup.config.clone(),
+            options: setup.options.clone(),
             commands: imbl::Vector::new(),
         };
         let mut world = Self {
@@ -95,7 +95,7 @@ impl World {
         for proposal in &setup.proposals {
             world.add_initial_proposal(proposal)?;
         }
-        if setup.config.start == LeaderStart::Run {
+        if setup.options.start == LeaderStart::Run {
             for id in setup.cluster.leaders() {
                 world.run_handler(id.into(), &ProcessInput::StartElection);
             }
@@ -110,7 +110,7 @@ impl World {
             command,
         } = proposal;
         self.check_exists(*leader)?;
-        let first_slot = self.context.config.first_slot;
+        let first_slot = self.context.options.first_slot;
         if *slot < first_slot {
             return Err(SetupError::SlotBelowFirst {
                 slot: *slot,

@@ -34,7 +34,7 @@ pub(super) fn executed_then_full_code_lines(
     width: u16,
 ) -> Vec<Line<'static>> {
     let mut lines = executed_code_lines(model, width);
-    for line in pseudocode_with_lesson_links(&model.world().context().config) {
+    for line in pseudocode_with_lesson_links(&model.world().context().options) {
         match line.linked_page() {
             Some(_) => lines.push(Line::from(line.text)),
             None => lines.extend([Line::default(), heading_line(line.text, width)]),

@@ -20,8 +20,8 @@ fn setup_with_any_quorums() -> impl Strategy<Value = Setup> {
     (correct_setup(), prop::option::of(0..5_u32)).prop_map(|(mut setup, offset)| {
         if let Some(offset) = offset {
             let size = u32::from(setup.cluster.acceptors);
-            setup.config.phase1_quorum = Some(1 + offset % size);
-            setup.config.phase2_quorum = Some(size - offset % size);
+            setup.options.phase1_quorum = Some(1 + offset % size);
+            setup.options.phase2_quorum = Some(size - offset % size);
         }
         setup
     })
@@ -134,7 +134,7 @@ proptest! {
     ) {
         let mut setup = Setup::default();
         setup.cluster.acceptors = if bug == Bug::HalfQuorum { 4 } else { acceptors };
-        setup.config.bugs.insert(bug);
+        setup.options.bugs.insert(bug);
         let run = random_run(setup, seed);
         match violation(&export_log(&run).unwrap()) {
             Some((_, diagnostic)) => {

@@ -74,7 +74,7 @@ impl FreePlay {
         );
         OptionsMenuValues {
             cluster: world.cluster(),
-            config: world.context().config.clone(),
+            protocol: world.context().options.clone(),
             is_timed: timing.is_some(),
             timing: timing.unwrap_or(&self.timing).clone(),
             requests_reconfiguration: false,
@@ -196,8 +196,8 @@ impl FreePlay {
 
     /// Applies the protocol and timing options, but not the cluster.
     pub(in crate::app) fn apply_options(&mut self, options: &OptionsMenuValues) -> UpdateResult {
-        let config = &self.run_tree().world().context().config;
-        let changes = OptionChange::between(config, &options.config);
+        let protocol = &self.run_tree().world().context().options;
+        let changes = OptionChange::between(protocol, &options.protocol);
         self.timing = options.timing.clone();
         let timing = options.is_timed.then_some(&options.timing);
         if timing != active_timing_settings(self.run_tree()) {

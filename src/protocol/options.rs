@@ -13,7 +13,7 @@ use super::stable_field::StableField;
 /// The variant of the protocol to run. The default is correct Paxos.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct ProtocolConfig {
+pub struct ProtocolOptions {
     /// A leader's reaction to being preempted.
     pub on_preempted: OnPreempted,
     /// The condition under which an acceptor accepts a `p2a`.
@@ -43,7 +43,7 @@ pub struct ProtocolConfig {
     pub bugs: BTreeSet<Bug>,
 }
 
-impl Default for ProtocolConfig {
+impl Default for ProtocolOptions {
     fn default() -> Self {
         Self {
             on_preempted: OnPreempted::Wait,
@@ -63,7 +63,7 @@ impl Default for ProtocolConfig {
     }
 }
 
-impl ProtocolConfig {
+impl ProtocolOptions {
     /// Returns `true` if `bug` is enabled.
     pub fn has_bug(&self, bug: Bug) -> bool {
         self.bugs.contains(&bug)

@@ -7,13 +7,13 @@ use std::hash::{Hash, Hasher};
 use strum::VariantArray;
 
 use crate::protocol::{
-    Bug, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolConfig,
+    Bug, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolOptions,
     StableField,
 };
 
-/// A field of [`ProtocolConfig`] that selects one of a few variants of the protocol.
+/// A field of [`ProtocolOptions`] that selects one of a few variants of the protocol.
 #[derive(Clone, Copy, Debug)]
-pub struct ConfigOption {
+pub struct ProtocolOption {
     /// The name of the field.
     pub name: &'static str,
     /// A one-sentence description.
@@ -21,7 +21,7 @@ pub struct ConfigOption {
     field: &'static dyn AnyField,
 }
 
-impl ConfigOption {
+impl ProtocolOption {
     /// All options. The `rule` action and the options menu are built from this table.
     pub const ALL: &[Self] = &[
         Self {
@@ -29,8 +29,8 @@ impl ConfigOption {
             help: "What a leader does when a higher ballot preempts it.",
             field: &Field {
                 values: OnPreempted::VARIANTS,
-                get: |config| config.on_preempted,
-                set: |config, value| config.on_preempted = value,
+                get: |options| options.on_preempted,
+                set: |options, value| options.on_preempted = value,
             },
         },
         Self {
@@ -38,8 +38,8 @@ impl ConfigOption {
             help: "When an acceptor accepts a p2a.",
             field: &Field {
                 values: P2aRule::VARIANTS,
-                get: |config| config.p2a,
-                set: |config, value| config.p2a = value,
+                get: |options| options.p2a,
+                set: |options, value| options.p2a = value,
             },
         },
         Self {
@@ -47,8 +47,8 @@ impl ConfigOption {
             help: "What a commander does with a p2b whose ballot is lower than its own.",
             field: &Field {
                 values: OnLowerP2b::VARIANTS,
-                get: |config| config.lower_p2b,
-                set: |config, value| config.lower_p2b = value,
+                get: |options| options.lower_p2b,
+                set: |options, value| options.lower_p2b = value,
             },
         },
         Self {
@@ -56,8 +56,8 @@ impl ConfigOption {
             help: "Whether delivering adopted and preempted to a leader takes a step of its own.",
             field: &Field {
                 values: LocalDelivery::VARIANTS,
-                get: |config| config.local,
-                set: |config, value| config.local = value,
+                get: |options| options.local,
+                set: |options, value| options.local = value,
             },
         },
         Self {
@@ -65,8 +65,8 @@ impl ConfigOption {
             help: "What a replica does with a request that it has already performed.",
             field: &Field {
                 values: OnDuplicateRequest::VARIANTS,
-                get: |config| config.duplicate_request,
-                set: |config, value| config.duplicate_request = value,
+                get: |options| options.duplicate_request,
+                set: |options, value| options.duplicate_request = value,
             },
         },
         Self {
@@ -74,8 +74,8 @@ impl ConfigOption {
             help: "Whether an acceptor keeps only its last accepted pvalue in each slot (section 4.1).",
             field: &Field {
                 values: &[true, false],
-                get: |config| config.state_reduction,
-                set: |config, value| config.state_reduction = value,
+                get: |options| options.state_reduction,
+                set: |options, value| options.state_reduction = value,
             },
         },
     ];
@@ -89,9 +89,9 @@ impl ConfigOption {
         })
     }
 
-    /// Returns the option's value in `config`.
-    pub fn value_in(&'static self, config: &ProtocolConfig) -> OptionValue {
-        let index = self.field.value_index(config);
+    /// Returns the option's value in `options`.
+    pub fn value_in(&'static self, options: &ProtocolOptions) -> OptionValue {
+        let index = self.field.value_index(options);
         OptionValue {
             option: self,
             index,
@@ -99,15 +99,15 @@ impl ConfigOption {
     }
 }
 
-impl PartialEq for ConfigOption {
+impl PartialEq for ProtocolOption {
     fn eq(&self, other: &Self) -> bool {
         self.name == other.name
     }
 }
 
-impl Eq for ConfigOption {}
+impl Eq for ProtocolOption {}
 
-impl Hash for ConfigOption {
+impl Hash for ProtocolOption {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.name.hash(state);
     }
@@ -116,16 +116,16 @@ impl Hash for ConfigOption {
 #[derive(Debug)]
 struct Field<T: 'static> {
     values: &'static [T],
-    get: fn(&ProtocolConfig) -> T,
-    set: fn(&mut ProtocolConfig, T),
+    get: fn(&ProtocolOptions) -> T,
+    set: fn(&mut ProtocolOptions, T),
 }
 
 /// A [`Field`] of any type. A value is represented by its index in [`Field::values`].
 trait AnyField: fmt::Debug + Sync {
     fn value_count(&self) -> usize;
     fn displayable_value_at(&self, index: usize) -> &dyn fmt::Display;
-    fn value_index(&self, config: &ProtocolConfig) -> usize;
-    fn set_value_index(&self, config: &mut ProtocolConfig, index: usize);
+    fn value_index(&self, options: &ProtocolOptions) -> usize;
+    fn set_value_index(&self, options: &mut ProtocolOptions, index: usize);
 }
 
 impl<T: Copy + Eq + fmt::Debug + fmt::Display + Sync> AnyField for Field<T> {
@@ -137,21 +137,21 @@ impl<T: Copy + Eq + fmt::Debug + fmt::Display + Sync> AnyField for Field<T> {
         &self.values[index]
     }
 
-    fn value_index(&self, config: &ProtocolConfig) -> usize {
-        let current = (self.get)(config);
+    fn value_index(&self, options: &ProtocolOptions) -> usize {
+        let current = (self.get)(options);
         let index = self.values.iter().position(|value| *value == current);
         index.expect("`values` lists every value of the field")
     }
 
-    fn set_value_index(&self, config: &mut ProtocolConfig, index: usize) {
-        (self.set)(config, self.values[index]);
+    fn set_value_index(&self, options: &mut ProtocolOptions, index: usize) {
+        (self.set)(options, self.values[index]);
     }
 }
 
-/// One of the values of a [`ConfigOption`]. It is displayed as its name, such as `rescout`.
+/// One of the values of a [`ProtocolOption`]. It is displayed as its name, such as `rescout`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct OptionValue {
-    option: &'static ConfigOption,
+    option: &'static ProtocolOption,
     index: usize,
 }
 
@@ -161,24 +161,24 @@ impl fmt::Display for OptionValue {
     }
 }
 
-/// A change to a [`ProtocolConfig`]. It is displayed as `p2a at_least` or `bugs +amnesia`.
+/// A change to a [`ProtocolOptions`]. It is displayed as `p2a at_least` or `bugs +amnesia`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum OptionChange {
-    /// Sets a [`ConfigOption`] to this value.
+    /// Sets a [`ProtocolOption`] to this value.
     Select(OptionValue),
-    /// Sets [`ProtocolConfig::window`].
+    /// Sets [`ProtocolOptions::window`].
     Window(u32),
-    /// Moves a field into or out of [`ProtocolConfig::stable`].
+    /// Moves a field into or out of [`ProtocolOptions::stable`].
     Stable(SetChange<StableField>),
-    /// Enables or disables a bug in [`ProtocolConfig::bugs`].
+    /// Enables or disables a bug in [`ProtocolOptions::bugs`].
     Bugs(SetChange<Bug>),
 }
 
 impl OptionChange {
     /// Returns the changes that turn `old` into `new`, except for options that are fixed when a run
     /// starts.
-    pub fn between(old: &ProtocolConfig, new: &ProtocolConfig) -> Vec<Self> {
-        let mut changes: Vec<Self> = ConfigOption::ALL
+    pub fn between(old: &ProtocolOptions, new: &ProtocolOptions) -> Vec<Self> {
+        let mut changes: Vec<Self> = ProtocolOption::ALL
             .iter()
             .filter(|option| option.value_in(old) != option.value_in(new))
             .map(|option| Self::Select(option.value_in(new)))
@@ -192,12 +192,12 @@ impl OptionChange {
     }
 
     /// Makes the change. The new value is not validated.
-    pub fn apply_to(self, config: &mut ProtocolConfig) {
+    pub fn apply_to(self, options: &mut ProtocolOptions) {
         match self {
-            Self::Select(value) => value.option.field.set_value_index(config, value.index),
-            Self::Window(slots) => config.window = slots,
-            Self::Stable(change) => change.apply_to(&mut config.stable),
-            Self::Bugs(change) => change.apply_to(&mut config.bugs),
+            Self::Select(value) => value.option.field.set_value_index(options, value.index),
+            Self::Window(slots) => options.window = slots,
+            Self::Stable(change) => change.apply_to(&mut options.stable),
+            Self::Bugs(change) => change.apply_to(&mut options.bugs),
         }
     }
 }
@@ -251,13 +251,13 @@ mod tests {
 
     #[test]
     fn every_option_reads_and_writes_the_field_that_it_is_named_after() {
-        for option in ConfigOption::ALL {
+        for option in ProtocolOption::ALL {
             for value in option.values() {
-                let mut config = ProtocolConfig::default();
-                OptionChange::Select(value).apply_to(&mut config);
+                let mut options = ProtocolOptions::default();
+                OptionChange::Select(value).apply_to(&mut options);
                 let fields = format!("({}: {value})", option.name);
-                assert_eq!(ron::from_str(&fields).as_ref(), Ok(&config));
-                assert_eq!(option.value_in(&config), value);
+                assert_eq!(ron::from_str(&fields).as_ref(), Ok(&options));
+                assert_eq!(option.value_in(&options), value);
             }
         }
     }
