@@ -6,9 +6,7 @@
 
 use divan::Bencher;
 use divan::counter::{BytesCount, ItemsCount};
-use paxoscope::coursework::log_check::{
-    LogBallot, LogCluster, LogEvent, LogPValue, LogSlot, check_log,
-};
+use paxoscope::log_check::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot, check_log};
 
 const EVENTS: [usize; 2] = [100_000, 1_000_000];
 const ACCEPTORS: [&str; 3] = ["A0", "A1", "A2"];

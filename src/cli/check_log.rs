@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use crate::coursework::log_check::{LogError, check_log};
+use crate::log_check::{LogError, check_log};
 
 use super::input;
 use super::output::{self, CliError, EXIT_INVALID_INPUT, print_to_stderr};

@@ -3,5 +3,4 @@
 
 pub mod build_paxos;
 pub mod exam;
-pub mod log_check;
 pub mod student_test;

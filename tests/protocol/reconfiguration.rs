@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::coursework::log_check::{UnsupportedReconfiguration, export_log};
+use paxoscope::log_check::{UnsupportedReconfiguration, export_log};
 use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate_step};
 use paxoscope::protocol::{
     AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,

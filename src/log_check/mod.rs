@@ -6,7 +6,7 @@
 //! bug is reported at the line where it first shows, even if the run goes on to agree by luck.
 //!
 //! ```
-//! use paxoscope::coursework::log_check::{LogError, LogRule, check_log};
+//! use paxoscope::log_check::{LogError, LogRule, check_log};
 //!
 //! let log = r#"
 //! {"event": "cluster", "acceptors": ["A0", "A1", "A2"]}

@@ -1,6 +1,6 @@
 //! The checker against logs exported from the simulator.
 
-use paxoscope::coursework::log_check::{LogError, check_log, export_log};
+use paxoscope::log_check::{LogError, check_log, export_log};
 use paxoscope::protocol::Bug;
 use paxoscope::sim::Setup;
 use paxoscope::syntax::Scenario;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use paxoscope::coursework::log_check::{LogError, check_log};
+use paxoscope::log_check::{LogError, check_log};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;

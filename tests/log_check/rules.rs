@@ -1,6 +1,6 @@
 //! Each rule on small hand-written logs: what breaks it, and the near misses that don't.
 
-use paxoscope::coursework::log_check::{LogRule, check_log};
+use paxoscope::log_check::{LogRule, check_log};
 use serde_json::json;
 
 use super::Log;

@@ -1,7 +1,7 @@
 //! The format page, the lesson and the lesson references agree with the checker.
 
-use paxoscope::coursework::log_check::{LogRule, check_log, export_log};
 use paxoscope::lesson::{FrameKind, built_in_lessons, lesson_frames};
+use paxoscope::log_check::{LogRule, check_log, export_log};
 use paxoscope::syntax::LessonTrack;
 use strum::VariantArray;
 
