@@ -75,7 +75,7 @@ pub(super) enum InputError {
     #[error("{}", format_as_sentence(.0))]
     InvalidSetup(#[from] SetupError),
 
-    // Lessons, tasks and exams.
+    // Lessons and tasks.
     #[error("This is the first page.")]
     AtFirstPage,
     #[error("This is the last page. Press q to return to the menu.")]
@@ -88,8 +88,6 @@ pub(super) enum InputError {
     RulesAreFixed,
     #[error("The replay would give away what this page hides.")]
     BugIsConcealed,
-    #[error("This question has no counterexample.")]
-    NoCounterexample,
     #[error("{}", format_as_sentence(.0))]
     NotAllowed(#[from] ActionNotAllowed),
 

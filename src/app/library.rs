@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::coursework::exam::PracticeHistory;
 use crate::lesson::{FramePosition, LessonProgress, built_in_lessons};
 use crate::syntax::{Lesson, LessonTrack, Scenario};
 
@@ -58,8 +57,6 @@ impl SavedRun {
 pub struct ContentLibrary {
     /// The saved runs, newest first.
     pub saved_runs: Vec<SavedRun>,
-    /// The answers to exam questions so far.
-    pub exam_history: Option<PracticeHistory>,
     /// Lessons loaded from files, in addition to the built-in ones.
     custom_lessons: Vec<Arc<Lesson>>,
     lesson_progress: BTreeMap<String, LessonProgress>,
@@ -187,7 +184,6 @@ impl ContentLibrary {
                 self.latest_lesson = Some(id.clone());
                 self.lesson_progress.insert(id.clone(), progress.clone());
             }
-            SaveData::ExamPractice(history) => self.exam_history = Some(history.clone()),
         }
     }
 }

@@ -3,7 +3,6 @@
 //! Another window may have saved to the same file in the meantime, so new data is always merged
 //! with the existing file instead of overwriting it.
 
-use crate::coursework::exam::PracticeHistory;
 use crate::lesson::LessonProgress;
 use crate::syntax::Scenario;
 
@@ -13,7 +12,7 @@ pub const DEFAULT_RUN_TITLE: &str = "Sandbox";
 /// This window's version of one saved file, and the version that it derives from.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Document {
-    /// The progress that this window last loaded or saved. Runs and exam answers only accumulate,
+    /// The progress that this window last loaded or saved. Runs only accumulate,
     /// so they are merged without a base.
     base: Option<LessonProgress>,
     current: SaveData,
@@ -26,8 +25,6 @@ pub enum SaveData {
     Run(String, Scenario),
     /// The progress in one lesson.
     LessonProgress(LessonProgress),
-    /// The answers to exam questions.
-    ExamPractice(PracticeHistory),
 }
 
 /// Identifies a saved file.
@@ -37,8 +34,6 @@ pub enum SaveFileKey {
     Run(String),
     /// The progress in the lesson with this id.
     LessonProgress(String),
-    /// The exam history.
-    ExamPractice,
 }
 
 impl SaveData {
@@ -55,7 +50,6 @@ impl SaveData {
         match self {
             Self::Run(file, _) => SaveFileKey::Run(file.clone()),
             Self::LessonProgress(progress) => SaveFileKey::LessonProgress(progress.lesson.clone()),
-            Self::ExamPractice(_) => SaveFileKey::ExamPractice,
         }
     }
 
@@ -64,7 +58,6 @@ impl SaveData {
         match self {
             Self::Run(_, run) => run.to_ron(),
             Self::LessonProgress(progress) => progress.to_ron(),
-            Self::ExamPractice(history) => history.to_ron(),
         }
     }
 }
@@ -127,11 +120,6 @@ impl Document {
             SaveData::LessonProgress(progress) => {
                 let saved = LessonProgress::parse(&progress.lesson, saved).ok()?;
                 Some(progress.merged_with(saved, self.base_progress()).to_ron())
-            }
-            SaveData::ExamPractice(history) => {
-                let mut merged = history.clone();
-                merged.merge(PracticeHistory::parse(saved)?);
-                Some(merged.to_ron())
             }
         }
     }

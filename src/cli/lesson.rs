@@ -1,4 +1,4 @@
-//! `paxoscope lesson`, `slides` and `lecture`: the subcommands that open a lesson.
+//! `paxoscope lesson` and `slides`: the subcommands that open a lesson.
 
 use std::process::ExitCode;
 
@@ -21,11 +21,7 @@ pub(crate) struct SlidesArgs {
     /// Slide to start at
     #[arg(default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=39))]
     slide: u8,
-}
-
-#[derive(clap::Args, Debug)]
-pub(crate) struct LectureArgs {
-    /// Show speaker notes for a lecture that is open in another window
+    /// Show speaker notes for the slides that are open in another window
     #[arg(long)]
     notes: bool,
 }
@@ -45,21 +41,10 @@ pub(crate) fn open_built_in_slides(
     args: &SlidesArgs,
     options: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
-    open_lesson("slides", Some(args.slide.into()), options)
-}
-
-/// Opens the lecture at its first page, from which one key returns to the saved position.
-pub(crate) fn open_lecture(
-    args: &LectureArgs,
-    options: &DisplayFlags,
-) -> Result<ExitCode, CliError> {
     if args.notes {
         return speaker_notes::run();
     }
-    let mut library = load::load_library();
-    let lecture = load::find_or_load_lesson(&mut library, "lecture")?;
-    let resumed = ResumedLesson::new(&lecture, &library)?.showing_first_page();
-    interactive::run_app(library, |app| app.open_resumed_lesson(resumed), options)
+    open_lesson("slides", Some(args.slide.into()), options)
 }
 
 /// Opens a lesson at `page`, or at its saved position if `page` is `None`.

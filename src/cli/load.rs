@@ -15,7 +15,6 @@ use super::{input, storage};
 /// A lesson that doesn't parse is reported on standard error and left out.
 pub(crate) fn load_library() -> ContentLibrary {
     let mut library = ContentLibrary::new(storage::load_saved_runs(), storage::load_progress());
-    library.exam_history = storage::load_exam_history();
     for path in storage::user_lesson_files() {
         match read_lesson(&path) {
             Ok(lesson) => _ = library.add_custom_lesson(lesson),

@@ -1,4 +1,4 @@
-//! `paxoscope lecture --notes`: speaker notes in a second window.
+//! `paxoscope slides --notes`: speaker notes in a second window.
 //!
 //! The notes follow the lecture by polling the progress that the main window saves.
 
@@ -18,7 +18,7 @@ use super::output::CliError;
 use super::storage;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-const NO_LECTURE: &str = "Open `paxoscope lecture` in another window.";
+const NO_LECTURE: &str = "Open `paxoscope slides` in another window.";
 
 /// Shows the notes for the most recently saved lecture page until the user quits.
 pub(super) fn run() -> Result<ExitCode, CliError> {
@@ -89,16 +89,11 @@ mod tests {
     }
 
     #[test]
-    fn notes_include_the_answer_and_the_next_title() {
-        let shown =
-            presenter_view_text(&progress("lecture", "How many votes out of five?")).unwrap();
-        for part in [
-            "hold up the number",
-            "Answer: Three. A majority forms a quorum",
-            "Next: Ballots",
-        ] {
-            assert!(shown.contains(part), "{part:?} isn't in {shown}");
-        }
+    fn notes_include_the_next_title() {
+        let slides = &built_in_lessons()[0];
+        let shown = presenter_view_text(&progress("slides", &slides.pages[0].title)).unwrap();
+        assert!(shown.contains("match the original deck"), "{shown}");
+        assert!(shown.contains(&format!("Next: {}", slides.pages[1].title)));
     }
 
     #[test]

@@ -44,7 +44,6 @@ pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
 /// Returns the sources of the built-in lessons, in teaching order.
 pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
     lessons![
-        "lecture",
         "slides",
         // The main course.
         "roles",
@@ -63,7 +62,6 @@ pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
         "highest-ballot",
         "multi-paxos",
         // For implementers.
-        "write-in-python",
         "pseudocode-tour",
         "lost-message",
         "debug-from-logs",

@@ -25,8 +25,6 @@ mod option_change;
 mod partition;
 mod predicate;
 mod process;
-#[cfg(feature = "ui")]
-pub(crate) mod process_override;
 pub mod rng;
 mod schedule;
 mod setup;

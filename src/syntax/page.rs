@@ -169,8 +169,6 @@ impl NewRunSpec {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LinkedScreen {
-    /// The Build Paxos exercise.
-    Build,
     /// The complete pseudocode.
     Pseudocode,
     /// The page's run, playing in timed mode.

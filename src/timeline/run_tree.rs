@@ -62,34 +62,13 @@ impl RunTree {
     /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
     pub fn new(setup: Setup) -> Result<Self, SetupError> {
         let start = State::new(&setup)?;
-        Ok(Self::starting_in(setup, start))
-    }
-
-    fn starting_in(setup: Setup, start: State) -> Self {
-        Self {
+        Ok(Self {
             setup,
             nodes: Tree::new(Node::root(&start.world)),
             start,
             event_count: 0,
             branch_names: BTreeMap::new(),
-        }
-    }
-
-    /// Creates a tree whose only run is `steps`, positioned at its end. Use this for steps that
-    /// can't be reproduced by replaying their actions; such a run can be viewed but not saved.
-    ///
-    /// # Errors
-    ///
-    /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
-    pub fn from_steps(setup: Setup, steps: Vec<Step>) -> Result<Self, SetupError> {
-        let mut tree = match steps.first() {
-            Some(first) => Self::starting_in(setup, first.before.clone()),
-            None => Self::new(setup)?,
-        };
-        for step in steps {
-            tree.push_step(Duration::ZERO, Arc::new(step));
-        }
-        Ok(tree)
+        })
     }
 
     /// Applies `action` to the current state and moves to the result.

@@ -19,8 +19,8 @@ use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{
-    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, build_paxos, cluster, help, home, menu,
-    status_narration, text_panel,
+    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, cluster, help, home, menu, status_narration,
+    text_panel,
 };
 
 /// Maximum height of a section.
@@ -47,10 +47,7 @@ pub fn render_cluster_if_visible(
     (columns, rows): (u16, u16),
 ) -> Option<(Buffer, ClickAreas)> {
     // A phone's keyboard leaves no room for both the cluster and a list.
-    let has_menu = matches!(
-        app.overlay(),
-        Some(Overlay::Help(_) | Overlay::Picker(_) | Overlay::Text { .. })
-    );
+    let has_menu = matches!(app.overlay(), Some(Overlay::Help(_) | Overlay::Picker(_)));
     let model = app
         .view_model()
         .filter(|_| !app.is_screen_blanked() && !has_menu)?;
@@ -184,13 +181,10 @@ fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection
 }
 
 fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSection> {
-    let (aligned, unwrapped) = (
-        Size::new(width, MAX_ROWS),
-        Size::new(UNWRAPPED_WIDTH, MAX_ROWS),
-    );
+    let unwrapped = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
     let mut sections = Vec::new();
     match (app.overlay(), app.top_screen(), model) {
-        (Some(overlay @ (Overlay::Help(_) | Overlay::Text { .. })), ..) => {
+        (Some(overlay @ Overlay::Help(_)), ..) => {
             let size = Size::new(help::MIN_WIDTH_FOR_COLUMNS - 1, MAX_ROWS);
             sections.push(NarrowSection::render_wrappable(
                 size,
@@ -216,26 +210,10 @@ fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec
                 },
             ));
         }
-        (None, Screen::BuildPaxos(exercise), _) => {
-            sections.push(NarrowSection::render_fixed_width(
-                aligned,
-                |area, buf, clicks| {
-                    build_paxos::draw_narrow(exercise, area, buf, clicks);
-                },
-            ));
-        }
         (None, _, Some(model)) if app.effective_panel_tab_and_size().1 != PanelSize::Automatic => {
             sections.push(panel_section(app, model, width));
         }
         (None, screen, _) => {
-            if let Screen::Exam(exam) = screen {
-                sections.push(NarrowSection::render_wrappable(
-                    unwrapped,
-                    |area, buf, _| {
-                        draw_lines(text_panel::exam_state_lines(exam), area, buf);
-                    },
-                ));
-            }
             sections.extend(screen.text_panel().map(|text| {
                 let size = Size::new(
                     UNWRAPPED_WIDTH,

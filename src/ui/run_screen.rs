@@ -1,10 +1,10 @@
-//! A screen that shows a run: the sandbox, a slide, a lesson, a task or an exam question.
+//! A screen that shows a run: the sandbox, a slide, a lesson or a task.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
 
-use crate::app::{App, Overlay, PanelSize, RunViewModel, Screen, TextPanel};
+use crate::app::{App, Overlay, PanelSize, RunViewModel, TextPanel};
 use crate::narration::HideableConcept;
 
 use super::cluster::{ClusterDiagram, ClusterDisplayMode};
@@ -12,7 +12,7 @@ use super::header::{self, Header};
 use super::key_bar::{HintRow, KeyBar};
 use super::layout::{FooterHeights, PanelSpaceRequest, ScreenLayout, side_column_width};
 use super::panel::{self, TabbedPanel};
-use super::text::{display_width, draw_lines};
+use super::text::display_width;
 use super::text_panel::{self, TextPanelFit};
 use super::theme::DIM;
 use super::{ClickAreas, RenderState, menu, status_narration};
@@ -122,13 +122,6 @@ impl<'a> RunWidget<'a> {
     }
 
     fn draw_cluster(&self, layout: &ScreenLayout, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        if let Screen::Exam(exam) = self.app.top_screen()
-            && !exam.diagram_shows_whole_question()
-        {
-            let area = layout.cluster.inner(Margin::new(1, 1));
-            draw_lines(text_panel::exam_state_lines(exam), area, buf);
-            return;
-        }
         let form = if layout.uses_tables {
             ClusterDisplayMode::Tables
         } else if self.text.is_none() && layout.side_column.is_none() {

@@ -115,42 +115,6 @@ impl<'a> SequenceDiagram<'a> {
         names
     }
 
-    /// Groups consecutive `steps` that can share a row: a broadcast, or matching replies to one.
-    pub(super) fn group_steps_into_rows<'s>(
-        &self,
-        steps: impl Iterator<Item = &'s Step>,
-    ) -> Vec<Vec<&'s Step>> {
-        let mut groups: Vec<Vec<&Step>> = Vec::new();
-        for step in steps {
-            match groups.last_mut() {
-                Some(group)
-                    if group
-                        .iter()
-                        .all(|earlier| self.can_share_row(earlier, step)) =>
-                {
-                    group.push(step);
-                }
-                _ => groups.push(vec![step]),
-            }
-        }
-        groups
-    }
-
-    fn can_share_row(&self, earlier: &Step, step: &Step) -> bool {
-        let Some(envelope) = step.action.envelope() else {
-            return false;
-        };
-        if matches!(earlier.action, Action::StartElection(_)) {
-            return earlier.sent_messages().any(|sent| sent == envelope);
-        }
-        earlier.action.envelope().is_some_and(|other| {
-            let shares_one_end = (other.from == envelope.from) != (other.to == envelope.to);
-            shares_one_end
-                && other.message.request_ballot() == envelope.message.request_ballot()
-                && self.step_caption(earlier, u16::MAX) == self.step_caption(step, u16::MAX)
-        })
-    }
-
     /// Returns the arrows of `steps`, the caption of the last one, and `remark` if it fits.
     pub(super) fn line_for_steps(&self, steps: &[&Step], remark: &'static str) -> Line<'static> {
         let (Some(first), Some(last)) = (steps.first(), steps.last()) else {
@@ -168,21 +132,6 @@ impl<'a> SequenceDiagram<'a> {
             line.push_span(Span::styled(remark, BOLD));
         }
         line
-    }
-
-    /// Returns a row with nothing but the lifelines of the processes that are up in `world`.
-    pub(super) fn spacer_row(&self, world: &World) -> Line<'static> {
-        cells_to_line(self.lifeline_cells(world))
-    }
-
-    /// Returns a dashed line across the diagram, followed by `text`.
-    pub(super) fn divider_row(&self, text: &str) -> Line<'static> {
-        let width = self.width as u16 + 1 + self.caption_width;
-        let dashes = "╌".repeat(
-            self.width
-                .min(width.saturating_sub(display_width(text) + 1).into()),
-        );
-        Line::from(truncate(&format!("{dashes} {text}"), width))
     }
 
     fn lifeline_cells(&self, world: &World) -> StyledSymbolRow {

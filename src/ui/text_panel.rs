@@ -1,16 +1,15 @@
-//! The text of a lesson, task or exam question, with its choices and the vote grid beside it.
+//! The text of a lesson or a task, with its choices and the vote grid beside it.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 
-use crate::app::{ChoiceRow, ClickTarget, ExamScreen, Key, RunViewModel, TextPanel};
+use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel};
 use crate::syntax::strip_markdown;
 
 use super::ClickAreas;
 use super::grids::VoteGrid;
-use super::highlight::highlight_ballots_and_leaders;
 use super::text::{display_width, draw_lines, markdown_lines, wrapped_height, wrapped_paragraph};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 
@@ -161,12 +160,6 @@ fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
         &choice_paragraph(choice),
         width.saturating_sub(CHOICE_INDENT),
     )
-}
-
-/// Returns an exam question's own description of its state.
-pub(super) fn exam_state_lines(exam: &ExamScreen) -> impl Iterator<Item = Line<'static>> {
-    let lines = exam.question().lines.iter();
-    lines.map(|line| highlight_ballots_and_leaders(line, PLAIN))
 }
 
 fn body_width(panel_width: u16) -> u16 {

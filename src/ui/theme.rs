@@ -25,7 +25,6 @@ pub(super) const ALARM: Color = Color::Indexed(160);
 pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
 pub(super) const VIOLATION: Style = bold_on_background(WHITE, ALARM);
-pub(super) const SUCCESS: Style = bold_on_background(WHITE, GREEN);
 
 const LEADER_COLORS: [u8; 5] = [33, 170, 166, 30, 99];
 const COMMAND_COLORS: [u8; 4] = [221, 116, 150, 250];

@@ -102,10 +102,6 @@ pub(super) type Opener = fn() -> Session;
 pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("home",            || home_after("")),
     ("lesson list",     || home_after("3")),
-    ("tools page",      || home_after("8")),
-    ("Build Paxos",     || home_after("5")),
-    ("exam",            || home_after("6")),
-    ("answered exam",   || home_after("6 1")),
     ("empty sandbox",   sandbox),
     ("busy sandbox",    || busy_sandbox("")),
     ("faulty sandbox",  || busy_sandbox("c A 2 n L 0 enter d enter")),

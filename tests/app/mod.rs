@@ -1,6 +1,5 @@
 //! The user interface, driven as a user would: keys go in, and a screen comes out.
 
-mod build_paxos;
 mod built_in_lessons;
 mod cluster_view;
 mod colors;

@@ -67,7 +67,7 @@ fn display_options_work_before_and_after_the_command() {
 fn completion_scripts_cover_commands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell"] {
         let script = help(&["completions", shell]);
-        assert!(script.contains("build-paxos"), "{shell}");
+        assert!(script.contains("check-log"), "{shell}");
         assert!(script.contains("answer-key"), "{shell}");
     }
 }

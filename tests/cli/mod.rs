@@ -1,9 +1,6 @@
 //! Tests that run the binary without a terminal.
 
 mod check_and_export;
-#[cfg(unix)]
-#[cfg(unix)]
-mod driver;
 mod file_io;
 mod help;
 #[cfg(unix)]

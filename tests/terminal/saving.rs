@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use paxoscope::coursework::exam::PracticeHistory;
 use paxoscope::lesson::LessonProgress;
 use tempfile::tempdir;
 
@@ -226,43 +225,4 @@ fn branches_from_two_windows_are_merged() {
     for step in ["crash A2", "restart A1", "restart A0"] {
         assert!(runs.values().all(|run| run.contains(step)), "{runs:?}");
     }
-}
-
-#[test]
-fn exam_answers_from_two_windows_are_merged() {
-    let data = tempdir().unwrap();
-    let answer = |window: &mut Terminal, number: usize| {
-        window.wait_for(&format!("question {number} "));
-        window.type_keys("1");
-        window.wait_for("[Space] next");
-        window.type_keys(" ");
-    };
-    let mut first = Terminal::start(data.path(), &["exam"]);
-    answer(&mut first, 1);
-    let mut second = Terminal::start(data.path(), &["exam"]);
-    answer(&mut second, 2);
-    answer(&mut first, 2);
-    answer(&mut first, 3);
-    first.kill();
-    answer(&mut second, 3);
-    second.kill();
-    let text = fs::read_to_string(data.path().join("paxoscope/exam.ron")).unwrap();
-    assert_eq!(PracticeHistory::parse(&text).unwrap().answer_count(), 5);
-}
-
-#[test]
-fn reopening_the_lecture_keeps_its_saved_page() {
-    let data = tempdir().unwrap();
-    let mut lecture = Terminal::start(data.path(), &["lecture"]);
-    lecture.wait_for(" 1 of ");
-    lecture.type_keys("j3\r");
-    lecture.wait_for(" 3 of ");
-    lecture.kill();
-    let before = saved_files(data.path());
-    let mut again = Terminal::start(data.path(), &["lecture"]);
-    again.wait_for("1 of");
-    again.type_keys("\x03");
-    again.ends(0);
-    assert!(before.contains_key("lesson-lecture.ron"));
-    assert_eq!(saved_files(data.path()), before);
 }

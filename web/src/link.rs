@@ -24,12 +24,6 @@ pub(crate) enum Link {
     Sandbox,
     /// `#timed`: a new cluster that runs in timed mode.
     TimedSandbox,
-    /// `#exam`: exam practice.
-    Exam,
-    /// `#build` or `#build/2132121`: Build Paxos, optionally with a variant for each rule.
-    BuildPaxos(Option<String>),
-    /// `#break`: Build Paxos, starting from the correct protocol.
-    BreakPaxos,
     /// `#slides` or `#slides/13`: a lesson where it was left, or at the given page.
     Lesson { id: String, page: Option<usize> },
     /// `#1,…`: the text of a lesson or scenario file, deflated and encoded as base64url.
@@ -50,15 +44,9 @@ impl FromStr for Link {
             let text = decode_file(encoded).filter(|_| format == FILE_FORMAT);
             return text.map(Self::File).ok_or(DamagedLink);
         }
-        if let Some(variants) = name.strip_prefix("build/") {
-            return Ok(Self::BuildPaxos(Some(variants.to_owned())));
-        }
         Ok(match name {
             "sandbox" => Self::Sandbox,
             "timed" => Self::TimedSandbox,
-            "exam" => Self::Exam,
-            "build" => Self::BuildPaxos(None),
-            "break" => Self::BreakPaxos,
             _ => {
                 let (id, page) = split_page_suffix(name);
                 let id = id.to_owned();
@@ -73,10 +61,6 @@ impl fmt::Display for Link {
         match self {
             Self::Sandbox => write!(f, "#sandbox"),
             Self::TimedSandbox => write!(f, "#timed"),
-            Self::Exam => write!(f, "#exam"),
-            Self::BuildPaxos(None) => write!(f, "#build"),
-            Self::BuildPaxos(Some(variants)) => write!(f, "#build/{variants}"),
-            Self::BreakPaxos => write!(f, "#break"),
             Self::Lesson { id, page } => match page {
                 Some(page) => write!(f, "#{id}/{page}"),
                 None => write!(f, "#{id}"),
@@ -104,7 +88,7 @@ mod tests {
 
     #[test]
     fn short_links_round_trip() {
-        let links = "#sandbox #timed #exam #build #build/2132121 #break #slides #slides/13";
+        let links = "#sandbox #timed #slides #slides/13";
         for fragment in links.split(' ') {
             assert_eq!(fragment.parse::<Link>().unwrap().to_string(), fragment);
         }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, BuildPaxosScreen, ClickTarget, ContentLibrary, Effect, Intent, LaunchSettings,
-    ResumedLesson, SandboxScreen, SaveFileKey, Screen,
+    App, ClickTarget, ContentLibrary, Effect, Intent, LaunchSettings, ResumedLesson, SandboxScreen,
+    SaveFileKey, Screen,
 };
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::Cluster;
@@ -191,7 +191,6 @@ impl Session {
                 let lesson = Arc::clone(library.find_lesson(id)?);
                 self.app.open_lesson(lesson)
             }
-            SaveFileKey::ExamPractice => self.app.open_exam(),
         })
     }
 
@@ -225,18 +224,9 @@ impl Session {
                 effects.extend(self.press(Intent::Timed));
                 effects
             }
-            Link::Exam => self.app.open_exam(),
-            Link::BuildPaxos(None) => self.open_build_paxos(BuildPaxosScreen::default()),
-            Link::BuildPaxos(Some(variants)) => self.open_build_paxos(variants.parse()?),
-            Link::BreakPaxos => self.open_build_paxos(BuildPaxosScreen::new_with_correct_rules()),
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
             Link::File(text) => self.open_file("link", &text),
         })
-    }
-
-    fn open_build_paxos(&mut self, screen: BuildPaxosScreen) -> Vec<Effect> {
-        self.app
-            .open_screen_with_effects(Screen::BuildPaxos(screen))
     }
 
     fn open_lesson(&mut self, id: &str, page: Option<usize>) -> Outcome {
@@ -294,9 +284,7 @@ fn new_sandbox() -> Result<SandboxScreen, Box<dyn Error>> {
 /// Returns a link to `screen`, or `None` if it has none or the screen below it serves better.
 fn link_to(screen: &Screen) -> Option<Link> {
     match screen {
-        Screen::Home(_) | Screen::StudentTest(_) => None,
-        Screen::Exam(_) => Some(Link::Exam),
-        Screen::BuildPaxos(exercise) => Some(Link::BuildPaxos(Some(exercise.to_string()))),
+        Screen::Home(_) => None,
         Screen::Task(task) => Some(Link::File(task.attempt_as_scenario()?.to_ron())),
         Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) => {
             Some(Link::File(screen.to_scenario()?.to_ron()))

@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 
 use paxoscope::app::{ContentLibrary, Document, SaveFileKey, SavedRun};
-use paxoscope::coursework::exam::PracticeHistory;
 use paxoscope::lesson::LessonProgress;
 use paxoscope::syntax::{Lesson, Scenario};
 
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
-const EXAM_KEY: &str = "exam";
 
 /// Entries of local storage, by key.
 pub(crate) type Entries = BTreeMap<String, String>;
@@ -20,7 +18,6 @@ pub(crate) fn entry_key(work: &SaveFileKey) -> String {
     match work {
         SaveFileKey::Run(name) => format!("{RUN_PREFIX}{name}"),
         SaveFileKey::LessonProgress(id) => format!("{PROGRESS_PREFIX}{id}"),
-        SaveFileKey::ExamPractice => EXAM_KEY.to_owned(),
     }
 }
 
@@ -29,10 +26,8 @@ pub(crate) fn parse_entry_key(key: &str) -> Option<SaveFileKey> {
     if let Some(name) = key.strip_prefix(RUN_PREFIX) {
         return Some(SaveFileKey::Run(name.to_owned()));
     }
-    if let Some(id) = key.strip_prefix(PROGRESS_PREFIX) {
-        return Some(SaveFileKey::LessonProgress(id.to_owned()));
-    }
-    (key == EXAM_KEY).then_some(SaveFileKey::ExamPractice)
+    let id = key.strip_prefix(PROGRESS_PREFIX)?;
+    Some(SaveFileKey::LessonProgress(id.to_owned()))
 }
 
 /// Returns the key of the entry that holds the source of a custom lesson.
@@ -57,9 +52,6 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
             library.add_custom_lesson(lesson);
         }
     }
-    library.exam_history = stored
-        .get(EXAM_KEY)
-        .and_then(|text| PracticeHistory::parse(text));
     library
 }
 

@@ -179,7 +179,7 @@ test("phone: the fault menu crashes the node that is tapped", async () => {
   await page.tap("#more")
   await screenshot(page, "phone-menu")
   await page.tap("#home")
-  await waitForText(page, "Exam practice", "#text")
+  await waitForText(page, "Saved runs", "#text")
   await screenshot(page, "phone-home")
 })
 

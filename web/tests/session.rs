@@ -7,7 +7,6 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use paxoscope::app::Screen;
-use paxoscope::coursework::exam::PracticeHistory;
 use paxoscope::lesson::LessonProgress;
 use paxoscope_web::{Event, Layout, Response, Session, Startup};
 
@@ -202,18 +201,6 @@ fn tasks_solved_in_two_tabs_are_merged() {
 }
 
 #[test]
-fn exam_answers_from_two_tabs_are_merged() {
-    let browser = Browser::default();
-    let mut first = browser.open("#exam");
-    first.press("1 space");
-    let mut second = browser.open("#exam");
-    first.press("1 space 1 space");
-    second.press("1 space");
-    let history = PracticeHistory::parse(&browser.stored("exam")).unwrap();
-    assert_eq!(history.answer_count(), 4);
-}
-
-#[test]
 fn branches_of_one_run_from_two_tabs_are_merged() {
     let browser = Browser::default();
     let mut first = browser.open("#sandbox");
@@ -232,17 +219,17 @@ fn branches_of_one_run_from_two_tabs_are_merged() {
 fn unreadable_entry_is_set_aside() {
     let browser = Browser::default();
     let newer_format = "from a newer version".to_owned();
-    let entry = ("exam".to_owned(), newer_format.clone());
+    let entry = ("progress/slides".to_owned(), newer_format.clone());
     browser.storage.borrow_mut().extend([entry]);
-    browser.open("#exam").press("1");
-    assert!(PracticeHistory::parse(&browser.stored("exam")).is_some());
+    browser.open("#slides").press("space");
+    assert!(LessonProgress::parse("slides", &browser.stored("progress/slides")).is_ok());
     let storage = browser.storage.borrow();
     assert!(storage.values().any(|text| *text == newer_format));
 }
 
 #[test]
 fn short_links_are_shared_as_they_were_opened() {
-    for link in ["#slides/13", "#build/2132121", "#exam"] {
+    for link in ["#slides/13", "#roles/2"] {
         assert_eq!(Browser::default().open(link).share(), link);
     }
 }
@@ -252,7 +239,6 @@ fn bad_links_open_the_home_screen_with_an_explanation() {
     for (link, explanation) in [
         ("#fixture/99", "`fixture` has no page 99: expected 1 to 4."),
         ("#nonsense", "There is no lesson `nonsense`."),
-        ("#build/9", "expected"),
         ("#1,abc", "This link is damaged."),
     ] {
         let tab = Browser::with_lesson().open(link);

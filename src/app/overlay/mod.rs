@@ -32,13 +32,6 @@ pub use text_input::TextInput;
 pub enum Overlay {
     /// The help.
     Help(HelpPage),
-    /// A page of Markdown.
-    Text {
-        /// The heading.
-        title: String,
-        /// The text, which fits on one screen.
-        markdown: String,
-    },
     /// The fault menu.
     FaultMenu(FaultMenu),
     /// A prompt for the target of an operation.
@@ -80,11 +73,10 @@ impl Overlay {
         match (self, key) {
             // A presenter with only a clicker must be able to get out of anything.
             (_, Key::PageUp) => Ok(Some(AppEvent::CloseOverlay(CloseReason::WentBack))),
-            (_, Key::PageDown | Key::Esc)
-            | (Self::Text { .. } | Self::Search(_), Key::SPACE | Key::Enter) => {
+            (_, Key::PageDown | Key::Esc) | (Self::Search(_), Key::SPACE | Key::Enter) => {
                 Ok(Some(AppEvent::CloseOverlay(CloseReason::Closed)))
             }
-            (Self::Text { .. } | Self::Search(_), _) => Err(InputError::OverlayIsOpen),
+            (Self::Search(_), _) => Err(InputError::OverlayIsOpen),
             (Self::Help(page), _) => page.handle_key(key),
             (Self::FaultMenu(menu), _) => menu.handle_key(key),
             (Self::Prompt(prompt), _) => prompt.handle_key(key),
@@ -142,7 +134,7 @@ impl Overlay {
                 vec![KeyHint::labeled(Intent::NextPanel, "next page")],
                 "close",
             ),
-            Self::Text { .. } | Self::Search(_) => (Vec::new(), "close"),
+            Self::Search(_) => (Vec::new(), "close"),
             Self::FaultMenu(_) | Self::Picker(_) => (vec![select, confirm("open")], "close"),
             Self::Prompt(prompt) => (prompt.key_hints(), "cancel"),
             Self::CommandLine(_) => (
@@ -164,7 +156,7 @@ impl Overlay {
     /// Returns the explanatory text that replaces the narration while the overlay is open.
     pub(super) fn explanation_lines(&self) -> Vec<String> {
         match self {
-            Self::Help(_) | Self::Text { .. } | Self::Picker(_) => Vec::new(),
+            Self::Help(_) | Self::Picker(_) => Vec::new(),
             Self::FaultMenu(menu) => menu.explain_selected_fault(),
             Self::Prompt(prompt) => prompt.question_and_preview(),
             Self::CommandLine(line) => vec![line.usage_hint().to_owned()],

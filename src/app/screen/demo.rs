@@ -54,11 +54,6 @@ impl DemoScreen {
         Ok(Self::new("Replay without the bug", run, view, conclusion))
     }
 
-    pub(super) const fn with_autoplay(mut self) -> Self {
-        self.autoplay.is_playing = true;
-        self
-    }
-
     /// Returns the run.
     pub const fn run_tree(&self) -> &RunTree {
         &self.run.tree

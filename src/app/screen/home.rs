@@ -1,4 +1,4 @@
-//! The home screen: the sandbox, the slides and the lessons, then everything else.
+//! The home screen: the sandbox, the slides, the lessons and the saved runs.
 
 use std::sync::Arc;
 
@@ -18,26 +18,7 @@ use crate::sim::{Action, Setup};
 use crate::syntax::{Lesson, parse_actions};
 use crate::timeline::RunTree;
 
-use super::Screen;
-use super::build_paxos::BuildPaxosScreen;
 use super::sandbox::SandboxScreen;
-
-const COMMAND_LINE_TOOLS: &str = "\
-Run these in a terminal. `paxoscope --help` lists everything.
-
-**For students**
-
-- `paxoscope test acceptor.py` tests your acceptor or leader each time you save.
-- `paxoscope check-log run.log` finds the first violation in your program's log.
-- `paxoscope simulate` measures throughput and latency in virtual time.
-
-**For lecturers**
-
-- `paxoscope lecture --notes` shows speaker notes in a second window.
-- `paxoscope handout slides` prints a lesson, with answers and notes.
-- `paxoscope exam 2027` prints an exam sheet. Another seed gives another sheet.
-- `paxoscope new-lesson mine.ron` writes a template for your own lesson.
-- `paxoscope export slides/31` draws a slide as an SVG figure.";
 
 /// A home menu item. Its position determines its number key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
@@ -48,38 +29,19 @@ pub enum HomeItem {
     Slides,
     /// The list of lessons.
     Lessons,
-    /// The introductory lecture with class polls.
-    #[strum(to_string = "Interactive lecture")]
-    Lecture,
-    /// The Build Paxos exercise.
-    #[strum(to_string = "Build Paxos")]
-    BuildPaxos,
-    /// Exam questions.
-    #[strum(to_string = "Exam practice")]
-    Exam,
     /// The list of saved runs.
     #[strum(to_string = "Saved runs")]
     SavedRuns,
-    /// A page about the subcommands.
-    #[strum(to_string = "Command-line tools")]
-    Tools,
 }
 
 impl HomeItem {
-    /// Number of featured items, each of which gets its own line.
-    pub const FEATURED: usize = 3;
-
     /// Returns a one-line description.
     pub const fn summary(self) -> &'static str {
         match self {
             Self::Sandbox => "Step through elections and proposals; inject faults.",
             Self::Slides => "The 39 PMMC lecture slides, on a live cluster.",
             Self::Lessons => "Guided: dueling leaders, stable storage, costs and more.",
-            Self::Lecture => "An introduction for beginners, in which the class votes.",
-            Self::BuildPaxos => "Fix a broken protocol one rule at a time until it is Paxos.",
-            Self::Exam => "Generated questions. A wrong answer comes with a counterexample.",
             Self::SavedRuns => "Every sandbox run is saved as you go.",
-            Self::Tools => "Test your own Paxos, check its logs, print handouts and exams.",
         }
     }
 
@@ -98,7 +60,6 @@ impl HomeItem {
     const fn lesson_id(self) -> Option<&'static str> {
         match self {
             Self::Slides => Some("slides"),
-            Self::Lecture => Some("lecture"),
             _ => None,
         }
     }
@@ -106,15 +67,15 @@ impl HomeItem {
     /// Returns the actions and visible fields for the item's preview.
     const fn preview_script_and_fields(self) -> (&'static str, &'static str) {
         match self {
-            Self::Slides | Self::Exam => (
+            Self::Slides => (
                 "elect L1; phase1 L1 A0 A1; propose L1 1 Put k1 v1",
                 "ballots L1.active L1.ballot_num A0.ballot_num A0.accepted",
             ),
-            Self::Lessons | Self::Lecture | Self::BuildPaxos => (
+            Self::Lessons => (
                 "elect L0; phase1 L0 A0 A1 A2; elect L1",
                 "ballots leaders.active leaders.ballot_num acceptors.ballot_num",
             ),
-            Self::Sandbox | Self::SavedRuns | Self::Tools => (
+            Self::Sandbox | Self::SavedRuns => (
                 "elect L1; phase1 L1 A0 A1 A2; put k1 v1; deliver C0>R0; deliver R0>L1",
                 "ballots L1.ballot_num L1.proposals acceptors.ballot_num",
             ),
@@ -242,25 +203,17 @@ impl HomeScreen {
                 Some(run) => AppEvent::OpenSavedRun(run.clone()),
                 None => open_new_sandbox_event(),
             },
-            HomeItem::Slides | HomeItem::Lecture => {
+            HomeItem::Slides => {
                 let lesson = self.selected_item.lesson(library).expect("it is built in");
                 AppEvent::OpenLesson(Arc::clone(lesson))
             }
             HomeItem::Lessons => AppEvent::OpenOverlay(Overlay::Picker(lesson_picker(library))),
-            HomeItem::BuildPaxos => {
-                AppEvent::OpenScreen(Screen::BuildPaxos(BuildPaxosScreen::default()))
-            }
-            HomeItem::Exam => AppEvent::OpenExam,
             HomeItem::SavedRuns if library.saved_runs.is_empty() => {
                 return Err(InputError::NoSavedRuns);
             }
             HomeItem::SavedRuns => {
                 AppEvent::OpenOverlay(Overlay::Picker(saved_run_picker(library)))
             }
-            HomeItem::Tools => AppEvent::OpenOverlay(Overlay::Text {
-                title: self.selected_item.to_string(),
-                markdown: COMMAND_LINE_TOOLS.to_owned(),
-            }),
         })
     }
 }

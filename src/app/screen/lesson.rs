@@ -15,7 +15,6 @@ use crate::sim::Action;
 use crate::syntax::{FileError, Lesson, LinkedScreen};
 use crate::timeline::RunTree;
 
-use super::build_paxos::BuildPaxosScreen;
 use super::interactive_run::InteractiveRun;
 use super::learner_work::LearnerWork;
 use super::scratch::ScratchScreen;
@@ -383,9 +382,6 @@ impl LessonScreen {
             FrameKind::OpenScreen(LinkedScreen::Pseudocode) => {
                 let list = Overlay::Picker(pseudocode_line_picker(&frame.run));
                 return Ok(Some(AppEvent::OpenOverlay(list)));
-            }
-            FrameKind::OpenScreen(LinkedScreen::Build) => {
-                Screen::BuildPaxos(BuildPaxosScreen::default())
             }
             FrameKind::OpenScreen(LinkedScreen::Timed) => {
                 self.scratch_run_screen().with_timed_autoplay()?.into()

@@ -1,9 +1,7 @@
 //! The screens. Each is a state machine that handles [`Intent`]s and describes what to draw.
 
 mod autoplay;
-mod build_paxos;
 mod demo;
-mod exam;
 mod faq_answer;
 mod free_play;
 mod home;
@@ -12,7 +10,6 @@ mod learner_work;
 mod lesson;
 mod sandbox;
 mod scratch;
-mod student_test;
 mod task;
 
 use std::time::Duration;
@@ -24,15 +21,13 @@ use crate::timeline::scenario_from_run;
 
 use super::keymap::{Intent, KeyHint};
 use super::library::ContentLibrary;
-use super::overlay::{DisplayPreferences, HelpPage, Overlay};
+use super::overlay::DisplayPreferences;
 use super::panel::PanelTab;
 use super::save_data::{SaveData, SaveFileKey};
 use super::view_model::{RunScene, RunViewModel};
 use super::{CloseReason, InputError, ScreenEvent, UpdateResult};
 
-pub use build_paxos::{BuildPaxosScreen, BuildPaxosScreenState, RepairFeedback};
 pub use demo::DemoScreen;
-pub use exam::ExamScreen;
 pub use faq_answer::FaqAnswerScreen;
 use free_play::FreePlay;
 pub use home::{HomeItem, HomeScreen};
@@ -41,7 +36,6 @@ pub use lesson::LessonScreen;
 use lesson::OpenAttempt;
 pub use sandbox::SandboxScreen;
 pub use scratch::ScratchScreen;
-pub use student_test::StudentTestScreen;
 pub use task::TaskScreen;
 
 /// A full-screen view. Screens are stacked, and `q` returns to the one below.
@@ -60,12 +54,6 @@ pub enum Screen {
     Demo(Box<DemoScreen>),
     /// An attempt at a lesson's task.
     Task(Box<TaskScreen>),
-    /// The Build Paxos exercise.
-    BuildPaxos(BuildPaxosScreen),
-    /// Exam practice.
-    Exam(Box<ExamScreen>),
-    /// The result of testing a student's program.
-    StudentTest(Box<StudentTestScreen>),
 }
 
 /// The left and right parts of the header line.
@@ -75,7 +63,7 @@ pub struct ScreenHeading {
     pub title: String,
     /// The title of the lesson that the page belongs to, if any.
     pub lesson: String,
-    /// The position within the lesson or exam, at the right.
+    /// The position within the lesson, at the right.
     pub position: String,
 }
 
@@ -122,12 +110,6 @@ impl From<DemoScreen> for Screen {
     }
 }
 
-impl From<StudentTestScreen> for Screen {
-    fn from(test: StudentTestScreen) -> Self {
-        Self::StudentTest(Box::new(test))
-    }
-}
-
 impl TextPanel {
     fn from_markdown(markdown: impl Into<String>) -> Self {
         Self {
@@ -151,9 +133,7 @@ impl Screen {
             Self::Scratch(scratch) => Some(scratch.play.run_scene()),
             Self::Demo(demo) => Some(demo.run_scene()),
             Self::Task(task) => Some(task.run_scene()),
-            Self::Exam(exam) => Some(exam.run_scene()),
-            Self::StudentTest(test) => Some(test.run_scene()),
-            Self::Home(_) | Self::BuildPaxos(_) => None,
+            Self::Home(_) => None,
         }
     }
 
@@ -180,9 +160,6 @@ impl Screen {
             Self::Scratch(scratch) => scratch.play.heading(),
             Self::Demo(demo) => demo.heading(),
             Self::Task(task) => task.heading(),
-            Self::BuildPaxos(_) => titled("Build Paxos"),
-            Self::Exam(exam) => exam.heading(),
-            Self::StudentTest(test) => titled(&test.title()),
         }
     }
 
@@ -193,21 +170,13 @@ impl Screen {
             Self::FaqAnswer(answer) => Some(answer.page.text_panel()),
             Self::Demo(demo) => Some(demo.text_panel()),
             Self::Task(task) => Some(task.text_panel()),
-            Self::Exam(exam) => Some(exam.text_panel()),
-            Self::StudentTest(test) => Some(TextPanel::from_markdown(
-                test.report_paragraphs().join("\n"),
-            )),
-            Self::Home(_) | Self::Sandbox(_) | Self::Scratch(_) | Self::BuildPaxos(_) => None,
+            Self::Home(_) | Self::Sandbox(_) | Self::Scratch(_) => None,
         }
     }
 
-    /// Returns `true` if the user can inspect the screen's run in the panel and inject faults. The
-    /// run of an exam question or a student's counterexample is only an illustration.
+    /// Returns `true` if the user can inspect the screen's run in the panel and inject faults.
     pub const fn has_interactive_run(&self) -> bool {
-        !matches!(
-            self,
-            Self::Home(_) | Self::BuildPaxos(_) | Self::Exam(_) | Self::StudentTest(_)
-        )
+        !matches!(self, Self::Home(_))
     }
 
     /// Returns the user's `preferences`, overridden where the screen needs to show more.
@@ -230,14 +199,6 @@ impl Screen {
     pub(super) fn featured_panel_tab(&self) -> Option<PanelTab> {
         let page = self.lesson_frame()?.page_spec();
         page.shows_costs.then_some(PanelTab::Costs)
-    }
-
-    /// Returns the line that replaces the narration of the last step, if any.
-    pub(super) fn status_headline(&self) -> Option<String> {
-        match self {
-            Self::StudentTest(test) => Some(test.status_headline()),
-            _ => None,
-        }
     }
 
     /// Returns the questions that the FAQ lists first.
@@ -265,12 +226,7 @@ impl Screen {
             Self::Scratch(scratch) => scratch.play.is_autoplaying(),
             Self::Demo(demo) => demo.is_autoplaying(),
             Self::Task(task) => task.is_checking_solvability(),
-            Self::StudentTest(test) => test.is_running(),
-            Self::Home(_)
-            | Self::Lesson(_)
-            | Self::FaqAnswer(_)
-            | Self::BuildPaxos(_)
-            | Self::Exam(_) => false,
+            Self::Home(_) | Self::Lesson(_) | Self::FaqAnswer(_) => false,
         }
     }
 
@@ -281,22 +237,9 @@ impl Screen {
             Self::Scratch(scratch) => return scratch.play.tick_autoplay(elapsed),
             Self::Demo(demo) => demo.tick_autoplay(elapsed),
             Self::Task(task) => task.advance_solvability_search(),
-            Self::Home(_)
-            | Self::Lesson(_)
-            | Self::FaqAnswer(_)
-            | Self::BuildPaxos(_)
-            | Self::Exam(_)
-            | Self::StudentTest(_) => {}
+            Self::Home(_) | Self::Lesson(_) | Self::FaqAnswer(_) => {}
         }
         Ok(None)
-    }
-
-    /// Takes in the results of work on another thread. Returns `true` if there were any.
-    pub(super) fn poll_background_work(&mut self) -> bool {
-        match self {
-            Self::StudentTest(test) => test.poll_test_status(),
-            _ => false,
-        }
     }
 
     /// Returns the free play of the sandbox or a scratch run.
@@ -323,7 +266,6 @@ impl Screen {
             (Self::Lesson(lesson), _) => SaveData::LessonProgress(
                 lesson.progress_to_save(child.and_then(Self::attempt_in_progress)),
             ),
-            (Self::Exam(exam), _) => SaveData::ExamPractice(exam.practice_history().clone()),
             _ => return None,
         })
     }
@@ -350,9 +292,6 @@ impl Screen {
             Self::Scratch(scratch) => scratch.handle_intent(intent),
             Self::Demo(demo) => demo.handle_intent(intent),
             Self::Task(task) => task.handle_intent(intent),
-            Self::BuildPaxos(exercise) => exercise.handle_intent(intent),
-            Self::Exam(exam) => exam.handle_intent(intent),
-            Self::StudentTest(test) => test.handle_intent(intent),
         }
     }
 
@@ -365,14 +304,6 @@ impl Screen {
             Self::Demo(demo) => demo.handle_event(event),
             Self::Task(task) => task.handle_event(event),
             _ => Err(InputError::UnsupportedEvent),
-        }
-    }
-
-    /// Returns the overlay that `?` opens.
-    pub(super) fn help_overlay(&self) -> Overlay {
-        match self {
-            Self::StudentTest(_) => StudentTestScreen::help_overlay(),
-            _ => Overlay::Help(HelpPage::Keys),
         }
     }
 
@@ -438,9 +369,6 @@ impl Screen {
             Self::Lesson(lesson) => (lesson.key_hints(), "home"),
             Self::FaqAnswer(answer) => (answer.page.key_hints(), "return"),
             Self::Task(task) => (task.key_hints(), "return"),
-            Self::BuildPaxos(exercise) => (exercise.key_hints(), "leave"),
-            Self::Exam(exam) => (exam.key_hints(), "leave"),
-            Self::StudentTest(test) => (test.key_hints(), "leave"),
         };
         hints.extend([
             KeyHint::new(Intent::Help),

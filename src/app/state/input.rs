@@ -5,7 +5,7 @@ use crate::app::direction::CycleDirection;
 use crate::app::faq::faq_picker;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
-use crate::app::overlay::Overlay;
+use crate::app::overlay::{HelpPage, Overlay};
 use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::Wording;
@@ -169,7 +169,7 @@ impl App {
         let has_panel = self.top_screen().has_interactive_run();
         let is_panel_maximized = has_panel && self.panel.size == PanelSize::Maximized;
         match intent {
-            Intent::Help => self.overlay = Some(self.top_screen().help_overlay()),
+            Intent::Help => self.overlay = Some(Overlay::Help(HelpPage::Keys)),
             Intent::Faq => self.overlay = Some(self.faq_overlay()),
             Intent::Blank => self.is_screen_blanked = true,
             Intent::Cancel => self.panel.reset_size_and_scroll(),

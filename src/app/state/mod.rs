@@ -205,17 +205,16 @@ impl App {
             .map(Overlay::explanation_lines)
             .unwrap_or_default();
         let screen = self.top_screen();
-        let mut lines = match (screen.status_headline(), model) {
+        let mut lines = match model {
             _ if !explanation.is_empty() => explanation
                 .into_iter()
                 .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
                 .collect(),
-            (Some(headline), _) => vec![StatusLine::new(StatusLineTopic::Notice, headline)],
-            (None, Some(model)) => {
+            Some(model) => {
                 let preferences = screen.effective_preferences(self.preferences);
                 narration_lines(model, preferences.shows_outcome)
             }
-            (None, None) => Vec::new(),
+            None => Vec::new(),
         };
         lines.extend(
             self.notice
@@ -253,9 +252,6 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
-        if self.top_screen_mut().poll_background_work() {
-            self.effects.push(Effect::Redraw);
-        }
         // An open overlay pauses the screen.
         let result = match &mut self.overlay {
             Some(overlay) => Ok(overlay.tick()),

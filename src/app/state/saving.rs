@@ -82,7 +82,7 @@ impl App {
         self.take_effects()
     }
 
-    /// Returns the save key of the open run, lesson or exam practice.
+    /// Returns the save key of the open run or lesson.
     pub fn current_save_file_key(&self) -> Option<SaveFileKey> {
         self.document().map(Document::key)
     }

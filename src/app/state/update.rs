@@ -7,12 +7,9 @@ use crate::app::overlay::{OptionsMenuValues, Overlay, ReachabilitySearch};
 use crate::app::panel::PanelTab;
 use crate::app::save_data::{Document, SaveData, SaveFileKey};
 use crate::app::screen::{
-    DemoScreen, ExamScreen, FaqAnswerScreen, HomeItem, HomeScreen, LessonScreen, SandboxScreen,
-    Screen,
+    DemoScreen, FaqAnswerScreen, HomeItem, HomeScreen, LessonScreen, SandboxScreen, Screen,
 };
 use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
-use crate::coursework::exam::PracticeHistory;
-use crate::sim::rng::Rng;
 use crate::syntax::{Lesson, is_lesson_source};
 
 use super::{App, Effect, ResumedLesson};
@@ -23,12 +20,6 @@ impl App {
     #[must_use]
     pub fn open_screen_with_effects(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
         self.run_input_handler(|app| app.open_screen(screen.into()))
-    }
-
-    /// Resumes exam practice where the user left off.
-    #[must_use]
-    pub fn open_exam(&mut self) -> Vec<Effect> {
-        self.run_input_handler(|app| app.apply_event(AppEvent::OpenExam))
     }
 
     /// Resumes `lesson` where the user left off.
@@ -132,10 +123,6 @@ impl App {
                 let answer = FaqAnswerScreen::new(&lesson, page)?;
                 self.open_screen(Screen::FaqAnswer(Box::new(answer)))
             }
-            AppEvent::OpenExam => {
-                let exam = ExamScreen::new(self.saved_or_new_exam_history());
-                self.open_screen(Screen::Exam(Box::new(exam)))
-            }
             AppEvent::OpenSavedRun(saved) => {
                 self.save_and_close_screens();
                 self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
@@ -169,10 +156,6 @@ impl App {
     fn open_screen(&mut self, screen: Screen) -> UpdateResult {
         let document = match &screen {
             Screen::Sandbox(sandbox) => self.new_run_document(sandbox.to_scenario()),
-            Screen::Exam(exam) => Document::new(
-                None,
-                SaveData::ExamPractice(exam.practice_history().clone()),
-            ),
             _ => return self.show_screen(screen, None),
         };
         self.start_activity(screen, document)
@@ -246,17 +229,6 @@ impl App {
             _ => return,
         };
         self.screens.home = Screen::Home(Box::new(HomeScreen::new(item)));
-    }
-
-    fn saved_or_new_exam_history(&self) -> PracticeHistory {
-        let window = Rng::from_text(&self.settings.window_id).next_u64();
-        let mut history = self
-            .library
-            .exam_history
-            .clone()
-            .unwrap_or_else(|| PracticeHistory::new(window));
-        history.window_id = window;
-        history
     }
 
     /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only

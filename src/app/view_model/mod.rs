@@ -115,7 +115,6 @@ impl<'a> RunViewModel<'a> {
             PresentationMode::Lesson(frame) | PresentationMode::Handout(frame) => {
                 frame.shows_vote_table
             }
-            PresentationMode::Exam => false,
             _ => true,
         }
     }

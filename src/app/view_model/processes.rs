@@ -7,7 +7,6 @@ use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId};
 use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine, ProcessField};
 
 use super::RunViewModel;
-use super::scene::PresentationMode;
 
 /// A one-word status badge for a node's title.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -22,8 +21,6 @@ pub enum NodeBadge {
     Standby,
     /// A reconfiguration has replaced the acceptor.
     Retired,
-    /// A student's program implements the node, and the box shows what it last returned.
-    Student,
 }
 
 /// A client's latest command.
@@ -130,11 +127,6 @@ impl RunViewModel<'_> {
     pub fn status_badge(&self, process: ProcessId) -> Option<NodeBadge> {
         if !self.world().is_up(process) {
             return Some(NodeBadge::Crashed);
-        }
-        if let PresentationMode::StudentTest { student_processes } = &self.presentation
-            && student_processes.contains(&process)
-        {
-            return Some(NodeBadge::Student);
         }
         match process {
             ProcessId::Leader(id) if self.view.shows_concept(HideableConcept::Ballots) => {

@@ -5,7 +5,6 @@ use std::time::Duration;
 use crate::app::digit_keys::DigitKeys;
 use crate::lesson::LessonFrame;
 use crate::narration::{SpoilerLevel, ViewOptions, Wording};
-use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Machine};
 use crate::timeline::RunTree;
 
@@ -33,10 +32,6 @@ pub(in crate::app) enum PresentationMode<'a> {
     Lesson(&'a LessonFrame),
     /// A frame of a lesson on paper.
     Handout(&'a LessonFrame),
-    /// The state that an exam question is about.
-    Exam,
-    /// A counterexample in which a student's program implements `student_processes`.
-    StudentTest { student_processes: Vec<ProcessId> },
     /// An illustration of a menu item, with only the messages that the last step sent.
     Preview,
 }
@@ -75,7 +70,6 @@ impl PresentationMode<'_> {
     pub(super) fn shows_last_step(&self, run: &RunTree, view: &ViewOptions) -> bool {
         match self {
             Self::Lesson(frame) | Self::Handout(frame) => frame.narrates_last_step,
-            Self::Exam | Self::StudentTest { .. } => false,
             Self::Interactive { .. } | Self::Preview => {
                 let message = run.last_action().and_then(Action::envelope);
                 message.is_none_or(|message| view.shows_message(message))
@@ -87,8 +81,7 @@ impl PresentationMode<'_> {
         match self {
             Self::Interactive { spoiler_level, .. } => *spoiler_level,
             Self::Lesson(frame) | Self::Handout(frame) => frame.spoiler_level,
-            Self::Exam => SpoilerLevel::Nothing,
-            Self::StudentTest { .. } | Self::Preview => SpoilerLevel::Page,
+            Self::Preview => SpoilerLevel::Page,
         }
     }
 }

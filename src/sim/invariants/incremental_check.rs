@@ -4,7 +4,7 @@
 //! if [`super::state_check`] finds fault with the part of it that the step changed.
 //!
 //! The changes come from comparing the two states instead of trusting the handlers, which may be
-//! buggy or a student's. That is cheap, because it skips the memory that both states share.
+//! buggy. That is cheap, because it skips the memory that both states share.
 
 use std::collections::BTreeSet;
 use std::iter::zip;

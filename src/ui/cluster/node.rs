@@ -272,7 +272,7 @@ pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> 
     let style = match badge {
         NodeBadge::Crashed => FAULT.patch(BOLD),
         NodeBadge::Active | NodeBadge::Scouting => process_name_style(process).patch(BOLD),
-        NodeBadge::Standby | NodeBadge::Retired | NodeBadge::Student => DIM,
+        NodeBadge::Standby | NodeBadge::Retired => DIM,
     };
     Span::styled(badge_label(badge), style)
 }
@@ -285,7 +285,6 @@ const fn badge_label(badge: NodeBadge) -> &'static str {
         NodeBadge::Scouting => "PHASE 1",
         NodeBadge::Standby => "standby",
         NodeBadge::Retired => "old config",
-        NodeBadge::Student => "your code",
     }
 }
 

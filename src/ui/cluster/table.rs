@@ -351,6 +351,5 @@ const fn badge_symbol(badge: NodeBadge) -> &'static str {
         NodeBadge::Active => "●",
         NodeBadge::Scouting => "?",
         NodeBadge::Standby | NodeBadge::Retired => "-",
-        NodeBadge::Student => "",
     }
 }

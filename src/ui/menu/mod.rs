@@ -5,12 +5,11 @@ mod list;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
-use ratatui::text::Line;
 use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
 use crate::app::{FilterMatchQuality, OptionsMenu, Overlay, Picker, PickerEntry};
 
-use super::text::{display_width, heading_line, markdown_lines, wrapped_paragraph};
+use super::text::{display_width, markdown_lines, wrapped_paragraph};
 use super::theme::DIM;
 use super::{ClickAreas, help};
 use list::{GroupedList, ListRow};
@@ -32,11 +31,6 @@ pub(super) fn draw_overlay(
 ) {
     match overlay {
         Overlay::Help(page) => help::draw(*page, area, buf),
-        Overlay::Text { title, markdown } => {
-            let mut lines = vec![heading_line(title, area.width), Line::default()];
-            lines.extend(markdown_lines(markdown));
-            wrapped_paragraph(lines).render(area, buf);
-        }
         Overlay::FaultMenu(menu) => faults::fault_menu_list(menu).render(area, buf, clicks),
         Overlay::Picker(picker) => draw_picker(picker, area, buf, clicks),
         Overlay::Options(menu) => {
@@ -54,7 +48,7 @@ pub(super) fn draw_overlay(
 /// share the screen with a cluster.
 pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
     match overlay {
-        Overlay::Help(_) | Overlay::Text { .. } => true,
+        Overlay::Help(_) => true,
         Overlay::Picker(picker) => picker.all_entries().iter().any(PickerEntry::is_folder),
         _ => false,
     }

@@ -1,4 +1,0 @@
-//! Tests of the coursework tools.
-
-pub(crate) mod exam;
-mod student_test;
