@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::narration::{SpoilerLevel, StoryFraming, join_with_and};
+use crate::narration::{SpoilerLevel, join_with_and};
 use crate::syntax::{Lesson, LessonText, PageKind};
 
 use super::injection::{Injection, MessageOperation, NodeOperation};
@@ -35,7 +35,6 @@ pub(super) fn faq_picker(
             .iter()
             .any(|title| title.as_str() == answer.entry.label)
     });
-    let model = model.filter(|model| model.view.framing != StoryFraming::TicketOffices);
 
     let related = related.into_iter();
     let mut entries: Vec<PickerEntry> = related

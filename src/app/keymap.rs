@@ -64,8 +64,6 @@ pub enum Intent {
     PreviousPanel,
     /// Maximize or restore the panel.
     Maximize,
-    /// Toggle between notation and plain English.
-    Wording,
     /// Blank the screen until the next key.
     Blank,
     /// Open the options.
@@ -101,7 +99,7 @@ pub enum KeyGroup {
     Network,
     /// Commands and deliberate bugs.
     Protocol,
-    /// Panels and wording.
+    /// Panels.
     View,
     /// Everything else.
     General,
@@ -180,7 +178,6 @@ pub const BINDINGS: &[KeyBinding] = {
         bind(Key::BackTab,  Intent::PreviousPanel,                  View,     "panels",    ""),
         bind(Char('m'),     Intent::Maximize,                       View,     "maximize",  "maximize panel"),
         bind(Char('i'),     OnNode(NodeOperation::Inspect),         View,     "inspect",   "inspect a node"),
-        bind(Char('v'),     Intent::Wording,                        View,     "wording",   "notation or words"),
         bind(Char('b'),     Intent::Blank,                          View,     "blank",     "blank the screen"),
         bind(Char('.'),     Intent::Blank,                          View,     "blank",     ""),
         bind(Char('f'),     Intent::FaultMenu,                      General,  "faults",    "fault menu"),

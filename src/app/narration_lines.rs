@@ -91,11 +91,11 @@ fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(hint) = stuck_cluster_hint(model.world()) {
         return Some(StatusLine::new(StatusLineTopic::Note, hint));
     }
-    let remark = stale_leader_remark(&model.view, model.world())?;
+    let remark = stale_leader_remark(model.world())?;
     let earlier = model
         .run
         .last_step()
-        .and_then(|step| stale_leader_remark(&model.view, &step.before.world));
+        .and_then(|step| stale_leader_remark(&step.before.world));
     let is_news = earlier.is_none()
         || model
             .run

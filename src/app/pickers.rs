@@ -57,7 +57,7 @@ const fn track_title(track: LessonTrack) -> &'static str {
     match track {
         LessonTrack::Lecture => "In class",
         LessonTrack::Course => "Main course",
-        LessonTrack::Story => "For complete beginners",
+        LessonTrack::Intro => "For complete beginners",
         LessonTrack::Implement => "For implementers",
         LessonTrack::Further => "Going further",
     }

@@ -125,9 +125,7 @@ fn frame_text_html(frame: &LessonFrame) -> String {
 }
 
 fn choice_list_html(frame: &LessonFrame) -> String {
-    let answer_html = |choice: &QuizChoice| {
-        choice_with_feedback_html(choice, choice.is_correct && !frame.is_poll())
-    };
+    let answer_html = |choice: &QuizChoice| choice_with_feedback_html(choice, choice.is_correct);
     let items: String = match &frame.kind {
         FrameKind::Question(choices) => choices.iter().map(choice_html).collect(),
         FrameKind::Answer(choices) => choices.iter().map(answer_html).collect(),

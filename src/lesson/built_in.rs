@@ -56,11 +56,6 @@ pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
         "stable-storage",
         "costs",
         "reconfiguration",
-        // The story for beginners.
-        "why-consensus",
-        "chosen-is-final",
-        "highest-ballot",
-        "multi-paxos",
         // For implementers.
         "pseudocode-tour",
         "lost-message",

@@ -82,13 +82,6 @@ impl LessonFrame {
         self.page_spec().notes.as_deref()
     }
 
-    /// Returns `true` if the page asks a question to which no answer is wrong.
-    pub fn is_poll(&self) -> bool {
-        self.page_spec()
-            .question()
-            .is_some_and(|question| question.poll)
-    }
-
     /// Returns the text of each answer or alternative that the frame offers.
     pub fn choice_labels(&self) -> Vec<&str> {
         match &self.kind {
@@ -314,9 +307,7 @@ impl PageFrameBuilder<'_> {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
-            shows_vote_table: view.framing.is_story()
-                || view.shows_concept(HideableConcept::Chosen)
-                || is_task,
+            shows_vote_table: view.shows_concept(HideableConcept::Chosen) || is_task,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),
             view,

@@ -9,7 +9,7 @@ pub struct QuizChoice {
     pub text: String,
     /// The reason why this answer is right or wrong, in Markdown.
     pub feedback: String,
-    /// Whether this is the correct answer or, in a poll, the one that the lesson continues with.
+    /// Whether this is the correct answer.
     pub is_correct: bool,
 }
 

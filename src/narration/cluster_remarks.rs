@@ -4,8 +4,6 @@ use crate::protocol::{Ballot, Leader, Phase, ProcessId};
 use crate::sim::World;
 
 use super::phrases::quorum_noun;
-use super::view_options::ViewOptions;
-use super::visibility::HideableConcept;
 
 /// Returns the reason why new commands cannot complete until a node restarts or the partition
 /// heals: `There is no majority: only 1 of 3 acceptors is up.`
@@ -76,15 +74,15 @@ fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
 
 /// Returns a remark if a leader is active although a quorum has adopted a higher ballot:
 /// `L0 still thinks it is active, but a majority has adopted ballot 0.1.`
-pub fn stale_leader_remark(view: &ViewOptions, world: &World) -> Option<String> {
+pub fn stale_leader_remark(world: &World) -> Option<String> {
     let mut active = world
         .leaders()
         .iter()
         .filter(|leader| leader.up && leader.state.active);
-    active.find_map(|leader| superseded_ballot_remark(view, world, &leader.state))
+    active.find_map(|leader| superseded_ballot_remark(world, &leader.state))
 }
 
-fn superseded_ballot_remark(view: &ViewOptions, world: &World, leader: &Leader) -> Option<String> {
+fn superseded_ballot_remark(world: &World, leader: &Leader) -> Option<String> {
     let higher: Vec<Ballot> = world
         .current_acceptors()
         .into_iter()
@@ -99,20 +97,12 @@ fn superseded_ballot_remark(view: &ViewOptions, world: &World, leader: &Leader) 
         |ballot: &&Ballot| higher.iter().filter(|other| other == ballot).count() >= quorum;
     let adopted = higher.iter().find(has_quorum);
     let id = leader.id;
-    if !view.is_plain_english() {
-        let adopted = adopted.map_or("higher ballots".to_owned(), |ballot| {
-            format!("ballot {ballot}")
-        });
-        let quorum = quorum_noun(world.context(), Phase::One);
-        return Some(format!(
-            "{id} still thinks it is active, but a {quorum} has adopted {adopted}."
-        ));
-    }
-    let news = match adopted {
-        Some(ballot) if view.shows_concept(HideableConcept::Ballots) => {
-            format!("ballot {ballot} has won")
-        }
-        _ => "a later election has begun".to_owned(),
-    };
-    Some(format!("{id} still thinks it is leading, but {news}."))
+
+    let adopted = adopted.map_or("higher ballots".to_owned(), |ballot| {
+        format!("ballot {ballot}")
+    });
+    let quorum = quorum_noun(world.context(), Phase::One);
+    Some(format!(
+        "{id} still thinks it is active, but a {quorum} has adopted {adopted}."
+    ))
 }

@@ -2,13 +2,12 @@
 //! vote table and the pseudocode.
 //!
 //! Everything here is a pure function of a [`State`](crate::sim::State) or a
-//! [`Step`](crate::sim::Step) and the [`ViewOptions`]; nothing is drawn. Text comes in two
-//! [`Wording`]s: the slides' notation, which is the default, and everyday words.
+//! [`Step`](crate::sim::Step) and the [`ViewOptions`]; nothing is drawn. All text uses the
+//! slides' notation.
 
 mod actions;
 mod cluster_remarks;
 mod log_grid;
-mod messages;
 mod notation;
 mod phrases;
 mod protocol_help;
@@ -24,12 +23,11 @@ mod vote_table;
 pub use actions::describe_action;
 pub use cluster_remarks::{stale_leader_remark, stuck_cluster_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
-pub use messages::message_label_in_view;
 pub use notation::{LabelLength, message_in_notation};
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, join_with_or, quorum_noun};
 pub use status::process_status_lines;
 pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
-pub use view_options::{SpoilerLevel, StoryFraming, ViewOptions, Wording};
+pub use view_options::{SpoilerLevel, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};
 pub use visibility::{HideableConcept, ProcessGroup, UnknownViewItem, ViewItem};
 pub use visible_fields::{VisibleField, visible_fields, with_command_names};

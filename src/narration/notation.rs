@@ -31,7 +31,7 @@ impl LabelLength {
     }
 }
 
-/// Returns `message` in notation, whatever the view's wording.
+/// Returns `message` in the slides' notation.
 pub fn message_in_notation(view: &ViewOptions, message: &Message, length: LabelLength) -> String {
     let kind = message.kind();
     if length == LabelLength::Minimal {

@@ -78,20 +78,13 @@ impl LeaderStatus<'_> {
             && is_idle
             && view.shows_concept(HideableConcept::Status)
         {
-            lines.push(if view.shows_concept(HideableConcept::Ballots) {
-                format!("preempted by {ballot}")
-            } else {
-                format!("preempted by {}", ballot.leader)
-            });
+            lines.push(format!("preempted by {ballot}"));
         }
         lines
     }
 
     fn scout_line(self, scout: &Scout) -> String {
         let [tally, short_tally] = self.replies_needed_labels(Phase::One, scout.waitfor.len());
-        if self.view.is_plain_english() {
-            return first_that_fits(self.width, [tally, short_tally]);
-        }
         let with_subject = format!("scout {} {tally}", self.leader.ballot_num);
         first_that_fits(self.width, [with_subject, tally, short_tally])
     }
@@ -107,9 +100,6 @@ impl LeaderStatus<'_> {
         }
         let command = self.view.command_name(highest.command);
         let in_words = format!("knows of a vote for {command}");
-        if self.view.is_plain_english() {
-            return Some(in_words);
-        }
         let label = |&pvalue| pvalue_label(self.view, pvalue, LabelLength::Full);
         let pvalues = comma_separated(scout.pvalues.iter().map(label));
         let in_notation = format!("reported so far: {pvalues}");
@@ -132,20 +122,14 @@ impl LeaderStatus<'_> {
     }
 
     fn commander_line(self, pvalue: PValue, waitfor_len: usize) -> String {
-        let Self { view, leader, .. } = self;
         let PValue { slot, ballot, .. } = pvalue;
         let [tally, short_tally] = self.replies_needed_labels(Phase::Two, waitfor_len);
-        let in_full = if ballot != leader.ballot_num && view.shows_concept(HideableConcept::Ballots)
-        {
+        let in_full = if ballot != self.leader.ballot_num {
             let wordings =
                 ["in ballot", "in"].map(|within| format!("slot {slot} {tally} {within} {ballot}"));
             first_that_fits(self.width, wordings)
-        } else if !view.is_plain_english() {
-            format!("commander for slot {slot} {tally}")
-        } else if leader.proposals.len() == 1 {
-            tally.clone()
         } else {
-            format!("slot {slot} {tally}")
+            format!("commander for slot {slot} {tally}")
         };
         let [long, short] = [&tally, &short_tally].map(|tally| format!("slot {slot} {tally}"));
         first_that_fits(self.width, [in_full, long, short, tally, short_tally])

@@ -89,7 +89,7 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
 }
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
-    let phrases = PhraseFormatter::new(view, &step.after.world);
+    let phrases = PhraseFormatter { view };
     match &step.action {
         Action::Request(id, _) | Action::RetryRequest(id, _) => {
             client::describe_client_step(phrases, step, *id)
@@ -127,9 +127,9 @@ fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
 
 /// The texts for one step.
 struct StepDescription {
-    /// Full sentences, in the view's wording.
+    /// Full sentences.
     text: String,
-    /// A line for the event list, in notation and without a period.
+    /// A line for the event list, without a period.
     summary: String,
 }
 

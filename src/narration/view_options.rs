@@ -1,69 +1,22 @@
-//! Display settings for a run: command names, wording, and what is visible.
+//! Display settings for a run: command names and what is visible.
 
 use std::collections::BTreeSet;
-
-use serde::Deserialize;
 
 use crate::protocol::{Bug, CommandId, MessageKind, ProcessId, ProtocolContext, StableField};
 use crate::sim::{Action, Envelope, Machine, ProcessField};
 
 use super::visibility::{HideableConcept, ProcessGroup, ViewItem};
 
-/// Display settings for a run. The default shows everything, in the slides' notation.
+/// Display settings for a run. The default shows everything.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
-    /// Whether the run is presented as the protocol or as the story.
-    pub framing: StoryFraming,
-    /// Display names of the first commands, such as `Ann` and `Bob`, in order of first request.
+    /// Display names of the first commands, such as `V1` and `V2`, in order of first request.
     /// Later commands keep their letters.
     pub command_labels: Vec<String>,
     /// The concepts and fields that are displayed.
     pub visible: BTreeSet<ViewItem>,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
-    /// The wording to use instead of the default; see [`Self::effective_wording`].
-    pub wording_override: Option<Wording>,
-}
-
-/// The terms in which a run is presented.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum StoryFraming {
-    /// Commands and slots, as on the slides.
-    #[default]
-    Protocol,
-    /// The beginners' story: labeled commands are people, who compete for a theater seat.
-    Story,
-    /// The opening of the story: replicas are ticket offices that sell the seat without consensus.
-    TicketOffices,
-}
-
-impl StoryFraming {
-    /// Returns `true` for every part of the story, including its opening.
-    pub const fn is_story(self) -> bool {
-        matches!(self, Self::Story | Self::TicketOffices)
-    }
-}
-
-/// The vocabulary of message labels and narration.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Wording {
-    /// Everyday words: `accept Ann?`
-    Words,
-    /// The slides' notation and standard terms: `p2a(⟨0.0, 1, A⟩)`
-    Notation,
-}
-
-impl Wording {
-    /// Returns the other wording.
-    #[must_use]
-    pub const fn toggled(self) -> Self {
-        match self {
-            Self::Words => Self::Notation,
-            Self::Notation => Self::Words,
-        }
-    }
 }
 
 /// The extent to which the screen reveals outcomes that the learner has not seen yet.
@@ -80,42 +33,20 @@ pub enum SpoilerLevel {
 impl Default for ViewOptions {
     fn default() -> Self {
         Self {
-            framing: StoryFraming::Protocol,
             command_labels: Vec::new(),
             visible: ViewItem::default_view_items().collect(),
             hidden_messages: BTreeSet::new(),
-            wording_override: None,
         }
     }
 }
 
 impl ViewOptions {
-    /// Returns the default view for commands with these labels: the story, unless there are none.
+    /// Returns the default view for commands with these labels.
     pub fn from_command_labels(command_labels: Vec<String>) -> Self {
-        let framing = if command_labels.is_empty() {
-            StoryFraming::Protocol
-        } else {
-            StoryFraming::Story
-        };
         Self {
-            framing,
             command_labels,
             ..Self::default()
         }
-    }
-
-    /// Returns the wording in effect. Without an override, only the story uses everyday words.
-    pub fn effective_wording(&self) -> Wording {
-        match self.wording_override {
-            Some(wording) => wording,
-            None if self.framing.is_story() => Wording::Words,
-            None => Wording::Notation,
-        }
-    }
-
-    /// Returns `true` if text is in everyday words rather than notation.
-    pub fn is_plain_english(&self) -> bool {
-        self.effective_wording() == Wording::Words
     }
 
     /// Returns the label of `command`, or its letter if it has none.
@@ -133,9 +64,6 @@ impl ViewOptions {
 
     /// Returns `true` if `field` is displayed for `process`.
     pub fn shows_field(&self, process: ProcessId, field: ProcessField) -> bool {
-        if self.framing == StoryFraming::TicketOffices && field == ProcessField::Proposals {
-            return matches!(process, ProcessId::Replica(_));
-        }
         let for_group = |group| self.visible.contains(&ViewItem::GroupField(group, field));
         self.visible.contains(&ViewItem::Field(process, field))
             || ProcessGroup::of_process(process).is_some_and(for_group)
@@ -201,12 +129,8 @@ impl ViewOptions {
         }
     }
 
-    /// Makes the processes and the kind of message of `action` visible. The ticket offices come
-    /// before Paxos, and never show any of it.
+    /// Makes the processes and the kind of message of `action` visible.
     pub fn reveal_participants(&mut self, action: &Action) {
-        if self.framing == StoryFraming::TicketOffices {
-            return;
-        }
         for process in action.involved_processes() {
             self.reveal_process(process);
         }
@@ -238,7 +162,7 @@ mod tests {
         assert!(!view.shows_field(AcceptorId(2).into(), ProcessField::BallotNum));
         assert!(view.shows_process(LeaderId(0).into()));
         assert!(!view.shows_process(LeaderId(1).into()));
-        assert!(!view.shows_concept(HideableConcept::Ballots));
+        assert!(!view.shows_concept(HideableConcept::Status));
     }
 
     #[test]
@@ -246,7 +170,7 @@ mod tests {
         let mut view = ViewOptions::default();
         view.hide_concept(HideableConcept::Chosen);
         assert!(!view.shows_concept(HideableConcept::Chosen));
-        assert!(view.shows_concept(HideableConcept::Ballots));
+        assert!(view.shows_concept(HideableConcept::Status));
         assert!(view.shows_process(LeaderId(4).into()));
         assert!(view.shows_process(ClientId(0).into()));
     }

@@ -68,7 +68,7 @@ impl SafetyStatus {
 /// Returns a sentence about `violation`, which occurred in `world`.
 #[expect(clippy::too_many_lines, reason = "one exhaustive table")]
 pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
-    let phrases = PhraseFormatter::new(view, world);
+    let phrases = PhraseFormatter { view };
     let name = |command| phrases.command_name(command);
     let triple = |pvalue| phrases.pvalue_notation(pvalue);
     match *violation {
@@ -241,21 +241,13 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
     }
 }
 
-/// In the story, a conflict between two people over the first slot is a seat that is sold twice.
 fn describe_conflict(phrases: PhraseFormatter<'_>, conflict: CommandConflict) -> String {
     let CommandConflict {
         slot,
         commands,
         kind,
     } = conflict;
-    let are_people = commands
-        .iter()
-        .all(|command| phrases.is_command_story_character(*command));
-    let headline = if are_people && slot == phrases.first_slot && phrases.view.is_plain_english() {
-        format!("Seat {slot} is sold twice")
-    } else {
-        format!("Safety violation in slot {slot}")
-    };
+    let headline = format!("Safety violation in slot {slot}");
     let [one, other] = commands.map(|command| phrases.command_name(command));
     match kind {
         ConflictKind::Chosen => format!("{headline}: both {one} and {other} are chosen."),

@@ -9,8 +9,6 @@ use crate::sim::ProcessField;
 /// A concept that a lesson can hide until it has introduced it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum HideableConcept {
-    /// Ballot numbers.
-    Ballots,
     /// The chosen commands.
     Chosen,
     /// The status line of each process.
@@ -31,8 +29,7 @@ pub enum HideableConcept {
 
 impl HideableConcept {
     /// All concepts.
-    pub const ALL: [Self; 9] = [
-        Self::Ballots,
+    pub const ALL: [Self; 8] = [
         Self::Chosen,
         Self::Status,
         Self::Rules,
@@ -46,7 +43,6 @@ impl HideableConcept {
     /// Returns the name used in lesson files.
     pub const fn name(self) -> &'static str {
         match self {
-            Self::Ballots => "ballots",
             Self::Chosen => "chosen",
             Self::Status => "status",
             Self::Rules => "rules",
@@ -114,7 +110,7 @@ impl ProcessGroup {
 /// One entry of a lesson page's `shows` list.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ViewItem {
-    /// A concept, such as `ballots`.
+    /// A concept, such as `chosen`.
     Concept(HideableConcept),
     /// A field of every process in a group, such as `replicas.decisions`.
     GroupField(ProcessGroup, ProcessField),
@@ -158,7 +154,7 @@ impl fmt::Display for ViewItem {
 
 /// The error returned when a string is not the name of a [`ViewItem`].
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("can't show \"{0}\": expected a name such as \"ballots\" or \"acceptors.accepted\"")]
+#[error("can't show \"{0}\": expected a name such as \"chosen\" or \"acceptors.accepted\"")]
 pub struct UnknownViewItem(String);
 
 impl FromStr for ViewItem {

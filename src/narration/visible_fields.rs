@@ -4,7 +4,7 @@ use crate::protocol::{Acceptor, CommandId, Leader, PValue, ProcessId, Replica, S
 use crate::sim::format::format_ballot_num;
 use crate::sim::{FieldValue, NamedField, ProcessField, ProcessRef, World};
 
-use super::view_options::{StoryFraming, ViewOptions};
+use super::view_options::ViewOptions;
 use super::visibility::HideableConcept;
 
 /// A formatted state variable.
@@ -38,8 +38,7 @@ pub fn visible_fields(
     let before = before.unwrap_or(after);
     let mut fields = match (before.process(process), after.process(process)) {
         (Some(ProcessRef::Replica(old)), Some(ProcessRef::Replica(new))) => {
-            let first_slot = after.context().options.first_slot;
-            formatter.format_replica_fields(&old.state, &new.state, first_slot)
+            formatter.format_replica_fields(&old.state, &new.state)
         }
         (Some(ProcessRef::Leader(old)), Some(ProcessRef::Leader(new))) => {
             formatter.format_leader_fields(&old.state, &new.state)
@@ -76,9 +75,8 @@ pub fn with_command_names(view: &ViewOptions, value: FieldValue) -> FieldValue {
 
 fn is_field_visible(view: &ViewOptions, process: ProcessId, field: ProcessField) -> bool {
     // A leader's status and proposals make little sense without `active`, so they bring it along.
-    // The story shows proposals before it has introduced elections.
     let implies_active = view.shows_concept(HideableConcept::Status)
-        || (view.shows_field(process, ProcessField::Proposals) && !view.framing.is_story());
+        || view.shows_field(process, ProcessField::Proposals);
     view.shows_field(process, field) || (field == ProcessField::Active && implies_active)
 }
 
@@ -88,42 +86,16 @@ struct FieldFormatter<'a> {
 }
 
 impl FieldFormatter<'_> {
-    fn format_replica_fields(
-        &self,
-        old: &Replica,
-        new: &Replica,
-        first_slot: Slot,
-    ) -> Vec<VisibleField> {
+    fn format_replica_fields(&self, old: &Replica, new: &Replica) -> Vec<VisibleField> {
         let log = new.log.iter().enumerate().map(|(index, command)| {
             let is_new = old.log.get(index) != Some(command);
             (self.view.command_name(*command), is_new)
         });
-        let proposals = match self.view.framing {
-            StoryFraming::TicketOffices => self.format_proposal_as_seat_buyer(old, new, first_slot),
-            _ => self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
-        };
         vec![
-            proposals,
+            self.format_slot_map(ProcessField::Proposals, &old.proposals, &new.proposals),
             self.format_slot_map(ProcessField::Decisions, &old.decisions, &new.decisions),
             self.format_list_field(ProcessField::Log, log),
         ]
-    }
-
-    /// Formats a replica's proposal for `slot` as the buyer of the story's one seat.
-    fn format_proposal_as_seat_buyer(
-        &self,
-        old: &Replica,
-        new: &Replica,
-        slot: Slot,
-    ) -> VisibleField {
-        let buyer = |replica: &Replica| match replica.proposals.get(&slot) {
-            Some(buyer) => self.view.command_name(*buyer),
-            None => "free".to_owned(),
-        };
-        VisibleField {
-            label: "seat 1",
-            ..format_scalar_field(ProcessField::Proposals, &buyer(old), &buyer(new))
-        }
     }
 
     fn format_leader_fields(&self, old: &Leader, new: &Leader) -> Vec<VisibleField> {
@@ -149,11 +121,7 @@ impl FieldFormatter<'_> {
     fn format_pvalue(&self, pvalue: PValue) -> String {
         let PValue { ballot, slot, .. } = pvalue;
         let command = self.view.command_name(pvalue.command);
-        if self.view.shows_concept(HideableConcept::Ballots) {
-            format!("⟨{ballot}, {slot}, {command}⟩")
-        } else {
-            format!("⟨{slot}, {command}⟩")
-        }
+        format!("⟨{ballot}, {slot}, {command}⟩")
     }
 
     /// Formats entries as `⟨1, A⟩`, or as `⟨1, B → A⟩` if the last step replaced the command.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use crate::narration::{StoryFraming, ViewItem, ViewOptions, Wording};
+use crate::narration::{ViewItem, ViewOptions};
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::Setup;
 
@@ -15,7 +15,7 @@ use super::did_you_mean::did_you_mean;
 use super::error::{FileError, truncate_with_ellipsis};
 use super::field_path::{FieldError, FieldPath, PathSegment};
 use super::lesson_text::LessonText;
-use super::page::{NewRunSpec, Page, PageStart};
+use super::page::{Page, PageStart};
 use super::ron_file::{FormatVersion, parse_ron, root_struct_name};
 use super::scenario::check_setup;
 
@@ -56,10 +56,6 @@ pub struct Lesson {
     /// Display names for the commands A, B, C and so on.
     #[serde(default)]
     pub labels: Vec<LessonText>,
-    /// How runs are presented: by default, as the story if they have labels.
-    pub framing: Option<StoryFraming>,
-    /// Whether messages start out in plain English or in notation.
-    pub messages: Option<Wording>,
     /// The processes, fields and concepts to display, or `None` for all of them.
     pub shows: Option<Vec<ViewItem>>,
     /// The kinds of message to hide.
@@ -92,8 +88,8 @@ pub enum LessonTrack {
     Lecture,
     /// The main course, in the notation of the slides.
     Course,
-    /// The introduction for beginners, told as a story about theater seats.
-    Story,
+    /// The introduction for beginners.
+    Intro,
     /// Lessons for implementers.
     Implement,
     /// Topics beyond the lecture.
@@ -210,14 +206,6 @@ impl Lesson {
         std::iter::successors(Some(index), |&index| self.continued_page_index(index))
     }
 
-    /// Returns the run that the page at `index` is part of, or `None` for the lesson's initial run.
-    fn run_containing_page(&self, index: usize) -> Option<&NewRunSpec> {
-        match &self.pages[self.page_ancestry(index).last()?].start {
-            PageStart::NewRun(run) => Some(run),
-            _ => None,
-        }
-    }
-
     /// Returns the display settings for the page at `index`.
     ///
     /// # Panics
@@ -225,47 +213,14 @@ impl Lesson {
     /// Panics if `index` is out of range.
     pub fn view_options_for_page(&self, index: usize) -> ViewOptions {
         let page = &self.pages[index];
-        let labels = self
-            .run_containing_page(index)
-            .and_then(|run| run.labels.as_ref());
-        let labels = labels.unwrap_or(&self.labels);
         let shows = page.shows.as_ref().or(self.shows.as_ref());
-        let messages = self.pages[..=index]
-            .iter()
-            .rev()
-            .find_map(|page| page.messages);
-        let labeled =
-            ViewOptions::from_command_labels(labels.iter().map(LessonText::to_string).collect());
+        let labeled = ViewOptions::from_command_labels(
+            self.labels.iter().map(LessonText::to_string).collect(),
+        );
         ViewOptions {
-            framing: page.framing.or(self.framing).unwrap_or(labeled.framing),
             visible: shows.map_or(labeled.visible, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
-            wording_override: messages.or(self.messages),
             ..labeled
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn labels_follow_the_run_and_wording_follows_the_page_order() {
-        let text = r#"Lesson(format: 1, id: "x", title: "X", about: "x", labels: ["Ann"], pages: [
-            Page(title: "One", start: NewRun(labels: ["Bob"])),
-            Page(title: "Two", start: NewRun(labels: ["Dan"]), messages: notation),
-            Page(title: "Three", start: SameAs("One")),
-            Page(title: "Four"),
-        ])"#;
-        let lesson = Lesson::parse("x.ron", text).unwrap();
-        let names: Vec<_> = (0..4)
-            .map(|page| lesson.view_options_for_page(page).command_labels.concat())
-            .collect();
-        let is_plain: Vec<_> = (0..4)
-            .map(|page| lesson.view_options_for_page(page).is_plain_english())
-            .collect();
-        assert_eq!(names, ["Bob", "Dan", "Bob", "Bob"]);
-        assert_eq!(is_plain, [true, false, false, false]);
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
-use crate::narration::{StoryFraming, ViewItem, Wording};
+use crate::narration::ViewItem;
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::{ActionKind, Predicate, Setup};
 
@@ -40,8 +40,6 @@ pub struct Page {
     /// A screen that opens at the end of the page.
     pub opens: Option<LinkedScreen>,
 
-    /// Overrides [`Lesson::framing`](super::Lesson::framing) for this page.
-    pub framing: Option<StoryFraming>,
     /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
     pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
@@ -49,8 +47,6 @@ pub struct Page {
     /// Whether the Costs panel is open on this page.
     #[serde(default)]
     pub shows_costs: bool,
-    /// Switches between plain English and notation, from this page on.
-    pub messages: Option<Wording>,
 
     /// Lists the page in the FAQ, with its title as the question.
     pub faq: Option<FaqListing>,
@@ -150,8 +146,6 @@ pub struct NewRunSpec {
     pub rules: ProtocolOptions,
     /// Actions applied silently before the run's first page.
     pub setup: Vec<LessonText>,
-    /// Overrides [`Lesson::labels`](super::Lesson::labels) for this run.
-    pub labels: Option<Vec<LessonText>>,
 }
 
 impl NewRunSpec {
@@ -222,16 +216,13 @@ pub struct ComparisonAlternative {
 pub struct QuestionSpec {
     /// The question.
     pub ask: LessonText,
-    /// The correct answer or, in a poll, the one that the lesson continues with.
+    /// The correct answer.
     pub right: ChoiceSpec,
     /// The other answers; at least one.
     pub wrong: Vec<ChoiceSpec>,
     /// Actions that run once the question has been answered.
     #[serde(default)]
     pub actions: Vec<LessonText>,
-    /// Whether this is a poll, in which no answer counts as wrong.
-    #[serde(default)]
-    pub poll: bool,
     /// Whether to hide what is chosen until the question has been answered.
     #[serde(default)]
     pub hides_chosen: bool,

@@ -242,11 +242,7 @@ impl<'a> VoteGrid<'a> {
 
     fn row_label(&self, row: &PValueVoteRow) -> String {
         let command = self.model.view.command_name(row.pvalue.command);
-        if self.model.view.shows_concept(HideableConcept::Ballots) {
-            format!("{} {command}", row.pvalue.ballot)
-        } else {
-            command
-        }
+        format!("{} {command}", row.pvalue.ballot)
     }
 
     fn label_width(&self) -> u16 {

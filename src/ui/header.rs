@@ -6,7 +6,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::{App, RunViewModel};
-use crate::narration::{SafetyStatus, StoryFraming};
+use crate::narration::SafetyStatus;
 
 use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
 use super::text::{display_width, truncate};
@@ -140,11 +140,10 @@ fn format_step_position(model: &RunViewModel<'_>) -> String {
 fn warning_spans(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     let mut spans = Vec::new();
     let context = model.world().context();
-    // In the story of seats, the protocol is not claimed to be Paxos.
-    if !context.is_correct_paxos() && model.view.framing != StoryFraming::TicketOffices {
+    if !context.is_correct_paxos() {
         let text = match context.options.bugs.len() {
-            1 if !model.view.is_plain_english() => "bug enabled".to_owned(),
-            count @ 2.. if !model.view.is_plain_english() => format!("{count} bugs enabled"),
+            1 => "bug enabled".to_owned(),
+            count @ 2.. => format!("{count} bugs enabled"),
             _ => "unsafe variant".to_owned(),
         };
         spans.extend([Span::raw("  "), Span::styled(text, FAULT.patch(BOLD))]);

@@ -9,7 +9,7 @@ use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusLineTopic};
-use crate::narration::{LabelLength, message_label_in_view};
+use crate::narration::{LabelLength, message_in_notation};
 
 use super::cluster::{ClusterDiagram, TableBorder};
 use super::display_options::DisplayOptions;
@@ -129,7 +129,7 @@ pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
                     "{digit} {} → {}: {}",
                     envelope.from,
                     envelope.to,
-                    message_label_in_view(&model.view, model.world(), envelope, LabelLength::Full)
+                    message_in_notation(&model.view, &envelope.message, LabelLength::Full)
                 );
                 let style = if model.is_selected(message) {
                     SELECTED

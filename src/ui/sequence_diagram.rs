@@ -6,7 +6,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::{HideableConcept, LabelLength, message_label_in_view, summarize_step};
+use crate::narration::{HideableConcept, LabelLength, message_in_notation, summarize_step};
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Step, World};
 use crate::timeline::RunTree;
@@ -210,7 +210,7 @@ impl<'a> SequenceDiagram<'a> {
         let (Action::Deliver(envelope) | Action::Drop(envelope)) = &step.action else {
             return truncate(&summarize_step(view, step), width);
         };
-        let label = |length| message_label_in_view(view, &step.before.world, envelope, length);
+        let label = |length| message_in_notation(view, &envelope.message, length);
         first_fitting_text(LabelLength::ALL.map(label), width)
     }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use paxoscope::app::{App, Key, LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
-use paxoscope::narration::StoryFraming;
 use paxoscope::sim::{Action, plan_preemption};
 use paxoscope::syntax::{Lesson, format_action};
 
@@ -43,7 +42,7 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
                 }
             }
             let model = session.app.view_model().unwrap();
-            if model.has_visible_processes() && model.view.framing != StoryFraming::TicketOffices {
+            if model.has_visible_processes() {
                 check(&mut session);
             }
         }
@@ -89,14 +88,13 @@ fn answer(session: &mut Session) {
         .iter()
         .zip(1..)
         .partition(|(choice, _)| choice.is_correct);
-    if !session.frame().is_poll() {
-        assert_eq!(correct.len(), 1, "{}", session.text());
-        for (_, digit) in wrong {
-            let kind = &session.press(&digit.to_string()).frame().kind;
-            assert!(matches!(kind, FrameKind::Question(_)), "{}", session.text());
-        }
+
+    assert_eq!(correct.len(), 1, "{}", session.text());
+    for (_, digit) in wrong {
+        let kind = &session.press(&digit.to_string()).frame().kind;
+        assert!(matches!(kind, FrameKind::Question(_)), "{}", session.text());
     }
-    let digit = correct.first().map_or(1, |(_, digit)| *digit);
+    let (_, digit) = correct[0];
     let kind = &session.press(&digit.to_string()).frame().kind;
     assert!(matches!(kind, FrameKind::Answer(_)), "{}", session.text());
 }

@@ -315,13 +315,6 @@ fn inspect_shows_a_node_without_taking_a_step() {
 }
 
 #[test]
-fn wording_toggles_between_notation_and_plain_english() {
-    let mut session = sandbox_after("elect L0");
-    session.press("v").does_not_show("p1a");
-    session.press("v").shows("p1a(0.0)");
-}
-
-#[test]
 fn key_after_blanking_only_restores_the_screen() {
     let mut session = sandbox();
     let before = session.text();

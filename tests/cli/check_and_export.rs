@@ -46,7 +46,7 @@ fn page_suffix_works_for_lesson_ids_and_files() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("my-lesson.ron");
     std::fs::write(&file, TEMPLATE).unwrap();
-    for name in ["chosen-is-final", file.to_str().unwrap()] {
+    for name in ["preemption", file.to_str().unwrap()] {
         let page = format!("{name}/3");
         let screen = paxoscope(&["export", &page, "--format=text", "--view", "screen"]).1;
         assert!(screen.contains("3 of "), "{page}: {screen}");

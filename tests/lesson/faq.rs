@@ -140,7 +140,7 @@ fn invalid_keywords_are_rejected_with_advice() {
 #[test]
 fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
     let content = |frame: &LessonFrame| (frame.text.clone(), frame.run.action_lines_after_step(0));
-    for lesson in [lesson("faq"), lesson("why-consensus")] {
+    for lesson in [lesson("faq"), lesson("preemption")] {
         let frames = lesson_frames(&lesson).unwrap();
         for page in frames.chunk_by(|frame, next| frame.page == next.page) {
             let title_frames = usize::from(page[0].page_spec().is_faq_entry());

@@ -1,13 +1,11 @@
-//! Lints for the built-in lessons: long pages and sentences, terms used before they are introduced,
-//! and tasks that need no thought.
+//! Lints for the built-in lessons: long pages and sentences, and tasks that need no thought.
 
 use std::collections::BTreeSet;
 
-use paxoscope::app::{App, LessonScreen, Screen};
+use paxoscope::app::{LessonScreen, Screen};
 use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons, built_in_sources};
 use paxoscope::protocol::Ballot;
 use paxoscope::syntax::{Lesson, LessonTrack, strip_markdown};
-use paxoscope::ui::{self, DisplayOptions};
 
 use crate::common::screen::Session;
 
@@ -48,10 +46,7 @@ fn no_duration_would_be_highlighted_as_a_ballot() {
 
 /// Returns a description of each problem in `file`.
 fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
-    let (mut lesson, later_terms) = (
-        LessonScreen::new(file).unwrap(),
-        terms_introduced_later(file),
-    );
+    let mut lesson = LessonScreen::new(file).unwrap();
     let mut problems = Vec::new();
     for index in 0..lesson.frames().len() {
         lesson.seek_to_frame(index);
@@ -77,19 +72,6 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
                     sentence.join(" ")
                 ));
             }
-        }
-        let screen = ui::buffer_to_string(&ui::render_screen(
-            &App::with_screen(lesson.clone()),
-            DisplayOptions::default(),
-            (80, 24),
-        ));
-        for (word, introduced_in) in later_terms
-            .iter()
-            .filter(|(word, _)| has_word(&screen, word))
-        {
-            report(format!(
-                "\"{word}\" is on the screen, but \"{introduced_in}\" introduces it later"
-            ));
         }
         let is_task = matches!(frame.kind, FrameKind::Task(_))
             && frame
@@ -121,21 +103,6 @@ fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
     })
 }
 
-/// Returns the terms that only later lessons of the beginners' story introduce, each with the title
-/// of its lesson. The other tracks assume the vocabulary of the slides.
-fn terms_introduced_later(lesson: &Lesson) -> Vec<(String, String)> {
-    let story = built_in_lessons()
-        .iter()
-        .filter(|other| other.track == Some(LessonTrack::Story));
-    let later = story.skip_while(|other| other.id != lesson.id).skip(1);
-    later
-        .flat_map(|other| {
-            let terms = other.new_terms.iter();
-            terms.map(|term| (term.to_string(), other.title.to_string()))
-        })
-        .collect()
-}
-
 /// Returns the frame's text, its answer feedback, its hints and its dead-end messages.
 fn texts(frame: &LessonFrame) -> Vec<String> {
     let page = frame.page_spec();
@@ -162,15 +129,5 @@ fn sentences(text: &str) -> impl Iterator<Item = Vec<&str>> {
         let sentences = words
             .split_inclusive(|word| word.trim_end_matches(['"', ')']).ends_with(['.', '!', '?']));
         sentences.map(<[&str]>::to_vec).collect::<Vec<_>>()
-    })
-}
-
-/// Returns `true` if `text` contains `word` or its plural.
-fn has_word(text: &str, word: &str) -> bool {
-    let is_word_char = |char: char| char.is_alphanumeric() || char == '_';
-    text.match_indices(word).any(|(offset, _)| {
-        let after = &text[offset + word.len()..];
-        let after = after.strip_prefix('s').unwrap_or(after);
-        !text[..offset].ends_with(is_word_char) && !after.starts_with(is_word_char)
     })
 }

@@ -28,7 +28,7 @@ fn readme_lists_every_track() {
     let readme = std::fs::read_to_string("lessons/README.md").unwrap();
     for track in [
         LessonTrack::Course,
-        LessonTrack::Story,
+        LessonTrack::Intro,
         LessonTrack::Implement,
         LessonTrack::Further,
     ] {

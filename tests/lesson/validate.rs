@@ -111,10 +111,7 @@ fn invalid_field_is_reported_at_its_position() {
             lesson("cluster: (), rules: ^(first_slot: 4000000000), pages: []"),
             "first_slot",
         ),
-        (
-            page(r#"shows: ["ballots", ^"L5.active"]"#),
-            "no such process",
-        ),
+        (page(r#"shows: [^"L5.active"]"#), "no such process"),
         (page(r#"start: ^SameAs("C")"#), "page 2 (B): `SameAs`"),
         (
             page("start: ^NewRun(cluster: (acceptors: 0))"),

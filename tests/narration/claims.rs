@@ -4,8 +4,7 @@
 use std::collections::BTreeSet;
 
 use paxoscope::narration::{
-    HideableConcept, SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step,
-    process_status_lines, summarize_step,
+    SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_lines, summarize_step,
 };
 use paxoscope::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Phase, ProcessId,
@@ -16,14 +15,12 @@ use paxoscope::sim::{Action, Machine, Step, World, process_fields};
 use paxoscope::syntax::format_action;
 use unicode_width::UnicodeWidthStr;
 
-use super::{notation, story};
+use super::{labeled, notation};
 
-/// Checks every text for `step`, in notation, in the story, and in the story without ballots.
+/// Checks every text for `step`, with and without labels for the commands.
 pub(super) fn check(step: &Step) {
     let facts = facts(step);
-    let mut without_ballots = story();
-    without_ballots.hide_concept(HideableConcept::Ballots);
-    for view in [notation(), story(), without_ballots] {
+    for view in [notation(), labeled()] {
         let narration = narrate_step(&view, step);
         let actual = narration.split(" In correct Paxos: ").next().unwrap();
         let checker = Checker {
@@ -72,10 +69,9 @@ const STRONG_WORDS: [&str; 7] = ["nobody", "never", "ever", "only", "ignores", "
 type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
-const CLAIMS: [(&str, Claim); 10] = [
+const CLAIMS: [(&str, Claim); 8] = [
     (" ignores", |step, _| has_no_effect(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
-    ("will refuse lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
     ("has a majority", is_adopted_by_quorum),
@@ -84,7 +80,6 @@ const CLAIMS: [(&str, Claim); 10] = [
         proposes_what_was_reported(step)
     }),
     ("must perform slot", is_blocked_on_named_slot),
-    ("must wait for slot", is_blocked_on_named_slot),
 ];
 
 struct Checker<'a> {
@@ -112,11 +107,6 @@ impl Checker<'_> {
                 &format!("unrelated {name}"),
             );
         }
-        let mentions_ballot = tokens(self.text).any(|token| token.parse::<Ballot>().is_ok());
-        self.require(
-            self.view.shows_concept(HideableConcept::Ballots) || !mentions_ballot,
-            "hidden ballot",
-        );
     }
 
     fn check_tally(&self) {
@@ -176,7 +166,7 @@ impl Checker<'_> {
         for (before, after) in before.iter().zip(after).filter(|(_, after)| after.up) {
             let expected: &[&str] = match (before.state.active, after.state.active) {
                 (false, true) => &["has a majority", "wins"],
-                (true, false) => &["stops leading", "preempted", "election", "restarts", "back"],
+                (true, false) => &["preempted", "election", "restarts"],
                 _ => continue,
             };
             let is_mentioned = expected.iter().any(|phrase| self.text.contains(phrase));

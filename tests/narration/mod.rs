@@ -5,7 +5,7 @@ mod random_runs;
 mod state;
 mod steps;
 
-use paxoscope::narration::{ViewOptions, Wording, narrate_step};
+use paxoscope::narration::{ViewOptions, narrate_step};
 use paxoscope::sim::{Action, Envelope, State, Step};
 use paxoscope::syntax::{Scenario, parse_action};
 
@@ -21,24 +21,16 @@ fn notation() -> ViewOptions {
     ViewOptions::default()
 }
 
-/// The sandbox's view after pressing `v`.
-fn words() -> ViewOptions {
-    ViewOptions {
-        wording_override: Some(Wording::Words),
-        ..ViewOptions::default()
-    }
+/// A view that renames the first commands.
+fn labeled() -> ViewOptions {
+    ViewOptions::from_command_labels(["V1", "V2"].map(str::to_owned).to_vec())
 }
 
-/// The story's view, with nothing hidden.
-fn story() -> ViewOptions {
-    ViewOptions::from_command_labels(["Ann", "Bob", "Cleo", "Dan"].map(str::to_owned).to_vec())
-}
-
-/// The story's view, restricted to `items`.
-fn story_showing(items: &[&str]) -> ViewOptions {
+/// A view that is restricted to `items`.
+fn showing(items: &[&str]) -> ViewOptions {
     ViewOptions {
         visible: items.iter().map(|item| item.parse().unwrap()).collect(),
-        ..story()
+        ..notation()
     }
 }
 

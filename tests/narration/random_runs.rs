@@ -7,7 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
 
-use super::{Run, notation, story, words};
+use super::{Run, notation};
 
 const STEPS_PER_RUN: usize = 120;
 
@@ -16,12 +16,10 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let mut lines = Vec::new();
     for step in random_steps(0) {
         // Comparing a buggy step with correct Paxos takes a second line.
-        let texts = [notation(), words(), story()].map(|view| narrate_step(&view, &step));
-        lines.extend(
-            texts
-                .into_iter()
-                .filter(|text| !text.contains("In correct Paxos")),
-        );
+        let text = narrate_step(&notation(), &step);
+        if !text.contains("In correct Paxos") {
+            lines.push(text);
+        }
     }
     let total = lines.len();
     lines.retain(|line| line.width() > NARRATION_WIDTH);

@@ -9,9 +9,7 @@ use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::format::comma_separated;
 use paxoscope::sim::{Invariant, ProcessField, process_fields};
 
-use super::{
-    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,
-};
+use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, labeled, notation, showing};
 
 const A: CommandId = CommandId(0);
 const B: CommandId = CommandId(1);
@@ -43,14 +41,12 @@ fn status_counts_only_replies_that_have_arrived() {
         status(&run, &notation(), "L0"),
         "scout 0.0 needs 1 more promise"
     );
-    assert_eq!(status(&run, &story(), "L0"), "needs 1 more promise");
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
         "commander for slot 1 needs 2 votes"
     );
-    assert_eq!(status(&run, &story(), "L0"), "needs 2 votes");
-    assert_eq!(status(&run, &story_showing(&["L0.proposals"]), "L0"), "");
+    assert_eq!(status(&run, &showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
     assert_eq!(status(&run, &notation(), "L0"), "");
     assert_eq!(status(&run, &notation(), "A2"), "");
@@ -127,7 +123,7 @@ fn stuck_hint_explains_why_there_is_no_progress() {
 
 #[test]
 fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
-    let remark = |run: &Run| stale_leader_remark(&notation(), &run.state.world);
+    let remark = |run: &Run| stale_leader_remark(&run.state.world);
     let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; elect L1; deliver L1>A0"));
     assert_eq!(remark(&run), None);
     run.play("deliver L1>A1");
@@ -153,8 +149,8 @@ fn safety_status_escalates_to_a_safety_violation() {
         SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen)
     );
     assert_eq!(
-        violation(&run, &story(), Invariant::LeadersKeepChosen),
-        "Ann is chosen for slot 1, but L1 proposes Bob."
+        violation(&run, &labeled(), Invariant::LeadersKeepChosen),
+        "V1 is chosen for slot 1, but L1 proposes V2."
     );
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
     assert_eq!(
@@ -162,7 +158,7 @@ fn safety_status_escalates_to_a_safety_violation() {
         "SAFETY VIOLATION: A and B chosen for slot 1 (D2)"
     );
     assert_eq!(
-        violation(&run, &words(), Invariant::OneCommandChosen),
+        violation(&run, &notation(), Invariant::OneCommandChosen),
         "Safety violation in slot 1: both A and B are chosen."
     );
     run.play(
@@ -170,8 +166,8 @@ fn safety_status_escalates_to_a_safety_violation() {
         deliver L0>R0; deliver L1>R1",
     );
     assert_eq!(
-        violation(&run, &story(), Invariant::SameDecisions),
-        "Seat 1 is sold twice: R0 has Ann, but R1 has Bob."
+        violation(&run, &labeled(), Invariant::SameDecisions),
+        "Safety violation in slot 1: R0 has V1, but R1 has V2."
     );
 }
 
@@ -291,8 +287,8 @@ fn command_names_replace_the_letters_in_nested_values() {
         .find(|(field, _)| *field == ProcessField::Proposals)
         .unwrap();
     assert_eq!(
-        with_command_names(&story(), proposals).to_string(),
-        "[(1, Ann), (2, Bob)]"
+        with_command_names(&labeled(), proposals).to_string(),
+        "[(1, V1), (2, V2)]"
     );
 }
 
@@ -312,5 +308,4 @@ fn status_names_reported_pvalues_and_older_ballots_if_they_fit() {
     );
     assert_eq!(status(notation(), 31)[2], "slot 1 needs 1 more vote in 0.0");
     assert_eq!(status(notation(), 24)[1], "knows of a vote for A");
-    assert_eq!(status(words(), 40)[1], "knows of a vote for A");
 }

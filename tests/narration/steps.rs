@@ -4,13 +4,11 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::narration::{
-    HideableConcept, LabelLength, StoryFraming, ViewOptions, describe_action, message_in_notation,
-    message_label_in_view, narrate_step, preview_action_narration, summarize_step,
+    HideableConcept, LabelLength, describe_action, message_in_notation, narrate_step,
+    preview_action_narration, summarize_step,
 };
 
-use super::{
-    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, story, story_showing, words,
-};
+use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
 
 /// Plays `script` line by line, and lists every text for the last action of each line.
 fn transcript(mut run: Run, script: &str) -> String {
@@ -22,8 +20,6 @@ fn transcript(mut run: Run, script: &str) -> String {
             ("next", describe_action(&notation(), world, &step.action)),
             ("last", narrate_step(&notation(), &step)),
             ("event", summarize_step(&notation(), &step)),
-            ("story next", describe_action(&story(), world, &step.action)),
-            ("story last", narrate_step(&story(), &step)),
         ];
         if let Some(envelope) = step.action.envelope() {
             let labels = LabelLength::ALL
@@ -31,7 +27,7 @@ fn transcript(mut run: Run, script: &str) -> String {
             rows.push(("labels", labels.join("  ")));
         }
         for (name, row) in rows {
-            writeln!(text, "{name:>10}  {row}").unwrap();
+            writeln!(text, "{name:>6}  {row}").unwrap();
         }
         text.push('\n');
     }
@@ -166,10 +162,6 @@ fn conflicting_pvalues_are_compared_by_ballot() {
         narrate_step(&notation(), &step),
         "L0 wins and must propose B: the highest vote reported is ⟨0.1, 1, B⟩."
     );
-    assert_eq!(
-        narrate_step(&story(), &step),
-        "L0 wins, but must propose Bob, not Ann: ballot 0.1 is higher than 0.0."
-    );
 }
 
 #[test]
@@ -213,8 +205,8 @@ fn replies_to_an_earlier_election_are_ignored() {
 fn preempted_scout_loses_its_election() {
     let mut run = Run::new(RIVALS, "elect L0; elect L1; deliver L1>A0; deliver L0>A0");
     assert_eq!(
-        run.narrate(&story(), "deliver A0>L0"),
-        "L0 loses its election because A0 has promised ballot 0.1."
+        run.narrate(&notation(), "deliver A0>L0"),
+        "L0 is preempted by ballot 0.1."
     );
 }
 
@@ -237,25 +229,6 @@ fn servers_crash_and_restart_as_a_whole() {
 }
 
 #[test]
-fn rejection_label_mentions_preemption_unless_the_message_is_dropped() {
-    let script = format!("{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A1 p2a");
-    let mut run = Run::new(RIVALS, &script);
-    assert_eq!(
-        message_label_in_view(
-            &story(),
-            &run.state.world,
-            &run.message("A1>L0"),
-            LabelLength::Full
-        ),
-        "refused, so L0 stops"
-    );
-    assert_eq!(
-        run.narrate(&story(), "drop A1>L0"),
-        "The message \"refused\" from A1 to L0 is lost."
-    );
-}
-
-#[test]
 fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     let mut run = Run::new(RIVALS, L0_IS_ELECTED);
     let p2a = run.action("deliver L0>A0 p2a");
@@ -264,8 +237,8 @@ fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
         "A0 accepts ⟨0.0, 1, A⟩."
     );
     assert_eq!(
-        preview_action_narration(&story(), &run.state, &run.action("elect L1")),
-        "L1 starts an election and asks A0, A1 and A2 to promise ballot 0.1."
+        preview_action_narration(&notation(), &run.state, &run.action("elect L1")),
+        "L1 starts an election by sending p1a(0.1) to all acceptors."
     );
     run.play("crash A0");
     assert_eq!(
@@ -276,39 +249,15 @@ fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
 
 #[test]
 fn hidden_concepts_and_processes_are_not_mentioned() {
-    let mut run = Run::new("cluster: (clients: 2)", "request C0 put k a");
-    assert_eq!(
-        run.narrate(&story_showing(&["replicas.proposals"]), "deliver C0>R0"),
-        "R0 asks the leaders to put Ann in slot 1."
-    );
-    let view = story_showing(&["acceptors.accepted", "leaders.proposals"]);
+    let view = showing(&["leaders.proposals"]);
     let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a"));
-    assert_eq!(run.narrate(&view, "deliver L0>A1 p2a"), "A1 accepts Ann.");
     assert_eq!(
-        run.narrate(&view, "elect L1"),
-        "L1 starts an election and asks A0, A1 and A2 for a promise."
-    );
-}
-
-#[test]
-fn seat_wording_is_used_only_in_the_ticket_office_framing() {
-    let mut run = Run::new(
-        "cluster: (clients: 2)",
-        "request C0 put k a; request C1 put k b",
-    );
-    let seats = ViewOptions {
-        framing: StoryFraming::TicketOffices,
-        ..story_showing(&[])
-    };
-    let step = run.play("deliver C0>R0").unwrap();
-    assert_eq!(narrate_step(&seats, &step), "R0 sells seat 1 to Ann.");
-    assert_eq!(
-        narrate_step(&words(), &step),
-        "R0 asks L0 and L1 to put A in slot 1."
+        run.narrate(&view, "resend L0"),
+        "L0 resends p2a(⟨0.0, 1, A⟩) to 3 nodes."
     );
     assert_eq!(
-        run.narrate(&seats, "deliver C1>R0"),
-        "R0 has already sold seat 1, so Bob is too late."
+        run.narrate(&view, "deliver L0>A1 p2a"),
+        "A1 accepts ⟨0.0, 1, A⟩."
     );
 }
 

@@ -10,7 +10,6 @@ use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
-use crate::narration::Wording;
 use crate::protocol::{Cluster, ProtocolOptions, StableField};
 use crate::sim::format::format_count;
 use crate::sim::{BackOff, Machine, OptionChange, ProtocolOption, TimingSettings};
@@ -28,8 +27,6 @@ const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 500, 1000, 2000];
 /// Display settings that apply to every screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(in crate::app) struct DisplayPreferences {
-    /// The user's wording override, or `None` to use the lesson's default.
-    pub wording: Option<Wording>,
     /// Whether the Next line reveals the outcome of the step.
     pub shows_outcome: bool,
     /// Whether messages that can no longer have an effect are drawn.

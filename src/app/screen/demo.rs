@@ -35,8 +35,8 @@ impl DemoScreen {
         }
     }
 
-    /// Creates a demo of the first faulty step of `faulty` in correct Paxos. Except in the story,
-    /// its view is unrestricted.
+    /// Creates a demo of the first faulty step of `faulty` in correct Paxos. Its
+    /// view is unrestricted.
     pub(in crate::app) fn new_bug_free_replay(
         faulty: &RunTree,
         mut view: ViewOptions,
@@ -47,9 +47,7 @@ impl DemoScreen {
             restored_rule,
         } = BugFreeReplayPlan::new(faulty).ok_or(InputError::NoFaultyStep)?;
         run.queue_actions(actions)?;
-        if !view.framing.is_story() {
-            view.reveal_everything();
-        }
+        view.reveal_everything();
         let conclusion = format!("The rule that prevents this failure: {restored_rule}.");
         Ok(Self::new("Replay without the bug", run, view, conclusion))
     }

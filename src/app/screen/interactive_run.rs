@@ -9,7 +9,7 @@ use crate::app::library::SavedRun;
 use crate::app::overlay::{Overlay, Picker, PickerEntry};
 use crate::app::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
-use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions, summarize_step};
+use crate::narration::{SpoilerLevel, ViewOptions, summarize_step};
 use crate::sim::{Action, Envelope, NotEnabled};
 use crate::syntax::Scenario;
 use crate::timeline::{MarkKind, NodeId, RunTree, TimelineMark, scenario_from_run};
@@ -134,7 +134,6 @@ impl InteractiveRun {
             .apply_at_time(time.unwrap_or_default(), action.clone())?;
         let step = self.tree.last_step().expect("a step was just taken");
         let branch_name = starts_branch.then(|| summarize_step(&self.view, step));
-        self.reveal_ballots_after_election();
         if let Some(name) = branch_name {
             self.tree
                 .set_branch_name(self.tree.current_node_id(), &name);
@@ -144,17 +143,7 @@ impl InteractiveRun {
 
     /// Takes the next step of the current branch. Returns `false` at its end.
     pub(super) fn replay_next_step(&mut self) -> bool {
-        let has_stepped = self.tree.forward();
-        self.reveal_ballots_after_election();
-        has_stepped
-    }
-
-    /// After an election, one command can be accepted in two ballots.
-    fn reveal_ballots_after_election(&mut self) {
-        let step = self.tree.last_step();
-        if step.is_some_and(|step| step.started_election_ballot().is_some()) {
-            self.view.reveal_concept(HideableConcept::Ballots);
-        }
+        self.tree.forward()
     }
 
     /// Returns `true` if the last step violated an invariant that the view mentions.

@@ -131,13 +131,10 @@ impl LearnerWork {
         }
     }
 
-    /// Returns a scratch copy of the run on frame `index`. Except in the story, its view is
-    /// unrestricted.
+    /// Returns a scratch copy of the run on frame `index`. Its view is unrestricted.
     pub(super) fn scratch_screen(&self, index: usize) -> ScratchScreen {
         let mut view = self.frame(index).view.clone();
-        if !view.framing.is_story() {
-            view.reveal_everything();
-        }
+        view.reveal_everything();
         ScratchScreen::copy_with_rival_leader(self.run_for_frame(index), view)
     }
 

@@ -198,7 +198,7 @@ impl LessonScreen {
         let selected = self.selected_choice();
         let was_picked = matches!(self.choice, Some(QuizSelection::Picked(_)));
         let revealed = match &frame.kind {
-            FrameKind::Answer(choices) if !frame.is_poll() => correct_choice(choices),
+            FrameKind::Answer(choices) => correct_choice(choices),
             _ => None,
         };
         let markdown = match (&frame.kind, selected) {
@@ -298,7 +298,6 @@ impl LessonScreen {
             [NodeOperation::Crash, NodeOperation::Preempt]
                 .map(|operation| KeyHint::new(Intent::OnNode(operation))),
         );
-        hints.push(KeyHint::new(Intent::Wording));
         hints
     }
 
@@ -498,7 +497,7 @@ impl LessonScreen {
     fn confirm_choice(&mut self, index: usize) -> UpdateResult {
         let frame = self.current_frame();
         let (result, choice) = match &frame.kind {
-            FrameKind::Question(choices) if choices[index].is_correct || frame.is_poll() => {
+            FrameKind::Question(choices) if choices[index].is_correct => {
                 (self.go_to_next_frame(), QuizSelection::Picked(index))
             }
             FrameKind::Question(_) => (Ok(None), QuizSelection::Picked(index)),

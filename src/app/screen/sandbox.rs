@@ -12,7 +12,7 @@ use crate::sim::{CommandSubmissionMode, Setup, SetupError};
 use crate::syntax::{FieldError, FileError, Scenario};
 use crate::timeline::{RunTree, run_from_scenario_until_error};
 
-use super::free_play::{FreePlay, SchedulingPolicy};
+use super::free_play::FreePlay;
 use super::interactive_run::InteractiveRun;
 
 /// The sandbox. Its clients keep submitting commands, and only `q` closes it.
@@ -63,9 +63,9 @@ impl SandboxScreen {
     pub fn from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut run = InteractiveRun::new(title, run, view);
         run.first_step = 0;
-        let policy = SchedulingPolicy::FullProtocol(CommandSubmissionMode::Continuous);
+        let workload = CommandSubmissionMode::Continuous;
         Self {
-            play: FreePlay::new(run, policy),
+            play: FreePlay::new(run, workload),
         }
     }
 

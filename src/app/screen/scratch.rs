@@ -3,13 +3,13 @@
 use crate::app::keymap::Intent;
 use crate::app::save_data::DEFAULT_RUN_TITLE;
 use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
-use crate::narration::{StoryFraming, ViewOptions};
+use crate::narration::ViewOptions;
 use crate::protocol::LeaderStart;
 use crate::sim::CommandSubmissionMode;
 use crate::syntax::Scenario;
 use crate::timeline::{RunTree, run_from_scenario, scenario_from_run};
 
-use super::free_play::{FreePlay, SchedulingPolicy};
+use super::free_play::FreePlay;
 use super::interactive_run::{InteractiveRun, JumpDestination};
 
 /// Free play in a copy of the run on the screen below. It closes at either end of the run.
@@ -20,13 +20,10 @@ pub struct ScratchScreen {
 impl ScratchScreen {
     /// Creates a scratch run that continues `run` from its current step.
     pub(super) fn new(title: &str, run: RunTree, view: ViewOptions) -> Self {
-        let policy = match view.framing {
-            StoryFraming::TicketOffices => SchedulingPolicy::RequestsOnly,
-            StoryFraming::Story | StoryFraming::Protocol => {
-                SchedulingPolicy::FullProtocol(CommandSubmissionMode::Manual)
-            }
-        };
-        let play = FreePlay::new(InteractiveRun::new(title, run, view), policy);
+        let play = FreePlay::new(
+            InteractiveRun::new(title, run, view),
+            CommandSubmissionMode::Manual,
+        );
         Self { play }
     }
 

@@ -8,7 +8,6 @@ use crate::app::keymap::Intent;
 use crate::app::overlay::{HelpPage, Overlay};
 use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
-use crate::narration::Wording;
 
 use super::{App, Effect};
 
@@ -173,7 +172,6 @@ impl App {
             Intent::Faq => self.overlay = Some(self.faq_overlay()),
             Intent::Blank => self.is_screen_blanked = true,
             Intent::Cancel => self.panel.reset_size_and_scroll(),
-            Intent::Wording => return self.toggle_plain_english(),
             Intent::NextPanel if has_panel => self.show_or_cycle_panel(CycleDirection::Next),
             Intent::PreviousPanel if has_panel => {
                 self.show_or_cycle_panel(CycleDirection::Previous);
@@ -208,18 +206,5 @@ impl App {
         let model = self.view_model().filter(|_| accepts_injections);
         let suggested = screen.related_questions();
         Overlay::Picker(faq_picker(&self.library, model.as_ref(), suggested))
-    }
-
-    fn toggle_plain_english(&mut self) -> UpdateResult {
-        let model = self
-            .view_model()
-            .ok_or(InputError::Unsupported(Intent::Wording))?;
-        let wording = model.view.effective_wording().toggled();
-        self.preferences.wording = Some(wording);
-        let notice = match wording {
-            Wording::Words => "Showing plain English. Press v again for the slides' notation.",
-            Wording::Notation => "Showing the slides' notation. Press v again for plain English.",
-        };
-        Ok(Some(AppEvent::Notify(notice.to_owned())))
     }
 }

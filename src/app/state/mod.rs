@@ -182,7 +182,6 @@ impl App {
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
         let preferences = self.top_screen().effective_preferences(self.preferences);
         let user = UserViewState {
-            wording: preferences.wording,
             hides_stale_messages: !preferences.shows_stale_messages,
             prompt: match &self.overlay {
                 Some(Overlay::Prompt(prompt)) => Some(prompt.targets_to_highlight()),

@@ -199,7 +199,6 @@ impl RunViewModel<'_> {
         let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
         is_reply
             && message.ballot() > message.request_ballot()
-            && !self.view.is_plain_english()
             && self.spoiler_level() != SpoilerLevel::Nothing
     }
 

@@ -27,7 +27,7 @@ use messages::VisibleMessages;
 pub struct RunViewModel<'a> {
     /// The run.
     pub run: &'a RunTree,
-    /// The fields and concepts that are visible, and their wording.
+    /// The fields and concepts that are visible.
     pub view: ViewOptions,
     presentation: PresentationMode<'a>,
     next_action: Option<Action>,
@@ -36,8 +36,7 @@ pub struct RunViewModel<'a> {
 }
 
 impl<'a> RunViewModel<'a> {
-    pub(super) fn new(mut scene: RunScene<'a>, user: UserViewState) -> Self {
-        scene.view.wording_override = user.wording.or(scene.view.wording_override);
+    pub(super) fn new(scene: RunScene<'a>, user: UserViewState) -> Self {
         let messages = VisibleMessages::new(&scene, &user);
         let next_action = match &user.prompt {
             Some(PromptTargets::Message(envelope)) => Some(Action::Deliver(envelope.clone())),

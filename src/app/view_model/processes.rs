@@ -129,7 +129,7 @@ impl RunViewModel<'_> {
             return Some(NodeBadge::Crashed);
         }
         match process {
-            ProcessId::Leader(id) if self.view.shows_concept(HideableConcept::Ballots) => {
+            ProcessId::Leader(id) => {
                 let leader = &self.world().leader(id)?.state;
                 let scouting = leader.is_scouting().then_some(NodeBadge::Scouting);
                 leader.active.then_some(NodeBadge::Active).or(scouting)

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::app::digit_keys::DigitKeys;
 use crate::lesson::LessonFrame;
-use crate::narration::{SpoilerLevel, ViewOptions, Wording};
+use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::sim::{Action, Envelope, Machine};
 use crate::timeline::RunTree;
 
@@ -39,8 +39,6 @@ pub(in crate::app) enum PresentationMode<'a> {
 /// The user's preferences and current interaction, which apply on top of any [`RunScene`].
 #[derive(Default)]
 pub(in crate::app) struct UserViewState {
-    /// The wording to use instead of the scene's.
-    pub(in crate::app) wording: Option<Wording>,
     pub(in crate::app) hides_stale_messages: bool,
     pub(in crate::app) prompt: Option<PromptTargets>,
     /// Progress of the step animation, from 0.0 to 1.0.

@@ -22,10 +22,7 @@ pub(super) fn describe_client_step(
         ClientBranch::Response { command, .. } => {
             let name = phrases.command_name(command);
             StepDescription {
-                text: phrases.notation_or_words(
-                    format!("{id} ignores a duplicate response to {name}."),
-                    format!("{id} ignores the answer because it already has one for {name}."),
-                ),
+                text: format!("{id} ignores a duplicate response to {name}."),
                 summary: format!("{id} ignores a duplicate"),
             }
         }
@@ -39,25 +36,13 @@ fn describe_submission(
     command: CommandId,
 ) -> StepDescription {
     let name = phrases.command_name(command);
-    let replicas = phrases.process_list(step.after.world.cluster().replicas(), "the replicas");
-    let sends = if phrases.is_command_story_character(command) {
-        format!("{name} sends a request to {replicas}")
-    } else {
-        format!("{id} sends command {name} to {replicas}")
-    };
     match &step.action {
         Action::Request(_, op) => StepDescription {
-            text: phrases.notation_or_words(
-                format!("{id} submits command {name}: {op}."),
-                format!("{sends}."),
-            ),
+            text: format!("{id} submits command {name}: {op}."),
             summary: format!("{id} submits {name}"),
         },
         _ => StepDescription {
-            text: phrases.notation_or_words(
-                format!("{id} resubmits command {name}."),
-                format!("{sends} again."),
-            ),
+            text: format!("{id} resubmits command {name}."),
             summary: format!("{id} resubmits {name}"),
         },
     }
@@ -75,14 +60,7 @@ fn describe_response(
     };
     let name = phrases.command_name(command);
     StepDescription {
-        text: phrases.notation_or_words(
-            format!("{id} receives the response to {name}: {result}."),
-            if phrases.is_command_story_character(command) {
-                format!("{name} gets the answer.")
-            } else {
-                format!("{id} gets the answer to {name}: {result}.")
-            },
-        ),
+        text: format!("{id} receives the response to {name}: {result}."),
         summary: format!("{id} gets its response to {name}"),
     }
 }

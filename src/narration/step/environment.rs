@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use crate::narration::actions::action_label;
 use crate::narration::cluster_remarks::too_few_acceptors_hint;
-use crate::narration::messages::label_for_sentence;
 use crate::narration::phrases::{PhraseFormatter, join_with_and, machines_with_is_or_are};
 use crate::narration::visibility::HideableConcept;
 use crate::protocol::{ProcessId, StableField};
@@ -23,7 +22,6 @@ pub(super) fn describe_with_action_label(
     StepDescription { text, summary }
 }
 
-/// Returns the action's label, which is already in the view's wording.
 fn step_action_label(phrases: PhraseFormatter<'_>, step: &Step) -> String {
     action_label(phrases.view, &step.before.world, &step.action)
 }
@@ -124,9 +122,8 @@ pub(super) fn describe_restart(
 ) -> StepDescription {
     let outcome = match step.started_election_ballot() {
         Some(ballot) => format!(
-            ". {} starts an election{}",
-            ballot.leader,
-            phrases.with_ballot_phrase(ballot)
+            ". {} starts an election with ballot {ballot}",
+            ballot.leader
         ),
         None => recovered_state_clause(phrases, step, machine),
     };
@@ -143,10 +140,7 @@ pub(super) fn describe_disk_wipe(
 ) -> StepDescription {
     let label = step_action_label(phrases, step);
     StepDescription {
-        text: phrases.notation_or_words(
-            format!("{label} and restarts with no ballot_num and no pvalues."),
-            format!("{label} and comes back without its promises and votes."),
-        ),
+        text: format!("{label} and restarts with no ballot_num and no pvalues."),
         summary: format!("{machine} loses its disk"),
     }
 }
@@ -167,24 +161,15 @@ fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Ma
     };
     match machine {
         Machine::Process(ProcessId::Client(_)) => String::new(),
-        Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => phrases
-            .notation_or_words(" with an empty disk", " without its disk")
-            .to_owned(),
+        Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => {
+            " with an empty disk".to_owned()
+        }
         _ if phrases.view.conceals_bug(context) => String::new(),
-        _ if !lost.is_empty() => phrases
-            .notation_or_words(
-                ", but has lost state that was not on disk",
-                ", but has forgotten what it didn't save",
-            )
-            .to_owned(),
-        Machine::Process(ProcessId::Leader(_)) => phrases.notation_or_words(
-            format!("{and} recovers its ballot_num from disk"),
-            String::new(),
-        ),
-        _ => phrases.notation_or_words(
-            format!("{and} recovers its state from disk"),
-            " with everything it saved on disk".to_owned(),
-        ),
+        _ if !lost.is_empty() => ", but has lost state that was not on disk".to_owned(),
+        Machine::Process(ProcessId::Leader(_)) => {
+            format!("{and} recovers its ballot_num from disk")
+        }
+        _ => format!("{and} recovers its state from disk"),
     }
 }
 
@@ -213,10 +198,7 @@ pub(super) fn describe_resend(
 ) -> StepDescription {
     let Some(first) = step.sent_messages().next() else {
         return StepDescription {
-            text: phrases.notation_or_words(
-                format!("{process} has nothing to resend."),
-                format!("{process} has nothing to send again."),
-            ),
+            text: format!("{process} has nothing to resend."),
             summary: format!("{process} has nothing to resend"),
         };
     };
@@ -235,7 +217,7 @@ pub(super) fn describe_resend(
     let receivers: BTreeSet<ProcessId> = step.sent_messages().map(|envelope| envelope.to).collect();
     let group = format_count(receivers.len(), "node", "nodes");
     let receivers = phrases.process_list(receivers, &group);
-    let label = label_for_sentence(phrases, &first.message);
+    let label = phrases.message_notation(&first.message);
     let named = format!("{process} resends {label} to {receivers}.");
     let text = first_fitting_narration([named, counted]);
     StepDescription { text, summary }

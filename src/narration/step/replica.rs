@@ -1,7 +1,6 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
 use crate::narration::phrases::{PhraseFormatter, join_with_and};
-use crate::narration::view_options::StoryFraming;
 use crate::protocol::{CommandId, Configuration, HandlerBranch, ReplicaBranch, ReplicaId, Slot};
 use crate::sim::Step;
 use crate::sim::format::format_count;
@@ -103,10 +102,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let name = self.phrases.command_name(command);
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} ignores the request because {name} is already queued."),
-                format!("{id} ignores the request because {name} is already waiting."),
-            ),
+            text: format!("{id} ignores the request because {name} is already queued."),
             summary: format!("{id} has already queued {name}"),
         }
     }
@@ -115,10 +111,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let name = self.phrases.command_name(command);
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} has already performed {name} and resends the response."),
-                format!("{id} has already dealt with {name} and answers again."),
-            ),
+            text: format!("{id} has already performed {name} and resends the response."),
             summary: format!("{id} resends its response to {name}"),
         }
     }
@@ -140,20 +133,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         let members = self.phrases.process_list(members, "the new acceptors");
         let handover = format!("{members} take over at slot {first_slot}");
         Some(StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} performs reconfiguration {name}: {handover}."),
-                format!("{id} performs {name}, so {handover}."),
-            ),
+            text: format!("{id} performs reconfiguration {name}: {handover}."),
             summary: format!("{id} reconfigures at slot {first_slot}"),
         })
-    }
-
-    /// Returns `A for slot 1`, naming the slot even in the story, or `A and B for slots 1 and 2`.
-    fn proposal_list(&self) -> String {
-        match self.proposed[..] {
-            [_] => self.proposals_with_slots_phrase(),
-            _ => self.phrases.proposal_list(&self.proposed),
-        }
     }
 
     /// Returns `A for slot 1 and B for slot 2`.
@@ -164,28 +146,11 @@ impl<'a> ReplicaStepNarrator<'a> {
     }
 
     fn describe_proposals(&self) -> StepDescription {
-        let Self { phrases, id, .. } = *self;
-        let proposals = self.proposal_list();
-        let plain = match self.proposed[..] {
-            [(slot, command), ..] if phrases.view.framing == StoryFraming::TicketOffices => {
-                let (seat, buyer) = (phrases.first_slot, phrases.command_name(command));
-                if slot == seat {
-                    format!("{id} sells seat {seat} to {buyer}.")
-                } else {
-                    format!("{id} has already sold seat {seat}, so {buyer} is too late.")
-                }
-            }
-            [(slot, command)] => {
-                let leaders = self.step.after.world.cluster().leaders();
-                let leaders = phrases.process_list(leaders, "the leaders");
-                let name = phrases.command_name(command);
-                format!("{id} asks {leaders} to put {name} in slot {slot}.")
-            }
-            _ => format!("{id} suggests {proposals}."),
-        };
+        let id = self.id;
+        let proposals = self.phrases.proposal_list(&self.proposed);
         let count = format_count(self.proposed.len(), "command", "commands");
         StepDescription {
-            text: phrases.notation_or_words(format!("{id} proposes {proposals}."), plain),
+            text: format!("{id} proposes {proposals}."),
             summary: first_fitting_summary([
                 format!("{id} proposes {proposals}"),
                 format!("{id} proposes {count}"),
@@ -198,10 +163,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let name = self.phrases.command_name(command);
         let decision = format!("the decision for slot {slot_out}");
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} queues {name}: its window is full until it learns {decision}."),
-                format!("{id} holds on to {name} because it is still waiting for slot {slot_out}."),
-            ),
+            text: format!("{id} queues {name}: its window is full until it learns {decision}."),
             summary: format!("{id} queues {name}"),
         }
     }
@@ -210,25 +172,18 @@ impl<'a> ReplicaStepNarrator<'a> {
         let Self { id, slot_out, .. } = *self;
         let name = self.phrases.command_name(command);
         let learns = format!("{id} learns that {name} is decided for slot {slot}");
-        let hears = format!("{id} learns that {name} gets slot {slot}");
         if slot_out <= slot {
             return StepDescription {
-                text: self.phrases.notation_or_words(
-                    format!("{learns}, but must perform slot {slot_out} first."),
-                    format!("{hears}, but must wait for slot {slot_out}."),
-                ),
+                text: format!("{learns}, but must perform slot {slot_out} first."),
                 summary: format!("{id} learns that {name} gets slot {slot}"),
             };
         }
         if let Some(earlier) = self.earlier_slot_of_duplicate(slot) {
             let skips = format!("{id} skips slot {slot}");
             return self.append_performed_commands(StepDescription {
-                text: self.phrases.notation_or_words(
-                    join_effect_and_cause(
-                        &skips,
-                        &format!("it performed {name} in slot {earlier}"),
-                    ),
-                    join_effect_and_cause(&skips, &format!("{name} already has slot {earlier}")),
+                text: join_effect_and_cause(
+                    &skips,
+                    &format!("it performed {name} in slot {earlier}"),
                 ),
                 summary: format!("{id} skips a duplicate of {name}"),
             });
@@ -236,9 +191,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let performs = self.performed_commands_clause();
         let short = format!("{id} {performs}.");
         let text = if self.proposed.is_empty() {
-            let learns = self
-                .phrases
-                .notation_or_words(format!("{id} learns the decision for slot {slot}"), hears);
+            let learns = format!("{id} learns the decision for slot {slot}");
             first_fitting_narration([format!("{learns} and {performs}."), short])
         } else {
             // Leaves room for a sentence about the new proposals.
@@ -285,19 +238,13 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let Some(command) = known else {
             return StepDescription {
-                text: self.phrases.notation_or_words(
-                    format!("{id} has no decision for slot {slot} and does not reply."),
-                    format!("{id} can't answer because it doesn't know about slot {slot} either."),
-                ),
+                text: format!("{id} has no decision for slot {slot} and does not reply."),
                 summary: format!("{id} has no decision to send"),
             };
         };
         let name = self.phrases.command_name(command);
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} replies with decision({slot}, {name})."),
-                format!("{id} answers that {name} gets slot {slot}."),
-            ),
+            text: format!("{id} replies with decision({slot}, {name})."),
             summary: format!("{id} sends decision({slot}, {name})"),
         }
     }
@@ -313,16 +260,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         }
     }
 
-    /// Returns `performs A, then B`. In the story, a replica serves people.
+    /// Returns `performs A, then B`.
     fn performed_commands_clause(&self) -> String {
-        let are_people = self
-            .performed
-            .iter()
-            .all(|(_, command)| self.phrases.is_command_story_character(*command));
-        let verb = self
-            .phrases
-            .notation_or_words("performs", if are_people { "serves" } else { "performs" });
-        format!("{verb} {}", self.format_performed_commands())
+        format!("performs {}", self.format_performed_commands())
     }
 
     fn append_performed_commands(&self, description: StepDescription) -> StepDescription {
@@ -337,10 +277,12 @@ impl<'a> ReplicaStepNarrator<'a> {
         if self.proposed.is_empty() {
             return description;
         }
-        let proposes = self.phrases.notation_or_words("proposes", "suggests");
         let StepDescription { text, summary } = description;
-        let lists = [self.proposals_with_slots_phrase(), self.proposal_list()];
-        let texts = lists.map(|list| format!("{text} It also {proposes} {list}."));
+        let lists = [
+            self.proposals_with_slots_phrase(),
+            self.phrases.proposal_list(&self.proposed),
+        ];
+        let texts = lists.map(|list| format!("{text} It also proposes {list}."));
         let text = first_fitting_narration(texts);
         StepDescription { text, summary }
     }

@@ -4,7 +4,7 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 
 use crate::app::{MessageState, MessageView, RunViewModel};
-use crate::narration::{LabelLength, message_label_in_view};
+use crate::narration::{LabelLength, message_in_notation};
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::highlight::highlight_notation;
@@ -49,7 +49,7 @@ pub(super) fn message_label(
     let notes = label_suffix_candidates(model, message);
     let mut candidates = Vec::new();
     for length in LabelLength::ALL {
-        let text = message_label_in_view(&model.view, model.world(), &message.envelope, length);
+        let text = message_in_notation(&model.view, &message.envelope.message, length);
         for note in notes.iter().map(String::as_str).chain([""]) {
             for ends in [&both_ends, &other_end] {
                 let label = format!("{digit}{mark} {ends} {text}{copies}{note}");

@@ -12,14 +12,15 @@ use crate::app::overlay::{DisplayPreferences, OptionsMenuValues};
 use crate::app::view_model::{PresentationMode, RunScene, RunViewModel};
 use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{SpoilerLevel, stale_leader_remark, stuck_cluster_hint};
-use crate::sim::{Action, NotEnabled, OptionChange, TimingSettings, next_client_request};
+use crate::sim::{
+    Action, CommandSubmissionMode, NotEnabled, OptionChange, TimingSettings, next_client_request,
+};
 use crate::timeline::RunTree;
 
 use super::ScreenHeading;
 use super::autoplay::{Autoplay, STEP_INTERVAL};
 use super::interactive_run::{InteractiveRun, JumpDestination};
 use scheduler::Scheduler;
-pub(super) use scheduler::SchedulingPolicy;
 
 /// Bounds the work of one autoplay tick, so that keys are answered even if it falls behind.
 const MAX_STEPS_PER_TICK: usize = 200;
@@ -34,10 +35,10 @@ pub(in crate::app) struct FreePlay {
 }
 
 impl FreePlay {
-    pub(super) fn new(run: InteractiveRun, policy: SchedulingPolicy) -> Self {
+    pub(super) fn new(run: InteractiveRun, workload: CommandSubmissionMode) -> Self {
         let timing = active_timing_settings(&run.tree).cloned();
         Self {
-            scheduler: Scheduler::new(policy, &run.tree),
+            scheduler: Scheduler::new(workload, &run.tree),
             run,
             autoplay: Autoplay::default(),
             timing: timing.unwrap_or_default(),
@@ -135,7 +136,7 @@ impl FreePlay {
             Intent::Timed => self.toggle_timed_mode()?,
             Intent::Faster => return Ok(self.autoplay.speed_up()),
             Intent::Slower => return Ok(self.autoplay.slow_down()),
-            Intent::BackOff => return self.cycle_back_off_policy(),
+            Intent::BackOff => return self.cycle_back_off_workload(),
             _ => return self.pause_and_handle_intent(intent),
         }
         Ok(None)
@@ -244,14 +245,14 @@ impl FreePlay {
         self.set_timing(timing)
     }
 
-    fn cycle_back_off_policy(&mut self) -> UpdateResult {
+    fn cycle_back_off_workload(&mut self) -> UpdateResult {
         self.timing = active_timing_settings(self.run_tree())
             .ok_or(InputError::NotTimed)?
             .clone();
-        let policy = self.timing.back_off.next();
-        self.timing.back_off = policy;
+        let workload = self.timing.back_off.next();
+        self.timing.back_off = workload;
         self.set_timing(Some(self.timing.clone()))?;
-        let notice = format!("Back-off policy: {policy}. The metrics start over.");
+        let notice = format!("Back-off workload: {workload}. The metrics start over.");
         Ok(Some(AppEvent::Notify(notice)))
     }
 
@@ -286,7 +287,7 @@ impl FreePlay {
         match injection.plan_actions(world)? {
             InjectionPlan::Group(actions) => self.extend_run(|run| run.apply_group(&actions, now)),
             InjectionPlan::Preemption(steps) if steps.is_empty() => {
-                let remark = stale_leader_remark(&self.run.view, world);
+                let remark = stale_leader_remark(world);
                 Err(InputError::AlreadyPreempted { remark })
             }
             InjectionPlan::Preemption(steps) => {

@@ -3,35 +3,12 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use crate::protocol::MessageKind;
 use crate::sim::{Action, CommandSubmissionMode, Envelope};
 use crate::timeline::{NodeId, RunTree, next_timed_action, suggested_action};
 
-/// The rule that picks a new step outside timed mode.
-#[derive(Clone, Copy)]
-pub(in crate::app::screen) enum SchedulingPolicy {
-    /// The default schedule, which runs the whole protocol.
-    FullProtocol(CommandSubmissionMode),
-    /// Delivers the clients' requests and nothing else, so that Paxos never starts.
-    RequestsOnly,
-}
-
-impl SchedulingPolicy {
-    fn choose_action(self, run: &RunTree) -> Option<Action> {
-        match self {
-            Self::FullProtocol(workload) => suggested_action(run, workload),
-            Self::RequestsOnly => {
-                let mut messages = run.world().deliverable_messages();
-                let request = messages.find(|it| it.message.kind() == MessageKind::Request);
-                request.cloned().map(Action::Deliver)
-            }
-        }
-    }
-}
-
 /// The owner of the next step: the delivery that the user has selected, or else the planned action.
 pub(super) struct Scheduler {
-    policy: SchedulingPolicy,
+    workload: CommandSubmissionMode,
     selected: Option<Action>,
     plan: Plan,
     /// The first node of the undo group that was undone last.
@@ -70,9 +47,9 @@ impl Plan {
 }
 
 impl Scheduler {
-    pub(super) fn new(policy: SchedulingPolicy, run: &RunTree) -> Self {
+    pub(super) fn new(workload: CommandSubmissionMode, run: &RunTree) -> Self {
         let mut scheduler = Self {
-            policy,
+            workload,
             selected: None,
             plan: Plan::new(run, None, []),
             undone_group: None,
@@ -121,14 +98,14 @@ impl Scheduler {
         self.undone_group = group.or(self.undone_group);
     }
 
-    /// Plans the recorded step, or else the choice of the clock or, without one, of the policy.
+    /// Plans the recorded step, or else the choice of the clock or, without one, of the schedule.
     fn plan_one_step(&self, run: &RunTree) -> Plan {
         let (due, action) = if let Some(node) = self.next_recorded_node(run) {
             (run.time_at_node(node), run.action_at_node(node).cloned())
         } else if run.clock().is_some() {
             next_timed_action(run).unzip()
         } else {
-            (None, self.policy.choose_action(run))
+            (None, suggested_action(run, self.workload))
         };
         Plan::new(run, due, action)
     }

@@ -1,6 +1,6 @@
 //! Narration of the step in which a leader's ballot is adopted, and of what it must then propose.
 
-use crate::narration::phrases::{quorum_noun, spell_count_with_noun, spell_number};
+use crate::narration::phrases::{quorum_noun, spell_count_with_noun};
 use crate::narration::step::{StepDescription, first_fitting_narration};
 use crate::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message, PValue, Phase, Slot,
@@ -44,7 +44,7 @@ impl LeaderStepNarrator<'_> {
         let text = match forced[..] {
             [] => self.narrate_own_proposals(ballot, &proposals, obligations.len()),
             [only] => self.narrate_one_forced_proposal(ballot, *only),
-            _ => self.narrate_forced_proposals(ballot, &obligations, proposals.len()),
+            _ => self.narrate_forced_proposals(ballot, &obligations),
         };
         StepDescription {
             text,
@@ -78,76 +78,41 @@ impl LeaderStepNarrator<'_> {
         reported: usize,
     ) -> String {
         let id = self.id;
-        let promises = self
-            .step
-            .after
-            .history()
-            .acceptors_that_promised(ballot)
-            .count();
-        let promises = spell_count_with_noun(promises, "promise");
         if proposals.is_empty() {
-            return self.phrases.notation_or_words(
-                self.adopted_ballot_text(ballot, &format!("{id} is now active.")),
-                format!("{id} wins the election with {promises}."),
-            );
+            return self.adopted_ballot_text(ballot, &format!("{id} is now active."));
         }
         let verb = if reported == proposals.len() {
             "re-proposes"
         } else {
             "proposes"
         };
-        let (acceptors, proposals) = (
-            self.recipient_acceptor_names(),
-            self.phrases.proposal_list(proposals),
-        );
-        self.phrases.notation_or_words(
-            self.adopted_ballot_text(ballot, &format!("{id} {verb} {proposals}.")),
-            first_fitting_narration([
-                format!("{id} wins with {promises} and asks {acceptors} to accept {proposals}."),
-                format!("{id} wins with {promises} and proposes {proposals}."),
-                format!("{id} wins and proposes {proposals}."),
-            ]),
-        )
+        let proposals = self.phrases.proposal_list(proposals);
+        self.adopted_ballot_text(ballot, &format!("{id} {verb} {proposals}."))
     }
 
-    /// Narrates a new leader on which phase 1 forces several commands, out of the
-    /// `total` that it proposes.
-    fn narrate_forced_proposals(
-        self,
-        ballot: Ballot,
-        obligations: &[ForcedProposal],
-        total: usize,
-    ) -> String {
+    /// Narrates a new leader on which phase 1 forces several commands.
+    fn narrate_forced_proposals(self, ballot: Ballot, obligations: &[ForcedProposal]) -> String {
         let Self { phrases, id, .. } = self;
         let pvalues = obligations.iter().map(|obligation| obligation.accepted);
         let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
         let proposals = phrases.proposal_list(&proposals);
-        let must = format!("{id} wins, but must re-propose {proposals}.");
-        let plain = match total.saturating_sub(obligations.len()) {
-            0 => must,
-            own => first_fitting_narration([
-                format!("{must} It adds {} of its own.", spell_number(own)),
-                must,
-            ]),
-        };
         let count = format_count(obligations.len(), "command", "commands");
-        let notation = [proposals, count]
+        let texts = [proposals, count]
             .map(|what| self.adopted_ballot_text(ballot, &format!("{id} must re-propose {what}.")));
-        phrases.notation_or_words(first_fitting_narration(notation), plain)
+        first_fitting_narration(texts)
     }
 
     /// Narrates a new leader on which phase 1 forces one command.
     fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
         let Self { phrases, id, .. } = self;
         let ForcedProposal { accepted, own } = obligation;
-        let (slot, higher) = (accepted.slot, accepted.ballot);
+        let slot = accepted.slot;
         let name = phrases.command_name(accepted.command);
-        let lower = self.highest_losing_vote(accepted).map(|vote| vote.ballot);
         let not_own = own.map_or_else(String::new, |own| {
             format!(", not {}", phrases.command_name(own))
         });
 
-        let notation = if lower.is_some() {
+        if self.highest_losing_vote(accepted).is_some() {
             let pvalue = phrases.pvalue_notation(accepted);
             format!("{id} wins and must propose {name}: the highest vote reported is {pvalue}.")
         } else {
@@ -156,18 +121,7 @@ impl LeaderStepNarrator<'_> {
                 ballot,
                 &format!("{id} must propose {name}{not_own}{comma} for slot {slot}."),
             )
-        };
-        let proposal = phrases.proposal_phrase(slot, accepted.command);
-        let must = format!("{id} wins, but must propose {proposal}{not_own}");
-        let reason = match lower {
-            _ if !phrases.shows_ballots() => format!("{name} was accepted before"),
-            Some(lower) => format!("ballot {higher} is higher than {lower}"),
-            None => format!("{name} was accepted in ballot {higher}"),
-        };
-        phrases.notation_or_words(
-            notation,
-            first_fitting_narration([format!("{must}: {reason}."), format!("{must}.")]),
-        )
+        }
     }
 
     /// Returns the highest reported vote for another command in the slot of `winner`.

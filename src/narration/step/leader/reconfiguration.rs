@@ -31,9 +31,8 @@ impl LeaderStepNarrator<'_> {
         let id = self.id;
         let members = self.acceptor_names(configuration, "its acceptors");
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} learns of a new configuration and sends p1a({ballot}) to {members}."),
-                format!("{id} hears of new acceptors and asks {members} for a promise."),
+            text: format!(
+                "{id} learns of a new configuration and sends p1a({ballot}) to {members}."
             ),
             summary: format!("{id} scouts a new configuration"),
         }
@@ -47,11 +46,8 @@ impl LeaderStepNarrator<'_> {
         let id = self.id;
         let members = self.acceptor_names(configuration, "their acceptors");
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!(
-                    "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
-                ),
-                format!("{id} wins. For the other slots, it asks {members} for a promise."),
+            text: format!(
+                "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
             ),
             summary: format!("{id} becomes active"),
         }
@@ -65,10 +61,7 @@ impl LeaderStepNarrator<'_> {
         let id = self.id;
         let name = self.phrases.command_name(command);
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
-                format!("{id} keeps {name} until the acceptors of slot {slot} have promised."),
-            ),
+            text: format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
             summary: format!("{id} holds {name} for slot {slot}"),
         }
     }
@@ -76,9 +69,8 @@ impl LeaderStepNarrator<'_> {
     pub(super) fn describe_deferred_phase2_start(self, slot: Slot) -> StepDescription {
         let id = self.id;
         StepDescription {
-            text: self.phrases.notation_or_words(
-                format!("{id} learns the configuration of slot {slot} and starts phase 2 for it."),
-                format!("{id} learns which acceptors decide slot {slot} and asks them to vote."),
+            text: format!(
+                "{id} learns the configuration of slot {slot} and starts phase 2 for it."
             ),
             summary: format!("{id} starts phase 2 for slot {slot}"),
         }
