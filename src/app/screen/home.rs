@@ -69,15 +69,15 @@ impl HomeItem {
         match self {
             Self::Slides => (
                 "elect L1; phase1 L1 A0 A1; propose L1 1 Put k1 v1",
-                "ballots L1.active L1.ballot_num A0.ballot_num A0.accepted",
+                "L1.active L1.ballot_num A0.ballot_num A0.accepted",
             ),
             Self::Lessons => (
                 "elect L0; phase1 L0 A0 A1 A2; elect L1",
-                "ballots leaders.active leaders.ballot_num acceptors.ballot_num",
+                "leaders.active leaders.ballot_num acceptors.ballot_num",
             ),
             Self::Sandbox | Self::SavedRuns => (
                 "elect L1; phase1 L1 A0 A1 A2; put k1 v1; deliver C0>R0; deliver R0>L1",
-                "ballots L1.ballot_num L1.proposals acceptors.ballot_num",
+                "L1.ballot_num L1.proposals acceptors.ballot_num",
             ),
         }
     }
