@@ -43,7 +43,7 @@ pub(super) fn faq_picker(
     entries.extend(model.into_iter().flat_map(current_run_question_entries));
     entries.extend(group_into_topic_folders(others));
     entries.extend(model.into_iter().flat_map(reachability_questions));
-    Picker::new("Questions: type a keyword, or browse", entries).with_filtering_enabled()
+    Picker::new("Type a question, or browse", entries).with_filtering_enabled()
 }
 
 /// A lesson page that answers a question.

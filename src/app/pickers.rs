@@ -82,7 +82,6 @@ pub(super) fn bug_picker(options: &ProtocolOptions) -> Picker {
         PickerEntry::new(bug.name(), ScreenEvent::Inject(injection).into())
             .with_status(status)
             .with_detail(bug.help_text())
-            .with_keywords(bug.help_text())
     });
     Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
 }

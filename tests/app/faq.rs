@@ -1,15 +1,13 @@
 //! Finding and opening answers in the FAQ.
 
-use paxoscope::app::{FilterMatchQuality, Overlay, Picker};
+use paxoscope::app::{Overlay, Picker};
 use paxoscope::protocol::Cluster;
 use paxoscope::syntax::Lesson;
 
 use crate::common::screen::Session;
 
-/// A query may list this many entries, so that all of them are in view.
-const MAX_MATCHES: usize = 12;
 /// The expected entry must be among this many.
-const MAX_RANK: usize = 5;
+const MAX_RANK: usize = 3;
 
 fn sandbox() -> Session {
     Session::sandbox(Cluster::default())
@@ -33,26 +31,35 @@ fn listed(session: &Session) -> Vec<String> {
     entries.map(|entry| entry.label.clone()).collect()
 }
 
-#[test]
-fn keyword_search_ranks_the_expected_entry_near_the_top() {
+/// Describes each `query | title` line of `table` whose entry is not listed near the top.
+fn misses(table: &str) -> Vec<String> {
     let mut misses = Vec::new();
-    for line in include_str!("faq_queries.txt").lines() {
-        if line.starts_with('#') {
-            continue;
-        }
+    for line in table.lines().filter(|line| !line.starts_with('#')) {
         let (query, title) = line.split_once(" | ").unwrap();
-        let titles = listed(&search(query.trim()));
-        let is_near_top = titles.iter().take(MAX_RANK).any(|listed| listed == title);
-        if !is_near_top || titles.len() > MAX_MATCHES {
+        let mut titles = listed(&search(query));
+        titles.truncate(MAX_RANK);
+        if !titles.iter().any(|listed| listed == title) {
             misses.push(format!("{query}: expected {title:?}, but got {titles:?}"));
         }
     }
+    misses
+}
+
+#[test]
+fn keyword_search_ranks_the_expected_entry_near_the_top() {
+    let misses = misses(include_str!("faq_queries.txt"));
     assert!(misses.is_empty(), "{}", misses.join("\n"));
 }
 
 #[test]
+fn at_least_16_of_20_whole_questions_rank_their_answer_near_the_top() {
+    let misses = misses(include_str!("faq_questions.txt"));
+    assert!(misses.len() <= 4, "{}", misses.join("\n"));
+}
+
+#[test]
 fn query_without_matches_shows_all_topics() {
-    let mut session = search("could my toaster take part in an election");
+    let mut session = search("What about my toaster?");
     session
         .shows("No match")
         .shows("Basics and terminology")
@@ -61,14 +68,9 @@ fn query_without_matches_shows_all_topics() {
 }
 
 #[test]
-fn two_word_query_without_matches_falls_back_to_the_rarer_word() {
-    let mut session = search("leader byzantine");
-    assert_eq!(
-        picker(&session).filter_match_quality(),
-        FilterMatchQuality::PartialMatches
-    );
+fn one_known_word_is_enough_for_a_match() {
+    let session = search("Could my toaster be Byzantine?");
     assert_eq!(listed(&session), ["What if a node lies?"]);
-    session.shows("Only one of the two words matches");
 }
 
 #[test]

@@ -2,10 +2,10 @@
 
 mod command_line;
 mod fault_menu;
-mod filter;
 mod help;
 mod options;
 mod picker;
+mod ranking;
 mod reachability_search;
 mod search_summary;
 mod target_prompt;
@@ -22,7 +22,7 @@ pub(super) use fault_menu::check_intent_available;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
 pub(super) use options::{DisplayPreferences, OptionsMenuValues};
-pub use picker::{FilterMatchQuality, Picker, PickerEntry};
+pub use picker::{Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
 pub(super) use reachability_search::{DescribedGoal, STEPS_PER_SLICE, WitnessRun, suggested_goals};
 pub use target_prompt::TargetPrompt;

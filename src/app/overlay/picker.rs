@@ -1,14 +1,11 @@
 //! A list to pick from, optionally filtered as the user types.
 
-use std::collections::BTreeSet;
-use std::ops::Range;
-
 use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 
-use super::filter::KeywordFilter;
+use super::ranking::{Document, rank};
 use super::text_input::TextInput;
 
 /// A list with one selected entry.
@@ -21,25 +18,11 @@ pub struct Picker {
     /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
     matches: Vec<usize>,
     filter: Option<TextInput>,
-    filter_outcome: FilterMatchQuality,
+    /// The searchable text of each entry, if the list has a filter.
+    documents: Vec<Document>,
     open_folder: Option<String>,
     /// Builds an entry from a number typed into the filter. That entry is listed first.
     number_entry: Option<fn(u32) -> PickerEntry>,
-    /// Number of `entries`, not counting the one that `number_entry` appends.
-    fixed_entry_count: usize,
-}
-
-/// The result of filtering a [`Picker`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FilterMatchQuality {
-    /// The query is empty.
-    Unfiltered,
-    /// The visible entries match every word of the query.
-    Matches,
-    /// No entry matches both words of the query. The visible entries match one of them.
-    PartialMatches,
-    /// Nothing matches, so the list is shown unfiltered.
-    NoMatch,
 }
 
 /// An entry of a [`Picker`].
@@ -110,6 +93,20 @@ impl PickerEntry {
         self.keywords = keywords.into();
         self
     }
+
+    /// Returns the text by which the filter finds the entry. A folder is found through its entries.
+    fn document(&self) -> Document {
+        if self.is_folder() {
+            return Document::new(&[]);
+        }
+        let heading = self.folder.as_ref().unwrap_or(&self.group);
+        Document::new(&[
+            (&self.label, 3.0),
+            (&self.keywords, 2.0),
+            (heading, 1.0),
+            (&self.detail, 1.0),
+        ])
+    }
 }
 
 impl Picker {
@@ -117,11 +114,10 @@ impl Picker {
         Self {
             title: title.into(),
             selected: 0,
-            fixed_entry_count: entries.len(),
             entries,
             matches: Vec::new(),
             filter: None,
-            filter_outcome: FilterMatchQuality::Unfiltered,
+            documents: Vec::new(),
             open_folder: None,
             number_entry: None,
         }
@@ -129,6 +125,7 @@ impl Picker {
 
     pub(in crate::app) fn with_filtering_enabled(mut self) -> Self {
         self.filter = Some(TextInput::default());
+        self.documents = self.entries.iter().map(PickerEntry::document).collect();
         self
     }
 
@@ -178,9 +175,10 @@ impl Picker {
         !self.matches.is_empty()
     }
 
-    /// Returns the result of applying the filter.
-    pub const fn filter_match_quality(&self) -> FilterMatchQuality {
-        self.filter_outcome
+    /// Returns `true` if text has been typed that matches no entry.
+    pub fn has_unmatched_filter(&self) -> bool {
+        let is_typed = |filter: &TextInput| !filter.text().trim().is_empty();
+        self.matches.is_empty() && self.filter.as_ref().is_some_and(is_typed)
     }
 
     /// Returns `true` if `entry` is the expanded folder.
@@ -240,66 +238,38 @@ impl Picker {
         self.apply_filter();
     }
 
+    /// Returns the indices of the entries that match `query`. Those whose label begins with it come
+    /// first, so that `1` finds page 1, and the others follow by relevance.
+    fn matching_entries(&self, query: &str) -> Vec<usize> {
+        let mut matches = rank(&self.documents, query);
+        let query = query.to_lowercase();
+        matches.sort_by_cached_key(|&index| {
+            let label = self.entries[index].label.to_lowercase();
+            if label.starts_with(&query) {
+                index
+            } else {
+                usize::MAX
+            }
+        });
+        matches
+    }
+
     fn apply_filter(&mut self) {
         let Some(query) = self.filter.as_ref().map(|filter| filter.text().trim()) else {
             return;
         };
-        self.entries.truncate(self.fixed_entry_count);
-        (self.filter_outcome, self.matches) = rank_matching_entries(&self.entries, query);
+        // Removes the entry for the number that was typed before.
+        self.entries.truncate(self.documents.len());
+        self.matches = self.matching_entries(query);
         if let (Some(number_entry), Ok(number)) = (self.number_entry, query.parse()) {
             self.matches.insert(0, self.entries.len());
             self.entries.push(number_entry(number));
-            self.filter_outcome = FilterMatchQuality::Matches;
         }
         self.open_folder = None;
         self.selected = 0;
-        if self.filter_outcome == FilterMatchQuality::NoMatch {
+        if self.has_unmatched_filter() {
             let mut visible = self.visible_entries().into_iter();
             self.selected = visible.position(PickerEntry::is_folder).unwrap_or(0);
         }
     }
-}
-
-/// Returns the indices of the entries that match every word of `query`. Matches in the label come
-/// first, then those in the keywords, then those in the name of the folder or group.
-///
-/// If a query of two words matches nothing, returns the entries that match the rarer word.
-fn rank_matching_entries(entries: &[PickerEntry], query: &str) -> (FilterMatchQuality, Vec<usize>) {
-    let mut filter = KeywordFilter::new(query);
-    let term_count = filter.term_count();
-    if term_count == 0 {
-        return (FilterMatchQuality::Unfiltered, Vec::new());
-    }
-    let mut matching_fields = Vec::new();
-    for (index, entry) in entries.iter().enumerate() {
-        if !entry.is_folder() {
-            let heading = entry.folder.as_ref().unwrap_or(&entry.group);
-            let fields =
-                filter.first_matching_field_per_term(&[&entry.label, &entry.keywords, heading]);
-            matching_fields.push((index, fields));
-        }
-    }
-    let matches_of = |terms: Range<usize>| -> Vec<usize> {
-        let ranked = matching_fields.iter().filter_map(|(index, fields)| {
-            let rank: Option<usize> = fields[terms.clone()].iter().copied().sum();
-            Some((rank?, *index))
-        });
-        let ranked: BTreeSet<(usize, usize)> = ranked.collect();
-        ranked.into_iter().map(|(_, index)| index).collect()
-    };
-
-    let matches = matches_of(0..term_count);
-    if !matches.is_empty() {
-        return (FilterMatchQuality::Matches, matches);
-    }
-    if term_count == 2 {
-        let by_word = [matches_of(0..1), matches_of(1..2)].into_iter();
-        if let Some(rarer) = by_word
-            .filter(|found| !found.is_empty())
-            .min_by_key(Vec::len)
-        {
-            return (FilterMatchQuality::PartialMatches, rarer);
-        }
-    }
-    (FilterMatchQuality::NoMatch, Vec::new())
 }

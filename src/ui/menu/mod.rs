@@ -7,7 +7,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
-use crate::app::{FilterMatchQuality, OptionsMenu, Overlay, Picker, PickerEntry};
+use crate::app::{OptionsMenu, Overlay, Picker, PickerEntry};
 
 use super::text::{display_width, markdown_lines, wrapped_paragraph};
 use super::theme::DIM;
@@ -133,10 +133,10 @@ fn picker_list(picker: &Picker) -> GroupedList {
             },
             ..ListRow::new(index, picker_row_label(picker, entry), entry.status.clone())
         });
-    let title = match picker.filter_match_quality() {
-        FilterMatchQuality::Unfiltered | FilterMatchQuality::Matches => &picker.title,
-        FilterMatchQuality::PartialMatches => "Only one of the two words matches",
-        FilterMatchQuality::NoMatch => "No match. Try one keyword, or browse",
+    let title = if picker.has_unmatched_filter() {
+        "No match. Try other words, or browse"
+    } else {
+        &picker.title
     };
     GroupedList {
         title: title.to_owned(),
