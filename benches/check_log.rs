@@ -96,6 +96,7 @@ impl Log {
                 node: node.into(),
                 ballot: LogBallot(round, 0),
                 accepted: accepted.into(),
+                chosen: Vec::new(),
                 from_slot,
             });
         }

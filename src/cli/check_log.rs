@@ -1,38 +1,65 @@
-//! `paxoscope check-log FILE`: checks the event log of a student's Paxos implementation.
+//! `paxoscope check-log FILE...`: checks the event logs of a student's Paxos implementation.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::log_check::{LogError, check_log};
 
 use super::input;
-use super::output::{self, CliError, EXIT_INVALID_INPUT, print_to_stderr};
+use super::output::{self, CliError, EXIT_INVALID_INPUT, print_error, print_to_stderr};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// The log, with one JSON event per line; `-` reads standard input
-    file: PathBuf,
+    /// Logs, one per run, with one JSON event per line; `-` reads standard input
+    #[arg(required = true)]
+    files: Vec<PathBuf>,
+}
+
+/// The result for one log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Verdict {
+    Passed,
+    Violation,
+    Unusable,
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let name = input::display_path(&args.file);
-    let log = input::open(&args.file).map_err(LogError::Io);
+    let verdicts = args.files.iter().map(|path| check_and_print(path));
+    let verdicts = verdicts.collect::<Result<Vec<_>, _>>()?;
+    let [passed, violations, unusable] = [Verdict::Passed, Verdict::Violation, Verdict::Unusable]
+        .map(|kind| verdicts.iter().filter(|verdict| **verdict == kind).count());
+    if verdicts.len() > 1 {
+        output::print(&format!(
+            "{} logs: {passed} passed, {violations} broke a rule, {unusable} could not be checked\n",
+            verdicts.len()
+        ))?;
+    }
+    Ok(match (violations, unusable) {
+        (0, 0) => ExitCode::SUCCESS,
+        (0, _) => ExitCode::from(EXIT_INVALID_INPUT),
+        _ => ExitCode::FAILURE,
+    })
+}
+
+fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
+    let name = input::display_path(path);
+    let log = input::open(path).map_err(LogError::Io);
     match log.and_then(check_log) {
         Ok(summary) => {
             output::print(&format!("{name}: {summary}\n"))?;
-            if let Some(warning) = summary.warning {
-                print_to_stderr(&format!("warning: {warning}"));
-            }
-            Ok(ExitCode::SUCCESS)
+            Ok(Verdict::Passed)
         }
         Err(LogError::Violation(_, diagnostic)) => {
             output::print(&format!("{}\n", diagnostic.render(&name)))?;
-            Ok(ExitCode::FAILURE)
+            Ok(Verdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {
             print_to_stderr(&diagnostic.render(&name));
-            Ok(ExitCode::from(EXIT_INVALID_INPUT))
+            Ok(Verdict::Unusable)
         }
-        Err(LogError::Io(error)) => Err(input::file_error(&args.file, &error).into()),
+        Err(LogError::Io(error)) => {
+            print_error(&input::file_error(path, &error).to_string());
+            Ok(Verdict::Unusable)
+        }
     }
 }

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::diagnostic::{quote_command, sanitize_node_name};
+use super::chosen::ChosenCommands;
+use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
 use super::error::{CheckResult, LogError, LogRule};
 use super::event::{LogBallot, LogPValue, LogSlot};
 use super::line::LogLine;
@@ -12,6 +13,13 @@ pub(super) struct Vote {
     pub(super) ballot: LogBallot,
     pub(super) command: Arc<str>,
     pub(super) line: LogLine,
+}
+
+/// What a promise says about the slots. The fields are those of the event.
+pub(super) struct Report {
+    pub(super) accepted: Vec<LogPValue>,
+    pub(super) chosen: Vec<(LogSlot, Arc<str>)>,
+    pub(super) from_slot: LogSlot,
 }
 
 pub(super) struct PromiseCoverage {
@@ -61,7 +69,7 @@ impl AcceptorRecord {
         votes.get(index)
     }
 
-    /// Returns the vote that the promise for `ballot` reported as its highest in `slot`.
+    /// Returns the acceptor's highest vote in `slot` at the time that it promised `ballot`.
     ///
     /// Reports need not be stored: each was checked against the votes, and the acceptor can't have
     /// voted below `ballot` since.
@@ -78,13 +86,15 @@ impl AcceptorRecord {
     pub(super) fn check_and_record_promise(
         &mut self,
         ballot: LogBallot,
-        accepted: &[LogPValue],
-        from_slot: LogSlot,
+        report: &Report,
+        chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
+        let from_slot = report.from_slot;
         self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
-        self.check_reports_only_own_votes(accepted, line)?;
-        self.check_reports_highest_votes(accepted, from_slot, line)?;
+        self.check_reports_only_own_votes(report, chosen, line)?;
+        self.check_reports_only_chosen(report, chosen, line)?;
+        self.check_reports_highest_votes(report, chosen, line)?;
         // The leader may have received any of the repeated promises, so keep the widest.
         if self
             .promise_for_ballot(ballot)
@@ -151,49 +161,75 @@ impl AcceptorRecord {
         }
     }
 
-    fn check_reports_only_own_votes(&self, accepted: &[LogPValue], line: &LogLine) -> CheckResult {
-        for (index, LogPValue(ballot, slot, command)) in accepted.iter().enumerate() {
-            if self
-                .vote_in_ballot_and_slot(*ballot, *slot)
-                .is_some_and(|vote| vote.command == *command)
-            {
-                continue;
-            }
-            let (name, command) = (&self.name, quote_command(command));
-            let message = format!(
-                "{name} reports a vote that it never cast: {command} for slot {slot} in \
-                 ballot {ballot}"
-            );
-            let span = line
-                .field_span("accepted")
-                .json_children()
-                .into_iter()
-                .nth(index);
-            let mut error = LogError::violation(LogRule::ReportsOnlyOwnVotes, message)
-                .with_span(span.unwrap_or(line.full_span()));
-            if let Some(vote) = self.votes_in(*slot).last() {
-                let label = format!("its highest vote in slot {slot}");
-                error = error.with_evidence(vote.line.field_span("ballot"), label);
-            }
-            return Err(error);
-        }
-        Ok(())
-    }
-
-    /// Every slot that passes has an entry in `accepted`, so the time is linear in the line.
-    fn check_reports_highest_votes(
+    fn check_reports_only_own_votes(
         &self,
-        accepted: &[LogPValue],
-        from_slot: LogSlot,
+        report: &Report,
+        chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let reported: BTreeSet<_> = accepted
+        let is_own_vote = |LogPValue(ballot, slot, command): &LogPValue| {
+            let vote = self.vote_in_ballot_and_slot(*ballot, *slot);
+            vote.is_some_and(|vote| vote.command == *command)
+        };
+        let Some(index) = report
+            .accepted
             .iter()
+            .position(|pvalue| !is_own_vote(pvalue))
+        else {
+            return Ok(());
+        };
+        let LogPValue(ballot, slot, command) = &report.accepted[index];
+        let (name, quoted) = (&self.name, quote_command(command));
+        let message = format!(
+            "{name} reports a vote that it never cast: {quoted} for slot {slot} in ballot {ballot}"
+        );
+        let mut error = LogError::violation(LogRule::ReportsOnlyOwnVotes, message)
+            .with_span(line.element_span("accepted", index));
+        if let Some(vote) = self.votes_in(*slot).last() {
+            let label = format!("its highest vote in slot {slot}");
+            error = error.with_evidence(vote.line.field_span("ballot"), label);
+        }
+        if chosen.get(*slot) == Some(command) {
+            error = error.with_note(NoteKind::Help, self.learned_entry_help(*slot, command));
+        }
+        Err(error)
+    }
+
+    fn check_reports_only_chosen(
+        &self,
+        report: &Report,
+        chosen: &ChosenCommands,
+        line: &LogLine,
+    ) -> CheckResult {
+        let mut entries = report.chosen.iter();
+        let Some(index) = entries.position(|(slot, command)| chosen.get(*slot) != Some(command))
+        else {
+            return Ok(());
+        };
+        let (slot, command) = &report.chosen[index];
+        let (name, command) = (&self.name, quote_command(command));
+        let message = format!("{name} reports {command} as chosen for slot {slot}, but it is not");
+        let error = LogError::violation(LogRule::ReportsOnlyChosen, message)
+            .with_span(line.element_span("chosen", index));
+        Err(chosen.add_evidence_to_error(*slot, error))
+    }
+
+    /// Every slot that passes has an entry in the report, so the time is linear in the line.
+    fn check_reports_highest_votes(
+        &self,
+        report: &Report,
+        chosen: &ChosenCommands,
+        line: &LogLine,
+    ) -> CheckResult {
+        let accepted = report.accepted.iter();
+        let reported: BTreeSet<_> = accepted
             .map(|LogPValue(ballot, slot, _)| (*slot, *ballot))
             .collect();
+        let learned: BTreeSet<_> = report.chosen.iter().map(|(slot, _)| slot).collect();
         let omitted = self
             .votes
-            .range(from_slot..)
+            .range(report.from_slot..)
+            .filter(|(slot, _)| !learned.contains(slot))
             .filter_map(|(slot, votes)| Some((*slot, votes.last()?)))
             .find(|(slot, highest)| !reported.contains(&(*slot, highest.ballot)));
         let Some((slot, vote)) = omitted else {
@@ -202,8 +238,21 @@ impl AcceptorRecord {
         let (name, command) = (&self.name, quote_command(&vote.command));
         let message = format!("{name} does not report its vote for {command} in slot {slot}");
         let label = format!("its highest vote in slot {slot}");
-        Err(LogError::violation(LogRule::ReportsHighestVotes, message)
+        let mut error = LogError::violation(LogRule::ReportsHighestVotes, message)
             .with_span(line.field_span("accepted"))
-            .with_evidence(vote.line.field_span("ballot"), label))
+            .with_evidence(vote.line.field_span("ballot"), label);
+        if let Some(command) = chosen.get(slot) {
+            error = error.with_note(NoteKind::Help, self.learned_entry_help(slot, command));
+        }
+        Err(error)
+    }
+
+    /// Returns advice for a design with one log per server, in which a decision replaces a vote.
+    fn learned_entry_help(&self, slot: LogSlot, command: &str) -> String {
+        let (name, command) = (&self.name, quote_command(command));
+        format!(
+            "if {name} has learned the decision for slot {slot} and reports that instead of a \
+             vote, which is safe, log the entry as \"chosen\": [[{slot}, {command}]]"
+        )
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::acceptor::AcceptorRecord;
+use super::acceptor::{AcceptorRecord, Report};
 use super::chosen::ChosenCommands;
 use super::cluster::ClusterConfig;
 use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
@@ -77,10 +77,15 @@ impl Checker {
                 node,
                 ballot,
                 accepted,
+                chosen,
                 from_slot,
             } => {
-                let acceptor = self.acceptor_record_mut(&node, EventKind::Promise, line)?;
-                acceptor.check_and_record_promise(ballot, &accepted, from_slot.unwrap_or(0), line)
+                let report = Report {
+                    accepted,
+                    chosen,
+                    from_slot: from_slot.unwrap_or(0),
+                };
+                self.check_and_record_promise(&node, ballot, &report, line)
             }
             LogEvent::Propose {
                 node,
@@ -113,14 +118,19 @@ impl Checker {
         }
     }
 
-    fn acceptor_record_mut(
+    fn check_and_record_promise(
         &mut self,
         node: &str,
-        kind: EventKind,
+        ballot: LogBallot,
+        report: &Report,
         line: &LogLine,
-    ) -> Result<&mut AcceptorRecord, LogError> {
-        let acceptor = self.acceptors.get_mut(node);
-        acceptor.ok_or_else(|| self.cluster.unknown_acceptor_error(node, kind, line))
+    ) -> CheckResult {
+        let Some(acceptor) = self.acceptors.get_mut(node) else {
+            return Err(self
+                .cluster
+                .unknown_acceptor_error(node, EventKind::Promise, line));
+        };
+        acceptor.check_and_record_promise(ballot, report, &self.chosen, line)
     }
 
     fn check_and_record_proposal(
@@ -177,9 +187,12 @@ impl Checker {
         line: &LogLine,
     ) -> CheckResult {
         let &LogPValue(ballot, slot, ref command) = pvalue;
-        let is_new = self
-            .acceptor_record_mut(node, EventKind::Vote, line)?
-            .check_and_record_vote(pvalue, line)?;
+        let Some(acceptor) = self.acceptors.get_mut(node) else {
+            return Err(self
+                .cluster
+                .unknown_acceptor_error(node, EventKind::Vote, line));
+        };
+        let is_new = acceptor.check_and_record_vote(pvalue, line)?;
         let proposal = match self.proposals.get_mut(&(slot, ballot)) {
             Some(proposal) if proposal.command == *command => proposal,
             other => return Err(unproposed_vote_error(node, pvalue, other.as_deref(), line)),

@@ -25,6 +25,8 @@ const MAX_EVIDENCE_LINES: usize = 9;
 #[strum(serialize_all = "lowercase")]
 pub(super) enum NoteKind {
     Rule,
+    #[strum(to_string = "usual causes")]
+    UsualCauses,
     Note,
     Help,
     Example,

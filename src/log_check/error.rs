@@ -12,6 +12,7 @@ use super::line::Span;
 pub enum LogRule {
     PromiseNotBelowBallot,
     ReportsOnlyOwnVotes,
+    ReportsOnlyChosen,
     ReportsHighestVotes,
     VoteNotBelowBallot,
     VoteWasProposed,
@@ -34,6 +35,10 @@ impl LogRule {
             }
             Self::ReportsOnlyOwnVotes => {
                 "a promise reports only the acceptor's own votes (PMMC figure 4)"
+            }
+            Self::ReportsOnlyChosen => {
+                "a promise reports a command as chosen only if a quorum has voted for it in one \
+                 ballot (needed for PMMC invariant R1)"
             }
             Self::ReportsHighestVotes => {
                 "a promise reports the acceptor's highest vote in each slot (PMMC invariant A3)"
@@ -74,6 +79,53 @@ impl LogRule {
         }
     }
 
+    /// Returns the bugs that most often break the rule, as a list without a period.
+    const fn usual_causes(self) -> &'static str {
+        match self {
+            Self::PromiseNotBelowBallot | Self::VoteNotBelowBallot => {
+                "comparing ballots wrongly, not raising the ballot on a vote, or forgetting the \
+                 ballot in a restart"
+            }
+            Self::ReportsOnlyOwnVotes => {
+                "storing a p2a that was rejected, or changing the ballot of a stored pvalue"
+            }
+            Self::ReportsOnlyChosen | Self::ApplyChosen => {
+                "treating an accepted entry as chosen, or marking a slot as chosen without \
+                 replacing the entry from an older ballot"
+            }
+            Self::ReportsHighestVotes => {
+                "forgetting votes in a restart or on a new promise, or keeping an older vote \
+                 instead of the newest"
+            }
+            Self::VoteWasProposed => {
+                "storing the pvalue under the acceptor's ballot instead of the ballot of the p2a"
+            }
+            Self::OneLeaderPerBallot => {
+                "leaving the leader's id out of the ballot, or proposing with a ballot that was \
+                 adopted from another leader"
+            }
+            Self::OneCommandPerBallot => {
+                "overwriting the proposal for a slot, or reusing a ballot after a restart"
+            }
+            Self::QuorumOfPromises => {
+                "counting a duplicated p1b twice, counting a stale p1b from an earlier ballot, or \
+                 counting a rejection"
+            }
+            Self::HighestReportedCommand => {
+                "preferring the leader's own proposal, merging the p1b replies without comparing \
+                 ballots slot by slot, or counting a stale or duplicated p1b"
+            }
+            Self::QuorumOfVotes => {
+                "counting a duplicated p2b twice, counting a stale p2b from another ballot or \
+                 slot, or counting a rejection"
+            }
+            Self::ApplyInOrder => {
+                "applying a decision as soon as it arrives, or applying a duplicated decision again"
+            }
+            Self::ApplyOnce => "not remembering which requests have already been applied",
+        }
+    }
+
     /// Returns the id of the built-in lesson that explains the rule.
     pub const fn lesson_id(self) -> &'static str {
         match self {
@@ -82,7 +134,9 @@ impl LogRule {
                 "acceptors"
             }
             Self::OneLeaderPerBallot | Self::QuorumOfPromises => "leader-election",
-            Self::OneCommandPerBallot | Self::QuorumOfVotes => "proposals",
+            Self::OneCommandPerBallot | Self::QuorumOfVotes | Self::ReportsOnlyChosen => {
+                "proposals"
+            }
             Self::HighestReportedCommand => "preemption",
             Self::ApplyOnce => "common-bugs",
             Self::ApplyChosen | Self::ApplyInOrder => "log-gaps",
@@ -111,7 +165,9 @@ impl LogError {
     pub(super) fn violation(rule: LogRule, message: impl AsRef<str>) -> Self {
         let lesson = format!("paxoscope lesson {}", rule.lesson_id());
         let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
-        Self::Violation(rule, Box::new(diagnostic)).with_note(NoteKind::Rule, rule.statement())
+        Self::Violation(rule, Box::new(diagnostic))
+            .with_note(NoteKind::Rule, rule.statement())
+            .with_note(NoteKind::UsualCauses, rule.usual_causes())
     }
 
     pub(super) fn unusable(message: impl AsRef<str>) -> Self {

@@ -46,12 +46,15 @@ pub struct LogCluster {
 pub enum LogEvent {
     /// The configuration. It is the first event, and appears only once.
     Cluster(LogCluster),
-    /// An acceptor sends a p1b that adopts `ballot`. With `from_slot`, the promise neither reports
-    /// nor counts for lower slots.
+    /// An acceptor sends a p1b that adopts `ballot`. In a slot that it knows to be decided, it may
+    /// report the `chosen` command instead of its vote. With `from_slot`, the promise neither
+    /// reports nor counts for lower slots.
     Promise {
         node: String,
         ballot: LogBallot,
         accepted: Vec<LogPValue>,
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        chosen: Vec<(LogSlot, Arc<str>)>,
         #[serde(skip_serializing_if = "Option::is_none")]
         from_slot: Option<LogSlot>,
     },

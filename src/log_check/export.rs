@@ -124,6 +124,7 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
             node,
             ballot: log_ballot(*to),
             accepted: accepted.iter().map(log_pvalue).collect(),
+            chosen: Vec::new(),
             from_slot: None,
         },
         Message::P2a { pvalue } => {

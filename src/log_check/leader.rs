@@ -39,7 +39,7 @@ impl<'a> PromiseWithSlotVote<'a> {
             return error.with_evidence(line.field_span("accepted"), label);
         };
         let (command, ballot) = (quote_command(&vote.command), vote.ballot);
-        let label = format!("{name} reported {command} in ballot {ballot}");
+        let label = format!("{name} had voted for {command} in ballot {ballot}");
         error.with_evidence(line.reported_pvalue_span(ballot, slot), label)
     }
 }

@@ -56,6 +56,12 @@ impl LogLine {
         field.map_or(self.full_span(), |(_, value)| value)
     }
 
+    /// Returns element `index` of the list in field `name`, or the whole list if there is none.
+    pub(super) fn element_span(&self, name: &str, index: usize) -> Span<'_> {
+        let list = self.field_span(name);
+        list.json_children().get(index).copied().unwrap_or(list)
+    }
+
     /// Returns the pvalue that this promise reports for `ballot` and `slot`, or the whole
     /// `accepted` list if there is none.
     pub(super) fn reported_pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {

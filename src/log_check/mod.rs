@@ -55,16 +55,27 @@ use parse::LogReader;
 /// # Errors
 ///
 /// Returns the first violation, the first line that is not in the log format, or the I/O error
-/// that interrupted reading. Nothing after that point is read.
+/// that interrupted reading. Nothing after that point is read. A log without any of these still
+/// fails if a line that looks like an event had to be skipped.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);
-    // A skipped event can hide a violation or fake one, so every outcome mentions it.
-    match (outcome, reader.skipped_non_json_line_warning()) {
-        (Ok(summary), warning) => Ok(LogSummary { warning, ..summary }),
-        (Err(error), Some(warning)) => Err(error.with_note(NoteKind::Warning, warning)),
-        (Err(error), None) => Err(error),
-    }
+    let Some(skipped) = reader.first_skipped_event() else {
+        return outcome;
+    };
+    // A skipped event can hide a violation or fake one.
+    let problem = format!(
+        "line {} looks like an event, but was skipped because it doesn't start with `{{`",
+        skipped.number
+    );
+    let error = match outcome {
+        Ok(_) => LogError::unusable(problem)
+            .with_span(skipped.full_span())
+            .with_example_event(EventKind::Apply),
+        Err(error) => error.with_note(NoteKind::Warning, problem),
+    };
+    let help = "write each event as a line of JSON, without a timestamp, log level or other prefix";
+    Err(error.with_note(NoteKind::Help, help))
 }
 
 fn check_events(reader: &mut LogReader<impl BufRead>) -> Result<LogSummary, LogError> {

@@ -3,6 +3,7 @@
 use std::io::{BufRead, Read};
 
 use serde::de::IgnoredAny;
+use strum::VariantArray;
 
 use super::diagnostic::NoteKind;
 use super::error::LogError;
@@ -17,8 +18,8 @@ pub(super) struct LogReader<R> {
     input: R,
     buffer: Vec<u8>,
     line_number: usize,
-    /// The first skipped line that has an event somewhere after its start.
-    first_skipped_event: Option<usize>,
+    /// The first line that looks like an event but doesn't start with `{`.
+    first_skipped_event: Option<LogLine>,
 }
 
 impl<R: BufRead> LogReader<R> {
@@ -36,30 +37,27 @@ impl<R: BufRead> LogReader<R> {
         while self.read_line_into_buffer()? {
             let bytes = self.buffer.trim_ascii_end();
             let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
-            let text = String::from_utf8_lossy(bytes);
-            if text.starts_with('{') {
-                let line = LogLine {
-                    number: self.line_number,
-                    text: text.into(),
-                };
+            let line = LogLine {
+                number: self.line_number,
+                text: String::from_utf8_lossy(bytes).into(),
+            };
+            if line.text.starts_with('{') {
                 // Parsing the bytes rejects invalid UTF-8, which could make two commands equal.
                 return match serde_json::from_slice(bytes) {
                     Ok(event) => Ok(Some((event, line))),
                     Err(error) => Err(unparsable_line_error(&line, &error)),
                 };
             }
-            if text.contains('{') && text.contains("\"event\"") {
-                self.first_skipped_event.get_or_insert(self.line_number);
+            if looks_like_event(&line.text) {
+                self.first_skipped_event.get_or_insert(line);
             }
         }
         Ok(None)
     }
 
-    pub(super) fn skipped_non_json_line_warning(&self) -> Option<String> {
-        let number = self.first_skipped_event?;
-        Some(format!(
-            "line {number} looks like an event, but was skipped because it doesn't start with `{{`"
-        ))
+    /// Returns the first line so far that was skipped although it looks like an event.
+    pub(super) fn first_skipped_event(&self) -> Option<&LogLine> {
+        self.first_skipped_event.as_ref()
     }
 
     /// Fills the buffer with the next line. Returns `false` at the end of the input.
@@ -75,6 +73,20 @@ impl<R: BufRead> LogReader<R> {
         }
         Ok(length > 0)
     }
+}
+
+/// Returns `true` if `text` has a field named `event`, in JSON or in whatever notation a logging
+/// library has turned it into: `INFO {'event': 'vote'`, `msg="{\"event\":` or `event=vote`.
+fn looks_like_event(text: &str) -> bool {
+    // Without its NUL bytes, a line in UTF-16 reads like any other.
+    let bare = text.replace(['"', '\'', '\\', ' ', '\t', '\0'], "");
+    let is_kind = |value: &str| {
+        let mut kinds = EventKind::VARIANTS.iter();
+        kinds.any(|kind| value.starts_with(&kind.to_string()))
+    };
+    let after_name = bare.split("event").skip(1);
+    let mut values = after_name.filter_map(|rest| rest.strip_prefix([':', '=']));
+    values.any(is_kind) || (text.contains('{') && text.contains("\"event\""))
 }
 
 /// Explains why `line` is not an event.
@@ -136,6 +148,10 @@ fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static s
         "accepted" => (
             value.parse_json::<Vec<LogPValue>>().is_some(),
             "a list of [ballot, slot, command] triples",
+        ),
+        "chosen" => (
+            value.parse_json::<Vec<(LogSlot, String)>>().is_some(),
+            "a list of [slot, command] pairs",
         ),
         "slot" | "from_slot" | "first_slot" | "phase1_quorum" | "phase2_quorum" => (
             value.parse_json::<LogSlot>().is_some(),

@@ -23,8 +23,6 @@ pub struct LogSummary {
     pub chosen_slots: usize,
     /// The lowest slot that has a proposal but no chosen command.
     pub first_open_slot: Option<LogSlot>,
-    /// A warning that some line looks like an event but was skipped.
-    pub warning: Option<String>,
 }
 
 impl LogSummary {

@@ -24,6 +24,23 @@ fn clean_log_prints_one_line_and_exits_0() {
 }
 
 #[test]
+fn every_file_is_checked_and_a_violation_decides_the_exit_code() {
+    let directory = tempdir().unwrap();
+    fs::write(directory.path().join("good"), Log::new().elect().0).unwrap();
+    fs::write(directory.path().join("bad"), Log::new().apply(1, "A").0).unwrap();
+    let check = |files: &[&str]| paxoscope(directory.path(), &[&["check-log"], files].concat());
+    assert_eq!(check(&["good", "good"]).code, Some(0));
+    assert_eq!(check(&["missing", "good"]).code, Some(2));
+    let output = check(&["missing", "bad", "good"]);
+    assert_eq!(output.code, Some(1));
+    assert!(output.out.contains("--> bad:2:"), "{output:?}");
+    assert_eq!(
+        output.out.lines().last(),
+        Some("3 logs: 1 passed, 1 broke a rule, 1 could not be checked")
+    );
+}
+
+#[test]
 fn missing_file_or_a_directory_exits_2() {
     let directory = tempdir().unwrap();
     for path in ["missing.log", "."] {

@@ -21,9 +21,10 @@ fn every_rule_refers_to_a_course_or_implementation_lesson() {
 }
 
 #[test]
-fn format_page_is_itself_a_valid_log() {
-    let page = std::fs::read("assets/handout/log-format.md").unwrap();
-    let summary = check_log(&page[..]).unwrap();
+fn example_on_the_format_page_is_a_valid_log() {
+    let page = std::fs::read_to_string("assets/handout/log-format.md").unwrap();
+    let example = page.split("```").find(|block| block.starts_with("json"));
+    let summary = check_log(example.unwrap().as_bytes()).unwrap();
     assert_eq!((summary.events, summary.chosen_slots), (8, 1));
 }
 

@@ -1,7 +1,7 @@
 //! Each rule on small hand-written logs: what breaks it, and the near misses that don't.
 
 use paxoscope::log_check::{LogRule, check_log};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Log;
 
@@ -81,6 +81,55 @@ fn promise_may_omit_all_but_the_highest_vote_in_a_slot() {
         .assert_breaks(LogRule::ReportsHighestVotes);
 }
 
+/// A0 voted for A, but B is chosen, in ballot [0, 1].
+fn outvoted() -> Log {
+    split_vote().vote("A2", [0, 1], 1, "B")
+}
+
+fn promise_with_chosen(node: &str, command: &str) -> Value {
+    json!({"event": "promise", "node": node, "ballot": [1, 0], "accepted": [], "chosen": [[1, command]]})
+}
+
+#[test]
+fn promise_may_report_a_chosen_command_instead_of_a_vote() {
+    let log = outvoted()
+        .line(promise_with_chosen("A0", "B"))
+        .line(promise_with_chosen("A1", "B"));
+    log.clone().propose("L0", [1, 0], 1, "B").assert_passes();
+    for other in ["A", "C"] {
+        log.clone()
+            .propose("L0", [1, 0], 1, other)
+            .assert_breaks(LogRule::HighestReportedCommand);
+    }
+}
+
+#[test]
+fn command_reported_as_chosen_must_be_chosen() {
+    for (log, command) in [(split_vote(), "B"), (outvoted(), "A")] {
+        log.line(promise_with_chosen("A0", command))
+            .assert_breaks(LogRule::ReportsOnlyChosen);
+    }
+}
+
+#[test]
+fn learned_entry_that_is_logged_as_a_vote_or_left_out_gets_advice() {
+    let cases = [
+        (&[([0, 1], 1, "B")][..], LogRule::ReportsOnlyOwnVotes),
+        (&[], LogRule::ReportsHighestVotes),
+    ];
+    for (accepted, rule) in cases {
+        let advice = r#"log the entry as "chosen": [[1, "B"]]"#;
+        let text = outvoted()
+            .promise("A0", [1, 0], accepted)
+            .assert_breaks(rule);
+        assert!(text.contains(advice), "{text}");
+        let text = split_vote()
+            .promise("A0", [1, 0], accepted)
+            .assert_breaks(rule);
+        assert!(!text.contains("help:"), "{text}");
+    }
+}
+
 #[test]
 fn shared_ballot_error_names_both_leaders_and_both_lines() {
     let log = Log::new()
@@ -127,14 +176,15 @@ fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
   --> run.log:14:66
    |
 10 | {"event":"promise","node":"A0","ballot":[1,0],"accepted":[[[0,0],1,"A"]]}
-   |                                                           ------------- A0 reported "A" in ballot [0, 0]
+   |                                                           ------------- A0 had voted for "A" in ballot [0, 0]
 11 | {"event":"promise","node":"A1","ballot":[1,0],"accepted":[[[0,1],1,"B"]]}
-   |                                                           ------------- A1 reported "B" in ballot [0, 1]
+   |                                                           ------------- A1 had voted for "B" in ballot [0, 1]
 ...
 14 | {"event":"propose","node":"L0","ballot":[1,0],"slot":1,"command":"A"}
    |                                                                  ^^^
    |
    = rule: a leader proposes the command with the highest reported ballot (needed for PMMC invariant C2)
+   = usual causes: preferring the leader's own proposal, merging the p1b replies without comparing ballots slot by slot, or counting a stale or duplicated p1b
    = see: paxoscope lesson preemption"#;
     assert_eq!(log.assert_breaks(LogRule::HighestReportedCommand), expected);
 }
@@ -203,12 +253,13 @@ fn declared_quorum_sizes_and_first_slot_replace_the_defaults() {
 }
 
 #[test]
-fn quorum_short_by_one_server_hints_at_unlogged_local_messages() {
+fn short_quorum_names_the_usual_causes_and_unlogged_local_messages() {
     let promised = Log::new().promise("A1", [0, 0], &[]);
     let text = promised
         .clone()
         .propose("A0", [0, 0], 1, "A")
         .assert_breaks(LogRule::QuorumOfPromises);
+    assert!(text.contains("counting a stale p1b"), "{text}");
     assert!(text.contains("must log that promise too"), "{text}");
     for proposer in ["L0", "A1"] {
         let text = promised
@@ -220,6 +271,7 @@ fn quorum_short_by_one_server_hints_at_unlogged_local_messages() {
     let text = split_vote()
         .decide("A2", 1, "B")
         .assert_breaks(LogRule::QuorumOfVotes);
+    assert!(text.contains("counting a duplicated p2b twice"), "{text}");
     assert!(text.contains("must log that vote too"), "{text}");
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use paxoscope::log_check::{LogError, check_log};
+use paxoscope::log_check::{LogError, LogRule, check_log};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -88,6 +88,10 @@ fn malformed_event_is_rejected() {
         (
             r#"{"event": "promise", "accepted": null}"#,
             "`accepted` must be a list",
+        ),
+        (
+            r#"{"event": "promise", "chosen": [1]}"#,
+            "`chosen` must be a list of [slot, command] pairs",
         ),
         (CLUSTER, "a second `cluster` event"),
     ];
@@ -199,11 +203,38 @@ fn byte_order_mark_and_windows_line_endings_are_accepted() {
 }
 
 #[test]
-fn event_after_a_line_prefix_is_skipped_with_a_warning() {
-    let log = Log::new().elect().line(r#"12:00:01 {"event": "decide"}"#);
-    let warning = check_log(log.0.as_bytes()).unwrap().warning.unwrap();
-    assert!(warning.starts_with("line 4 looks like an event"));
-    assert_unusable(log.line("{").0, &warning);
+fn log_with_a_skipped_event_never_passes() {
+    let event = r#"{"event": "apply", "node": "R0", "slot": 1, "command": "A"}"#;
+    let disguises = [
+        format!("INFO: {event}"),
+        format!("  {event}"),
+        format!("\u{1b}[32m{event}"),
+        format!("level=info msg={event:?}"),
+        format!("INFO:root:{}", event.replace('"', "'")),
+        event.chars().flat_map(|letter| ['\0', letter]).collect(),
+        r#"12:00:01 {"event": "aply"}"#.to_owned(),
+        r#"    "event": "apply","#.to_owned(),
+        "INFO {node=R0, event=apply}".to_owned(),
+    ];
+    for line in disguises {
+        let log = Log::new().elect().line(line);
+        assert_unusable(log.0, "line 4 looks like an event");
+    }
+}
+
+#[test]
+fn other_output_may_mention_events() {
+    let log = Log::new()
+        .elect()
+        .line("the event loop got a vote {slot: 1}");
+    log.line("next event: timer").assert_passes();
+}
+
+#[test]
+fn violation_after_a_skipped_event_is_reported_with_a_warning() {
+    let log = Log::new().elect().line(r#"12:00:01 {"event": "vote"}"#);
+    let text = log.apply(1, "A").assert_breaks(LogRule::ApplyChosen);
+    assert!(text.contains("warning: line 4 looks like"), "{text}");
 }
 
 /// Returns a log with a violation in which each edit has replaced one byte.
