@@ -6,23 +6,34 @@ use std::collections::BTreeSet;
 use paxoscope::protocol::{CommandId, LeaderId, Op};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, ActionKind, ClientRequest, Envelope, Machine, Partition, Setup, State, World,
+    Action, ActionKind, ClientRequest, DirectProposal, Envelope, Machine, NewOrExistingCommand,
+    OptionChange, Partition, ProtocolOption, Setup, State, World,
 };
 
-/// The relative frequency of each kind of action. Deliveries and drops must outweigh duplicates and
+/// Returns the relative frequency of `kind`. Deliveries and drops must outweigh duplicates and
 /// resends, or the network would fill up.
-const WEIGHTS: [(ActionKind, usize); 11] = [
-    (ActionKind::Deliver, 800),
-    (ActionKind::Request, 30),
-    (ActionKind::Elect, 20),
-    (ActionKind::Timeout, 10),
-    (ActionKind::Restart, 15),
-    (ActionKind::Heal, 10),
-    (ActionKind::Drop, 60),
-    (ActionKind::Duplicate, 25),
-    (ActionKind::Crash, 10),
-    (ActionKind::Partition, 5),
-    (ActionKind::Resend, 15),
+const fn weight(kind: ActionKind) -> usize {
+    match kind {
+        ActionKind::Deliver => 800,
+        ActionKind::Drop => 60,
+        ActionKind::Request => 30,
+        ActionKind::Duplicate => 25,
+        ActionKind::Elect => 20,
+        ActionKind::Restart | ActionKind::Resend => 15,
+        ActionKind::Crash | ActionKind::Heal | ActionKind::Ping | ActionKind::Timeout => 10,
+        ActionKind::Partition | ActionKind::Propose | ActionKind::Rule => 5,
+        ActionKind::Wipe => 2,
+    }
+}
+
+/// The kinds of action that every schedule includes.
+const BASIC_KINDS: [ActionKind; 6] = [
+    ActionKind::Deliver,
+    ActionKind::Request,
+    ActionKind::Elect,
+    ActionKind::Timeout,
+    ActionKind::Restart,
+    ActionKind::Heal,
 ];
 
 /// The number of distinct messages in flight above which [`KINDS_THAT_ADD_MESSAGES`] are avoided.
@@ -31,8 +42,10 @@ const CONGESTION_LIMIT: usize = 120;
 /// The number of kinds to draw before falling back to the first kind that is enabled.
 const MAX_DRAWS: usize = 16;
 
-const KINDS_THAT_ADD_MESSAGES: [ActionKind; 5] = [
+const KINDS_THAT_ADD_MESSAGES: [ActionKind; 7] = [
     ActionKind::Request,
+    ActionKind::Propose,
+    ActionKind::Ping,
     ActionKind::Elect,
     ActionKind::Timeout,
     ActionKind::Duplicate,
@@ -58,7 +71,7 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    /// The optional kinds of action. Requests, elections and timeouts are always included.
+    /// Network faults, crashes, and the retransmissions that repair them.
     pub(crate) const FAULTS: [ActionKind; 5] = [
         ActionKind::Drop,
         ActionKind::Duplicate,
@@ -67,15 +80,21 @@ impl Schedule {
         ActionKind::Resend,
     ];
 
-    /// Creates a schedule that injects the given `faults`.
+    /// Returns every kind of action but the wipe, which Paxos does not tolerate.
+    pub(crate) fn tolerated_kinds() -> Vec<ActionKind> {
+        let kinds = ActionKind::ALL.iter().copied();
+        kinds.filter(|kind| *kind != ActionKind::Wipe).collect()
+    }
+
+    /// Creates a schedule that takes the [`BASIC_KINDS`] of action and the given `faults`.
     ///
     /// Once the workload is used up, it generates further requests so that the run never goes idle.
     pub(crate) fn new(seed: u64, faults: impl IntoIterator<Item = ActionKind>) -> Self {
-        let faults: Vec<ActionKind> = faults.into_iter().collect();
-        let weights = WEIGHTS
+        let optional = faults
             .into_iter()
-            .filter(|(kind, _)| !Self::FAULTS.contains(kind) || faults.contains(kind))
-            .collect();
+            .filter(|kind| !BASIC_KINDS.contains(kind));
+        let kinds = BASIC_KINDS.into_iter().chain(optional);
+        let weights = kinds.map(|kind| (kind, weight(kind))).collect();
         Self {
             rng: Rng::new(seed),
             weights,
@@ -148,6 +167,11 @@ impl Schedule {
             ActionKind::Request => self.random_request(world),
             ActionKind::Partition => self.random_partition(world).map(Action::Partition),
             ActionKind::Heal => world.partition().map(|_| Action::Heal),
+            ActionKind::Propose => self.random_proposal(world),
+            ActionKind::Rule => self.random_option_change(world),
+            ActionKind::Wipe => {
+                self.pick_enabled(world, Machine::all(world.cluster()).map(Action::Wipe))
+            }
             _ => {
                 let mut candidates = world.enabled_actions_of_kind(kind);
                 // Restarting a running machine would crash it, and crashes may be excluded.
@@ -158,6 +182,37 @@ impl Schedule {
                 self.rng.pick(&candidates).cloned()
             }
         }
+    }
+
+    /// Picks one of `actions`, and returns it if it is enabled.
+    fn pick_enabled(
+        &mut self,
+        world: &World,
+        actions: impl Iterator<Item = Action>,
+    ) -> Option<Action> {
+        let action = self.rng.pick(&actions.collect::<Vec<_>>()).cloned()?;
+        world.clone().apply(&action).is_ok().then_some(action)
+    }
+
+    /// Hands a leader a new command for a slot that is probably contested.
+    fn random_proposal(&mut self, world: &World) -> Option<Action> {
+        let slot = self.rng.pick(world.replicas())?.state.slot_out;
+        let proposals = world.cluster().leaders().map(|leader| {
+            Action::Propose(DirectProposal {
+                leader,
+                slot,
+                command: NewOrExistingCommand::New(Op::Noop),
+            })
+        });
+        self.pick_enabled(world, proposals)
+    }
+
+    /// Switches to another correct variant of the protocol.
+    fn random_option_change(&mut self, world: &World) -> Option<Action> {
+        let values = ProtocolOption::ALL.iter().flat_map(ProtocolOption::values);
+        let windows = (1..=5).map(OptionChange::Window);
+        let changes = values.map(OptionChange::Select).chain(windows);
+        self.pick_enabled(world, changes.map(Action::SetOption))
     }
 
     fn random_message(

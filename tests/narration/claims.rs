@@ -215,6 +215,7 @@ fn actor(action: &Action) -> Option<Machine> {
         Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => Some(*machine),
         Action::Resend(id) => Some((*id).into()),
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => Some((*id).into()),
+        Action::Propose(proposal) => Some(proposal.leader.into()),
         _ => None,
     }
 }
@@ -222,6 +223,9 @@ fn actor(action: &Action) -> Option<Machine> {
 /// Returns every name that occurs in the action, in the actor's state, or in what it sends.
 fn facts(step: &Step) -> BTreeSet<String> {
     let mut texts = vec![format_action(&step.action, &step.before.world)];
+    let new_commands =
+        step.before.world.context().commands.len()..step.after.world.context().commands.len();
+    texts.extend(new_commands.map(|index| CommandId(index as u16).to_string()));
     for process in actor(&step.action).into_iter().flat_map(Machine::processes) {
         texts.push(process.to_string());
         for world in [&step.before.world, &step.after.world] {

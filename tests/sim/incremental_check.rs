@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use paxoscope::protocol::{Bug, ClientId, Cluster, Op, ProtocolOptions, StableField};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, ActionKind, Invariant, Machine, Monitor, OptionChange, ProtocolOption, SetChange,
-    Setup, State,
+    Action, Invariant, Machine, Monitor, OptionChange, ProtocolOption, SetChange, Setup, State,
 };
 
 use crate::common::random_run::Schedule;
@@ -14,7 +13,7 @@ use crate::rounds;
 
 const STEPS: usize = 500;
 
-/// Returns a restart, a reconfiguration or an option change, which the usual random schedule lacks.
+/// Returns a restart, a wipe, a reconfiguration or an option change, which may well be unsafe.
 fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
@@ -33,6 +32,7 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
             let op = state.world.suggested_reconfiguration();
             return Action::Request(ClientId(0), op.unwrap_or(Op::Noop));
         }
+        10 => return Action::Wipe(*rng.pick(&machines).unwrap()),
         _ => return Action::Restart(*rng.pick(&machines).unwrap()),
     })
 }
@@ -57,7 +57,7 @@ fn compare_in_random_run(seed: u64, bug: Bug, with_sabotage: bool) -> BTreeSet<I
         ..Setup::default()
     };
     let mut state = State::new(&setup).unwrap();
-    let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
+    let mut schedule = Schedule::new(seed, Schedule::tolerated_kinds());
     for step in 0..STEPS {
         let action = if with_sabotage && rng.next_below(8) == 0 {
             sabotage(&state, &mut rng)

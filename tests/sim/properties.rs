@@ -70,7 +70,7 @@ proptest! {
         seed in schedule_seed(),
     ) {
         let mut state = State::new(&setup).unwrap();
-        let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+        let mut schedule = Schedule::new(seed, Schedule::tolerated_kinds());
         for step in 0..STEPS {
             let action = schedule.next(&state.world).unwrap();
             if step % 10 == 0 {

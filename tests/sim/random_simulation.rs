@@ -5,10 +5,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use paxoscope::protocol::{
     Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolOptions,
 };
-use paxoscope::sim::{Action, ActionKind, Machine, Setup, State};
+use paxoscope::sim::{Action, ActionKind, Machine, Setup, State, World};
 use strum::VariantArray;
 
-use crate::common::random_run::{RandomRunner, pending_command, put_workload};
+use crate::common::random_run::{RandomRunner, Schedule, pending_command, put_workload};
 use crate::rounds;
 
 /// Returns clusters of 1 to 5 acceptors with every combination of three protocol options.
@@ -42,7 +42,22 @@ fn variants() -> Vec<Setup> {
     variants
 }
 
-/// Checks 50 runs of 2,000 steps, with all faults, for each of the 40 variants:
+#[test]
+fn random_schedule_takes_every_kind_of_action_that_it_is_given() {
+    let mut missing = ActionKind::ALL.to_vec();
+    for seed in 0..10 {
+        let mut world = World::new(&Setup::default()).unwrap();
+        let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
+        for _ in 0..500 {
+            let action = schedule.next(&world).unwrap();
+            world.apply(&action).unwrap();
+            missing.retain(|kind| *kind != action.kind());
+        }
+    }
+    assert_eq!(missing, []);
+}
+
+/// Checks 50 runs of 2,000 steps, with every action but a wipe, for each of the 40 variants:
 /// `cargo test --release random_simulation -- --ignored`.
 #[test]
 #[ignore = "takes a minute even with --release"]
@@ -55,7 +70,7 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
             let runner = RandomRunner {
                 setup: setup.clone(),
                 max_steps: 2_000,
-                faults: ActionKind::ALL.to_vec(),
+                faults: Schedule::tolerated_kinds(),
                 is_fair: false,
             };
             for seed in 0..seeds {
@@ -101,7 +116,8 @@ fn correct_variants_answer_every_request_when_faults_stop() {
         let runner = RandomRunner {
             setup,
             max_steps: 300,
-            faults: ActionKind::ALL.to_vec(),
+            // Some options give up liveness, and nobody retransmits a direct proposal.
+            faults: [&Schedule::FAULTS[..], &[ActionKind::Ping]].concat(),
             is_fair: false,
         };
         let (_, State { mut world, .. }) = runner.run(seed);
