@@ -1,5 +1,9 @@
-//! Compares the engine with a 51-step trace computed by an independent model: after each delivery,
-//! the state of every process and the messages sent must match `worked_trace.txt`.
+//! Compares the engine with a worked example of 51 steps: after each delivery, the state of every
+//! process and the messages sent must match `worked_trace.txt`.
+//!
+//! That file is not output of the engine, and must never be regenerated from it. Each line follows
+//! from the lines above it by one handler of the paper's Figures 1, 4, 6 and 7, so it can be checked
+//! by hand.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -267,7 +271,7 @@ fn apply_line(states: &mut BTreeMap<String, String>, line: &TraceLine<'_>) {
 }
 
 #[test]
-fn engine_matches_the_independent_trace() {
+fn engine_matches_the_worked_trace() {
     let scenario = Scenario::parse("worked_trace.ron", SCENARIO).expect("a scenario");
     let trace = parse_trace();
     assert_eq!(
