@@ -24,7 +24,7 @@ fn predicate_goal(predicate: &str) -> Goal {
     Goal::Predicate(parse_ron("find", predicate).unwrap())
 }
 
-/// Returns a contradiction. It mentions messages, so the search prunes nothing.
+/// Returns a contradiction. It mentions messages, so the search skips no state.
 fn unreachable_goal() -> Goal {
     predicate_goal("All([InFlight(p1a), Not(InFlight(p1a))])")
 }
