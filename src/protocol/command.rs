@@ -26,6 +26,10 @@ pub struct Command {
 /// The state of the replicated key-value store.
 pub type KeyValueStore = SharedMap<String, String>;
 
+/// The maximum length of a key or value in the store, in bytes. Every state of a run keeps its own
+/// copy of a value, so without a limit, repeated appends would take quadratic memory.
+const MAX_STORED_BYTES: usize = 200;
+
 /// An operation on the replicated state machine.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Op {
@@ -59,22 +63,26 @@ impl Op {
     /// Applies the operation to `app` and returns its result: `⟨next, result⟩ := op(state)`.
     pub fn perform(&self, app: &mut KeyValueStore) -> OpResult {
         match self {
-            Self::Put { key, value } => {
-                app.insert(key.clone(), value.clone());
-                OpResult::Value(value.clone())
-            }
+            Self::Put { key, value } => store(app, key, value.clone()),
             Self::Get { key } => match app.get(key) {
                 Some(value) => OpResult::Value(value.clone()),
                 None => OpResult::Absent,
             },
             Self::Append { key, value } => {
-                let stored = app.entry(key.clone()).or_default();
-                stored.push_str(value);
-                OpResult::Value(stored.clone())
+                let old = app.get(key).cloned().unwrap_or_default();
+                store(app, key, old + value)
             }
             Self::Noop | Self::Reconfigure(_) => OpResult::Done,
         }
     }
+}
+
+fn store(app: &mut KeyValueStore, key: &str, value: String) -> OpResult {
+    if key.len().max(value.len()) > MAX_STORED_BYTES {
+        return OpResult::TooLong;
+    }
+    app.insert(key.to_owned(), value.clone());
+    OpResult::Value(value)
 }
 
 impl fmt::Display for Op {
@@ -101,6 +109,8 @@ pub enum OpResult {
     Absent,
     /// The operation has no value to return.
     Done,
+    /// The key or its new value would be longer than 200 bytes, so the store is unchanged.
+    TooLong,
 }
 
 impl fmt::Display for OpResult {
@@ -109,6 +119,7 @@ impl fmt::Display for OpResult {
             Self::Value(value) => f.write_str(value),
             Self::Absent => f.write_str("none"),
             Self::Done => f.write_str("ok"),
+            Self::TooLong => write!(f, "error: longer than {MAX_STORED_BYTES} bytes"),
         }
     }
 }
@@ -134,5 +145,18 @@ mod tests {
         assert_eq!(append.perform(&mut app), OpResult::Value("vw".into()));
         assert_eq!(get.perform(&mut app), OpResult::Value("vw".into()));
         assert_eq!(Op::Noop.perform(&mut app), OpResult::Done);
+    }
+
+    #[test]
+    fn append_beyond_the_limit_fails_and_changes_nothing() {
+        let mut app = KeyValueStore::new();
+        let value = "v".repeat(MAX_STORED_BYTES);
+        let append = Op::Append {
+            key: "k".into(),
+            value: value.clone(),
+        };
+        append.perform(&mut app);
+        assert_eq!(append.perform(&mut app), OpResult::TooLong);
+        assert_eq!(app["k"], value);
     }
 }
