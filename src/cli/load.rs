@@ -83,8 +83,9 @@ pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Screen, Option<FileError
     Ok((screen.into(), None))
 }
 
-/// Returns `true` if `name` refers to a file rather than to a lesson's id.
+/// Returns `true` if `name` refers to a file rather than to a lesson's id. A directory may well be
+/// named after a lesson.
 fn is_file_name(name: &str) -> bool {
     let path = Path::new(name);
-    input::is_stdio(path) || path.extension().is_some() || path.exists()
+    input::is_stdio(path) || path.extension().is_some() || (path.exists() && !path.is_dir())
 }

@@ -54,6 +54,16 @@ fn page_suffix_works_for_lesson_ids_and_files() {
 }
 
 #[test]
+fn directory_does_not_hide_the_lesson_of_the_same_name() {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::create_dir(directory.path().join("costs")).unwrap();
+    for name in ["costs", "costs/3"] {
+        let output = binary::paxoscope(directory.path(), &["export", name]);
+        assert_eq!(output.code, Some(0), "{output:?}");
+    }
+}
+
+#[test]
 fn export_honors_step_view_and_end_step() {
     let directory = tempfile::tempdir().unwrap();
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
