@@ -38,7 +38,7 @@ fn check_recognizes_a_lesson_after_a_leading_comment() {
     let (code, out, err) = paxoscope(&["check", file.to_str().unwrap()]);
     assert_eq!((code, out.as_str()), (Some(2), ""));
     assert!(err.contains("A0.ballot_num: 3.1\""), "no excerpt: {err}");
-    assert!(err.contains("mine.ron:28:42: page 1"), "{err}");
+    assert!(err.contains("mine.ron:27:42: page 1"), "{err}");
 }
 
 #[test]

@@ -136,7 +136,7 @@ impl FreePlay {
             Intent::Timed => self.toggle_timed_mode()?,
             Intent::Faster => return Ok(self.autoplay.speed_up()),
             Intent::Slower => return Ok(self.autoplay.slow_down()),
-            Intent::BackOff => return self.cycle_back_off_workload(),
+            Intent::BackOff => return self.cycle_back_off_policy(),
             _ => return self.pause_and_handle_intent(intent),
         }
         Ok(None)
@@ -245,14 +245,14 @@ impl FreePlay {
         self.set_timing(timing)
     }
 
-    fn cycle_back_off_workload(&mut self) -> UpdateResult {
+    fn cycle_back_off_policy(&mut self) -> UpdateResult {
         self.timing = active_timing_settings(self.run_tree())
             .ok_or(InputError::NotTimed)?
             .clone();
-        let workload = self.timing.back_off.next();
-        self.timing.back_off = workload;
+        let policy = self.timing.back_off.next();
+        self.timing.back_off = policy;
         self.set_timing(Some(self.timing.clone()))?;
-        let notice = format!("Back-off workload: {workload}. The metrics start over.");
+        let notice = format!("Back-off policy: {policy}. The metrics start over.");
         Ok(Some(AppEvent::Notify(notice)))
     }
 
