@@ -16,6 +16,8 @@ pub enum NodeOperation {
     Restart,
     /// Restart an acceptor with an empty disk.
     WipeDisk,
+    /// Make the messages to and from the node slow.
+    Slow,
     /// Make the node retransmit its unanswered requests.
     Resend,
     /// Make a rival leader get a higher ballot adopted.
@@ -35,6 +37,8 @@ pub enum MessageOperation {
     Duplicate,
     /// Cut the link that the message travels on, or restore it if it is cut.
     CutLink,
+    /// Like `CutLink`, but only in the direction of the message.
+    CutOneWay,
 }
 
 /// A fault or other operation that the user injects into a run.
@@ -80,7 +84,7 @@ pub(super) enum InjectionPlan {
 
 impl Injection {
     pub(super) fn plan_actions(&self, world: &World) -> Result<InjectionPlan, InjectionError> {
-        use NodeOperation::{Crash, Elect, Inspect, Preempt, Resend, Restart, WipeDisk};
+        use NodeOperation::{Crash, Elect, Inspect, Preempt, Resend, Restart, Slow, WipeDisk};
         let actions = match *self {
             Self::OnNode(Preempt, machine) => {
                 let steps = plan_preemption(world, leader_on_machine(machine)?)?;
@@ -92,6 +96,7 @@ impl Injection {
             }
             Self::OnNode(Restart, machine) => vec![Action::Restart(machine)],
             Self::OnNode(WipeDisk, machine) => vec![Action::Wipe(machine)],
+            Self::OnNode(Slow, machine) => vec![Action::Slow(machine)],
             Self::OnNode(Resend, machine) => vec![resend_or_ping_action(machine, world)?],
             Self::OnNode(Elect, machine) => {
                 vec![Action::StartElection(leader_on_machine(machine)?)]
@@ -141,7 +146,10 @@ impl NodeOperation {
 
     /// Returns `true` if the operation hits all co-located roles of a server together.
     pub(super) const fn affects_whole_machine(self) -> bool {
-        matches!(self, Self::Crash | Self::Restart | Self::WipeDisk)
+        matches!(
+            self,
+            Self::Crash | Self::Restart | Self::WipeDisk | Self::Slow
+        )
     }
 
     fn applies_to(self, machine: Machine, world: &World) -> bool {
@@ -153,6 +161,9 @@ impl NodeOperation {
             Self::Crash => is_up && !is_client(machine),
             Self::Restart => !is_up,
             Self::WipeDisk => machine.hosted_acceptor().is_some(),
+            Self::Slow => {
+                !is_client(machine) && !machine.processes().any(|process| world.is_slow(process))
+            }
             Self::Resend => {
                 is_up
                     && machine
@@ -172,6 +183,7 @@ impl NodeOperation {
         match self {
             Self::Crash => "Every node is already down.",
             Self::Restart => "No node is down.",
+            Self::Slow => "Every node is already slow.",
             Self::Resend => "No node is waiting for a reply.",
             Self::Preempt => "No leader is active or scouting. Press e to start an election.",
             Self::Elect => "No leader is up.",
@@ -222,17 +234,15 @@ fn message_operation_action(
     envelope: &Envelope,
     world: &World,
 ) -> Result<Action, InjectionError> {
-    match operation {
-        MessageOperation::Drop => Ok(Action::Drop(envelope.clone())),
-        MessageOperation::Duplicate => Ok(Action::Duplicate(envelope.clone())),
-        MessageOperation::CutLink => toggle_link_action(envelope, world),
-    }
-}
-
-fn toggle_link_action(envelope: &Envelope, world: &World) -> Result<Action, InjectionError> {
-    let ends = [envelope.from, envelope.to]
+    let [from, to] = [envelope.from, envelope.to]
         .map(|end| BTreeSet::from([Machine::hosting(end, world.cluster())]));
-    let link = Partition::new(ends).ok_or(InjectionError::NoLink)?;
+    let link = match operation {
+        MessageOperation::Drop => return Ok(Action::Drop(envelope.clone())),
+        MessageOperation::Duplicate => return Ok(Action::Duplicate(envelope.clone())),
+        MessageOperation::CutLink => Partition::new([from, to]),
+        MessageOperation::CutOneWay => Partition::one_way(&from, &to),
+    };
+    let link = link.ok_or(InjectionError::NoLink)?;
     Ok(match world.partition() {
         Some(cut) if cut.cuts_all_links_of(&link) => cut
             .difference(&link)

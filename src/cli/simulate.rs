@@ -127,7 +127,6 @@ impl Args {
             ping_interval: Duration::from_millis(self.ping_ms),
             timeout: Duration::from_millis(self.timeout_ms),
             back_off: self.back_off,
-            slow: self.slow.iter().copied().collect(),
         }
     }
 
@@ -145,6 +144,9 @@ impl Args {
 /// Runs the simulation and prints its metrics. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let mut runner = SimulationRunner::new(args)?;
+    for &machine in &args.slow {
+        runner.apply_at(Duration::ZERO, Action::Slow(machine))?;
+    }
     if let Some(time) = args.crash_leader_at {
         runner.run_until(time)?;
         runner.crash_leader(time)?;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::protocol::{
     AcceptorBranch, Ballot, HandlerBranch, Message, Op, PValue, Phase, ProcessId, ReplicaBranch,
 };
-use crate::sim::{Action, Envelope, Event, Step, World};
+use crate::sim::{ActionClass, Envelope, Event, Step, World};
 use crate::timeline::RunTree;
 
 use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
@@ -64,7 +64,6 @@ fn step_events(step: &Step) -> Vec<LogEvent> {
     events.extend(step.events.iter().filter_map(|event| match event {
         Event::Sent(envelope) => event_for_sent_message(envelope),
         Event::Executed { process, branch } => event_for_handler_branch(*process, branch),
-        Event::Environment(_) => None,
     }));
     // A broadcast is logged once.
     events.dedup();
@@ -72,7 +71,7 @@ fn step_events(step: &Step) -> Vec<LogEvent> {
 }
 
 fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
-    let (Action::Restart(machine) | Action::Wipe(machine)) = step.action else {
+    let ActionClass::Restart(machine) = step.action.class() else {
         return Vec::new();
     };
     let replicas = step.after.world.replicas().iter().map(|node| &node.state);

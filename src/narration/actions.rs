@@ -64,7 +64,10 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         Action::Wipe(machine) => format!("{machine} loses its disk"),
         Action::Resend(process) => format!("The resend timer fires at {process}"),
         Action::Partition(partition) => partition_label(partition),
-        Action::Heal => "The partition heals".to_owned(),
+        Action::Slow(machine) => format!("{machine} becomes slow"),
+        Action::Heal if world.partition().is_some() => "The partition heals".to_owned(),
+        Action::Heal => "The slow nodes recover".to_owned(),
+        Action::Wait => "Time passes".to_owned(),
         Action::SetOption(change) => option_change_label(*change),
     }
 }
@@ -76,6 +79,12 @@ fn network_fault_label(phrases: PhraseFormatter<'_>, verb: &str, envelope: &Enve
 }
 
 fn partition_label(partition: &Partition) -> String {
+    if let ([], [[senders, receivers]]) =
+        (&partition.two_way_cuts()[..], &partition.one_way_cuts()[..])
+    {
+        let (senders, receivers) = (join_with_and(senders), join_with_and(receivers));
+        return format!("The network holds messages from {senders} to {receivers}, but not back");
+    }
     let [larger, smaller] = &partition.groups_by_size()[..] else {
         return format!("The network is partitioned: {partition}");
     };

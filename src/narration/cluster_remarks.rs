@@ -62,9 +62,7 @@ fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
     let reachable = world
         .current_acceptors()
         .into_iter()
-        .map(ProcessId::from)
-        .filter(|acceptor| world.is_up(*acceptor))
-        .filter(|acceptor| world.are_connected(leader.id.into(), *acceptor))
+        .filter(|&acceptor| world.can_reach(leader.id, acceptor))
         .count();
     // A running scout may already hold promises from acceptors that are now out of reach.
     let may_skip_phase_1 = leader.is_active_or_campaigning();

@@ -15,6 +15,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::protocol::ProcessId;
 use crate::sim::{Action, NotEnabled, State, Step};
 
+use super::actions::action_label;
 use super::phrases::{NARRATION_WIDTH, PhraseFormatter, first_that_fits};
 use super::view_options::ViewOptions;
 use super::visibility::HideableConcept;
@@ -118,8 +119,9 @@ fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
         Action::Wipe(machine) => environment::describe_disk_wipe(phrases, step, *machine),
         Action::Resend(process) => environment::describe_resend(phrases, step, *process),
         Action::Partition(partition) => environment::describe_partition(phrases, step, partition),
-        Action::Heal => {
-            environment::describe_with_action_label(phrases, step, "The partition heals".to_owned())
+        Action::Slow(_) | Action::Heal | Action::Wait => {
+            let summary = action_label(view, &step.before.world, &step.action);
+            environment::describe_with_action_label(phrases, step, summary)
         }
         Action::SetOption(change) => environment::describe_option_change(phrases, step, *change),
     }

@@ -34,7 +34,10 @@ pub enum Action {
     Wipe(Machine),
     /// The network is partitioned. This replaces any earlier partition.
     Partition(Partition),
-    /// The partition heals.
+    /// Messages to and from a machine become slow: they take longer in timed mode, and otherwise
+    /// the default schedule delivers them last.
+    Slow(Machine),
+    /// All cut links are restored, and no machine is slow anymore.
     Heal,
     /// A process retransmits its unanswered messages.
     Resend(ProcessId),
@@ -44,6 +47,36 @@ pub enum Action {
     Timeout(LeaderId),
     /// An option of the protocol changes for the rest of the run.
     SetOption(OptionChange),
+    /// Nothing happens. In timed mode, this moves the clock to a time at which no step is due.
+    Wait,
+}
+
+/// What an [`Action`] amounts to for those who only observe a run: the clock, the metrics, the
+/// timeline and the diagrams. They match on this, so a new action needs no change in them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ActionClass<'a> {
+    /// A process starts something new, such as a command or an election.
+    Initiative(ProcessId),
+    /// A process repeats requests that have not been answered.
+    Retransmission(ProcessId),
+    /// A leader pings the leaders that it monitors.
+    Ping(LeaderId),
+    /// A message leaves the network, and its receiver handles it.
+    Delivery(&'a Envelope),
+    /// A message leaves the network unseen.
+    Loss(&'a Envelope),
+    /// The network gains a copy of a message.
+    Duplication(&'a Envelope),
+    /// A machine loses its memory and stays down.
+    Crash(Machine),
+    /// A machine loses its memory, if it had any, and is up afterward.
+    Restart(Machine),
+    /// Some links stop working, or work badly.
+    NetworkFault,
+    /// All links work again.
+    NetworkRepair,
+    /// No process, message or link is affected.
+    Bookkeeping,
 }
 
 impl Action {
@@ -60,11 +93,37 @@ impl Action {
             Self::Restart(_) => ActionKind::Restart,
             Self::Wipe(_) => ActionKind::Wipe,
             Self::Partition(_) => ActionKind::Partition,
+            Self::Slow(_) => ActionKind::Slow,
             Self::Heal => ActionKind::Heal,
             Self::Resend(_) => ActionKind::Resend,
             Self::Ping(_) => ActionKind::Ping,
             Self::Timeout(_) => ActionKind::Timeout,
             Self::SetOption(_) => ActionKind::Rule,
+            Self::Wait => ActionKind::Wait,
+        }
+    }
+
+    /// Returns what this action amounts to for an observer.
+    pub fn class(&self) -> ActionClass<'_> {
+        match *self {
+            Self::Request(client, _) => ActionClass::Initiative(client.into()),
+            Self::StartElection(leader)
+            | Self::StartElectionWith(Ballot { leader, .. })
+            | Self::Timeout(leader)
+            | Self::Propose(DirectProposal { leader, .. }) => {
+                ActionClass::Initiative(leader.into())
+            }
+            Self::RetryRequest(client, _) => ActionClass::Retransmission(client.into()),
+            Self::Resend(process) => ActionClass::Retransmission(process),
+            Self::Ping(leader) => ActionClass::Ping(leader),
+            Self::Deliver(ref envelope) => ActionClass::Delivery(envelope),
+            Self::Drop(ref envelope) => ActionClass::Loss(envelope),
+            Self::Duplicate(ref envelope) => ActionClass::Duplication(envelope),
+            Self::Crash(machine) => ActionClass::Crash(machine),
+            Self::Restart(machine) | Self::Wipe(machine) => ActionClass::Restart(machine),
+            Self::Partition(_) | Self::Slow(_) => ActionClass::NetworkFault,
+            Self::Heal => ActionClass::NetworkRepair,
+            Self::SetOption(_) | Self::Wait => ActionClass::Bookkeeping,
         }
     }
 
@@ -80,30 +139,36 @@ impl Action {
 
     /// Returns the message that this action delivers, drops or duplicates.
     pub fn envelope(&self) -> Option<&Envelope> {
-        match self {
-            Self::Deliver(envelope) | Self::Drop(envelope) | Self::Duplicate(envelope) => {
-                Some(envelope)
-            }
-            _ => None,
+        match self.class() {
+            ActionClass::Delivery(envelope)
+            | ActionClass::Loss(envelope)
+            | ActionClass::Duplication(envelope) => Some(envelope),
+            ActionClass::Initiative(_)
+            | ActionClass::Retransmission(_)
+            | ActionClass::Ping(_)
+            | ActionClass::Crash(_)
+            | ActionClass::Restart(_)
+            | ActionClass::NetworkFault
+            | ActionClass::NetworkRepair
+            | ActionClass::Bookkeeping => None,
         }
     }
 
     /// Returns the processes that take a step, and the sender of the message concerned, if any.
     pub fn involved_processes(&self) -> impl Iterator<Item = ProcessId> {
-        let processes = match self {
-            Self::Request(client, _) | Self::RetryRequest(client, _) => vec![(*client).into()],
-            Self::StartElection(leader) | Self::Ping(leader) | Self::Timeout(leader) => {
-                vec![(*leader).into()]
+        let processes = match self.class() {
+            ActionClass::Initiative(process) | ActionClass::Retransmission(process) => {
+                vec![process]
             }
-            Self::StartElectionWith(ballot) => vec![ballot.leader.into()],
-            Self::Propose(proposal) => vec![proposal.leader.into()],
-            Self::Deliver(envelope) => vec![envelope.to, envelope.from],
-            Self::Drop(envelope) | Self::Duplicate(envelope) => vec![envelope.from],
-            Self::Resend(process) => vec![*process],
-            Self::Crash(machine) | Self::Restart(machine) | Self::Wipe(machine) => {
+            ActionClass::Ping(leader) => vec![leader.into()],
+            ActionClass::Delivery(envelope) => vec![envelope.to, envelope.from],
+            ActionClass::Loss(envelope) | ActionClass::Duplication(envelope) => vec![envelope.from],
+            ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
                 machine.processes().collect()
             }
-            Self::Partition(_) | Self::Heal | Self::SetOption(_) => Vec::new(),
+            ActionClass::NetworkFault | ActionClass::NetworkRepair | ActionClass::Bookkeeping => {
+                Vec::new()
+            }
         };
         processes.into_iter()
     }
@@ -148,9 +213,11 @@ pub enum ActionKind {
     /// An acceptor restarts with an empty disk: `wipe A1`.
     Wipe,
     /// Messages between the groups are held: `partition L0 A0 | L1 A1 A2`. A process in no group
-    /// can still reach all others.
+    /// can still reach all others. `partition A0 A1 > L1` holds them in one direction only.
     Partition,
-    /// The partition heals: `heal`.
+    /// A process or server becomes slow: `slow A2`.
+    Slow,
+    /// The partition heals, and slow nodes recover: `heal`.
     Heal,
     /// A client, replica or leader retransmits its unanswered messages: `resend L0`.
     Resend,
@@ -161,6 +228,8 @@ pub enum ActionKind {
     /// An option changes: `rule window 3`. `rule bugs +amnesia` enables a bug, and
     /// `rule bugs -amnesia` disables it.
     Rule,
+    /// Nothing happens, except that time may pass: `wait`.
+    Wait,
 }
 
 impl ActionKind {

@@ -74,7 +74,6 @@ impl RunCosts {
                     self.record_sent(envelope, envelope.is_local(world.cluster()), now);
                 }
                 Event::Executed { branch, .. } => self.record_start_or_finish(branch, now),
-                Event::Environment(_) => {}
             }
         }
     }

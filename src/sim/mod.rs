@@ -32,9 +32,9 @@ mod step;
 mod timed;
 mod world;
 
-pub use action::{Action, ActionKind};
+pub use action::{Action, ActionClass, ActionKind};
 pub use costs::{MessageCost, RunCosts};
-pub use event::{EnvironmentEvent, Event};
+pub use event::Event;
 pub use fields::{
     FieldChange, FieldValue, NamedField, ProcessField, changed_fields, process_fields,
 };

@@ -1,17 +1,18 @@
 //! Network partitions.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use crate::protocol::ProcessId;
 
 use super::Machine;
+use super::format::comma_separated;
 
-/// A non-empty set of cut links. A cut link holds messages in both directions.
+/// A non-empty set of cut links. A cut link holds the messages that travel in its direction.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Partition {
-    /// The smaller machine of each pair comes first.
+    /// Pairs of a sender and a receiver.
     cut_links: BTreeSet<(Machine, Machine)>,
 }
 
@@ -29,19 +30,26 @@ impl Partition {
             if group.is_empty() || !group.is_disjoint(&earlier) {
                 return None;
             }
-            for machine in &group {
-                links.extend(
-                    earlier
-                        .iter()
-                        .map(|other| normalized_link(*machine, *other)),
-                );
-            }
+            links.extend(links_between(&earlier, &group));
+            links.extend(links_between(&group, &earlier));
             earlier.extend(group);
         }
-        if links.is_empty() {
+        Self::from_links(links)
+    }
+
+    /// Creates a partition that holds the messages from `senders` to `receivers`, but not those in
+    /// the other direction.
+    ///
+    /// Returns `None` if a group is empty or the groups overlap.
+    pub fn one_way(senders: &BTreeSet<Machine>, receivers: &BTreeSet<Machine>) -> Option<Self> {
+        if !senders.is_disjoint(receivers) {
             return None;
         }
-        Some(Self { cut_links: links })
+        Self::from_links(links_between(senders, receivers).collect())
+    }
+
+    fn from_links(cut_links: BTreeSet<(Machine, Machine)>) -> Option<Self> {
+        (!cut_links.is_empty()).then_some(Self { cut_links })
     }
 
     /// Returns the partition that also cuts the links of `other`.
@@ -53,11 +61,7 @@ impl Partition {
 
     /// Restores the links that `other` cuts. Returns `None` if no cut link remains.
     pub fn difference(&self, other: &Self) -> Option<Self> {
-        let links = &self.cut_links - &other.cut_links;
-        if links.is_empty() {
-            return None;
-        }
-        Some(Self { cut_links: links })
+        Self::from_links(&self.cut_links - &other.cut_links)
     }
 
     /// Returns `true` if this partition cuts every link that `other` cuts.
@@ -65,13 +69,10 @@ impl Partition {
         other.cut_links.is_subset(&self.cut_links)
     }
 
-    /// Returns `true` if the link between `a` and `b` is not cut.
-    pub fn connects(&self, a: ProcessId, b: ProcessId) -> bool {
-        let is_between = |left: &Machine, right: &Machine| left.hosts(a) && right.hosts(b);
-        !self
-            .cut_links
-            .iter()
-            .any(|(left, right)| is_between(left, right) || is_between(right, left))
+    /// Returns `true` unless the messages that `from` sends to `to` are held.
+    pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
+        let mut links = self.cut_links.iter();
+        !links.any(|(sender, receiver)| sender.hosts(from) && receiver.hosts(to))
     }
 
     /// Returns the machines that have at least one cut link.
@@ -84,15 +85,14 @@ impl Partition {
 
     fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
         let mut all = self.machines_with_cut_links();
-        all.retain(|other| self.cut_links.contains(&normalized_link(machine, *other)));
+        all.retain(|other| self.cut_links.contains(&(machine, *other)));
         all
     }
 
     /// Returns the groups, largest first, or no groups if one grouping can't describe the cut
     /// links.
     pub fn groups_by_size(&self) -> PartitionGroups {
-        let groupings = self.cut_links_as_groupings();
-        let [groups] = &groupings[..] else {
+        let ([groups], []) = (&self.two_way_cuts()[..], &self.one_way_cuts()[..]) else {
             return Vec::new();
         };
         let mut groups = groups.clone();
@@ -100,12 +100,30 @@ impl Partition {
         groups
     }
 
-    /// Returns groupings that together cut exactly these links.
+    /// Returns the links that are cut in one direction only, as pairs of senders and receivers.
+    pub fn one_way_cuts(&self) -> Vec<[BTreeSet<Machine>; 2]> {
+        let mut senders_by_receivers: BTreeMap<_, BTreeSet<Machine>> = BTreeMap::new();
+        for sender in self.machines_with_cut_links() {
+            let mut receivers = self.unreachable_from(sender);
+            receivers.retain(|&receiver| !self.cut_links.contains(&(receiver, sender)));
+            if !receivers.is_empty() {
+                let senders = senders_by_receivers.entry(receivers).or_default();
+                senders.insert(sender);
+            }
+        }
+        let cuts = senders_by_receivers.into_iter();
+        cuts.map(|(receivers, senders)| [senders, receivers])
+            .collect()
+    }
+
+    /// Returns groupings that together cover the links that are cut in both directions.
     ///
     /// Usually there is one. Links that were cut one at a time may need several, chosen greedily.
-    pub fn cut_links_as_groupings(&self) -> Vec<PartitionGroups> {
+    pub fn two_way_cuts(&self) -> Vec<PartitionGroups> {
+        let mut links = self.cut_links.clone();
+        links.retain(|&(from, to)| self.cut_links.contains(&(to, from)));
         let mut groupings = Vec::new();
-        let mut rest = Some(self.clone());
+        let mut rest = Self::from_links(links);
         while let Some(remaining) = rest {
             let groups = remaining.groups_approximating_cut_links();
             rest = Self::new(groups.clone()).and_then(|cut| remaining.difference(&cut));
@@ -144,29 +162,31 @@ impl Partition {
     }
 }
 
-fn normalized_link(a: Machine, b: Machine) -> (Machine, Machine) {
-    (a.min(b), a.max(b))
+fn links_between(
+    senders: &BTreeSet<Machine>,
+    receivers: &BTreeSet<Machine>,
+) -> impl Iterator<Item = (Machine, Machine)> {
+    let from = |&sender| receivers.iter().map(move |&receiver| (sender, receiver));
+    senders.iter().flat_map(from)
 }
 
 impl fmt::Display for Partition {
-    /// Formats the groupings as in the action language, separated by commas: `A0 L0 | A1 A2`.
+    /// Formats the cuts as in the action language, separated by commas: `A0 L0 | A1 A2, A1 > L1`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let groupings: Vec<String> = self
-            .cut_links_as_groupings()
-            .iter()
-            .map(format_groups)
-            .collect();
-        f.write_str(&groupings.join(", "))
+        let (two_way, one_way) = (self.two_way_cuts(), self.one_way_cuts());
+        let two_way = two_way.iter().map(|groups| format_groups(groups, " | "));
+        let one_way = one_way.iter().map(|groups| format_groups(groups, " > "));
+        f.write_str(&comma_separated(two_way.chain(one_way)))
     }
 }
 
-fn format_groups(groups: &PartitionGroups) -> String {
+fn format_groups(groups: &[BTreeSet<Machine>], separator: &str) -> String {
     let names = |group: &BTreeSet<Machine>| {
         let names: Vec<String> = group.iter().map(ToString::to_string).collect();
         names.join(" ")
     };
     let groups: Vec<String> = groups.iter().map(names).collect();
-    groups.join(" | ")
+    groups.join(separator)
 }
 
 #[cfg(test)]
@@ -186,7 +206,7 @@ mod tests {
     #[test]
     fn links_can_be_cut_and_restored_individually() {
         let both = cut("L0 | A0").union(&cut("L1 | A2"));
-        assert_eq!(both.cut_links_as_groupings().len(), 2);
+        assert_eq!(both.two_way_cuts().len(), 2);
         let other = both.difference(&cut("L0 | A0")).unwrap();
         assert_eq!(other, cut("L1 | A2"));
         assert_eq!(other.difference(&cut("A2 | L1")), None);
@@ -195,15 +215,12 @@ mod tests {
     #[test]
     fn cut_links_that_form_groups_are_shown_as_one_partition() {
         assert_eq!(
-            cut("L0 | A0")
-                .union(&cut("L0 | A1"))
-                .cut_links_as_groupings()
-                .len(),
+            cut("L0 | A0").union(&cut("L0 | A1")).two_way_cuts().len(),
             1
         );
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
         let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));
-        assert_eq!(island.cut_links_as_groupings().len(), 2);
+        assert_eq!(island.two_way_cuts().len(), 2);
         assert!(!island.connects(process("A2"), process("L1")));
         assert!(island.connects(process("A1"), process("L1")));
     }

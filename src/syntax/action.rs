@@ -36,11 +36,14 @@ pub fn format_action(action: &Action, world: &World) -> String {
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
         }
-        Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
+        Action::Crash(machine)
+        | Action::Restart(machine)
+        | Action::Wipe(machine)
+        | Action::Slow(machine) => {
             format!("{verb} {machine}")
         }
         Action::Partition(partition) => format!("{verb} {partition}"),
-        Action::Heal => verb.to_string(),
+        Action::Heal | Action::Wait => verb.to_string(),
         Action::Resend(process) => format!("{verb} {process}"),
         Action::SetOption(change) => format!("{verb} {change}"),
     }
@@ -94,7 +97,9 @@ fn parse_arguments(
         ActionKind::Wipe => Action::Wipe(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Resend => Action::Resend(lexer.expect_id("a process, such as `L0`")?),
         ActionKind::Partition => Action::Partition(parse_partition(lexer, world)?),
+        ActionKind::Slow => Action::Slow(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Heal => Action::Heal,
+        ActionKind::Wait => Action::Wait,
         ActionKind::Rule => Action::SetOption(parse_option_change(lexer)?),
     })
 }
@@ -224,8 +229,14 @@ fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, Action
     Ok(acceptors)
 }
 
-/// Parses the name of a server or a process. `world` only selects the example in the error.
+/// Parses the name of a server or a process, or `leader` for the machine of the current leader.
 fn parse_server_or_process(token: Token<'_>, world: &World) -> Result<Machine, ActionError> {
+    if token.text.eq_ignore_ascii_case("leader") {
+        let message = "no leader is active or in phase 1 at this point; name one, such as `L0`";
+        let leader = world.current_leader();
+        let leader = leader.ok_or_else(|| ActionError::new(token.column, message))?;
+        return Ok(Machine::hosting(leader.id.into(), world.cluster()));
+    }
     if let Some(server) = token.parse_id_ignoring_case() {
         return Ok(Machine::Server(server));
     }
@@ -238,7 +249,7 @@ fn parse_server_or_process(token: Token<'_>, world: &World) -> Result<Machine, A
     }
 }
 
-/// Parses one or more comma-separated groupings, such as `L0 | A0, L1 | A2`.
+/// Parses one or more comma-separated cuts, such as `L0 | A0, L1 > A2`.
 fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
     let mut partition = parse_partition_groups(lexer, world)?;
     while lexer.eat(",") {
@@ -247,11 +258,19 @@ fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, Ac
     Ok(partition)
 }
 
-/// Parses groups separated by `|`. A single group is cut off from the rest of the cluster.
+/// Parses groups separated by `|`, or senders and receivers separated by `>`. A single group is cut
+/// off from the rest of the cluster.
 fn parse_partition_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
     let column = lexer.peek().column;
     let mut seen = BTreeSet::new();
-    let mut groups = vec![parse_partition_group(lexer, world, &mut seen)?];
+    let first = parse_partition_group(lexer, world, &mut seen)?;
+    if lexer.eat(">") {
+        let receivers = parse_partition_group(lexer, world, &mut seen)?;
+        let message = "a one-way cut needs senders and receivers, as in `partition A0 A1 > L0`";
+        return Partition::one_way(&first, &receivers)
+            .ok_or_else(|| ActionError::new(column, message));
+    }
+    let mut groups = vec![first];
     while lexer.eat("|") {
         groups.push(parse_partition_group(lexer, world, &mut seen)?);
     }
@@ -278,7 +297,7 @@ fn parse_partition_group(
 ) -> Result<BTreeSet<Machine>, ActionError> {
     let mut group = BTreeSet::new();
     loop {
-        let token = lexer.take_while(|char| !char.is_whitespace() && !"|,".contains(char));
+        let token = lexer.take_while(|char| !char.is_whitespace() && !"|>,".contains(char));
         if token.text.is_empty() {
             return Ok(group);
         }

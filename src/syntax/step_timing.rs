@@ -30,7 +30,7 @@ pub enum StepTimingError {
     /// A word after `with` is not a known setting with a valid value.
     #[error(
         "{0} is not a timing setting; expected one like seed=1, delay=100, jitter=20, loss=5, \
-         ping=500, timeout=1000, back-off=aimd or slow=A2"
+         ping=500, timeout=1000 or back-off=aimd"
     )]
     InvalidSetting(String),
 }
@@ -82,7 +82,6 @@ fn apply_setting(settings: &mut TimingSettings, word: &str) -> Option<()> {
         "ping" => settings.ping_interval = parse_millis(value)?,
         "timeout" => settings.timeout = parse_millis(value)?,
         "back-off" => settings.back_off = value.parse().ok()?,
-        "slow" => _ = settings.slow.insert(value.parse().ok()?),
         _ => return None,
     }
     Some(())
@@ -108,9 +107,6 @@ impl fmt::Display for StepTiming {
                 settings.timeout.as_millis(),
                 settings.back_off,
             )?;
-            for machine in &settings.slow {
-                write!(f, " slow={machine}")?;
-            }
         }
         f.write_str(":")
     }

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use imbl::OrdMap;
 
 use crate::protocol::{Ballot, PValue};
-use crate::sim::{Action, Machine, Step};
+use crate::sim::{ActionClass, Machine, Step};
 
 /// A notable event and the step in which it happened.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -25,8 +25,8 @@ pub enum MarkKind {
     Chosen(PValue),
     /// A machine crashed, or was restarted while it was up.
     Crash(Machine),
-    /// The network was partitioned.
-    Partition,
+    /// Links were cut or slowed down.
+    NetworkFault,
     /// An invariant became violated.
     Violation,
 }
@@ -37,7 +37,7 @@ impl MarkKind {
         match self {
             Self::Chosen(_) => 0,
             Self::Election(_) => 1,
-            Self::Crash(_) | Self::Partition => 2,
+            Self::Crash(_) | Self::NetworkFault => 2,
             Self::Violation => 3,
         }
     }
@@ -69,14 +69,20 @@ impl Marks {
 }
 
 fn marks_of(step: &Step) -> impl Iterator<Item = MarkKind> {
-    let fault = match step.action {
-        Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine)
-            if step.before.world.is_machine_up(machine) =>
-        {
-            Some(MarkKind::Crash(machine))
+    let fault = match step.action.class() {
+        ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
+            let was_up = step.before.world.is_machine_up(machine);
+            was_up.then_some(MarkKind::Crash(machine))
         }
-        Action::Partition(_) => Some(MarkKind::Partition),
-        _ => None,
+        ActionClass::NetworkFault => Some(MarkKind::NetworkFault),
+        ActionClass::Initiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_)
+        | ActionClass::Delivery(_)
+        | ActionClass::Loss(_)
+        | ActionClass::Duplication(_)
+        | ActionClass::NetworkRepair
+        | ActionClass::Bookkeeping => None,
     };
     let monitor = &step.after.monitor;
     let election = step.started_election_ballot().map(MarkKind::Election);

@@ -17,7 +17,7 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// Returns the next step of the default schedule, regardless of any recorded steps ahead.
 ///
 /// The newest live message is delivered first, so that a quorum replies before the remaining
-/// acceptors hear anything. Messages from crashed senders come last. When no live message is
+/// acceptors hear anything. Messages of slow or crashed nodes come last. When no live message is
 /// deliverable, the schedule elects a leader, retransmits what was lost, or submits the next
 /// command. A failed leader is replaced only after a ping and a timeout.
 ///
@@ -30,25 +30,27 @@ pub fn suggested_action(run: &RunTree, workload: CommandSubmissionMode) -> Optio
     }
 }
 
-/// Returns the first live message of the latest step that sent one, preferring senders that
-/// are up.
+/// Returns the first live message of the latest step that sent one, preferring those whose
+/// sender is up and whose link is not slow.
 fn newest_live_message(run: &RunTree) -> Option<&Envelope> {
     let world = run.world();
     let is_live = |message: &InFlightMessage<'_>| {
         !world.is_held(message.envelope)
             && world.relevance_of(message.envelope) == MessageRelevance::Live
     };
-    let newest_from = |is_up: bool| {
-        run.messages_in_flight()
-            .rfind(|message| world.is_up(message.envelope.from) == is_up && is_live(message))
+    let is_prompt = |&Envelope { from, to, .. }: &Envelope| {
+        world.is_up(from) && !world.is_slow(from) && !world.is_slow(to)
     };
-    let step = newest_from(true)
-        .or_else(|| newest_from(false))?
-        .sent_at_step;
-    let first = run
-        .messages_in_flight()
-        .find(|message| message.sent_at_step == step && is_live(message))?;
-    Some(first.envelope)
+    [true, false].into_iter().find_map(|wants_prompt| {
+        let is_wanted = |message: &InFlightMessage<'_>| {
+            is_prompt(message.envelope) == wants_prompt && is_live(message)
+        };
+        let step = run.messages_in_flight().rfind(is_wanted)?.sent_at_step;
+        let first = run
+            .messages_in_flight()
+            .find(|message| message.sent_at_step == step && is_wanted(message))?;
+        Some(first.envelope)
+    })
 }
 
 /// Returns the leader that sent the latest ping, if only pings have been handled since.

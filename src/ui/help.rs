@@ -20,9 +20,8 @@ const KEY_COLUMNS: [&[KeyGroup]; 3] = [
         KeyGroup::Leaders,
         KeyGroup::Messages,
         KeyGroup::Network,
-        KeyGroup::Protocol,
     ],
-    &[KeyGroup::View, KeyGroup::General],
+    &[KeyGroup::Protocol, KeyGroup::View, KeyGroup::General],
 ];
 /// Minimum width for the three-column key list.
 pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;

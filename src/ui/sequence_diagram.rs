@@ -8,7 +8,7 @@ use ratatui::text::{Line, Span};
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, LabelLength, message_in_notation, summarize_step};
 use crate::protocol::ProcessId;
-use crate::sim::{Action, Envelope, Step, World};
+use crate::sim::{Action, ActionClass, Envelope, Step, World};
 use crate::timeline::RunTree;
 
 use super::highlight::highlight_notation;
@@ -147,13 +147,23 @@ impl<'a> SequenceDiagram<'a> {
     }
 
     fn draw_step(&self, step: &Step, cells: &mut StyledSymbolRow) {
-        let mark = match &step.action {
-            Action::Deliver(envelope) => {
+        let mark = match step.action.class() {
+            ActionClass::Delivery(envelope) => {
                 return self.draw_arrow(envelope, step_sends_rejection(step).then_some("!"), cells);
             }
-            Action::Drop(envelope) => return self.draw_arrow(envelope, Some("⊘"), cells),
-            Action::Crash(_) | Action::Wipe(_) => ("✗", FAULT),
-            _ => ("●", PLAIN),
+            ActionClass::Loss(envelope) => return self.draw_arrow(envelope, Some("⊘"), cells),
+            ActionClass::Crash(_) => ("✗", FAULT),
+            ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => {
+                ("✗", FAULT)
+            }
+            ActionClass::Restart(_)
+            | ActionClass::Initiative(_)
+            | ActionClass::Retransmission(_)
+            | ActionClass::Ping(_)
+            | ActionClass::Duplication(_) => ("●", PLAIN),
+            ActionClass::NetworkFault | ActionClass::NetworkRepair | ActionClass::Bookkeeping => {
+                return;
+            }
         };
         for column in step
             .action

@@ -68,7 +68,7 @@ impl TimelineBar<'_> {
         Some(match mark {
             MarkKind::Violation => Span::styled("!", FAULT.patch(BOLD)),
             MarkKind::Crash(_) => Span::styled("✗", FAULT),
-            MarkKind::Partition => Span::styled("║", FAULT),
+            MarkKind::NetworkFault => Span::styled("║", FAULT),
             MarkKind::Election(ballot) => {
                 Span::styled(ballot.to_string(), theme::leader_style(ballot.leader))
             }

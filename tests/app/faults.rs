@@ -235,3 +235,30 @@ fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
         .apply("rule stable +replica.proposals")
         .shows("proposals (disk)");
 }
+
+#[test]
+fn slow_node_is_marked_and_served_last_until_the_network_heals() {
+    let mut session = sandbox();
+    session
+        .press("l A 0")
+        .shows("A0 becomes slow")
+        .shows("SLOW");
+    session.repeat("space", 12);
+    let ballots = session.world().acceptors().iter();
+    let has_promised: Vec<_> = ballots.map(|it| it.state.ballot_num.is_some()).collect();
+    assert_eq!(has_promised, [false, true, true]);
+    session.press("h").does_not_show("SLOW");
+}
+
+#[test]
+fn one_way_cut_holds_requests_but_not_replies() {
+    let mut session = sandbox();
+    session.enter(":", "elect L0").press("X 1");
+    session.shows("Links cut: L0 > A0");
+    let (leader, acceptor) = ("L0".parse().unwrap(), "A0".parse().unwrap());
+    assert!(!session.world().are_connected(leader, acceptor));
+    assert!(session.world().are_connected(acceptor, leader));
+    session.enter(":", "partition A0 A1 > L1, L0 | A2");
+    session.shows("Links cut: L0 | A2, A0 A1 > L1");
+    session.shows("replaces the earlier one");
+}

@@ -22,7 +22,7 @@ const fn weight(kind: ActionKind) -> usize {
         ActionKind::Restart | ActionKind::Resend => 15,
         ActionKind::Crash | ActionKind::Heal | ActionKind::Ping | ActionKind::Timeout => 10,
         ActionKind::Partition | ActionKind::Propose | ActionKind::Rule => 5,
-        ActionKind::Wipe => 2,
+        ActionKind::Wipe | ActionKind::Slow | ActionKind::Wait => 2,
     }
 }
 
@@ -166,7 +166,11 @@ impl Schedule {
             ActionKind::Duplicate => self.random_message(world, can_drop).map(Action::Duplicate),
             ActionKind::Request => self.random_request(world),
             ActionKind::Partition => self.random_partition(world).map(Action::Partition),
-            ActionKind::Heal => world.partition().map(|_| Action::Heal),
+            ActionKind::Heal => world.has_network_fault().then_some(Action::Heal),
+            ActionKind::Wait => Some(Action::Wait),
+            ActionKind::Slow => {
+                self.pick_enabled(world, Machine::all(world.cluster()).map(Action::Slow))
+            }
             ActionKind::Propose => self.random_proposal(world),
             ActionKind::Rule => self.random_option_change(world),
             ActionKind::Wipe => {
@@ -262,7 +266,10 @@ impl Schedule {
                 group.insert(machine);
             }
         }
-        Partition::new(groups)
+        match self.rng.next_below(4) {
+            0 => Partition::one_way(&groups[0], &groups[1]),
+            _ => Partition::new(groups),
+        }
     }
 }
 

@@ -14,18 +14,6 @@ use crate::common::playback::Playback;
 
 const TABLE: &str = include_str!("engine_table.txt");
 
-/// The ids of the events that come from the environment rather than from a handler.
-const ENVIRONMENT_EVENTS: [&str; 8] = [
-    "drop",
-    "duplicate",
-    "crash",
-    "restart",
-    "partition",
-    "heal",
-    "resend",
-    "rule",
-];
-
 /// One case of the table.
 struct Case {
     name: String,
@@ -57,7 +45,7 @@ fn parse_case(block: &str) -> Case {
         .chain(values("when: "))
         .map(|text| text.into())
         .collect();
-    let keys = ["branches: ", "sent: ", "state: "];
+    let keys = ["branches:", "sent: ", "state: "];
     let outcome = block
         .lines()
         .filter(|line| keys.iter().any(|key| line.starts_with(key)));
@@ -83,7 +71,7 @@ fn event_ids(step: &Step) -> Vec<&'static str> {
 
 /// Formats the effects of `step` in the table's notation.
 fn outcome(step: &Step) -> String {
-    let mut text = format!("branches: {}\n", event_ids(step).join(" "));
+    let mut text = [vec!["branches:"], event_ids(step)].concat().join(" ") + "\n";
     for envelope in step.sent_messages() {
         let message = format_message(envelope, &step.after.world);
         writeln!(text, "sent: {}>{} {message}", envelope.from, envelope.to).unwrap();
@@ -177,12 +165,7 @@ fn table_covers_every_branch() {
         .map(str::to_owned)
         .collect();
     let branches = HandlerBranch::stable_names().into_iter().map(str::to_owned);
-    assert_eq!(
-        covered,
-        branches
-            .chain(ENVIRONMENT_EVENTS.map(|event| format!("world.{event}")))
-            .collect()
-    );
+    assert_eq!(covered, branches.collect());
 }
 
 #[test]

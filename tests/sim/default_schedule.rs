@@ -123,7 +123,7 @@ fn no_action_is_suggested_without_a_quorum() {
 /// Returns `true` if some client reaches a majority through a replica and a leader.
 fn is_available(world: &World) -> bool {
     let cluster = world.cluster();
-    let linked = |a: ProcessId, b| world.is_up(a) && world.is_up(b) && world.are_connected(a, b);
+    let linked = |a: ProcessId, b: ProcessId| world.can_reach(a, b);
     let mut leaders = cluster.leaders().filter(|&id| reaches_majority(world, id));
     leaders.any(|leader| {
         let mut replicas = cluster

@@ -76,11 +76,15 @@ fn latency_is_six_message_delays_through_the_fastest_quorum() {
         (3, 2..3, 600, 50),
         (3, 1..3, 2_400, 11),
     ] {
-        let settings = TimingSettings {
-            slow: slow.map(|id| AcceptorId(id).into()).collect(),
-            ..no_jitter()
-        };
-        let metrics = measure(&setup(acceptors, 2), settings, ms(30_000));
+        let state = State::new(&setup(acceptors, 2)).unwrap();
+        let mut simulation = Simulation::new(state, no_jitter()).unwrap();
+        for id in slow {
+            simulation
+                .apply_at(ms(0), &Action::Slow(AcceptorId(id).into()))
+                .unwrap();
+        }
+        simulation.run_until(ms(30_000)).unwrap();
+        let metrics = simulation.clock().metrics();
         assert_eq!(metrics.median_latency(), Some(ms(latency)));
         assert_eq!(metrics.longest_response_gap(ms(30_000)), ms(latency));
         assert_eq!(
@@ -280,10 +284,7 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
     run.set_timing(Some(TimingSettings::default())).unwrap();
     advance(&mut run, ms(900));
     let fork = run.current_node_id();
-    let slow = TimingSettings {
-        slow: BTreeSet::from([AcceptorId(2).into()]),
-        ..policy(BackOff::AtOnce, ms(300))
-    };
+    let slow = policy(BackOff::AtOnce, ms(300));
     for settings in [Some(slow), None, Some(TimingSettings::default())] {
         run.jump(fork);
         run.set_timing(settings).unwrap();

@@ -33,7 +33,7 @@ fn new_action_in_an_earlier_state_keeps_the_old_branch() {
 fn disabled_action_leaves_the_tree_unchanged() {
     let mut run = run_after("");
     let before = run.world().clone();
-    assert_eq!(run.apply(Action::Heal), Err(NotEnabled::NotPartitioned));
+    assert_eq!(run.apply(Action::Heal), Err(NotEnabled::NothingToHeal));
     assert_eq!((run.world(), run.branch_length()), (&before, 0));
 }
 

@@ -75,7 +75,7 @@ pub(in crate::app) fn check_intent_available(
         Intent::OnMessage(_) if model.messages_in_flight().next().is_none() => {
             Err(InputError::NoMessageInFlight)
         }
-        Intent::Heal if world.partition().is_none() => Err(InputError::NoLinkIsCut),
+        Intent::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
         Intent::Submit if world.cluster().clients == 0 => Err(InputError::NoClient),
         Intent::ReplayWithoutBug if model.view.conceals_bug(world.context()) => {
             Err(InputError::BugIsConcealed)
@@ -96,6 +96,9 @@ const fn fault_explanation(intent: Intent) -> &'static str {
         Intent::OnNode(NodeOperation::WipeDisk) => {
             "The acceptor restarts with an empty disk. Paxos does not tolerate this."
         }
+        Intent::OnNode(NodeOperation::Slow) => {
+            "The node's messages arrive last. In timed mode they take ten times as long."
+        }
         Intent::OnNode(NodeOperation::Resend) => "The node sends its unanswered requests again.",
         Intent::OnNode(NodeOperation::Preempt) => {
             "A rival gets a higher ballot adopted. Space delivers each message."
@@ -108,10 +111,13 @@ const fn fault_explanation(intent: Intent) -> &'static str {
         Intent::OnMessage(MessageOperation::CutLink) => {
             "Cuts the link that a message travels on, or restores it."
         }
+        Intent::OnMessage(MessageOperation::CutOneWay) => {
+            "Cuts a link only in the direction of a message, or restores that direction."
+        }
         Intent::Partition => {
             "Separates some nodes from the rest. Messages between the two sides are held."
         }
-        Intent::Heal => "Removes all partitions and restores all links.",
+        Intent::Heal => "Restores all links, and makes slow nodes fast again.",
         Intent::Submit => "A client sends a command to every replica.",
         Intent::BugMenu => "Turns off one rule of Paxos, so that you can see what it is for.",
         Intent::ReplayWithoutBug => "Replays the first faulty step without the bug.",

@@ -12,7 +12,7 @@ use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
 use crate::protocol::{Cluster, ProtocolOptions, StableField};
 use crate::sim::format::format_count;
-use crate::sim::{BackOff, Machine, OptionChange, ProtocolOption, TimingSettings};
+use crate::sim::{BackOff, OptionChange, ProtocolOption, TimingSettings};
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
@@ -55,7 +55,6 @@ impl OptionsMenuValues {
     fn clamp_dependent_options(&mut self) {
         let timing = &mut self.timing;
         timing.jitter = timing.jitter.min(timing.delay);
-        timing.slow.retain(|node| node.exists_in(self.cluster));
         self.requests_reconfiguration &= self.cluster.standby > 0;
     }
 }
@@ -269,7 +268,6 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
 }
 
 fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
-    let slow_node = timing.slow.first();
     vec![
         OptionRow::new(
             "Delay",
@@ -290,18 +288,6 @@ fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             |draft, direction| {
                 let loss = &mut draft.timing.loss_percent;
                 *loss = loss.saturating_add_signed(5 * direction.sign()).min(50);
-            },
-        ),
-        OptionRow::new(
-            "Slow node",
-            slow_node.map_or_else(|| "none".to_owned(), ToString::to_string),
-            "Messages to and from this node take ten times as long.",
-            |draft, direction| {
-                let nodes = Machine::all(draft.cluster).map(Some);
-                let choices: Vec<_> = iter::once(None).chain(nodes).collect();
-                let current = draft.timing.slow.first().copied();
-                let slow = wrapping_neighbor(&choices, current, direction);
-                draft.timing.slow = slow.into_iter().collect();
             },
         ),
     ]

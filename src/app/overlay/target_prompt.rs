@@ -283,6 +283,9 @@ impl TargetPrompt {
             PendingOperation::Node(NodeOperation::WipeDisk, _) => {
                 "Wipe which acceptor's disk? Type its name."
             }
+            PendingOperation::Node(NodeOperation::Slow, _) => {
+                "Slow down which node? Type its name, such as A2."
+            }
             PendingOperation::Node(NodeOperation::Resend, _) => {
                 "Which node resends? Type its name."
             }
@@ -301,9 +304,10 @@ impl TargetPrompt {
             PendingOperation::Message(MessageOperation::Duplicate, _) => {
                 "Duplicate which message? Type its digit."
             }
-            PendingOperation::Message(MessageOperation::CutLink, _) => {
-                "Cut or restore which message's link? Type its digit."
-            }
+            PendingOperation::Message(
+                MessageOperation::CutLink | MessageOperation::CutOneWay,
+                _,
+            ) => "Cut or restore which message's link? Type its digit.",
             PendingOperation::Side(_) => {
                 "Type the nodes on one side, such as L0 A0, then press Enter."
             }

@@ -269,7 +269,7 @@ impl InteractiveRun {
                 format!("Slot {}: {command} is chosen", vote.slot)
             }
             MarkKind::Crash(machine) => format!("{machine} crashes"),
-            MarkKind::Partition => "Partition".to_owned(),
+            MarkKind::NetworkFault => "Network fault".to_owned(),
             MarkKind::Violation => "Invariant violation".to_owned(),
         }
     }

@@ -13,6 +13,8 @@ use super::RunViewModel;
 pub enum NodeBadge {
     /// The node is down.
     Crashed,
+    /// The node's messages are slow.
+    Slow,
     /// The leader believes that its ballot is adopted.
     Active,
     /// The leader's scout is waiting for promises.
@@ -127,6 +129,9 @@ impl RunViewModel<'_> {
     pub fn status_badge(&self, process: ProcessId) -> Option<NodeBadge> {
         if !self.world().is_up(process) {
             return Some(NodeBadge::Crashed);
+        }
+        if self.world().is_slow(process) {
+            return Some(NodeBadge::Slow);
         }
         match process {
             ProcessId::Leader(id) => {

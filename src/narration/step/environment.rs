@@ -61,6 +61,11 @@ pub(super) fn describe_partition(
         }
         _ => first_fitting_summary([listing, unspecific]),
     };
+    let earlier = step.before.world.partition();
+    if earlier.is_some_and(|earlier| !partition.cuts_all_links_of(earlier)) {
+        let text = format!("This partition replaces the earlier one: {partition}.");
+        return StepDescription { text, summary };
+    }
     describe_with_action_label(phrases, step, summary)
 }
 

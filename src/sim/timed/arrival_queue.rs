@@ -6,7 +6,7 @@ use std::time::Duration;
 use imbl::OrdMap;
 
 use crate::sim::rng::Rng;
-use crate::sim::{Action, Envelope, Machine, World};
+use crate::sim::{Action, Envelope, World};
 
 use super::settings::TimingSettings;
 
@@ -53,7 +53,7 @@ impl ArrivalQueue {
             (Duration::ZERO, false)
         } else {
             let is_lost = self.rng.next_below(100) < usize::from(settings.loss_percent);
-            (self.sample_delay(envelope, settings), is_lost)
+            (self.sample_delay(envelope, settings, world), is_lost)
         };
         let envelope = envelope.clone();
         let arrival = Arc::new(Arrival { envelope, is_lost });
@@ -61,12 +61,16 @@ impl ArrivalQueue {
         self.sent += 1;
     }
 
-    fn sample_delay(&mut self, envelope: &Envelope, settings: &TimingSettings) -> Duration {
+    fn sample_delay(
+        &mut self,
+        envelope: &Envelope,
+        settings: &TimingSettings,
+        world: &World,
+    ) -> Duration {
         let spread = 2 * settings.jitter.as_millis() as usize;
         let extra = Duration::from_millis(self.rng.next_below(spread + 1) as u64);
         let delay = (settings.delay.saturating_sub(settings.jitter) + extra).max(MIN_DELAY);
-        let is_endpoint = |node: &Machine| node.hosts(envelope.from) || node.hosts(envelope.to);
-        if settings.slow.iter().any(is_endpoint) {
+        if world.is_slow(envelope.from) || world.is_slow(envelope.to) {
             return delay * TimingSettings::SLOWDOWN;
         }
         delay

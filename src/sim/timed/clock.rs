@@ -8,7 +8,7 @@ use imbl::OrdSet;
 use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::schedule::recovery_timers::is_before_first_election;
 use crate::sim::schedule::workload::{clients_in_turn_order, next_op};
-use crate::sim::{Action, Envelope, Event, Machine, World};
+use crate::sim::{Action, ActionClass, Envelope, Event, Machine, World};
 
 use super::arrival_queue::ArrivalQueue;
 use super::failure_detector::{FailureDetector, FailureDetectors};
@@ -183,18 +183,20 @@ impl Clock {
     }
 
     fn observe_action(&mut self, action: &Action, world: &World) {
-        match action {
-            Action::Deliver(envelope) | Action::Drop(envelope) => self.arrivals.remove(envelope),
-            Action::Duplicate(envelope) => self.schedule_arrival(envelope, world),
-            Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => {
-                self.reset_machine_timers(*machine, world);
+        match action.class() {
+            ActionClass::Delivery(envelope) | ActionClass::Loss(envelope) => {
+                self.arrivals.remove(envelope)
             }
-            Action::Ping(leader) => self.detectors.observe_ping_sent(*leader, self.now),
-            Action::Resend(process) => self.retransmissions.cancel(*process),
-            Action::Request(client, _) | Action::RetryRequest(client, _) => {
-                self.retransmissions.cancel((*client).into());
+            ActionClass::Duplication(envelope) => self.schedule_arrival(envelope, world),
+            ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
+                self.reset_machine_timers(machine, world);
             }
-            _ => {}
+            ActionClass::Ping(leader) => self.detectors.observe_ping_sent(leader, self.now),
+            ActionClass::Retransmission(process) => self.retransmissions.cancel(process),
+            ActionClass::Initiative(_)
+            | ActionClass::NetworkFault
+            | ActionClass::NetworkRepair
+            | ActionClass::Bookkeeping => {}
         }
     }
 

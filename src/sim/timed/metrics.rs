@@ -5,7 +5,7 @@ use std::time::Duration;
 use imbl::OrdMap;
 
 use crate::protocol::{Ballot, ClientBranch, CommandId, HandlerBranch, LeaderBranch, Message};
-use crate::sim::{Action, Envelope, Event, Machine, World};
+use crate::sim::{Action, ActionClass, Envelope, Event, Machine, World};
 
 /// The shortest interval over which throughput is averaged.
 const SMOOTHING: Duration = Duration::from_millis(500);
@@ -160,14 +160,18 @@ impl Metrics {
         events: &[Event],
         world: &World,
     ) {
-        match *action {
-            Action::Crash(machine) => self.record_mark(now, TimeAxisMark::Crash(machine)),
-            Action::Restart(machine) | Action::Wipe(machine) => {
-                self.record_mark(now, TimeAxisMark::Restart(machine));
-            }
-            Action::Partition(_) => self.record_mark(now, TimeAxisMark::Partition),
-            Action::Heal => self.record_mark(now, TimeAxisMark::Heal),
-            _ => {}
+        match action.class() {
+            ActionClass::Crash(machine) => self.record_mark(now, TimeAxisMark::Crash(machine)),
+            ActionClass::Restart(machine) => self.record_mark(now, TimeAxisMark::Restart(machine)),
+            ActionClass::NetworkFault => self.record_mark(now, TimeAxisMark::Partition),
+            ActionClass::NetworkRepair => self.record_mark(now, TimeAxisMark::Heal),
+            ActionClass::Initiative(_)
+            | ActionClass::Retransmission(_)
+            | ActionClass::Ping(_)
+            | ActionClass::Delivery(_)
+            | ActionClass::Loss(_)
+            | ActionClass::Duplication(_)
+            | ActionClass::Bookkeeping => {}
         }
         for event in events {
             match event {

@@ -1,10 +1,7 @@
 //! The parameters of timed mode.
 
-use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::time::Duration;
-
-use crate::sim::Machine;
 
 /// The longest delay, ping interval or base timeout, in milliseconds.
 const MAX_MILLIS: u128 = 60_000;
@@ -63,8 +60,6 @@ pub struct TimingSettings {
     pub timeout: Duration,
     /// The back-off policy for preempted leaders.
     pub back_off: BackOff,
-    /// The nodes whose messages, in both directions, take [`Self::SLOWDOWN`] times as long.
-    pub slow: BTreeSet<Machine>,
 }
 
 impl Default for TimingSettings {
@@ -77,7 +72,6 @@ impl Default for TimingSettings {
             ping_interval: Duration::from_millis(500),
             timeout: Duration::from_secs(1),
             back_off: BackOff::default(),
-            slow: BTreeSet::new(),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::protocol::{ClientId, Command, CommandId, LeaderId, Op, ProcessId};
 use crate::sim::process::ProcessInput;
 use crate::sim::setup::check_options;
-use crate::sim::{Action, Envelope, EnvironmentEvent, Event, Machine, OptionChange, Partition};
+use crate::sim::{Action, Envelope, Event, Machine, OptionChange, Partition};
 
 use super::{NotEnabled, World};
 
@@ -34,11 +34,13 @@ impl World {
             Action::Restart(machine) => self.restart(*machine),
             Action::Wipe(machine) => self.wipe_disk_and_restart(*machine),
             Action::Partition(partition) => self.set_partition(partition),
+            Action::Slow(machine) => self.slow_down(*machine),
             Action::Heal => self.heal(),
             Action::Resend(process) => self.resend(*process),
             Action::Ping(leader) => self.ping_monitored_leaders(*leader),
             Action::Timeout(leader) => self.start_election_on_timeout(*leader),
             Action::SetOption(change) => self.set_option(*change),
+            Action::Wait => Ok(Vec::new()),
         }
     }
 
@@ -142,13 +144,13 @@ impl World {
     fn drop_message(&mut self, envelope: &Envelope) -> ApplyResult {
         self.check_droppable(envelope)?;
         self.network.remove_one(envelope);
-        Ok(vec![Event::Environment(EnvironmentEvent::Drop)])
+        Ok(Vec::new())
     }
 
     fn duplicate(&mut self, envelope: &Envelope) -> ApplyResult {
         self.check_droppable(envelope)?;
         self.network.add(envelope.clone());
-        Ok(vec![Event::Environment(EnvironmentEvent::Duplicate)])
+        Ok(Vec::new())
     }
 
     /// Checks that `envelope` can be dropped or duplicated now.
@@ -212,14 +214,24 @@ impl World {
             self.require_whole_machine(machine)?;
         }
         self.partition = Some(partition.clone());
-        Ok(vec![Event::Environment(EnvironmentEvent::Partition)])
+        Ok(Vec::new())
+    }
+
+    fn slow_down(&mut self, machine: Machine) -> ApplyResult {
+        self.require_whole_machine(machine)?;
+        if !self.slow.insert(machine) {
+            return Err(NotEnabled::AlreadySlow(machine));
+        }
+        Ok(Vec::new())
     }
 
     fn heal(&mut self) -> ApplyResult {
-        if self.partition.take().is_none() {
-            return Err(NotEnabled::NotPartitioned);
+        if !self.has_network_fault() {
+            return Err(NotEnabled::NothingToHeal);
         }
-        Ok(vec![Event::Environment(EnvironmentEvent::Heal)])
+        self.partition = None;
+        self.slow.clear();
+        Ok(Vec::new())
     }
 
     fn resend(&mut self, process: ProcessId) -> ApplyResult {
@@ -240,7 +252,7 @@ impl World {
             return Err(NotEnabled::WindowIsFixed);
         }
         Arc::make_mut(&mut self.context).options = options;
-        Ok(vec![Event::Environment(EnvironmentEvent::OptionChanged)])
+        Ok(Vec::new())
     }
 
     /// Lets `process` handle `input`, and puts the messages that it sends in flight.

@@ -7,10 +7,21 @@ use crate::protocol::{
 use super::World;
 
 impl World {
-    /// Returns `true` if both processes are up and the link between them is not cut.
+    /// Returns the leader with the highest ballot among those that are active or campaigning.
+    pub fn current_leader(&self) -> Option<&Leader> {
+        let leaders = self.leaders().iter().map(|node| node.state.as_ref());
+        leaders
+            .filter(|leader| leader.is_active_or_campaigning())
+            .max_by_key(|leader| leader.ballot_num)
+    }
+
+    /// Returns `true` if both processes are up and the link between them works in both directions.
     pub fn can_reach(&self, from: impl Into<ProcessId>, to: impl Into<ProcessId>) -> bool {
         let (from, to) = (from.into(), to.into());
-        self.is_up(from) && self.is_up(to) && self.are_connected(from, to)
+        self.is_up(from)
+            && self.is_up(to)
+            && self.are_connected(from, to)
+            && self.are_connected(to, from)
     }
 
     /// Returns the acceptors that `leader` can reach, in order of their ids.

@@ -18,7 +18,7 @@ impl World {
     ///
     /// Actions whose arguments are open-ended are left out: partitions, option changes, picked
     /// ballots and proposals, and all requests but the workload's next one. So are wipes, which
-    /// Paxos does not tolerate.
+    /// Paxos does not tolerate, and the actions that only affect timing.
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         let cluster = self.cluster();
         let in_flight = || self.network.messages_with_copy_counts().map(|(it, _)| it);
@@ -52,10 +52,13 @@ impl World {
                 .filter(|next| self.is_up(next.client.into()))
                 .map(|next| Action::Request(next.client, next.op.clone()))
                 .collect(),
-            ActionKind::Heal => self.partition.iter().map(|_| Action::Heal).collect(),
-            ActionKind::Partition | ActionKind::Rule | ActionKind::Propose | ActionKind::Wipe => {
-                Vec::new()
-            }
+            ActionKind::Heal => Vec::from_iter(self.has_network_fault().then_some(Action::Heal)),
+            ActionKind::Partition
+            | ActionKind::Slow
+            | ActionKind::Rule
+            | ActionKind::Propose
+            | ActionKind::Wipe
+            | ActionKind::Wait => Vec::new(),
         }
     }
 

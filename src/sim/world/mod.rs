@@ -9,6 +9,7 @@ mod message_relevance;
 mod not_enabled;
 mod reconfiguration;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::protocol::{
@@ -41,6 +42,7 @@ pub struct World {
     pub(crate) acceptors: Vec<Process<Acceptor>>,
     pub(crate) network: Network,
     pub(crate) partition: Option<Partition>,
+    slow: BTreeSet<Machine>,
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) requests_issued: usize,
@@ -85,6 +87,7 @@ impl World {
             context: Arc::new(context),
             network: Network::default(),
             partition: None,
+            slow: BTreeSet::new(),
             workload: Arc::new(setup.workload.clone()),
             requests_issued: 0,
         };
@@ -219,6 +222,16 @@ impl World {
         self.partition.as_ref()
     }
 
+    /// Returns `true` if `process` runs on a slow machine.
+    pub fn is_slow(&self, process: ProcessId) -> bool {
+        self.slow.iter().any(|machine| machine.hosts(process))
+    }
+
+    /// Returns `true` if a link is cut or a machine is slow.
+    pub fn has_network_fault(&self) -> bool {
+        self.partition.is_some() || !self.slow.is_empty()
+    }
+
     /// Returns the first request of the workload that has not been submitted.
     pub fn next_workload_request(&self) -> Option<&ClientRequest> {
         self.workload.get(self.requests_issued)
@@ -250,10 +263,10 @@ impl World {
         machine.processes().all(|process| self.is_up(process))
     }
 
-    /// Returns `true` unless a partition separates `a` from `b`.
-    pub fn are_connected(&self, a: ProcessId, b: ProcessId) -> bool {
+    /// Returns `true` unless a partition holds the messages that `from` sends to `to`.
+    pub fn are_connected(&self, from: ProcessId, to: ProcessId) -> bool {
         match &self.partition {
-            Some(partition) => partition.connects(a, b),
+            Some(partition) => partition.connects(from, to),
             None => true,
         }
     }

@@ -12,6 +12,9 @@ pub enum NotEnabled {
     /// The machine to crash is already down.
     #[error("{0} is already down")]
     AlreadyDown(Machine),
+    /// The machine to slow down is already slow.
+    #[error("{0} is already slow")]
+    AlreadySlow(Machine),
     /// The machine to wipe has no acceptor.
     #[error("{0} is not an acceptor")]
     NotAnAcceptor(Machine),
@@ -64,9 +67,9 @@ pub enum NotEnabled {
     /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]
     InvalidSetup(#[from] SetupError),
-    /// There is no partition to heal.
-    #[error("the network is not partitioned")]
-    NotPartitioned,
+    /// No link is cut and no machine is slow.
+    #[error("the network is not partitioned, and no node is slow")]
+    NothingToHeal,
     /// A reconfiguration command names an impossible configuration.
     #[error(transparent)]
     InvalidReconfiguration(#[from] InvalidReconfiguration),

@@ -270,7 +270,7 @@ pub(super) fn process_name_span(model: &RunViewModel<'_>, process: ProcessId) ->
 
 pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
     let style = match badge {
-        NodeBadge::Crashed => FAULT.patch(BOLD),
+        NodeBadge::Crashed | NodeBadge::Slow => FAULT.patch(BOLD),
         NodeBadge::Active | NodeBadge::Scouting => process_name_style(process).patch(BOLD),
         NodeBadge::Standby | NodeBadge::Retired => DIM,
     };
@@ -281,6 +281,7 @@ pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> 
 const fn badge_label(badge: NodeBadge) -> &'static str {
     match badge {
         NodeBadge::Crashed => "✗ CRASHED",
+        NodeBadge::Slow => "SLOW",
         NodeBadge::Active => "ACTIVE",
         NodeBadge::Scouting => "PHASE 1",
         NodeBadge::Standby => "standby",

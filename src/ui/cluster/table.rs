@@ -348,6 +348,7 @@ fn row_process_for_message(model: &RunViewModel<'_>, envelope: &Envelope) -> Pro
 const fn badge_symbol(badge: NodeBadge) -> &'static str {
     match badge {
         NodeBadge::Crashed => "✗",
+        NodeBadge::Slow => "~",
         NodeBadge::Active => "●",
         NodeBadge::Scouting => "?",
         NodeBadge::Standby | NodeBadge::Retired => "-",

@@ -1,7 +1,7 @@
 //! The fault menu, as a list for the side column or as a grid for the bottom lines.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Margin, Rect};
+use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect};
 use ratatui::widgets::Widget;
 
 use crate::app::{ClickTarget, FaultMenu, Intent, KeyAvailability, KeyHint};
@@ -12,7 +12,7 @@ use crate::ui::theme::{DIM, PLAIN, SELECTED};
 
 use super::list::{GroupedList, ListRow};
 
-const GRID_COLUMNS: usize = 5;
+const GRID_COLUMNS: usize = 6;
 
 pub(super) fn fault_menu_list(menu: &FaultMenu) -> GroupedList {
     let rows = menu.rows.iter().map(|(binding, obstacle)| ListRow {
@@ -46,8 +46,16 @@ pub(in crate::ui) fn draw_compact_fault_menu(
         },
         ..KeyHint::new(binding.intent)
     });
-    let columns = Layout::horizontal([Constraint::Max(20); GRID_COLUMNS]).split(area);
-    for (index, hint) in hints.chain([KeyHint::new(Intent::Cancel)]).enumerate() {
+    let hints: Vec<_> = hints.chain([KeyHint::new(Intent::Cancel)]).collect();
+    let widths = (0..GRID_COLUMNS).map(|column| {
+        let cells = hints.iter().skip(column).step_by(GRID_COLUMNS);
+        let widest = cells.map(|hint| single_hint_line(hint).width()).max();
+        Constraint::Length(widest.unwrap_or(0) as u16)
+    });
+    let columns = Layout::horizontal(widths)
+        .flex(Flex::SpaceBetween)
+        .split(area);
+    for (index, hint) in hints.into_iter().enumerate() {
         let cell = nth_row(
             columns[index % GRID_COLUMNS],
             1 + (index / GRID_COLUMNS) as u16,
