@@ -71,7 +71,7 @@ fn jump_to_end(bencher: Bencher<'_, '_>, steps: u32) {
     let mut buf = Buffer::empty(SCREEN);
     let at_start = || {
         let mut run = default_run(steps);
-        run.jump_to_start();
+        run.jump_to_step(0);
         sandbox(run, "")
     };
     bencher.with_inputs(at_start).bench_local_refs(|app| {

@@ -24,7 +24,7 @@ pub use actions::describe_action;
 pub use cluster_remarks::{stale_leader_remark, stuck_cluster_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use notation::{LabelLength, message_in_notation};
-pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, join_with_or, quorum_noun};
+pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, quorum_noun};
 pub use status::process_status_lines;
 pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{SpoilerLevel, ViewOptions};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{PValue, Slot};
-use crate::sim::{History, State};
+use crate::sim::State;
 
 /// The pvalues of one slot, each with the acceptors that have ever accepted it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -45,13 +45,5 @@ impl VoteTable {
         };
         let rows = pvalues.into_iter().rev().map(row_of).collect();
         Self { slot, rows }
-    }
-
-    /// Returns the slots for which a commander was ever started, in ascending order.
-    ///
-    /// This visits every slot, so don't call it for each frame of a long run.
-    pub fn slots_with_commanders(history: &History) -> impl DoubleEndedIterator<Item = Slot> {
-        let slots = history.used_slots();
-        slots.filter(|slot| history.commander_counts_in_slot(*slot).next().is_some())
     }
 }

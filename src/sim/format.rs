@@ -1,4 +1,4 @@
-//! Formats counts, lists, sentences and ballots.
+//! Formats counts, lists and ballots.
 
 use std::fmt;
 
@@ -19,17 +19,6 @@ pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> 
     format!("{text} {unit}")
 }
 
-/// Capitalizes `clause` and appends a period. A leading name such as `srv.3` keeps its case.
-pub fn format_sentence(clause: &str) -> String {
-    let first_word = clause.split(' ').next().unwrap_or_default();
-    let is_name = !first_word.chars().all(char::is_alphabetic);
-    let mut letters = clause.chars();
-    match letters.next() {
-        Some(first) if !is_name => format!("{}{}.", first.to_uppercase(), letters.as_str()),
-        _ => format!("{clause}."),
-    }
-}
-
 /// Joins `items` with commas: `A0, A1, A2`.
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     let items = items.into_iter().map(|item| item.to_string());
@@ -39,20 +28,4 @@ pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> Strin
 /// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
 pub fn format_ballot_num(ballot: Option<Ballot>) -> String {
     BallotNum(ballot).to_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sentence_capitalizes_words_but_not_names() {
-        assert_eq!(
-            [
-                format_sentence("srv.3 knows it"),
-                format_sentence("nobody knows it")
-            ],
-            ["srv.3 knows it.", "Nobody knows it."]
-        );
-    }
 }

@@ -15,12 +15,6 @@ impl Rng {
         Self { state: seed }
     }
 
-    /// Creates a generator seeded with the FNV-1a hash of `text`.
-    pub fn from_text(text: &str) -> Self {
-        let add = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3);
-        Self::new(text.bytes().fold(0xCBF2_9CE4_8422_2325, add))
-    }
-
     /// Returns the next 64 random bits.
     pub fn next_u64(&mut self) -> u64 {
         self.state = self.state.wrapping_add(0x9E37_79B9_7F4A_7C15);

@@ -366,11 +366,6 @@ impl RunTree {
         true
     }
 
-    /// Moves to the initial state.
-    pub fn jump_to_start(&mut self) {
-        self.jump(ROOT);
-    }
-
     /// Moves to the end of the current branch.
     pub fn jump_to_end(&mut self) {
         self.jump(self.branch_end());

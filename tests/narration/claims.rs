@@ -208,6 +208,13 @@ fn names(text: &str, labels: &[String]) -> BTreeSet<String> {
     names
 }
 
+fn receiving_leader_before_and_after(step: &Step) -> Option<[&Leader; 2]> {
+    let ProcessId::Leader(id) = step.action.envelope()?.to else {
+        return None;
+    };
+    Some([&step.before, &step.after].map(|state| &*state.world.leader(id).unwrap().state))
+}
+
 fn actor(action: &Action) -> Option<Machine> {
     match action {
         Action::Deliver(envelope) => Some(envelope.to.into()),
@@ -243,7 +250,7 @@ fn facts(step: &Step) -> BTreeSet<String> {
                 .map(|command| command.to_string()),
         );
     }
-    if let Some([leader, _]) = step.receiving_leader_before_and_after() {
+    if let Some([leader, _]) = receiving_leader_before_and_after(step) {
         for scout in leader.scouts.values() {
             texts.extend(scout.pvalues.iter().map(ToString::to_string));
         }
@@ -320,7 +327,7 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
 
 /// Returns `true` if phase 1 reported something, and the leader now proposes all of it.
 fn proposes_what_was_reported(step: &Step) -> bool {
-    let [_, leader] = step.receiving_leader_before_and_after().unwrap();
+    let [_, leader] = receiving_leader_before_and_after(step).unwrap();
     let mut reported = step
         .handler_branches()
         .filter_map(|branch| match branch {

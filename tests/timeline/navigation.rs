@@ -40,7 +40,7 @@ fn disabled_action_leaves_the_tree_unchanged() {
 #[test]
 fn size_limit_counts_the_steps_of_all_branches() {
     let mut run = run_after("elect L0, elect L1");
-    run.jump_to_start();
+    run.jump_to_step(0);
     let cheap_action = Action::Resend(ClientId(0).into());
     let error = loop {
         if let Err(error) = run.apply(cheap_action.clone()) {
@@ -49,7 +49,7 @@ fn size_limit_counts_the_steps_of_all_branches() {
     };
     assert_eq!(error, NotEnabled::RunIsFull(25_000));
     assert_eq!(run.step_number(), 24_998);
-    run.jump_to_start();
+    run.jump_to_step(0);
     assert_eq!(run.apply(Action::StartElection(LeaderId(1))), Err(error));
     // A step that is already in the tree takes no more memory.
     run.apply(Action::StartElection(LeaderId(0))).unwrap();
@@ -62,7 +62,7 @@ fn branches_are_listed_depth_first() {
     apply_all(&mut run, "crash L1, crash L0");
     run.back();
     apply_all(&mut run, "restart L1");
-    run.jump_to_start();
+    run.jump_to_step(0);
     apply_all(&mut run, "elect L1");
     let branches = run.branches();
     let shapes: Vec<_> = branches
@@ -233,7 +233,7 @@ fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
             run.jump(*node);
             assert_matches_replay(&run, &paths);
             let length = run.branch_length();
-            run.jump_to_start();
+            run.jump_to_step(0);
             assert_eq!(run.steps_ahead(), length);
         }
     }

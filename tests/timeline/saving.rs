@@ -92,7 +92,7 @@ proptest! {
 #[test]
 fn current_branch_is_saved_as_the_main_line() {
     let mut run = run_after("elect L0");
-    run.jump_to_start();
+    run.jump_to_step(0);
     apply_all(&mut run, "crash A0");
     run.set_branch_name(run.current_node_id(), "A0 is down");
     apply_all(&mut run, "crash A1");
