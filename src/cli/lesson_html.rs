@@ -99,7 +99,7 @@ fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audienc
             continue;
         }
         if frame.text != last_text {
-            html += &frame_text_html(frame);
+            html += &markdown_to_block_html(&frame.text);
             last_text = &frame.text;
         }
         if needs_diagram(page, index) {
@@ -113,15 +113,6 @@ fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audienc
         html += &choice_list_html(frame);
     }
     html
-}
-
-fn frame_text_html(frame: &LessonFrame) -> String {
-    let FrameKind::Alternative(Some(index)) = frame.kind else {
-        return markdown_to_block_html(&frame.text);
-    };
-    // The frame's text would repeat the page's introduction.
-    let alternative = &frame.page_spec().comparison_alternatives()[index];
-    markdown_to_block_html(&format!("**{}:** {}", alternative.name, alternative.say))
 }
 
 fn choice_list_html(frame: &LessonFrame) -> String {
@@ -143,13 +134,8 @@ fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
 
 /// Returns `true` if frame `index` of `page` belongs in the student handout.
 ///
-/// Each page contributes its question, or else its first text, or else its final state. A page that
-/// consists only of alternatives contributes all of them.
+/// Each page contributes its question, or else its first text, or else its final state.
 fn is_frame_in_handout(page: &[LessonFrame], index: usize) -> bool {
-    let frame = &page[index];
-    if matches!(frame.kind, FrameKind::Alternative(_)) && frame.page_spec().say.is_empty() {
-        return true;
-    }
     let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
     let question = page.iter().position(is_question);
     let first_with_text = page.iter().position(|frame| !frame.text.is_empty());

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::sim::Setup;
 use crate::syntax::{
-    ComparisonAlternative, DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind,
-    PageStart, StateAfterTask, parse_actions, suggestion_suffix,
+    DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart,
+    StateAfterTask, parse_actions,
 };
 use crate::timeline::{ApplyLineError, RunTree};
 
@@ -24,17 +24,17 @@ pub(super) struct CompiledPage {
     pub(super) inherited_steps: u32,
     /// The run after the page's `setup`.
     pub(super) start: RunTree,
-    /// The run after the page's actions, its solution, or the alternative that it continues from.
+    /// The run after the page's actions or its solution.
     pub(super) end: RunTree,
-    /// The run after each stage of a demo, or after each alternative of a comparison.
-    pub(super) parts: Vec<RunTree>,
+    /// The run after each stage of a demo.
+    pub(super) stages: Vec<RunTree>,
 }
 
 impl CompiledPage {
     /// Returns the run that the page after `page`, the source of this one, continues by default.
     fn run_for_next_page(&self, page: &Page) -> &RunTree {
         match &page.kind {
-            PageKind::Demo { .. } => self.parts.last().unwrap_or(&self.end),
+            PageKind::Demo { .. } => self.stages.last().unwrap_or(&self.end),
             PageKind::Task(task) if task.then == StateAfterTask::Start => &self.start,
             _ => &self.end,
         }
@@ -81,7 +81,7 @@ fn compile_pages(
             }
         };
         let compiled = compile_page(&path, page, &inherited)?;
-        for run in compiled.parts.iter().chain([&compiled.end]) {
+        for run in compiled.stages.iter().chain([&compiled.end]) {
             total_steps += run.step_number() as usize;
         }
         if total_steps > MAX_STEPS_PER_LESSON {
@@ -111,7 +111,7 @@ fn compile_page(
     let start = run_after_action_lines(&path.join_field("setup"), inherited, &page.setup)?;
     let path = path.join_field("kind");
     let apply = |actions| run_after_action_lines(&path.join_field("actions"), &start, actions);
-    let (end, parts) = match &page.kind {
+    let (end, stages) = match &page.kind {
         PageKind::Text => (start.clone(), Vec::new()),
         PageKind::Walkthrough { actions, .. } => (apply(actions)?, Vec::new()),
         PageKind::Question(question) => (apply(&question.actions)?, Vec::new()),
@@ -121,22 +121,12 @@ fn compile_page(
             let runs = runs_after_demo_stages(&path.join_field("stages"), &end, stages)?;
             (end, runs)
         }
-        PageKind::Comparison { alternatives, then } => {
-            let runs = run_alternatives(&path.join_field("alternatives"), &start, alternatives)?;
-            let continued = match then {
-                Some(name) => {
-                    alternative_index_by_name(&path.join_field("then"), alternatives, name)?
-                }
-                None => 0,
-            };
-            (runs[continued].clone(), runs)
-        }
     };
     Ok(CompiledPage {
         inherited_steps: inherited.step_number(),
         start,
         end,
-        parts,
+        stages,
     })
 }
 
@@ -153,36 +143,6 @@ fn runs_after_demo_stages(
         runs.push(run_after_action_lines(&path, previous, &stage.actions)?);
     }
     Ok(runs)
-}
-
-/// Returns the run after each of `alternatives`, which all begin at `start`.
-fn run_alternatives(
-    path: &FieldPath,
-    start: &RunTree,
-    alternatives: &[ComparisonAlternative],
-) -> Result<Vec<RunTree>, FieldError> {
-    if alternatives.len() < 2 {
-        return Err(path.error("a comparison needs at least two alternatives"));
-    }
-    let mut runs = Vec::new();
-    for (index, alternative) in alternatives.iter().enumerate() {
-        let path = path.join_index(index).join_field("actions");
-        runs.push(run_after_action_lines(&path, start, &alternative.actions)?);
-    }
-    Ok(runs)
-}
-
-/// Returns the index of the alternative called `name`.
-fn alternative_index_by_name(
-    path: &FieldPath,
-    alternatives: &[ComparisonAlternative],
-    name: &str,
-) -> Result<usize, FieldError> {
-    let names = || alternatives.iter().map(|other| other.name.as_str());
-    names().position(|other| other == name).ok_or_else(|| {
-        let suggestion = suggestion_suffix(name, names());
-        path.error(format!("there is no alternative \"{name}\"{suggestion}"))
-    })
 }
 
 /// Returns a copy of `start` with the actions in `lines`, the list at `path`, applied.

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions};
 use crate::sim::Action;
 use crate::syntax::{
-    ComparisonAlternative, DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart,
-    QuestionSpec, TaskSpec,
+    DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart, QuestionSpec, TaskSpec,
 };
 use crate::timeline::{BugFreeReplayPlan, RunTree};
 
@@ -44,8 +43,6 @@ pub struct LessonFrame {
 pub enum FrameKind {
     /// Text to read.
     Read,
-    /// One of the page's alternatives, by index; `None` is the state before they diverge.
-    Alternative(Option<usize>),
     /// A multiple-choice question. The next frame is its [`Answer`](Self::Answer).
     Question(Vec<QuizChoice>),
     /// The correct answer, with feedback on each choice.
@@ -82,15 +79,11 @@ impl LessonFrame {
         self.page_spec().notes.as_deref()
     }
 
-    /// Returns the text of each answer or alternative that the frame offers.
+    /// Returns the text of each answer that the frame offers.
     pub fn choice_labels(&self) -> Vec<&str> {
         match &self.kind {
             FrameKind::Question(choices) | FrameKind::Answer(choices) => {
                 choices.iter().map(|choice| choice.text.as_str()).collect()
-            }
-            FrameKind::Alternative(_) => {
-                let alternatives = self.page_spec().comparison_alternatives().iter();
-                alternatives.map(|choice| choice.name.as_str()).collect()
             }
             _ => Vec::new(),
         }
@@ -211,7 +204,6 @@ impl PageFrameBuilder<'_> {
             PageKind::Text => self.demo_frames(&[]),
             PageKind::Demo { stages, .. } => self.demo_frames(stages),
             PageKind::Walkthrough { press, after, .. } => self.walkthrough_frames(press, after),
-            PageKind::Comparison { alternatives, .. } => self.comparison_frames(alternatives),
             PageKind::Question(question) => self.question_frames(question),
             PageKind::Task(task) => self.task_frames(task),
         };
@@ -223,7 +215,7 @@ impl PageFrameBuilder<'_> {
     fn demo_frames(&self, stages: &[DemoStage]) -> Vec<LessonFrame> {
         let mut frames =
             vec![self.build_frame(FrameKind::Read, &self.compiled.end, &self.page().say)];
-        for (stage, run) in stages.iter().zip(&self.compiled.parts) {
+        for (stage, run) in stages.iter().zip(&self.compiled.stages) {
             let mut frame = self.build_frame(FrameKind::Read, run, &stage.say);
             frame.narrates_last_step &= !stage.actions.is_empty();
             frames.push(frame);
@@ -245,22 +237,6 @@ impl PageFrameBuilder<'_> {
             frames.push(self.build_frame(FrameKind::Read, &run, say));
         }
         frames.push(self.build_frame(FrameKind::Read, end, after));
-        frames
-    }
-
-    /// Returns a frame for each of `alternatives`. If the page has text of its own, the state where
-    /// they diverge comes first, so that a class can predict them.
-    fn comparison_frames(&self, alternatives: &[ComparisonAlternative]) -> Vec<LessonFrame> {
-        let CompiledPage { start, parts, .. } = self.compiled;
-        let say = &self.page().say;
-        let mut frames = Vec::new();
-        if !say.is_empty() {
-            frames.push(self.build_frame(FrameKind::Alternative(None), start, say));
-        }
-        for (index, (alternative, run)) in alternatives.iter().zip(parts).enumerate() {
-            let text = format!("{say}\n\n{}", alternative.say);
-            frames.push(self.build_frame(FrameKind::Alternative(Some(index)), run, text.trim()));
-        }
         frames
     }
 
@@ -293,7 +269,7 @@ impl PageFrameBuilder<'_> {
     fn linked_screen_frame(&self, screen: LinkedScreen) -> LessonFrame {
         let (page, kind) = (self.page(), FrameKind::OpenScreen(screen));
         if let PageKind::Demo { stages, .. } = &page.kind
-            && let Some((stage, run)) = stages.last().zip(self.compiled.parts.last())
+            && let Some((stage, run)) = stages.last().zip(self.compiled.stages.last())
         {
             return self.build_frame(kind, run, &stage.say);
         }

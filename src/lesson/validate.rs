@@ -48,7 +48,7 @@ pub fn parse_and_validate(
     Ok((lesson, summary))
 }
 
-/// Runs every page, alternative and solution of `lesson`, and checks its assertions.
+/// Runs every page and solution of `lesson`, and checks its assertions.
 ///
 /// # Errors
 ///
@@ -92,7 +92,7 @@ impl LessonValidator {
     fn check_page(&mut self, path: &FieldPath, page: &Page, compiled: &CompiledPage) {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
-        self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.parts);
+        self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
         if let Some(faq) = &page.faq {
             self.check_faq_keywords(
                 &path.join_field("faq").join_field("keywords"),
@@ -110,20 +110,14 @@ impl LessonValidator {
         }
     }
 
-    /// `parts` holds the run after each stage or alternative.
-    fn check_page_kind(&mut self, path: &FieldPath, kind: &PageKind, parts: &[RunTree]) {
+    /// `runs` holds the run after each stage of a demo.
+    fn check_page_kind(&mut self, path: &FieldPath, kind: &PageKind, runs: &[RunTree]) {
         match kind {
             PageKind::Text | PageKind::Walkthrough { .. } => {}
             PageKind::Demo { stages, .. } => {
                 for (index, stage) in stages.iter().enumerate() {
                     let path = path.join_field("stages").join_index(index);
-                    self.check_assertions(&path, &stage.expect, &parts[index]);
-                }
-            }
-            PageKind::Comparison { alternatives, .. } => {
-                for (index, alternative) in alternatives.iter().enumerate() {
-                    let path = path.join_field("alternatives").join_index(index);
-                    self.check_assertions(&path, &alternative.expect, &parts[index]);
+                    self.check_assertions(&path, &stage.expect, &runs[index]);
                 }
             }
             PageKind::Question(question) => {

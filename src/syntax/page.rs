@@ -33,8 +33,7 @@ pub struct Page {
     /// What happens on the page.
     #[serde(default)]
     pub kind: PageKind,
-    /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`. In a
-    /// comparison, they apply to the alternative that the lesson continues from.
+    /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`.
     #[serde(default)]
     pub expect: Vec<LessonText>,
     /// A screen that opens at the end of the page.
@@ -76,14 +75,6 @@ impl Page {
             _ => None,
         }
     }
-
-    /// Returns the alternatives that the page compares, if any.
-    pub fn comparison_alternatives(&self) -> &[ComparisonAlternative] {
-        match &self.kind {
-            PageKind::Comparison { alternatives, .. } => alternatives,
-            _ => &[],
-        }
-    }
 }
 
 /// What happens on a [`Page`], besides showing its text.
@@ -110,13 +101,6 @@ pub enum PageKind {
         actions: Vec<LessonText>,
         /// The text shown after the last action.
         after: LessonText,
-    },
-    /// Several continuations of the same state are shown in turn.
-    Comparison {
-        /// Two or more ways in which the run can continue.
-        alternatives: Vec<ComparisonAlternative>,
-        /// The name of the alternative that the next page continues from; by default, the first.
-        then: Option<LessonText>,
     },
     /// The learner answers a multiple-choice question.
     Question(QuestionSpec),
@@ -188,22 +172,6 @@ pub struct DemoStage {
     pub say: LessonText,
     /// The actions, all applied before the text is shown.
     #[serde(default)]
-    pub actions: Vec<LessonText>,
-    /// Assertions about the state after `actions`.
-    #[serde(default)]
-    pub expect: Vec<LessonText>,
-}
-
-/// One of several ways in which a page's run can continue.
-#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct ComparisonAlternative {
-    /// A short label.
-    pub name: LessonText,
-    /// Text shown with this alternative.
-    #[serde(default)]
-    pub say: LessonText,
-    /// The actions of this alternative.
     pub actions: Vec<LessonText>,
     /// Assertions about the state after `actions`.
     #[serde(default)]

@@ -31,15 +31,9 @@ const SAMPLE_LESSON: &str = r#"Lesson(
             ),
         ),
         Page(
-            title: "Two outcomes",
+            title: "The reply",
             say: "The reply is in flight.",
-            kind: Comparison(
-                alternatives: [
-                    (name: "it arrives", say: "L0 has a quorum.", actions: ["deliver A1>L0"]),
-                    (name: "it is lost", say: "L0 keeps waiting.", actions: ["drop A1>L0"]),
-                ],
-                then: "it arrives",
-            ),
+            kind: Walkthrough(press: "deliver it", actions: ["deliver A1>L0"], after: "L0 has a quorum."),
         ),
         Page(
             title: "Task",
@@ -57,7 +51,7 @@ const SAMPLE_LESSON: &str = r#"Lesson(
 )"#;
 
 pub(super) const QUESTION_PAGE: usize = 3;
-pub(super) const ALTERNATIVES_PAGE: usize = 4;
+pub(super) const WALKTHROUGH_PAGE: usize = 4;
 pub(super) const TASK_PAGE: usize = 5;
 pub(super) const LAST_PAGE: usize = 6;
 
@@ -121,7 +115,7 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("FAQ",             || busy_sandbox("/")),
     ("lesson page",     || sample_page(2)),
     ("question",        || sample_page(QUESTION_PAGE)),
-    ("alternatives",    || sample_page(ALTERNATIVES_PAGE)),
+    ("walkthrough",     || sample_page(WALKTHROUGH_PAGE)),
     ("task",            || after(sample_page(TASK_PAGE), "down")),
     ("last page",       || sample_page(LAST_PAGE)),
     ("scratch run",     || after(sample_page(2), "c A 2")),

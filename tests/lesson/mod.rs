@@ -34,10 +34,10 @@ fn lesson(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
 }
 
-/// Returns the actions of `page`, except those of its setup, stages and alternatives.
+/// Returns the actions of `page`, except those of its setup and stages.
 fn actions_of(page: &Page) -> &[LessonText] {
     match &page.kind {
-        PageKind::Text | PageKind::Comparison { .. } => &[],
+        PageKind::Text => &[],
         PageKind::Demo { actions, .. } | PageKind::Walkthrough { actions, .. } => actions,
         PageKind::Question(question) => &question.actions,
         PageKind::Task(task) => &task.solution,

@@ -54,9 +54,6 @@ fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
                 .chain(actions_of(page))
                 .chain(&page.expect),
         );
-        for alternative in page.comparison_alternatives() {
-            lines.extend(alternative.actions.iter().chain(&alternative.expect));
-        }
     }
     lines.into_iter().map(LessonText::as_str).collect()
 }
@@ -100,7 +97,6 @@ fn invalid_field_is_reported_at_its_position() {
             r#"kind: Task(hints: ["x"], solution: ["elect L0"], {fields})"#
         ))
     };
-    let (first, second) = (r#"(name: "a", actions: [])"#, r#"(name: "b", actions: [])"#);
     for (marked, expected) in [
         (lesson("pages: ^[]"), "has 0 pages"),
         (
@@ -133,16 +129,6 @@ fn invalid_field_is_reported_at_its_position() {
         (
             page(r#"kind: Demo(stages: [(say: "", expect: [^"x"])])"#),
             "not an assertion",
-        ),
-        (
-            page(&format!("kind: Comparison(alternatives: ^[{first}])")),
-            "at least two",
-        ),
-        (
-            page(&format!(
-                r#"kind: Comparison(alternatives: [{first}, {second}], then: ^"c")"#
-            )),
-            "no alternative",
         ),
         (
             page(r#"kind: Question(ask: "?", right: (text: "", why: ""), wrong: ^[])"#),
@@ -234,11 +220,6 @@ fn errors_state_the_expected_input() {
         ("\"deliver L0>A0 p1a(0.0)\"", "\"heal\"", "not partitioned"),
         ("Demo(", "Dmeo(", "did you mean `Demo`?"),
         ("goal: Chosen(1, \"A\"),", "", "the field `goal` is missing"),
-        (
-            "then: \"it is lost\"",
-            "then: \"nowhere\"",
-            "expected `it arrives` or `it is lost`",
-        ),
         (
             NOTES,
             "shows: [\"acceptor.accepted\"],",

@@ -259,13 +259,6 @@ impl LessonScreen {
                 step("next"),
                 KeyHint::for_digit_range(choices.len(), "other answers"),
             ],
-            FrameKind::Alternative(_) => vec![
-                step("next"),
-                KeyHint::for_digit_range(
-                    frame.page_spec().comparison_alternatives().len(),
-                    "compare",
-                ),
-            ],
             FrameKind::Task(_) => vec![
                 step("skip"),
                 KeyHint::labeled(Intent::Forward, "do the task"),
@@ -463,7 +456,7 @@ impl LessonScreen {
     /// Returns the action that leads to the next frame, unless the class is asked to predict it.
     fn action_toward_next_frame(&self) -> Option<&Action> {
         let frame = self.current_frame();
-        let is_prediction = matches!(frame.kind, FrameKind::Task(_) | FrameKind::Alternative(_));
+        let is_prediction = matches!(frame.kind, FrameKind::Task(_));
         if is_prediction || self.is_at_last_frame() {
             return None;
         }
@@ -476,7 +469,6 @@ impl LessonScreen {
                 Some(index)
             }
             (None, FrameKind::Answer(choices)) => correct_choice(choices),
-            (None, FrameKind::Alternative(shown)) => *shown,
             (None, _) => None,
         }
     }
@@ -493,7 +485,7 @@ impl LessonScreen {
         Ok(None)
     }
 
-    /// Answers the question, shows the feedback on another answer, or shows an alternative.
+    /// Answers the question, or shows the feedback on another answer.
     fn confirm_choice(&mut self, index: usize) -> UpdateResult {
         let frame = self.current_frame();
         let (result, choice) = match &frame.kind {
@@ -501,12 +493,6 @@ impl LessonScreen {
                 (self.go_to_next_frame(), QuizSelection::Picked(index))
             }
             FrameKind::Question(_) => (Ok(None), QuizSelection::Picked(index)),
-            FrameKind::Alternative(_) => {
-                let picked = self.work.page_frame_range(self.frame_index).find(|&frame| {
-                    matches!(self.frames()[frame].kind, FrameKind::Alternative(shown) if shown == Some(index))
-                });
-                return self.go_to_frame_and_open_linked(picked.unwrap_or(self.frame_index));
-            }
             _ => (Ok(None), QuizSelection::Highlighted(index)),
         };
         self.choice = Some(choice);
