@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions};
 use crate::sim::Action;
 use crate::syntax::{
-    DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, PageStart, QuestionSpec, TaskSpec,
+    DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, QuestionSpec, TaskSpec,
 };
 use crate::timeline::{BugFreeReplayPlan, RunTree};
 
@@ -120,7 +120,6 @@ pub fn lesson_frames(lesson: &Arc<Lesson>) -> Result<Vec<LessonFrame>, FileError
             lesson,
             index,
             compiled,
-            next_page: lesson.pages.get(index + 1),
         };
         if page.page().is_faq_entry() {
             frames.push(page.faq_question_frame());
@@ -149,7 +148,6 @@ pub fn frames_for_page(lesson: &Arc<Lesson>, page: usize) -> Result<Vec<LessonFr
         lesson,
         index,
         compiled: &compiled,
-        next_page: None,
     };
     Ok(builder.content_frames())
 }
@@ -180,8 +178,6 @@ struct PageFrameBuilder<'a> {
     lesson: &'a Arc<Lesson>,
     index: usize,
     compiled: &'a CompiledPage,
-    /// The page that is shown after this one.
-    next_page: Option<&'a Page>,
 }
 
 impl PageFrameBuilder<'_> {
@@ -277,13 +273,20 @@ impl PageFrameBuilder<'_> {
     }
 
     fn build_frame(&self, kind: FrameKind, run: &RunTree, text: &str) -> LessonFrame {
-        let view = self.view_options(&kind);
-        let is_task = self.page().task().is_some();
+        let mut view = self.lesson.view_options_for_page(self.index);
+        let shows_vote_table =
+            view.shows_concept(HideableConcept::Chosen) || self.page().task().is_some();
+        if matches!(kind, FrameKind::Question(_)) {
+            // Saying what is chosen could give the answer away.
+            view.hide_concept(HideableConcept::Chosen);
+        } else if matches!(kind, FrameKind::TaskSolved) {
+            view.reveal_concept(HideableConcept::Chosen);
+        }
         LessonFrame {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
-            shows_vote_table: view.shows_concept(HideableConcept::Chosen) || is_task,
+            shows_vote_table,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),
             view,
@@ -296,27 +299,6 @@ impl PageFrameBuilder<'_> {
             },
             kind,
         }
-    }
-
-    /// Returns the page's view options. If a question is about what is chosen, that is hidden from
-    /// the preceding page until the answer.
-    fn view_options(&self, kind: &FrameKind) -> ViewOptions {
-        let mut view = self.lesson.view_options_for_page(self.index);
-        if matches!(kind, FrameKind::TaskSolved) {
-            view.reveal_concept(HideableConcept::Chosen);
-        }
-        let is_answer = matches!(kind, FrameKind::Answer(_));
-        let hides_chosen = |page: &Page| {
-            page.question()
-                .is_some_and(|question| question.hides_chosen)
-        };
-        let next_in_run = self
-            .next_page
-            .filter(|next| !matches!(next.start, PageStart::NewRun(_)));
-        if hides_chosen(self.page()) && !is_answer || next_in_run.is_some_and(hides_chosen) {
-            view.hide_concept(HideableConcept::Chosen);
-        }
-        view
     }
 
     /// Returns `true` if the run's last step should be described.

@@ -191,9 +191,6 @@ pub struct QuestionSpec {
     /// Actions that run once the question has been answered.
     #[serde(default)]
     pub actions: Vec<LessonText>,
-    /// Whether to hide what is chosen until the question has been answered.
-    #[serde(default)]
-    pub hides_chosen: bool,
 }
 
 /// An answer to a multiple-choice question, as its author wrote it.

@@ -141,13 +141,14 @@ fn chosen_commands_are_hidden_until_the_question_is_answered() {
                 ask: "Is A chosen?",
                 right: (text: "It is", why: "Right."),
                 wrong: [(text: "No", why: "It is.")],
-                hides_chosen: true,
             ),
         )"#,
     );
+    assert!(!session.text().contains("A is chosen"));
     session
         .enter("/", "chosen yet")
         .shows("Answer the question on this page first.");
+    session.press("pagedown").shows("A is chosen");
 }
 
 #[test]
