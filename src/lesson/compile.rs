@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::sim::Setup;
 use crate::syntax::{
-    DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart,
-    StateAfterTask, parse_actions,
+    DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart, parse_actions,
 };
 use crate::timeline::{ApplyLineError, RunTree};
 
@@ -28,17 +27,6 @@ pub(super) struct CompiledPage {
     pub(super) end: RunTree,
     /// The run after each stage of a demo.
     pub(super) stages: Vec<RunTree>,
-}
-
-impl CompiledPage {
-    /// Returns the run that the page after `page`, the source of this one, continues by default.
-    fn run_for_next_page(&self, page: &Page) -> &RunTree {
-        match &page.kind {
-            PageKind::Demo { .. } => self.stages.last().unwrap_or(&self.end),
-            PageKind::Task(task) if task.then == StateAfterTask::Start => &self.start,
-            _ => &self.end,
-        }
-    }
 }
 
 /// Compiles every page of `lesson`, stopping at the first error.
@@ -87,7 +75,7 @@ fn compile_pages(
         if total_steps > MAX_STEPS_PER_LESSON {
             return Err(too_many_steps_error(&path));
         }
-        previous = compiled.run_for_next_page(page).clone();
+        previous = compiled.stages.last().unwrap_or(&compiled.end).clone();
         pages.insert(index, compiled);
     }
     Ok(pages)

@@ -77,7 +77,6 @@ impl AttemptSummary {
 impl TaskRules {
     pub(super) fn new(task: &TaskSpec) -> Self {
         let is_allowed = |kind: &ActionKind| match &task.allow {
-            _ if task.without.contains(kind) => false,
             Some(allow) => allow.contains(kind),
             None => !matches!(
                 kind,

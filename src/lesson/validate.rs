@@ -18,9 +18,6 @@ use super::task_rules::TaskRules;
 /// Further errors are not reported, because locating one parses the file again.
 const MAX_ERRORS: usize = 20;
 
-const MAX_KEYWORDS: usize = 8;
-const MAX_WORDS_PER_KEYWORD: usize = 3;
-
 /// Counts of the contents of a valid lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LessonSummary {
@@ -93,12 +90,6 @@ impl LessonValidator {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
         self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
-        if let Some(faq) = &page.faq {
-            self.check_faq_keywords(
-                &path.join_field("faq").join_field("keywords"),
-                &faq.keywords,
-            );
-        }
         for (index, title) in page.related_questions.iter().enumerate() {
             if !matches_built_in_faq_title(title) {
                 let message = "`related_questions`: expected the title of an FAQ entry";
@@ -131,27 +122,6 @@ impl LessonValidator {
                 if task.hints.is_empty() {
                     self.report_error(&path.join_field("hints"), "a task needs at least one hint");
                 }
-            }
-        }
-    }
-
-    fn check_faq_keywords(&mut self, path: &FieldPath, keywords: &[LessonText]) {
-        let count = keywords.len();
-        if count > MAX_KEYWORDS {
-            let message = format!(
-                "there are {count} keywords: expected at most {MAX_KEYWORDS} \
-                 (the words of the title need not be repeated)"
-            );
-            self.report_error(&path.join_index(MAX_KEYWORDS), message);
-        }
-        for (index, keyword) in keywords.iter().enumerate() {
-            let word_count = keyword.split_whitespace().count();
-            if !(1..=MAX_WORDS_PER_KEYWORD).contains(&word_count) {
-                let message = format!(
-                    "a keyword has {word_count} words: expected 1 to {MAX_WORDS_PER_KEYWORD}, \
-                     as in `keywords: [\"lease\", \"stale read\"]`"
-                );
-                self.report_error(&path.join_index(index), message);
             }
         }
     }

@@ -47,9 +47,7 @@ pub use notation::{BallotNum, ParseNameError};
 pub use option_change::{OptionChange, OptionValue, ProtocolOption, SetChange};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
-pub use predicate::{
-    CountBound, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
-};
+pub use predicate::{MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature};
 pub use process::{Process, ProcessRef};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery_timers::recovery_action;

@@ -40,7 +40,7 @@ pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdo
 pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec, Page, PageKind,
-    PageStart, QuestionSpec, StateAfterTask, TaskSpec,
+    PageStart, QuestionSpec, TaskSpec,
 };
 pub use position::Position;
 pub use predicate::format_predicate;

@@ -159,7 +159,7 @@ pub enum LinkedScreen {
 pub struct FaqListing {
     /// The heading that the page is listed under, such as `Reconfiguration`.
     pub topic: LessonText,
-    /// At most eight words or short terms, besides those of the title, that find the page.
+    /// Other words that a student might use for the question.
     #[serde(default)]
     pub keywords: Vec<LessonText>,
 }
@@ -215,9 +215,6 @@ pub struct TaskSpec {
     /// The kinds of action that the learner may use; by default, all except `rule`, `propose`
     /// and `wipe`.
     pub allow: Option<BTreeSet<ActionKind>>,
-    /// The kinds of action that the learner may not use.
-    #[serde(default)]
-    pub without: BTreeSet<ActionKind>,
     /// How often the learner may use a kind of action. Those not listed are unlimited.
     #[serde(default)]
     pub limits: BTreeMap<ActionKind, u16>,
@@ -233,20 +230,6 @@ pub struct TaskSpec {
     /// Whether to end by replaying the first faulty step with the injected bug disabled.
     #[serde(default)]
     pub replay_without_bug: bool,
-    /// The state that the next page continues from.
-    #[serde(default)]
-    pub then: StateAfterTask,
-}
-
-/// The state that the page after a task continues from.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum StateAfterTask {
-    /// The end of the author's solution.
-    #[default]
-    Solution,
-    /// The start of the task.
-    Start,
 }
 
 /// A situation in which a task can no longer be solved.

@@ -175,7 +175,7 @@ fn example_arguments(parameter: &str) -> Vec<String> {
         "process" | "process_or_server" => &["_", "\"A0\"", "\"L0\""],
         "replica" => &["_", "\"R0\""],
         "slot" => &["_", "1", "2"],
-        "times" => &["AtLeast(3)", "AtMost(1)", "Exactly(2)"],
+        "times" => &["3", "1", "2"],
         _ => panic!("add example arguments for `{parameter}`"),
     };
     examples.iter().map(|&example| example.to_owned()).collect()

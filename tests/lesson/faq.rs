@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
-use paxoscope::lesson::{
-    LessonFrame, built_in_lessons, frames_for_page, lesson_frames, parse_and_validate,
-};
+use paxoscope::lesson::{LessonFrame, built_in_lessons, frames_for_page, lesson_frames};
 use paxoscope::syntax::parse_ron;
 
 use crate::checker::stateright_model::parse_budget;
@@ -113,27 +111,6 @@ fn entries_have_distinct_titles_and_their_runs_have_assertions() {
             super::actions_of(page).is_empty() || !page.expect.is_empty(),
             "{title} asserts nothing"
         );
-    }
-}
-
-#[test]
-fn invalid_keywords_are_rejected_with_advice() {
-    for (fields, advice) in [
-        (
-            r#"topic: "T", keywords: ["a", "b", "c", "d", "e", "f", "g", "h", "i"]"#,
-            "there are 9 keywords: expected at most 8",
-        ),
-        (
-            r#"topic: "T", keywords: ["what if it crashes"]"#,
-            "a keyword has 4 words: expected 1 to 3",
-        ),
-        (r#"keywords: ["a"]"#, "`topic` is missing"),
-    ] {
-        let text = super::lesson(&format!(
-            r#"pages: [Page(title: "Why?", say: "So.", faq: ({fields}))]"#
-        ));
-        let errors = parse_and_validate("mine.ron", &text).unwrap_err();
-        assert!(errors[0].to_string().contains(advice), "{}", errors[0]);
     }
 }
 

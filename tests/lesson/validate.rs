@@ -119,10 +119,6 @@ fn invalid_field_is_reported_at_its_position() {
         ),
         (page(r#"related_questions: [^"Why?"]"#), "FAQ entry"),
         (
-            page(r#"faq: (topic: "T", keywords: ["a", ^""])"#),
-            "0 words",
-        ),
-        (
             page(r#"kind: Demo(stages: [(say: "", actions: [^"heal"])])"#),
             "not partitioned",
         ),

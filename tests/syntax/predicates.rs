@@ -26,7 +26,7 @@ fn predicates_round_trip() {
         "SlotOut(\"R0\", 3)",
         "Up(\"A1\")",
         "InFlight(\"p1a(0.0)\")",
-        "Sent(\"p2a\", AtLeast(10))",
+        "Sent(\"p2a\", 10)",
         "App(\"R0\", \"k_1\", \"(_, \\\"_\")",
         "Answered(\"A\")",
         "Not(Not(Chosen(_, \"AB\")))",

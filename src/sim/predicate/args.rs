@@ -31,7 +31,7 @@ pub(super) trait MentionsMachines {
     }
 }
 
-impl MentionsMachines for CountBound {}
+impl MentionsMachines for u64 {}
 
 impl<T: PredicateArg> MentionsMachines for Pattern<T> {
     fn mentioned_machines(&self) -> Vec<Machine> {
@@ -48,27 +48,6 @@ impl<T: PartialEq> Pattern<T> {
         match self {
             Self::Any => true,
             Self::Exact(expected) => expected == value,
-        }
-    }
-}
-
-/// A condition on a count.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum CountBound {
-    /// The count is this number or more.
-    AtLeast(u64),
-    /// The count is this number or less.
-    AtMost(u64),
-    /// The count is this number.
-    Exactly(u64),
-}
-
-impl CountBound {
-    pub(super) const fn matches(self, count: u64) -> bool {
-        match self {
-            Self::AtLeast(min) => count >= min,
-            Self::AtMost(max) => count <= max,
-            Self::Exactly(exactly) => count == exactly,
         }
     }
 }

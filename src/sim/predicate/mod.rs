@@ -14,7 +14,7 @@ use crate::sim::BallotNum;
 use super::{Envelope, History, Machine, ProcessRef, SetupError, State, World};
 use args::MentionsMachines;
 
-pub use args::{CountBound, Pattern, PredicateArg};
+pub use args::{Pattern, PredicateArg};
 pub use message_pattern::MessagePattern;
 pub(crate) use message_pattern::message_tokens;
 
@@ -137,11 +137,11 @@ predicates! {
     InFlightTo(process: Pattern<ProcessId>) {
         Message(envelope) => process.matches(&envelope.to),
     }
-    /// The number of messages of this kind sent so far is AtLeast(n), AtMost(n) or Exactly(n).
-    Sent(message: Pattern<MessageKind>, times: CountBound) {
+    /// At least this many messages of this kind have been sent so far.
+    Sent(message: Pattern<MessageKind>, times: u64) {
         History(history) => {
             let kinds = MessageKind::ALL.iter().filter(|kind| message.matches(kind));
-            times.matches(kinds.map(|kind| history.sent_count(*kind)).sum())
+            kinds.map(|kind| history.sent_count(*kind)).sum::<u64>() >= *times
         },
     }
     /// The process or server is up.
