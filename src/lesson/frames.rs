@@ -199,7 +199,9 @@ impl PageFrameBuilder<'_> {
         let mut frames = match &page.kind {
             PageKind::Text => self.demo_frames(&[]),
             PageKind::Demo { stages, .. } => self.demo_frames(stages),
-            PageKind::Walkthrough { press, after, .. } => self.walkthrough_frames(press, after),
+            PageKind::Walkthrough { press, after, .. } => {
+                self.walkthrough_frames(press.as_deref(), after.as_deref())
+            }
             PageKind::Question(question) => self.question_frames(question),
             PageKind::Task(task) => self.task_frames(task),
         };
@@ -221,18 +223,18 @@ impl PageFrameBuilder<'_> {
 
     /// Returns a frame before each step, the first with `label` on the key that advances, and one
     /// that shows `after` at the end.
-    fn walkthrough_frames(&self, label: &str, after: &str) -> Vec<LessonFrame> {
+    fn walkthrough_frames(&self, label: Option<&str>, after: Option<&str>) -> Vec<LessonFrame> {
         let CompiledPage { start, end, .. } = self.compiled;
         let say = &self.page().say;
         let mut first = self.build_frame(FrameKind::Read, start, say);
-        first.next_label = Some(label.to_owned());
+        first.next_label = label.map(str::to_owned);
         let mut frames = vec![first];
         let mut run = start.clone();
         for step in start.step_number() + 1..end.step_number() {
             run.copy_steps_from(end, step);
             frames.push(self.build_frame(FrameKind::Read, &run, say));
         }
-        frames.push(self.build_frame(FrameKind::Read, end, after));
+        frames.push(self.build_frame(FrameKind::Read, end, after.unwrap_or(say)));
         frames
     }
 

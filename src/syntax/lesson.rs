@@ -44,6 +44,7 @@ pub struct Lesson {
     /// The name shown on screen.
     pub title: LessonText,
     /// A one-sentence summary for the list of lessons.
+    #[serde(default)]
     pub about: LessonText,
     /// The section of the home screen that lists the lesson.
     pub track: Option<LessonTrack>,

@@ -95,12 +95,12 @@ pub enum PageKind {
     },
     /// The text is shown first, and then each key press applies one action.
     Walkthrough {
-        /// The label of the key that starts the actions.
-        press: LessonText,
+        /// The label of the key that starts the actions, instead of the usual one.
+        press: Option<LessonText>,
         /// The actions.
         actions: Vec<LessonText>,
-        /// The text shown after the last action.
-        after: LessonText,
+        /// The text shown after the last action; by default, the page's text stays.
+        after: Option<LessonText>,
     },
     /// The learner answers a multiple-choice question.
     Question(QuestionSpec),

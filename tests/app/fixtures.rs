@@ -33,7 +33,7 @@ const SAMPLE_LESSON: &str = r#"Lesson(
         Page(
             title: "The reply",
             say: "The reply is in flight.",
-            kind: Walkthrough(press: "deliver it", actions: ["deliver A1>L0"], after: "L0 has a quorum."),
+            kind: Walkthrough(actions: ["deliver A1>L0"], after: "L0 has a quorum."),
         ),
         Page(
             title: "Task",
