@@ -12,6 +12,7 @@ use crate::timeline::RunTree;
 use super::assertions::check_assertion;
 use super::built_in::built_in_lessons;
 use super::compile::{CompiledPage, compile_lesson};
+use super::pseudocode_page::is_line_of_pseudocode;
 use super::solver;
 use super::task_rules::TaskRules;
 
@@ -90,6 +91,13 @@ impl LessonValidator {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
         self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
+        for (index, name) in page.explains.iter().enumerate() {
+            if !is_line_of_pseudocode(name) {
+                let message = "`explains`: expected a heading and a line of the pseudocode, \
+                               such as (\"Scout\", \"if b' = b:\")";
+                self.report_error(&path.join_field("explains").join_index(index), message);
+            }
+        }
         for (index, title) in page.related_questions.iter().enumerate() {
             if !matches_built_in_faq_title(title) {
                 let message = "`related_questions`: expected the title of an FAQ entry";

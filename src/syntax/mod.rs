@@ -39,8 +39,8 @@ pub use lesson_text::LessonText;
 pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdown};
 pub use message_description::format_message;
 pub use page::{
-    ChoiceSpec, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec, Page, PageKind,
-    PageStart, QuestionSpec, TaskSpec,
+    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec, Page,
+    PageKind, PageStart, QuestionSpec, TaskSpec,
 };
 pub use position::Position;
 pub use predicate::format_predicate;

@@ -6,6 +6,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
 use crate::narration::ViewItem;
+use crate::narration::pseudocode::{CodeLine, Listing};
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::{ActionKind, Predicate, Setup};
 
@@ -52,6 +53,9 @@ pub struct Page {
     /// The titles of FAQ entries to list first while this page is shown.
     #[serde(default)]
     pub related_questions: Vec<LessonText>,
+    /// The lines of pseudocode that lead to this page, because it shows why they are needed.
+    #[serde(default)]
+    pub explains: Vec<CodeLineName>,
 }
 
 impl Page {
@@ -162,6 +166,22 @@ pub struct FaqListing {
     /// Other words that a student might use for the question.
     #[serde(default)]
     pub keywords: Vec<LessonText>,
+}
+
+/// Names a line of pseudocode by the beginning of its listing's heading and by its own text, as in
+/// `("Scout", "if b' = b:")`.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+pub struct CodeLineName(String, String);
+
+impl CodeLineName {
+    /// Returns `true` if this names `line` of `listing`.
+    pub fn matches(&self, listing: &Listing, line: &CodeLine) -> bool {
+        let Self(heading, text) = self;
+        line.name() == text
+            && listing
+                .title
+                .is_some_and(|title| title.starts_with(heading))
+    }
 }
 
 /// A continuation of a demo, like the next build of a slide. It starts where the last one ended.

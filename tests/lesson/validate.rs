@@ -119,6 +119,10 @@ fn invalid_field_is_reported_at_its_position() {
         ),
         (page(r#"related_questions: [^"Why?"]"#), "FAQ entry"),
         (
+            page(r#"explains: [^("Scout", "on p1a(b):")]"#),
+            "a line of the pseudocode",
+        ),
+        (
             page(r#"kind: Demo(stages: [(say: "", actions: [^"heal"])])"#),
             "not partitioned",
         ),

@@ -2,9 +2,6 @@
 
 use crate::protocol::ProtocolOptions;
 
-/// Id of the lesson that demonstrates the common bugs.
-pub(super) const BUGS_LESSON: &str = "common-bugs";
-
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
 pub struct Listing {
@@ -21,9 +18,6 @@ pub struct CodeLine {
     /// The text that replaces `text` in some protocol variants.
     pub(super) variant: Option<(OptionsPredicate, &'static str)>,
     pub(super) is_header: bool,
-    /// The id of a lesson and the title of its page that shows why the line is needed. `None`
-    /// means the same page as for the previous line.
-    pub lesson_page: Option<(&'static str, &'static str)>,
 }
 
 type OptionsPredicate = fn(&ProtocolOptions) -> bool;
@@ -37,13 +31,9 @@ impl CodeLine {
         }
     }
 
-    pub(super) const fn with_lesson_page(
-        mut self,
-        lesson: &'static str,
-        page: &'static str,
-    ) -> Self {
-        self.lesson_page = Some((lesson, page));
-        self
+    /// Returns the text by which lessons refer to the line: the default text, without indentation.
+    pub fn name(&self) -> &'static str {
+        self.text.trim_start()
     }
 
     pub(super) const fn with_variant_text(
@@ -62,7 +52,6 @@ pub(super) const fn line(text: &'static str) -> CodeLine {
         text,
         variant: None,
         is_header: false,
-        lesson_page: None,
     }
 }
 

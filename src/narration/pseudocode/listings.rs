@@ -2,7 +2,7 @@
 
 use crate::protocol::OnLowerP2b;
 
-use super::listing::{BUGS_LESSON, Listing, header, line};
+use super::listing::{Listing, header, line};
 use super::replica::caches_results;
 use super::{acceptor, client, commander, leader, replica, scout};
 
@@ -30,18 +30,13 @@ pub static LISTINGS: [&Listing; 16] = [
 static DEFINITIONS: Listing = Listing {
     title: Some("Initial state and notation"),
     lines: &[
-        &line("acceptor: ballot_num = none, accepted = {}")
-            .with_lesson_page("acceptors", "An acceptor's state"),
-        &line("leader: ballot_num = (0, leader id)").with_lesson_page("leader-election", "Ballots"),
-        &line("scout(b), commander(b, s, c): waitfor = acceptors")
-            .with_lesson_page("pseudocode-tour", "Why waitfor is a set"),
-        &line("replica: slot_in = slot_out = 1")
-            .with_lesson_page("log-gaps", "Replicas assign slots"),
-        &line("pmax(r): per slot, the highest ballot's command")
-            .with_lesson_page("preemption", "The pmax rule"),
+        &line("acceptor: ballot_num = none, accepted = {}"),
+        &line("leader: ballot_num = (0, leader id)"),
+        &line("scout(b), commander(b, s, c): waitfor = acceptors"),
+        &line("replica: slot_in = slot_out = 1"),
+        &line("pmax(r): per slot, the highest ballot's command"),
         &line("x <| y: all of y, and x for slots that y lacks"),
-        &line("to b: only b's scout or commander gets this reply")
-            .with_lesson_page(BUGS_LESSON, "Get a stale p2b counted as a vote"),
+        &line("to b: only b's scout or commander gets this reply"),
     ],
 };
 
@@ -49,11 +44,9 @@ static DEFINITIONS: Listing = Listing {
 static STABLE_STORAGE: Listing = Listing {
     title: Some("Stable storage (the paper leaves the details open)"),
     lines: &[
-        &header("acceptor, before it replies:")
-            .with_lesson_page("stable-storage", "Reply first, write later?"),
+        &header("acceptor, before it replies:"),
         &line("  write ballot_num and accepted to disk"),
-        &header("leader, before it sends p1a:")
-            .with_lesson_page("stable-storage", "A leader forgets its ballot"),
+        &header("leader, before it sends p1a:"),
         &line("  write ballot_num to disk"),
         &header("leader, after a restart:"),
         &line("  use a ballot higher than the one on disk"),
@@ -64,8 +57,7 @@ static STABLE_STORAGE: Listing = Listing {
 pub(super) static CLIENT_TIMER: Listing = Listing {
     title: Some("Client timer (not in the paper)"),
     lines: &[
-        &header("client, when its timer fires:")
-            .with_lesson_page("lost-message", "Clients retransmit too"),
+        &header("client, when its timer fires:"),
         &line("  for c without a response: resend request(c)"),
         &header("replica, on request(c) that it has performed:"),
         &line("  resend result[c] to the client").with_variant_text(
@@ -79,8 +71,7 @@ pub(super) static CLIENT_TIMER: Listing = Listing {
 pub(super) static REPLICA_TIMER: Listing = Listing {
     title: Some("Replica timer (not in the paper)"),
     lines: &[
-        &header("replica, when its timer fires:")
-            .with_lesson_page("lost-message", "Get R1 to learn the decision"),
+        &header("replica, when its timer fires:"),
         &line("  for s in proposals, not in decisions:"),
         &line("    send propose(s, proposals[s]) to all leaders"),
         &line("  known := max(slot_in, last decision)"),
@@ -92,8 +83,7 @@ pub(super) static REPLICA_TIMER: Listing = Listing {
 pub(super) static LEADER_TIMER: Listing = Listing {
     title: Some("Leader timer (not in the paper)"),
     lines: &[
-        &header("leader, when its timer fires:")
-            .with_lesson_page("lost-message", "Get R0 to learn the decision"),
+        &header("leader, when its timer fires:"),
         &line("  each scout: resend p1a to all in waitfor"),
         &line("  each commander: resend p2a to all in waitfor"),
         &line("    (a p2b with a lower ballot doesn't end it)").with_variant_text(
@@ -107,8 +97,7 @@ pub(super) static LEADER_TIMER: Listing = Listing {
 static STALL_RECOVERY: Listing = Listing {
     title: Some("Recovery from a stalled slot (not in the paper)"),
     lines: &[
-        &header("active leader, if replicas keep proposing a slot:")
-            .with_lesson_page("lost-message", "A rejection with a lower ballot"),
+        &header("active leader, if replicas keep proposing a slot:"),
         &line("  start an election, and increase the timeout"),
     ],
 };
@@ -117,8 +106,7 @@ static STALL_RECOVERY: Listing = Listing {
 pub(super) static ELECTION_TIMEOUT: Listing = Listing {
     title: Some("Failure detection (the paper describes it in prose)"),
     lines: &[
-        &header("leader, while neither active nor scouting:")
-            .with_lesson_page("dueling-leaders", "Crashed or slow?"),
+        &header("leader, while neither active nor scouting:"),
         &line("  ping the rival, or all other leaders if none"),
         &line("  if no pong before the timeout: start an election"),
         &line("  with back-off, each preemption extends the timeout"),

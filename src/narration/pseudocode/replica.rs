@@ -3,13 +3,13 @@
 use crate::protocol::{CommandId, OnDuplicateRequest, ProtocolOptions, ReplicaBranch, Slot};
 use crate::sim::format::comma_separated;
 
-use super::listing::{BUGS_LESSON, header, line, listing};
+use super::listing::{header, line, listing};
 use super::trace::Trace;
 
 listing!(
     LISTING,
     Some("Replica (we add learn and cached responses)"),
-    ON_REQUEST = header("on request(c):").with_lesson_page("roles", "Request and propose"),
+    ON_REQUEST = header("on request(c):"),
     REQUEST_CHECK = line("  if c not in requests: requests += c").with_variant_text(
         caches_results,
         "  if c was performed: resend its response; return",
@@ -18,32 +18,24 @@ listing!(
         caches_results,
         "  if c not in requests: requests += c; propose()",
     ),
-    ON_DECISION =
-        header("on decision(s, c):").with_lesson_page("log-gaps", "Decisions out of order"),
+    ON_DECISION = header("on decision(s, c):"),
     DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
     PERFORM_LOOP = line("  while slot_out in decisions:"),
-    DISPLACED_CHECK = line("    if proposals[slot_out] is another command:")
-        .with_lesson_page("proposals", "Get B chosen in four deliveries"),
-    REQUEUE = line("      requests += that command")
-        .with_lesson_page(BUGS_LESSON, "Make the replicas lose command B"),
-    CALL_PERFORM =
-        line("    perform(decisions[slot_out])").with_lesson_page("log-gaps", "Why R0 must wait"),
+    DISPLACED_CHECK = line("    if proposals[slot_out] is another command:"),
+    REQUEUE = line("      requests += that command"),
+    CALL_PERFORM = line("    perform(decisions[slot_out])"),
     CALL_PROPOSE = line("  propose()"),
     PERFORM = header("perform(c):"),
-    DUPLICATE_CHECK = line("  if an earlier slot has c: skip it")
-        .with_lesson_page(BUGS_LESSON, "Get A performed twice"),
-    APPLY = line("  else: result[c] := apply(c); send it to client")
-        .with_lesson_page("roles", "Decision and response"),
+    DUPLICATE_CHECK = line("  if an earlier slot has c: skip it"),
+    APPLY = line("  else: result[c] := apply(c); send it to client"),
     NEXT_SLOT_OUT = line("  slot_out += 1"),
-    PROPOSE = header("propose():").with_lesson_page("log-gaps", "Replicas assign slots"),
-    WINDOW_CHECK = line("  while requests and slot_in < slot_out + WINDOW:")
-        .with_lesson_page("log-gaps", "The window"),
+    PROPOSE = header("propose():"),
+    WINDOW_CHECK = line("  while requests and slot_in < slot_out + WINDOW:"),
     UNDECIDED_CHECK = line("    if slot_in not in decisions:"),
     ASSIGN_SLOT = line("      proposals[slot_in] := pop(requests)"),
     SEND_PROPOSAL = line("      send propose(slot_in, c) to all leaders"),
     NEXT_SLOT_IN = line("    slot_in += 1"),
-    ON_LEARN = header("on learn(s): if s in decisions: reply with decision")
-        .with_lesson_page("log-gaps", "Fill the gap in R0's log"),
+    ON_LEARN = header("on learn(s): if s in decisions: reply with decision"),
 );
 
 listing!(
