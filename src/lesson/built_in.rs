@@ -45,6 +45,7 @@ pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
 pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
     lessons![
         "slides",
+        "introduction",
         // The main course.
         "roles",
         "acceptors",

@@ -87,10 +87,10 @@ pub fn is_valid_lesson_id(id: &str) -> bool {
 pub enum LessonTrack {
     /// Presentations for a class.
     Lecture,
-    /// The main course, in the notation of the slides.
-    Course,
     /// The introduction for beginners.
     Intro,
+    /// The main course, in the notation of the slides.
+    Course,
     /// Lessons for implementers.
     Implement,
     /// Topics beyond the lecture.
