@@ -116,7 +116,7 @@ fn leaving_an_answer_returns_to_the_run() {
 
 #[test]
 fn questions_related_to_the_page_come_first() {
-    let title = "What is a leader lease?";
+    let title = "What is a lease?";
     let page = format!(r#"Page(title: "My page", say: "Text.", related_questions: ["{title}"])"#);
     let mut session = Session::pages(&page);
     session.press("/").shows("About this page");
@@ -148,7 +148,7 @@ fn chosen_commands_are_hidden_until_the_question_is_answered() {
     session
         .enter("/", "chosen yet")
         .shows("Answer the question on this page first.");
-    session.press("pagedown").shows("A is chosen");
+    session.press("page-down").shows("A is chosen");
 }
 
 #[test]

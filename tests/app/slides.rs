@@ -7,7 +7,8 @@ use crate::common::screen::{Session, lesson};
 
 use super::fixtures::{Frame, squeeze};
 
-/// A slide, a process, and the contents of its box in the deck.
+/// A slide, a process, and the contents of its box in the deck. Its slides 27 and 35 only add
+/// "Or..." to the previous picture, so ours show the other outcome at once.
 #[rustfmt::skip]
 const BOXES: &[(usize, &str, &str)] = &[
     (8,  "A0", "ballot_num: 0    accepted: []"),
@@ -20,11 +21,9 @@ const BOXES: &[(usize, &str, &str)] = &[
     (20, "A0", "ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]"),
     (22, "A0", "ballot_num: 0.1  accepted: [⟨0.1, 0, A⟩]"),
     (26, "L0", "active: false  ballot_num: 1.0  proposals: []"),
-    (27, "L0", "active: false  ballot_num: 1.0  proposals: []"),
     (30, "L0", "active: true   ballot_num: 0.0  proposals: []"),
     (31, "L0", "active: true   ballot_num: 0.0  proposals: [⟨1, A⟩]"),
     (34, "L0", "active: false  ballot_num: 0.0  proposals: [⟨1, A⟩]"),
-    (35, "L0", "active: false  ballot_num: 0.0  proposals: [⟨1, A⟩]"),
     (37, "L0", "active: true   ballot_num: 0.0  proposals: [⟨1, A⟩]"),
 ];
 
