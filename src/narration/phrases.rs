@@ -8,9 +8,8 @@ use crate::protocol::{
     CommandId, LeaderId, Message, PValue, Phase, ProcessId, ProtocolContext, Slot,
 };
 use crate::sim::format::format_count;
-use crate::sim::{Machine, World};
+use crate::sim::{Detail, Machine, World};
 
-use super::notation::{LabelLength, message_in_notation, pvalue_label};
 use super::view_options::ViewOptions;
 
 /// Width that the narration of a step aims to fit, in columns.
@@ -99,11 +98,11 @@ impl PhraseFormatter<'_> {
     }
 
     pub(super) fn pvalue_notation(self, pvalue: PValue) -> String {
-        pvalue_label(self.view, pvalue, LabelLength::Full)
+        self.view.notation(Detail::Full).pvalue(pvalue)
     }
 
     pub(super) fn message_notation(self, message: &Message) -> String {
-        message_in_notation(self.view, message, LabelLength::Full)
+        self.view.notation(Detail::Full).message(message)
     }
 
     /// Returns the pvalues that `message` reports, as `⟨0.0, 1, A⟩` or, if there are more than

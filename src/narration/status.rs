@@ -2,9 +2,8 @@
 
 use crate::protocol::{Leader, MessageKind, PValue, Phase, ProcessId, Replica, Scout};
 use crate::sim::format::{comma_separated, format_count};
-use crate::sim::{ProcessField, ProcessRef, World};
+use crate::sim::{Detail, ProcessField, ProcessRef, World};
 
-use super::notation::{LabelLength, pvalue_label};
 use super::phrases::{first_that_fits, format_n_more};
 use super::view_options::ViewOptions;
 use super::visibility::HideableConcept;
@@ -100,7 +99,7 @@ impl LeaderStatus<'_> {
         }
         let command = self.view.command_name(highest.command);
         let in_words = format!("knows of a vote for {command}");
-        let label = |&pvalue| pvalue_label(self.view, pvalue, LabelLength::Full);
+        let label = |&pvalue| self.view.notation(Detail::Full).pvalue(pvalue);
         let pvalues = comma_separated(scout.pvalues.iter().map(label));
         let in_notation = format!("reported so far: {pvalues}");
         Some(first_that_fits(self.width, [in_notation, in_words]))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{Bug, CommandId, MessageKind, ProcessId, ProtocolContext, StableField};
-use crate::sim::{Action, Envelope, Machine, ProcessField};
+use crate::sim::{Action, Detail, Envelope, Machine, Notation, ProcessField};
 
 use super::visibility::{HideableConcept, ProcessGroup, ViewItem};
 
@@ -49,12 +49,17 @@ impl ViewOptions {
         }
     }
 
+    /// Returns a formatter that uses the commands' labels.
+    pub fn notation(&self, detail: Detail) -> Notation<'_> {
+        Notation {
+            detail,
+            command_labels: &self.command_labels,
+        }
+    }
+
     /// Returns the label of `command`, or its letter if it has none.
     pub fn command_name(&self, command: CommandId) -> String {
-        match self.command_labels.get(usize::from(command.0)) {
-            Some(label) => label.clone(),
-            None => command.to_string(),
-        }
+        self.notation(Detail::Full).command(command)
     }
 
     /// Returns `true` if `concept` may be displayed and mentioned.
@@ -67,6 +72,18 @@ impl ViewOptions {
         let for_group = |group| self.visible.contains(&ViewItem::GroupField(group, field));
         self.visible.contains(&ViewItem::Field(process, field))
             || ProcessGroup::of_process(process).is_some_and(for_group)
+    }
+
+    /// Returns `true` if `field` has a line in the box of `process`, space permitting.
+    pub fn shows_in_box(&self, process: ProcessId, field: ProcessField) -> bool {
+        // Scouts and commanders appear as status lines.
+        if matches!(field, ProcessField::Scouts | ProcessField::Commanders) {
+            return false;
+        }
+        // A leader's status and proposals make little sense without `active`.
+        let implies_active = self.shows_concept(HideableConcept::Status)
+            || self.shows_field(process, ProcessField::Proposals);
+        self.shows_field(process, field) || (field == ProcessField::Active && implies_active)
     }
 
     /// Returns `true` if `process` is displayed. A replica, leader or acceptor is displayed only if

@@ -19,6 +19,7 @@ mod future_guarantees;
 mod history;
 mod invariants;
 mod machine;
+mod names;
 mod network;
 mod notation;
 mod option_change;
@@ -36,14 +37,15 @@ pub use action::{Action, ActionClass, ActionKind};
 pub use costs::{MessageCost, RunCosts};
 pub use event::Event;
 pub use fields::{
-    FieldChange, FieldValue, NamedField, ProcessField, changed_fields, process_fields,
+    FieldChange, FieldValue, ProcessField, changed_fields, process_fields, recent_process_fields,
 };
 pub use history::{AcceptorSet, History};
 pub(crate) use invariants::violates_agreement;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub use machine::Machine;
+pub use names::{BallotNum, ParseNameError};
 pub use network::{Envelope, Network};
-pub use notation::{BallotNum, ParseNameError};
+pub use notation::{Detail, Notation};
 pub use option_change::{OptionChange, OptionValue, ProtocolOption, SetChange};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;

@@ -1,229 +1,166 @@
-//! The text form of protocol values, as used in actions and predicates.
-//!
-//! For names, parsing is the exact inverse of `Display`: no leading zeros, signs or other case.
+//! Messages, pvalues and commands as text, at several levels of detail.
 
 use std::fmt;
-use std::num::ParseIntError;
-use std::str::FromStr;
 
-use crate::protocol::{
-    AcceptorId, Ballot, ClientId, CommandId, Configuration, LeaderId, Message, PValue, ProcessId,
-    ReplicaId, ServerId, SharedSet, Slot,
-};
+use crate::protocol::{CommandId, Configuration, Message, PValue, SharedSet};
 
-/// The error returned when text is not a valid process, ballot or command name.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("expected a name such as `{example}`")]
-pub struct ParseNameError {
-    /// A valid name of the expected kind.
-    pub example: &'static str,
-}
+use super::BallotNum;
+use super::format::format_count;
 
-/// Parses a number that is written the way it would be displayed.
-fn parse_canonical_number<N: FromStr + ToString>(digits: &str) -> Option<N> {
-    let number: N = digits.parse().ok()?;
-    (number.to_string() == digits).then_some(number)
-}
-
-macro_rules! parse_process_ids {
-    ($($name:ident = $letter:literal),+) => {
-        $(impl FromStr for $name {
-            type Err = ParseNameError;
-
-            fn from_str(text: &str) -> Result<Self, Self::Err> {
-                let index = text.strip_prefix($letter).and_then(parse_canonical_number);
-                index.map(Self).ok_or(ParseNameError { example: concat!($letter, "0") })
-            }
-        })+
-    };
-}
-
-parse_process_ids! { ClientId = "C", ReplicaId = "R", LeaderId = "L", AcceptorId = "A", ServerId = "S" }
-
-impl FromStr for ProcessId {
-    type Err = ParseNameError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        match text.chars().next() {
-            Some('C') => text.parse().map(Self::Client),
-            Some('R') => text.parse().map(Self::Replica),
-            Some('L') => text.parse().map(Self::Leader),
-            _ => text.parse().map(Self::Acceptor),
-        }
-    }
-}
-
-impl FromStr for Ballot {
-    type Err = ParseNameError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let error = ParseNameError { example: "0.1" };
-        let (seqnum, leader) = text.split_once('.').ok_or(error)?;
-        Ok(Self {
-            seqnum: parse_canonical_number(seqnum).ok_or(error)?,
-            leader: LeaderId(parse_canonical_number(leader).ok_or(error)?),
-        })
-    }
-}
-
-/// A `ballot_num`. `None` is the paper's ⊥, written `0`.
+/// How much of a message is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct BallotNum(pub Option<Ballot>);
+pub enum Detail {
+    /// The action language, which is ASCII and never abbreviates: `p2a(0.1, 1, A)`, or
+    /// `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
+    Exact,
+    /// The slides' notation: `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`, `p1b(0.1, 3 pvalues)`.
+    Full,
+    /// Without spaces: `p2a(0.1,1,A)`, `p1b(0.1,[⟨0.0,1,A⟩])`, `p1b(0.1,2 pvalues)`.
+    Compact,
+    /// Only what identifies the message: `p2a 0.1,1`, `p1b 0.1`. No level omits a ballot or a slot.
+    Minimal,
+}
 
-impl FromStr for BallotNum {
-    type Err = ParseNameError;
+impl Detail {
+    /// The levels that are used on screen, longest first.
+    pub const ON_SCREEN: [Self; 3] = [Self::Full, Self::Compact, Self::Minimal];
+}
 
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        if text == "0" {
-            Ok(Self(None))
-        } else {
-            text.parse().map(Some).map(Self)
+/// A formatter for the values of the protocol.
+#[derive(Clone, Copy, Debug)]
+pub struct Notation<'a> {
+    /// How much to write.
+    pub detail: Detail,
+    /// The names of the first commands. Later commands keep their letters.
+    pub command_labels: &'a [String],
+}
+
+impl Notation<'_> {
+    /// The notation of the action language, which `Display` uses.
+    pub const EXACT: Self = Self {
+        detail: Detail::Exact,
+        command_labels: &[],
+    };
+
+    /// Returns the label of `command`, or its letter if it has none.
+    pub fn command(self, command: CommandId) -> String {
+        match self.command_labels.get(usize::from(command.0)) {
+            Some(label) => label.clone(),
+            None => command.to_string(),
         }
     }
-}
 
-impl fmt::Display for BallotNum {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.0 {
-            Some(ballot) => ballot.fmt(f),
-            None => f.write_str("0"),
+    /// Returns `⟨0.1, 1, A⟩`.
+    pub fn pvalue(self, pvalue: PValue) -> String {
+        self.tuple(&self.pvalue_components(pvalue))
+    }
+
+    /// Returns `message` without its sender and receiver. See [`Detail`] for examples.
+    pub fn message(self, message: &Message) -> String {
+        let kind = message.kind();
+        let mut arguments = self.arguments(message);
+        match self.detail {
+            Detail::Exact => arguments.extend(implied_arguments(message)),
+            Detail::Full | Detail::Compact => {}
+            Detail::Minimal => return format!("{kind} {}", self.join(&arguments)),
+        }
+        format!("{kind}({})", self.join(&arguments))
+    }
+
+    /// Returns `components` in angle brackets or, in the action language, in parentheses.
+    pub fn tuple(self, components: &[String]) -> String {
+        let components = self.join(components);
+        match self.detail {
+            Detail::Exact => format!("({components})"),
+            Detail::Full | Detail::Compact | Detail::Minimal => format!("⟨{components}⟩"),
         }
     }
-}
 
-impl FromStr for Slot {
-    type Err = ParseIntError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        text.parse().map(Self)
+    pub(super) fn join(self, items: &[String]) -> String {
+        match self.detail {
+            Detail::Exact | Detail::Full => items.join(", "),
+            Detail::Compact | Detail::Minimal => items.join(","),
+        }
     }
-}
 
-impl FromStr for CommandId {
-    type Err = ParseNameError;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let error = ParseNameError { example: "A" };
-        // Bijective base 26, in which `A` is 1.
-        let mut number = 0_u32;
-        for letter in text.bytes() {
-            if !letter.is_ascii_uppercase() {
-                return Err(error);
+    fn arguments(self, message: &Message) -> Vec<String> {
+        let ballot = || BallotNum(message.ballot()).to_string();
+        let is_minimal = self.detail == Detail::Minimal;
+        match message {
+            Message::Request { command } => vec![self.command(*command)],
+            Message::Response { command, .. } if is_minimal => vec![self.command(*command)],
+            Message::Response { command, result } => {
+                vec![self.command(*command), result.to_string()]
             }
-            let digit = u32::from(letter - b'A') + 1;
-            number = number.saturating_mul(26).saturating_add(digit);
+            Message::Propose { slot, command, .. } | Message::Decision { slot, command } => {
+                vec![slot.to_string(), self.command(*command)]
+            }
+            Message::Learn { slot } => vec![slot.to_string()],
+            Message::P1a { .. }
+            | Message::Ping { .. }
+            | Message::Pong { .. }
+            | Message::Preempted { .. } => vec![ballot()],
+            Message::P1b { .. } | Message::Adopted { .. } if is_minimal => vec![ballot()],
+            Message::P1b {
+                accepted: pvalues, ..
+            }
+            | Message::Adopted { pvalues, .. } => {
+                vec![ballot(), self.pvalue_list(pvalues)]
+            }
+            Message::P2a { pvalue } => match self.detail {
+                Detail::Exact | Detail::Compact => self.pvalue_components(*pvalue).into(),
+                Detail::Full => vec![self.pvalue(*pvalue)],
+                Detail::Minimal => vec![ballot(), pvalue.slot.to_string()],
+            },
+            Message::P2b { to, .. } => vec![ballot(), to.slot.to_string()],
         }
-        let index = number.checked_sub(1).ok_or(error)?;
-        u16::try_from(index).map(Self).map_err(|_| error)
+    }
+
+    fn pvalue_components(self, pvalue: PValue) -> [String; 3] {
+        [
+            pvalue.ballot.to_string(),
+            pvalue.slot.to_string(),
+            self.command(pvalue.command),
+        ]
+    }
+
+    fn pvalue_list(self, pvalues: &SharedSet<PValue>) -> String {
+        let max_listed = match self.detail {
+            Detail::Exact => usize::MAX,
+            Detail::Full => 2,
+            Detail::Compact | Detail::Minimal => 1,
+        };
+        if pvalues.len() > max_listed {
+            return format_count(pvalues.len(), "pvalue", "pvalues");
+        }
+        let pvalues: Vec<String> = pvalues.iter().map(|pvalue| self.pvalue(*pvalue)).collect();
+        format!("[{}]", self.join(&pvalues))
     }
 }
 
-impl fmt::Display for Ballot {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.seqnum, self.leader.0)
+/// Returns the arguments that the slides leave out: the ballot that a rejection answers, and a
+/// configuration other than the first.
+fn implied_arguments(message: &Message) -> Vec<String> {
+    let mut arguments = Vec::new();
+    if let Some(to) = message.request_ballot()
+        && Some(to) != message.ballot()
+    {
+        arguments.push(format!("to {to}"));
     }
-}
-
-impl fmt::Display for CommandId {
-    /// Writes the id like a spreadsheet column: `A`, `B`, …, `Z`, `AA`, `AB`, …
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.0 >= 26 {
-            Self(self.0 / 26 - 1).fmt(f)?;
-        }
-        write!(f, "{}", char::from(b'A' + (self.0 % 26) as u8))
+    if let Some(installed @ Configuration::Installed { .. }) = message.configuration() {
+        arguments.push(installed.to_string());
     }
+    arguments
 }
 
 impl fmt::Display for PValue {
-    /// Writes `(0.1, 1, A)`, or `⟨0.1, 1, A⟩` with the `#` flag.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (open, close) = if f.alternate() {
-            ('⟨', '⟩')
-        } else {
-            ('(', ')')
-        };
-        let Self {
-            slot,
-            ballot,
-            command,
-        } = self;
-        write!(f, "{open}{ballot}, {slot}, {command}{close}")
+        f.write_str(&Notation::EXACT.pvalue(*self))
     }
 }
 
 impl fmt::Display for Message {
-    /// Writes `p1b(0.1, [(0.0, 1, A)], to 0.0)`. The `to` appears only in rejections, the initial
-    /// configuration is left out, ⊥ is written `0`, and the `#` flag puts pvalues in angle
-    /// brackets.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}(", self.kind())?;
-        match self {
-            Self::Request { command } => write!(f, "{command}")?,
-            Self::Response { command, result } => write!(f, "{command}, {result}")?,
-            Self::Propose { slot, command, .. } | Self::Decision { slot, command } => {
-                write!(f, "{slot}, {command}")?;
-            }
-            Self::Learn { slot } => write!(f, "{slot}")?,
-            Self::Ping { .. } | Self::Pong { .. } | Self::P1a { .. } | Self::Preempted { .. } => {
-                BallotNum(self.ballot()).fmt(f)?;
-            }
-            Self::P1b {
-                accepted: pvalues, ..
-            }
-            | Self::Adopted { pvalues, .. } => {
-                write!(f, "{}, ", BallotNum(self.ballot()))?;
-                write_pvalues(f, pvalues)?;
-            }
-            Self::P2a { pvalue } => {
-                write!(f, "{}, {}, {}", pvalue.ballot, pvalue.slot, pvalue.command)?;
-            }
-            Self::P2b { to, .. } => write!(f, "{}, {}", BallotNum(self.ballot()), to.slot)?,
-        }
-        if let Some(to) = self.request_ballot()
-            && Some(to) != self.ballot()
-        {
-            write!(f, ", to {to}")?;
-        }
-        if let Some(installed @ Configuration::Installed { .. }) = self.configuration() {
-            write!(f, ", {installed}")?;
-        }
-        f.write_str(")")
-    }
-}
-
-fn write_pvalues(f: &mut fmt::Formatter<'_>, pvalues: &SharedSet<PValue>) -> fmt::Result {
-    f.write_str("[")?;
-    for (index, pvalue) in pvalues.iter().enumerate() {
-        if index > 0 {
-            f.write_str(", ")?;
-        }
-        fmt::Display::fmt(pvalue, f)?;
-    }
-    f.write_str("]")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn command_names_round_trip() {
-        let names = [
-            (0, "A"),
-            (25, "Z"),
-            (26, "AA"),
-            (51, "AZ"),
-            (52, "BA"),
-            (701, "ZZ"),
-            (702, "AAA"),
-            (u16::MAX, "CRXP"),
-        ];
-        for (id, name) in names {
-            assert_eq!(CommandId(id).to_string(), name);
-            assert_eq!(name.parse(), Ok(CommandId(id)));
-        }
-        for invalid in ["", "a", "A1", "CRXQ", "ZZZZZ", "ZZZZZZZZZ"] {
-            assert!(invalid.parse::<CommandId>().is_err(), "{invalid}");
-        }
+        f.write_str(&Notation::EXACT.message(self))
     }
 }

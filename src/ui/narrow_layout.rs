@@ -9,7 +9,7 @@ use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusLineTopic};
-use crate::narration::{LabelLength, message_in_notation};
+use crate::sim::Detail;
 
 use super::cluster::{ClusterDiagram, TableBorder};
 use super::display_options::DisplayOptions;
@@ -129,7 +129,7 @@ pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
                     "{digit} {} → {}: {}",
                     envelope.from,
                     envelope.to,
-                    message_in_notation(&model.view, &envelope.message, LabelLength::Full)
+                    model.view.notation(Detail::Full).message(&envelope.message)
                 );
                 let style = if model.is_selected(message) {
                     SELECTED

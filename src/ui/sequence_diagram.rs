@@ -6,9 +6,9 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::{HideableConcept, LabelLength, message_in_notation, summarize_step};
+use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
-use crate::sim::{Action, ActionClass, Envelope, Step, World};
+use crate::sim::{Action, ActionClass, Detail, Envelope, Step, World};
 use crate::timeline::RunTree;
 
 use super::highlight::highlight_notation;
@@ -220,8 +220,8 @@ impl<'a> SequenceDiagram<'a> {
         let (Action::Deliver(envelope) | Action::Drop(envelope)) = &step.action else {
             return truncate(&summarize_step(view, step), width);
         };
-        let label = |length| message_in_notation(view, &envelope.message, length);
-        first_fitting_text(LabelLength::ALL.map(label), width)
+        let label = |detail| view.notation(detail).message(&envelope.message);
+        first_fitting_text(Detail::ON_SCREEN.map(label), width)
     }
 }
 

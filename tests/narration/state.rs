@@ -3,11 +3,10 @@
 use paxoscope::narration::{
     LogCell, LogGrid, SafetyStatus, ViewOptions, VoteTable, describe_violation,
     process_status_lines, stale_leader_remark, stuck_cluster_hint, visible_fields,
-    with_command_names,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::format::comma_separated;
-use paxoscope::sim::{Invariant, ProcessField, process_fields};
+use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
 
 use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, labeled, notation, showing};
 
@@ -287,7 +286,7 @@ fn command_names_replace_the_letters_in_nested_values() {
         .find(|(field, _)| *field == ProcessField::Proposals)
         .unwrap();
     assert_eq!(
-        with_command_names(&labeled(), proposals).to_string(),
+        labeled().notation(Detail::Exact).value(&proposals),
         "[(1, V1), (2, V2)]"
     );
 }

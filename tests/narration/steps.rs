@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use insta::assert_snapshot;
 use paxoscope::narration::{
-    HideableConcept, LabelLength, describe_action, message_in_notation, narrate_step,
-    preview_action_narration, summarize_step,
+    HideableConcept, describe_action, narrate_step, preview_action_narration, summarize_step,
 };
+use paxoscope::sim::Detail;
 
 use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
 
@@ -22,8 +22,8 @@ fn transcript(mut run: Run, script: &str) -> String {
             ("event", summarize_step(&notation(), &step)),
         ];
         if let Some(envelope) = step.action.envelope() {
-            let labels = LabelLength::ALL
-                .map(|length| message_in_notation(&notation(), &envelope.message, length));
+            let labels = Detail::ON_SCREEN
+                .map(|detail| notation().notation(detail).message(&envelope.message));
             rows.push(("labels", labels.join("  ")));
         }
         for (name, row) in rows {
@@ -180,7 +180,7 @@ fn long_lists_are_summarized_as_a_count() {
     );
     let p1b = run.message("A0>L0 p1b").message;
     assert_eq!(
-        message_in_notation(&notation(), &p1b, LabelLength::Full),
+        notation().notation(Detail::Full).message(&p1b),
         "p1b(1.0, 12 pvalues)"
     );
     assert_eq!(

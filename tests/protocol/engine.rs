@@ -85,13 +85,9 @@ fn outcome(step: &Step) -> String {
 /// Formats a change like `A0.ballot_num was 0, is 0.0` or `R0.proposals gains (1, A)`.
 fn change_text(change: &FieldChange) -> String {
     let entries = |value: &FieldValue| match value {
-        FieldValue::List(items) => Some(items.iter().map(ToString::to_string).collect::<Vec<_>>()),
-        FieldValue::Map(entries) => Some(
-            entries
-                .iter()
-                .map(|(key, value)| format!("{key} = {value}"))
-                .collect(),
-        ),
+        FieldValue::List { entries, .. } => {
+            Some(entries.iter().map(ToString::to_string).collect::<Vec<_>>())
+        }
         _ => None,
     };
     let (Some(before), Some(after)) = (entries(&change.before), entries(&change.after)) else {

@@ -1,116 +1,142 @@
-//! The variables of each process by name, for display and comparison.
+//! The variables of each process by name. The boxes, the State tab, line mode and a lesson's
+//! assertions all read this one list.
 
 mod process_field;
 mod value;
 
 use std::fmt;
 
-use crate::protocol::{Acceptor, Client, Leader, ProcessId, Replica};
+use crate::protocol::{Acceptor, Client, CommandId, Leader, ProcessId, Replica, SharedMap, Slot};
 
 use super::{ProcessRef, World};
 
 pub use process_field::ProcessField;
-pub use value::{FieldValue, NamedField};
+pub use value::FieldValue;
 
 /// Returns the variables of `process` in a fixed order, starting with `up`. The result is empty if
 /// the process doesn't exist.
 pub fn process_fields(world: &World, process: ProcessId) -> Vec<(ProcessField, FieldValue)> {
+    recent_process_fields(world, process, usize::MAX)
+}
+
+/// Like [`process_fields`], but with only the last `max_entries` entries of each list. The cost
+/// depends on `max_entries`, not on the length of the lists.
+pub fn recent_process_fields(
+    world: &World,
+    process: ProcessId,
+    max_entries: usize,
+) -> Vec<(ProcessField, FieldValue)> {
+    let reader = FieldReader { max_entries };
     let role_fields = match world.process(process) {
         None => return Vec::new(),
-        Some(ProcessRef::Client(process)) => client_fields(&process.state),
-        Some(ProcessRef::Replica(process)) => replica_fields(&process.state),
-        Some(ProcessRef::Leader(process)) => leader_fields(&process.state),
-        Some(ProcessRef::Acceptor(process)) => acceptor_fields(&process.state),
+        Some(ProcessRef::Client(process)) => reader.client_fields(&process.state),
+        Some(ProcessRef::Replica(process)) => reader.replica_fields(&process.state),
+        Some(ProcessRef::Leader(process)) => reader.leader_fields(&process.state),
+        Some(ProcessRef::Acceptor(process)) => reader.acceptor_fields(&process.state),
     };
-    let mut fields = vec![(ProcessField::Up, FieldValue::Bool(world.is_up(process)))];
+    let mut fields = vec![(ProcessField::Up, text(&world.is_up(process)))];
     fields.extend(role_fields);
     fields
 }
 
-fn acceptor_fields(state: &Acceptor) -> Vec<(ProcessField, FieldValue)> {
-    vec![
-        (ProcessField::BallotNum, state.ballot_num.into()),
-        (
-            ProcessField::Accepted,
-            FieldValue::from_items(state.accepted.iter()),
-        ),
-    ]
+#[derive(Clone, Copy)]
+struct FieldReader {
+    max_entries: usize,
 }
 
-fn leader_fields(state: &Leader) -> Vec<(ProcessField, FieldValue)> {
-    let mut scouts = Vec::new();
-    for (ballot, scout) in &state.scouts {
-        scouts.push(FieldValue::Thread {
-            asked: vec![("ballot", (*ballot).into())],
-            waitfor: scout.waitfor.iter().copied().collect(),
-        });
+impl FieldReader {
+    fn acceptor_fields(self, state: &Acceptor) -> Vec<(ProcessField, FieldValue)> {
+        let accepted = state.accepted.iter().copied().map(FieldValue::PValue);
+        vec![
+            (
+                ProcessField::BallotNum,
+                FieldValue::Ballot(state.ballot_num),
+            ),
+            (ProcessField::Accepted, self.list(accepted)),
+        ]
     }
-    let mut commanders = Vec::new();
-    for (pvalue, commander) in &state.commanders {
-        commanders.push(FieldValue::Thread {
-            asked: vec![
-                ("ballot", pvalue.ballot.into()),
-                ("slot", pvalue.slot.into()),
-                ("command", pvalue.command.into()),
-            ],
-            waitfor: commander.waitfor.iter().copied().collect(),
-        });
+
+    fn leader_fields(self, state: &Leader) -> Vec<(ProcessField, FieldValue)> {
+        let scouts = state
+            .scouts
+            .iter()
+            .map(|(ballot, scout)| FieldValue::Thread {
+                request: Box::new(FieldValue::Ballot(Some(*ballot))),
+                waitfor: scout.waitfor.iter().copied().collect(),
+            });
+        let commanders = state
+            .commanders
+            .iter()
+            .map(|(pvalue, commander)| FieldValue::Thread {
+                request: Box::new(FieldValue::PValue(*pvalue)),
+                waitfor: commander.waitfor.iter().copied().collect(),
+            });
+        let rival = state.preempted_by.map_or(text(&"none"), |by| text(&by));
+        vec![
+            (ProcessField::Active, text(&state.active)),
+            (
+                ProcessField::BallotNum,
+                FieldValue::Ballot(Some(state.ballot_num)),
+            ),
+            (ProcessField::Ran, text(&state.has_scouted)),
+            (ProcessField::Rival, rival),
+            (ProcessField::Proposals, self.slots(&state.proposals)),
+            (ProcessField::Scouts, self.list(scouts)),
+            (ProcessField::Commanders, self.list(commanders)),
+        ]
     }
-    vec![
-        (ProcessField::Active, FieldValue::Bool(state.active)),
-        (ProcessField::BallotNum, state.ballot_num.into()),
-        (ProcessField::Ran, FieldValue::Bool(state.has_scouted)),
-        (
-            ProcessField::Rival,
-            state.preempted_by.map_or(FieldValue::None, Into::into),
-        ),
-        (
-            ProcessField::Proposals,
-            FieldValue::from_slot_map(&state.proposals),
-        ),
-        (ProcessField::Scouts, FieldValue::from_items(scouts)),
-        (ProcessField::Commanders, FieldValue::from_items(commanders)),
-    ]
+
+    fn replica_fields(self, state: &Replica) -> Vec<(ProcessField, FieldValue)> {
+        let commands =
+            |commands: &[CommandId]| self.list(commands.iter().copied().map(FieldValue::Command));
+        let pairs = state
+            .app
+            .iter()
+            .map(|(key, value)| FieldValue::Text(format!("{key} = {value}")));
+        vec![
+            (ProcessField::SlotIn, text(&state.slot_in)),
+            (ProcessField::SlotOut, text(&state.slot_out)),
+            (ProcessField::Requests, commands(&state.requests)),
+            (ProcessField::Proposals, self.slots(&state.proposals)),
+            (ProcessField::Decisions, self.slots(&state.decisions)),
+            (ProcessField::Log, commands(&state.log)),
+            (ProcessField::App, self.list(pairs)),
+        ]
+    }
+
+    fn client_fields(self, state: &Client) -> Vec<(ProcessField, FieldValue)> {
+        let pending = state.pending.iter().copied().map(FieldValue::Command);
+        let responses = state
+            .responses
+            .iter()
+            .map(|(command, result)| FieldValue::Response(*command, result.to_string()));
+        vec![
+            (ProcessField::Pending, self.list(pending)),
+            (ProcessField::Responses, self.list(responses)),
+        ]
+    }
+
+    fn slots(self, commands: &SharedMap<Slot, CommandId>) -> FieldValue {
+        self.list(
+            commands
+                .iter()
+                .map(|(slot, command)| FieldValue::InSlot(*slot, *command)),
+        )
+    }
+
+    fn list(
+        self,
+        all: impl DoubleEndedIterator<Item = FieldValue> + ExactSizeIterator,
+    ) -> FieldValue {
+        let omitted = all.len().saturating_sub(self.max_entries);
+        let mut entries: Vec<FieldValue> = all.rev().take(self.max_entries).collect();
+        entries.reverse();
+        FieldValue::List { omitted, entries }
+    }
 }
 
-fn replica_fields(state: &Replica) -> Vec<(ProcessField, FieldValue)> {
-    vec![
-        (ProcessField::SlotIn, state.slot_in.into()),
-        (ProcessField::SlotOut, state.slot_out.into()),
-        (
-            ProcessField::Requests,
-            FieldValue::from_items(state.requests.iter().copied()),
-        ),
-        (
-            ProcessField::Proposals,
-            FieldValue::from_slot_map(&state.proposals),
-        ),
-        (
-            ProcessField::Decisions,
-            FieldValue::from_slot_map(&state.decisions),
-        ),
-        (
-            ProcessField::Log,
-            FieldValue::from_items(state.log.iter().copied()),
-        ),
-        (ProcessField::App, FieldValue::Map(state.app.clone())),
-    ]
-}
-
-fn client_fields(state: &Client) -> Vec<(ProcessField, FieldValue)> {
-    let responses = state.responses.iter().map(|(command, result)| {
-        FieldValue::Tuple(vec![
-            ("command", (*command).into()),
-            ("result", FieldValue::Text(result.to_string())),
-        ])
-    });
-    vec![
-        (
-            ProcessField::Pending,
-            FieldValue::from_items(state.pending.iter().copied()),
-        ),
-        (ProcessField::Responses, FieldValue::from_items(responses)),
-    ]
+fn text(value: &impl ToString) -> FieldValue {
+    FieldValue::Text(value.to_string())
 }
 
 /// A variable that differs between two states. It is displayed as its name: `A0.ballot_num`.

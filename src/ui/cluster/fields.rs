@@ -19,7 +19,7 @@ pub(super) fn field_lines(
     width: u16,
     max_rows: u16,
 ) -> Vec<Line<'static>> {
-    let name = field.label;
+    let name = field.field.name();
     if field.is_list {
         return list_field_lines(model, &format!("{name}: "), field, width, max_rows);
     }

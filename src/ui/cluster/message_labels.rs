@@ -4,9 +4,8 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 
 use crate::app::{MessageState, MessageView, RunViewModel};
-use crate::narration::{LabelLength, message_in_notation};
 use crate::protocol::ProcessId;
-use crate::sim::Envelope;
+use crate::sim::{Detail, Envelope};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::first_fitting_text;
 use crate::ui::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
@@ -48,8 +47,11 @@ pub(super) fn message_label(
     };
     let notes = label_suffix_candidates(model, message);
     let mut candidates = Vec::new();
-    for length in LabelLength::ALL {
-        let text = message_in_notation(&model.view, &message.envelope.message, length);
+    for detail in Detail::ON_SCREEN {
+        let text = model
+            .view
+            .notation(detail)
+            .message(&message.envelope.message);
         for note in notes.iter().map(String::as_str).chain([""]) {
             for ends in [&both_ends, &other_end] {
                 let label = format!("{digit}{mark} {ends} {text}{copies}{note}");

@@ -166,7 +166,7 @@ impl NodeBox<'_> {
         let fields = self.visible_fields(area).into_iter();
         let (on_disk, lost): (Vec<_>, Vec<_>) =
             fields.partition(|field| self.model.is_field_on_disk(self.process, field.field));
-        let lost: Vec<&str> = lost.iter().map(|field| field.label).collect();
+        let lost: Vec<&str> = lost.iter().map(|field| field.field.name()).collect();
         let needed_rows = on_disk.len() as u16 + u16::from(!lost.is_empty());
         let mut spare_rows = area.height.saturating_sub(needed_rows);
 

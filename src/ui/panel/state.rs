@@ -3,9 +3,8 @@
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
-use crate::narration::with_command_names;
 use crate::protocol::{LeaderId, ProcessId};
-use crate::sim::{FieldValue, Invariant, process_fields};
+use crate::sim::{Detail, Invariant, recent_process_fields};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{heading_line, wrap_with_hanging_indent};
 use crate::ui::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
@@ -28,8 +27,8 @@ pub(super) fn state_tab_lines(
     let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
 
     let mut lines = vec![heading_line(&format!("{process} ([i] select node)"), width)];
-    for (field, value) in process_fields(world, process) {
-        let value = format_abbreviated_value(with_command_names(&model.view, value));
+    for (field, value) in recent_process_fields(world, process, MAX_LIST_ENTRIES) {
+        let value = model.view.notation(Detail::Full).value(&value);
         let tag = if model.is_field_on_disk(process, field) {
             " (disk)"
         } else {
@@ -60,18 +59,4 @@ pub(super) fn state_tab_lines(
         );
     }
     lines
-}
-
-fn format_abbreviated_value(value: FieldValue) -> String {
-    match value {
-        FieldValue::List(mut entries) if entries.len() > MAX_LIST_ENTRIES => {
-            let newest = entries.split_off(entries.len() - MAX_LIST_ENTRIES);
-            format!(
-                "{} older, then {:#}",
-                entries.len(),
-                FieldValue::List(newest)
-            )
-        }
-        value => format!("{value:#}"),
-    }
 }
