@@ -21,7 +21,7 @@ impl From<&State> for SearchState {
 impl SearchState {
     pub(super) fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
         let events = self.world.apply(action)?;
-        self.history.record_events(&events);
+        self.history.record_events(self.world.context(), &events);
         Ok(events)
     }
 }

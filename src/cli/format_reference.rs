@@ -3,7 +3,7 @@
 use textwrap::{Options, WordSplitter};
 
 use crate::narration::join_with_and;
-use crate::protocol::{Bug, MessageKind, StableField};
+use crate::protocol::{Bug, MessageKind, ProtocolOption, ProtocolOptions, StableField};
 use crate::sim::{Invariant, Predicate};
 
 const TEMPLATE: &str = include_str!("../../assets/file-formats.txt");
@@ -30,10 +30,29 @@ pub(super) fn file_formats_help() -> String {
     let stable_fields = StableField::REQUIRED.map(|field| format!("    {field}"));
     TEMPLATE
         .replace("{messages}", &format_two_columns(messages))
+        .replace("{options}", &format_two_columns(option_rows()))
         .replace("{stable_fields}", &stable_fields.join("\n"))
         .replace("{bugs}", &format_two_columns(bugs))
         .replace("{predicates}", &format_two_columns(predicates))
         .replace("{invariants}", &format_two_columns(invariants))
+}
+
+/// Returns a row for each option, followed by an indented row for each of its values.
+fn option_rows() -> impl Iterator<Item = (String, String)> {
+    let mut rows = Vec::new();
+    for option in ProtocolOption::ALL {
+        let mut help = option.help();
+        if option.is_fixed {
+            help += " It cannot change during a run.";
+        }
+        rows.push((option.name.to_owned(), help));
+        let default = option.value_in(&ProtocolOptions::default());
+        for value in option.values() {
+            let star = if Some(value) == default { " *" } else { "" };
+            rows.push((format!("    {value}{star}"), value.help()));
+        }
+    }
+    rows.into_iter()
 }
 
 fn describe_bug(bug: Bug) -> String {
@@ -56,7 +75,8 @@ fn format_two_columns<D: AsRef<str>>(rows: impl Iterator<Item = (String, D)>) ->
             .word_splitter(WordSplitter::NoHyphenation)
             .initial_indent(&term)
             .subsequent_indent(&indent);
-        textwrap::fill(description.as_ref(), options)
+        let row = textwrap::fill(description.as_ref(), options);
+        row.trim_end().to_owned()
     };
     rows.iter().map(format_row).collect::<Vec<_>>().join("\n")
 }

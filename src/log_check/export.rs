@@ -49,8 +49,10 @@ fn to_log_cluster(world: &World) -> LogCluster {
         .iter()
         .map(|id| id.to_string())
         .collect();
-    let majority = acceptors.len() / 2 + 1;
-    let quorum = |phase| Some(context.quorum_size(phase)).filter(|size| *size != majority);
+    let quorum = |phase| {
+        let quorum = world.current_quorum(phase);
+        (!quorum.is_majority()).then_some(quorum.size())
+    };
     LogCluster {
         acceptors,
         first_slot: Some(context.options.first_slot.0.into()).filter(|slot| *slot != 1),
@@ -93,7 +95,7 @@ fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Optio
     let node = process.to_string();
     Some(match branch {
         // The p2b alone won't do: a faulty acceptor may accept but reply with another ballot.
-        HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue, .. }) => {
+        HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) => {
             let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
             LogEvent::Vote {
                 node,

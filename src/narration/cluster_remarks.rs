@@ -3,8 +3,6 @@
 use crate::protocol::{Ballot, Leader, Phase, ProcessId};
 use crate::sim::World;
 
-use super::phrases::quorum_noun;
-
 /// Returns the reason why new commands cannot complete until a node restarts or the partition
 /// heals: `There is no majority: only 1 of 3 acceptors is up.`
 ///
@@ -23,7 +21,7 @@ pub fn stuck_cluster_hint(world: &World) -> Option<String> {
     if running.any(|leader| can_reach_quorum(world, &leader.state)) {
         return None;
     }
-    let quorum = match [Phase::One, Phase::Two].map(|phase| quorum_noun(world.context(), phase)) {
+    let quorum = match [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase).noun()) {
         [first, second] if first == second => first,
         _ => "quorum",
     };
@@ -34,16 +32,14 @@ pub fn stuck_cluster_hint(world: &World) -> Option<String> {
 
 /// Returns a hint if too few acceptors are up to choose any command.
 pub(super) fn too_few_acceptors_hint(world: &World) -> Option<String> {
-    let members = world.current_acceptors();
-    let total = members.len();
-    let up = members
-        .into_iter()
-        .filter(|&id| world.is_up(id.into()))
-        .count();
-    if up >= world.context().effective_quorum_size(Phase::Two) {
+    let configuration = world.current_configuration();
+    let needed = world.context().effective_quorum(Phase::Two, configuration);
+    let needed = needed.with_replies_where(|id| world.is_up(id.into()));
+    if needed.is_reached() {
         return None;
     }
-    let quorum = quorum_noun(world.context(), Phase::Two);
+    let (up, total) = (needed.replies().count(), needed.members().count());
+    let quorum = world.current_quorum(Phase::Two).noun();
     Some(match up {
         0 => "No acceptor is up.".to_owned(),
         1 => format!("There is no {quorum}: only 1 of {total} acceptors is up."),
@@ -58,16 +54,10 @@ fn are_all_down<P: Into<ProcessId>>(world: &World, processes: impl Iterator<Item
 }
 
 fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
-    let context = world.context();
-    let reachable = world
-        .current_acceptors()
-        .into_iter()
-        .filter(|&acceptor| world.can_reach(leader.id, acceptor))
-        .count();
+    let can_complete =
+        |phase| world.can_reach_quorum_of(leader.id, world.current_configuration(), phase);
     // A running scout may already hold promises from acceptors that are now out of reach.
-    let may_skip_phase_1 = leader.is_active_or_campaigning();
-    reachable >= context.effective_quorum_size(Phase::Two)
-        && (may_skip_phase_1 || reachable >= context.effective_quorum_size(Phase::One))
+    can_complete(Phase::Two) && (leader.is_active_or_campaigning() || can_complete(Phase::One))
 }
 
 /// Returns a remark if a leader is active although a quorum has adopted a higher ballot:
@@ -81,25 +71,23 @@ pub fn stale_leader_remark(world: &World) -> Option<String> {
 }
 
 fn superseded_ballot_remark(world: &World, leader: &Leader) -> Option<String> {
-    let higher: Vec<Ballot> = world
-        .current_acceptors()
-        .into_iter()
-        .filter_map(|id| world.acceptor(id)?.state.ballot_num)
-        .filter(|ballot| *ballot > leader.ballot_num)
-        .collect();
-    let quorum = world.context().quorum_size(Phase::One);
-    if higher.len() < quorum {
+    let quorum = world.current_quorum(Phase::One);
+    let is_higher = |id| world.promised_ballot(id) > Some(leader.ballot_num);
+    let higher = quorum.with_replies_where(is_higher);
+    if !higher.is_reached() {
         return None;
     }
-    let has_quorum =
-        |ballot: &&Ballot| higher.iter().filter(|other| other == ballot).count() >= quorum;
-    let adopted = higher.iter().find(has_quorum);
-    let id = leader.id;
-
-    let adopted = adopted.map_or("higher ballots".to_owned(), |ballot| {
-        format!("ballot {ballot}")
-    });
-    let quorum = quorum_noun(world.context(), Phase::One);
+    let has_quorum = |&ballot: &Ballot| {
+        let has_adopted = |id| world.promised_ballot(id) == Some(ballot);
+        quorum.with_replies_where(has_adopted).is_reached()
+    };
+    let acceptors = higher.replies().iter();
+    let mut ballots = acceptors.filter_map(|id| world.promised_ballot(id));
+    let adopted = match ballots.find(has_quorum) {
+        Some(ballot) => format!("ballot {ballot}"),
+        None => "higher ballots".to_owned(),
+    };
+    let (id, quorum) = (leader.id, quorum.noun());
     Some(format!(
         "{id} still thinks it is active, but a {quorum} has adopted {adopted}."
     ))

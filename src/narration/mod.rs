@@ -22,7 +22,7 @@ mod vote_table;
 pub use actions::describe_action;
 pub use cluster_remarks::{stale_leader_remark, stuck_cluster_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
-pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, quorum_noun};
+pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and};
 pub use status::process_status_lines;
 pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{SpoilerLevel, ViewOptions};

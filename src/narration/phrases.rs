@@ -4,9 +4,7 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::protocol::{
-    CommandId, LeaderId, Message, PValue, Phase, ProcessId, ProtocolContext, Slot,
-};
+use crate::protocol::{CommandId, LeaderId, Message, PValue, ProcessId, Slot};
 use crate::sim::format::format_count;
 use crate::sim::{Detail, Machine, World};
 
@@ -38,15 +36,6 @@ pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String
         }
     }
     text
-}
-
-/// Returns `majority`, or `quorum` if `phase` is configured to need another number of acceptors.
-pub fn quorum_noun(context: &ProtocolContext, phase: Phase) -> &'static str {
-    if context.quorum_size(phase) == usize::from(context.cluster.acceptors) / 2 + 1 {
-        "majority"
-    } else {
-        "quorum"
-    }
 }
 
 /// Returns `A0 is` or `L0 and A0 are`.

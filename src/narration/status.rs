@@ -1,6 +1,9 @@
 //! Status lines for a process's box: what it is counting or waiting for.
 
-use crate::protocol::{Leader, MessageKind, PValue, Phase, ProcessId, Replica, Scout};
+use crate::protocol::{
+    AcceptorSet, Commander, Configuration, Leader, MessageKind, PValue, Phase, ProcessId, Replica,
+    Scout,
+};
 use crate::sim::format::{comma_separated, format_count};
 use crate::sim::{Detail, ProcessField, ProcessRef, World};
 
@@ -83,7 +86,8 @@ impl LeaderStatus<'_> {
     }
 
     fn scout_line(self, scout: &Scout) -> String {
-        let [tally, short_tally] = self.replies_needed_labels(Phase::One, scout.waitfor.len());
+        let [tally, short_tally] =
+            self.replies_needed_labels(Phase::One, scout.configuration, scout.waitfor);
         let with_subject = format!("scout {} {tally}", self.leader.ballot_num);
         first_that_fits(self.width, [with_subject, tally, short_tally])
     }
@@ -111,7 +115,7 @@ impl LeaderStatus<'_> {
         let commanders = &self.leader.commanders;
         let listed = commanders.iter().take(MAX_COMMANDER_LINES);
         let mut lines: Vec<String> = listed
-            .map(|(pvalue, commander)| self.commander_line(*pvalue, commander.waitfor.len()))
+            .map(|(pvalue, commander)| self.commander_line(*pvalue, commander))
             .collect();
         let omitted = commanders.len() - lines.len();
         if omitted > 0 {
@@ -120,9 +124,10 @@ impl LeaderStatus<'_> {
         lines
     }
 
-    fn commander_line(self, pvalue: PValue, waitfor_len: usize) -> String {
+    fn commander_line(self, pvalue: PValue, commander: &Commander) -> String {
         let PValue { slot, ballot, .. } = pvalue;
-        let [tally, short_tally] = self.replies_needed_labels(Phase::Two, waitfor_len);
+        let [tally, short_tally] =
+            self.replies_needed_labels(Phase::Two, commander.configuration, commander.waitfor);
         let in_full = if ballot != self.leader.ballot_num {
             let wordings =
                 ["in ballot", "in"].map(|within| format!("slot {slot} {tally} {within} {ballot}"));
@@ -136,21 +141,27 @@ impl LeaderStatus<'_> {
 
     /// Returns `needs 1 more vote` and its short form, `needs 1 more`. Only the replies that have
     /// reached the leader count.
-    fn replies_needed_labels(self, phase: Phase, waitfor_len: usize) -> [String; 2] {
+    fn replies_needed_labels(
+        self,
+        phase: Phase,
+        configuration: Configuration,
+        waitfor: AcceptorSet,
+    ) -> [String; 2] {
         let context = self.world.context();
-        let received = usize::from(context.cluster.acceptors) - waitfor_len;
-        let needed = context.effective_quorum_size(phase);
+        let needed = context.effective_quorum(phase, configuration);
+        let quorum = needed.waiting_for(waitfor);
+        let received = quorum.replies().count();
         let (noun, nouns) = match phase {
             Phase::One => ("promise", "promises"),
             Phase::Two => ("vote", "votes"),
         };
         // A wrong quorum size would give away the bug that the learner is looking for.
-        if needed != context.quorum_size(phase) && self.view.conceals_bug(context) {
+        if needed != context.quorum(phase, configuration) && self.view.conceals_bug(context) {
             let has = format!("has {}", format_count(received, noun, nouns));
             return [format!("{has} so far"), has];
         }
         // A quorum that has just been lowered is noticed only with the next reply.
-        let missing = needed.saturating_sub(received).max(1);
+        let missing = quorum.missing().max(1);
         let replies = match received {
             0 => format_count(missing, noun, nouns),
             _ => format_n_more(missing, noun),

@@ -4,7 +4,7 @@ use crate::protocol::Phase;
 use crate::sim::format::{comma_separated, format_ballot_num};
 use crate::sim::{CommandConflict, ConflictKind, Invariant, State, Violation, World};
 
-use super::phrases::{PhraseFormatter, join_with_and, quorum_noun};
+use super::phrases::{PhraseFormatter, join_with_and};
 use super::view_options::ViewOptions;
 
 /// The verdict on a run's invariants.
@@ -152,7 +152,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             format!("{chosen} is chosen for slot {slot}, but {leader} proposes {other}.")
         }
         Violation::DecidedButNotChosen { slot, command } => {
-            let quorum = quorum_noun(world.context(), Phase::Two);
+            let quorum = world.current_quorum(Phase::Two).noun();
             format!(
                 "{} is decided for slot {slot}, but no {quorum} accepted it in one ballot.",
                 name(command)
@@ -234,7 +234,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             configurations,
         } => {
             let members =
-                |configuration| comma_separated(world.context().acceptors_of(configuration));
+                |configuration| comma_separated(world.context().acceptors_of(configuration).iter());
             let [first, second] = configurations.map(members);
             format!("Slot {slot} is assigned to both {{{first}}} and {{{second}}}.")
         }

@@ -1,8 +1,10 @@
 //! Conservative checks that back claims about the future, such as "final" or "can never happen".
 
-use crate::protocol::{CommandId, LeaderId, Message, OnDuplicateRequest, Phase, Slot};
+use crate::protocol::{
+    AcceptorSet, CommandId, Configuration, LeaderId, Message, OnDuplicateRequest, Phase, Slot,
+};
 
-use super::{AcceptorSet, State};
+use super::State;
 
 impl State {
     /// Returns `true` if chosen commands are guaranteed to stay chosen.
@@ -107,14 +109,15 @@ impl State {
     /// Returns `true` if `known`, together with the acceptors that `leader` can reach, is a quorum.
     fn may_reach_quorum(&self, known: AcceptorSet, leader: LeaderId, phase: Phase) -> bool {
         let world = &self.world;
-        let mut count = 0;
-        for id in world.cluster().acceptors() {
-            let is_reachable =
-                world.is_up(id.into()) && world.are_connected(leader.into(), id.into());
-            if is_reachable || known.contains(id) {
-                count += 1;
-            }
+        let may_reply = |id| {
+            known.contains(id)
+                || (world.is_up(id.into()) && world.are_connected(leader.into(), id.into()))
+        };
+        // A reconfiguration can make a quorum out of any acceptors.
+        if world.cluster().is_reconfigurable() {
+            return world.cluster().acceptors().any(may_reply);
         }
-        count >= world.context().quorum_size(phase)
+        let quorum = world.context().quorum(phase, Configuration::Initial);
+        quorum.with_replies_where(may_reply).is_reached()
     }
 }

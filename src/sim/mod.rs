@@ -39,14 +39,14 @@ pub use event::Event;
 pub use fields::{
     FieldChange, FieldValue, ProcessField, changed_fields, process_fields, recent_process_fields,
 };
-pub use history::{AcceptorSet, History};
+pub use history::History;
 pub(crate) use invariants::violates_agreement;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub use machine::Machine;
 pub use names::{BallotNum, ParseNameError};
 pub use network::{Envelope, Network};
 pub use notation::{Detail, Notation};
-pub use option_change::{OptionChange, OptionValue, ProtocolOption, SetChange};
+pub use option_change::{OptionChange, SetChange};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
 pub use predicate::{MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature};

@@ -3,39 +3,32 @@
 use std::fmt::Display;
 use std::num::NonZeroU32;
 
-use crate::protocol::{Bug, ProtocolOptions, StableField};
-use crate::sim::{OptionChange, ProtocolOption, SetChange};
+use crate::protocol::{Bug, ProtocolOption, StableField};
+use crate::sim::{OptionChange, SetChange};
 
 use super::error::{ActionError, format_or_list};
 use super::lexer::Lexer;
 
 /// Parses the arguments of `rule`: the name of an option and its new value.
 pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
-    let names = ProtocolOption::ALL.iter().map(|option| option.name);
-    let names = names.chain(["window", "stable", "bugs"]);
+    let changeable = ProtocolOption::ALL.iter().filter(|option| !option.is_fixed);
+    let names = changeable.map(|option| option.name);
     let name =
         lexer.require_next_token(&format!("an option: {}", format_or_list(names.clone())))?;
-    let expected = format!("the new value of `{}`", name.text);
-    if let Some(option) = ProtocolOption::ALL
-        .iter()
-        .find(|option| option.name == name.text)
-    {
-        return parse_one_of(lexer, &expected, option.values()).map(OptionChange::Select);
-    }
-    match name.text {
-        "window" => parse_window(lexer, &expected).map(OptionChange::Window),
-        "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),
-        "bugs" => parse_set_change(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
-        fixed if is_option_name(fixed) => Err(ActionError::new(
+    let Some(option) = ProtocolOption::ALL.iter().find(|it| it.name == name.text) else {
+        return Err(name.unknown_name_error("option", names));
+    };
+    let expected = format!("the new value of `{}`", option.name);
+    match option.name {
+        fixed if option.is_fixed => Err(ActionError::new(
             name.column,
             format!("`{fixed}` cannot change during a run; set it in the scenario's `rules`"),
         )),
-        _ => Err(name.unknown_name_error("option", names)),
+        "window" => parse_window(lexer, &expected).map(OptionChange::Window),
+        "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),
+        "bugs" => parse_set_change(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
+        _ => parse_one_of(lexer, &expected, option.values()).map(OptionChange::Select),
     }
-}
-
-fn is_option_name(name: &str) -> bool {
-    serde_json::to_value(ProtocolOptions::default()).is_ok_and(|fields| fields.get(name).is_some())
 }
 
 fn parse_window(lexer: &mut Lexer<'_>, expected: &str) -> Result<u32, ActionError> {

@@ -145,7 +145,7 @@ fn reconfiguration_legend(model: &RunViewModel<'_>, grid: &LogGrid) -> Option<Li
         "{RECONFIGURATION_MARK}{} onward:",
         configuration.first_slot()
     );
-    for acceptor in model.world().context().acceptors_of(configuration) {
+    for acceptor in model.world().context().acceptors_of(configuration).iter() {
         legend += &format!(" {acceptor}");
     }
     Some(Line::styled(legend, BOLD))

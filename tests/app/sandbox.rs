@@ -222,7 +222,7 @@ fn options_resize_the_cluster_and_keep_the_old_run() {
     session.press("o right right").shows("A quorum is 3 of 5");
     session.press("down right enter");
     assert_eq!(session.world().cluster(), cluster(5, 3, 2));
-    assert_eq!(session.world().context().quorum_size(Phase::One), 3);
+    assert_eq!(session.world().current_quorum(Phase::One).size(), 3);
     session.press("j").pick("3 acceptors, 2 leaders");
     session.shows("A1 crashes");
 }

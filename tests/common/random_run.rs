@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::{CommandId, LeaderId, Op};
+use paxoscope::protocol::{CommandId, LeaderId, Op, ProtocolOption};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
     Action, ActionKind, ClientRequest, DirectProposal, Envelope, Machine, NewOrExistingCommand,
-    OptionChange, Partition, ProtocolOption, Setup, State, World,
+    OptionChange, Partition, Setup, State, World,
 };
 
 /// Returns the relative frequency of `kind`. Deliveries and drops must outweigh duplicates and
@@ -213,7 +213,7 @@ impl Schedule {
 
     /// Switches to another correct variant of the protocol.
     fn random_option_change(&mut self, world: &World) -> Option<Action> {
-        let values = ProtocolOption::ALL.iter().flat_map(ProtocolOption::values);
+        let values = ProtocolOption::selectable().flat_map(ProtocolOption::values);
         let windows = (1..=5).map(OptionChange::Window);
         let changes = values.map(OptionChange::Select).chain(windows);
         self.pick_enabled(world, changes.map(Action::SetOption))

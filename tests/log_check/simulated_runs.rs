@@ -7,7 +7,6 @@ use paxoscope::syntax::Scenario;
 use paxoscope::timeline::{RunTree, run_from_scenario};
 use proptest::prelude::*;
 use proptest::sample::select;
-use strum::VariantArray;
 
 use super::violation;
 use crate::common::random_run::Schedule;
@@ -58,7 +57,7 @@ fn faulty_role(bug: Bug) -> Option<char> {
 }
 
 fn safety_bugs() -> Vec<Bug> {
-    Bug::VARIANTS
+    Bug::ALL
         .iter()
         .copied()
         .filter(|bug| faulty_role(*bug).is_some())

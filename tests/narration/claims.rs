@@ -110,26 +110,26 @@ impl Checker<'_> {
     }
 
     fn check_tally(&self) {
-        let tally = self
+        let waitfor = self
             .step
             .handler_branches()
             .find_map(|branch| match branch {
-                HandlerBranch::Scout(ScoutBranch::P1bCounted { count, .. })
-                | HandlerBranch::Commander(CommanderBranch::P2bCounted { count, .. }) => {
-                    Some(*count)
+                HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. })
+                | HandlerBranch::Commander(CommanderBranch::P2bCounted { waitfor, .. }) => {
+                    Some(*waitfor)
                 }
                 _ => None,
             });
-        let Some(tally) = tally.filter(|tally| tally.is_new) else {
+        let Some(waitfor) = waitfor else {
             return;
         };
-        let received = self.step.after.world.cluster().acceptors - tally.waitfor_len;
+        let received = usize::from(self.step.after.world.cluster().acceptors) - waitfor.count();
         let tokens: Vec<&str> = tokens(self.text).collect();
         for pair in tokens.windows(2) {
             if let ["has" | "counts", count] = pair
                 && let Some(count) = parse_count(count)
             {
-                self.require(count == usize::from(received), "wrong tally");
+                self.require(count == received, "wrong tally");
             }
         }
     }
@@ -314,7 +314,7 @@ fn too_few_acceptors_are_up(step: &Step, sentence: &str) -> bool {
         .filter(|process| process.up)
         .count();
     numbers(sentence) == [up, world.acceptors().len()]
-        && up < world.context().quorum_size(Phase::Two)
+        && up < world.current_quorum(Phase::Two).size()
 }
 
 fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
@@ -322,7 +322,7 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
         .after
         .history()
         .acceptors_that_promised(named_ballot(sentence).unwrap());
-    promises.count() >= step.after.world.context().quorum_size(Phase::One)
+    promises.count() >= step.after.world.current_quorum(Phase::One).size()
 }
 
 /// Returns `true` if phase 1 reported something, and the leader now proposes all of it.

@@ -1,5 +1,6 @@
 //! Tests of the protocol roles, variants and injectable bugs.
 
+mod bug_pseudocode;
 mod bugs;
 mod colocation;
 mod engine;

@@ -5,11 +5,11 @@
 //! from the lines above it by one handler of the paper's Figures 1, 4, 6 and 7, so it can be checked
 //! by hand.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use paxoscope::protocol::{
-    AcceptorId, Ballot, CommandId, Message, PValue, ProcessId, SharedMap, SharedSet, Slot,
+    AcceptorSet, Ballot, CommandId, Message, PValue, ProcessId, SharedMap, SharedSet, Slot,
 };
 use paxoscope::sim::{Action, Envelope, Step, World};
 use paxoscope::syntax::{Scenario, format_message};
@@ -114,8 +114,8 @@ fn list_text(list: &[CommandId]) -> String {
     )
 }
 
-fn waitfor_text(set: &BTreeSet<AcceptorId>) -> String {
-    let names: Vec<_> = set.iter().map(|id| process_name((*id).into())).collect();
+fn waitfor_text(set: AcceptorSet) -> String {
+    let names: Vec<_> = set.iter().map(|id| process_name(id.into())).collect();
     format!("w{{{}}}", names.join(","))
 }
 
@@ -146,7 +146,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
         for (ballot, scout) in &leader.scouts {
             let text = format!(
                 "{} v{}",
-                waitfor_text(&scout.waitfor),
+                waitfor_text(scout.waitfor),
                 pvalues_text(&scout.pvalues)
             );
             states.insert(format!("S{ballot}"), text);
@@ -155,7 +155,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
             let text = format!(
                 "{} {}",
                 pvalue_text(pvalue),
-                waitfor_text(&commander.waitfor)
+                waitfor_text(commander.waitfor)
             );
             states.insert(format!("C{}/{}", pvalue.ballot, pvalue.slot), text);
         }

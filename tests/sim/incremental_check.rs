@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::{Bug, ClientId, Cluster, Op, ProtocolOptions, StableField};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
-    Action, Invariant, Machine, Monitor, OptionChange, ProtocolOption, SetChange, Setup, State,
+use paxoscope::protocol::{
+    Bug, ClientId, Cluster, Op, ProtocolOption, ProtocolOptions, StableField,
 };
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, Invariant, Machine, Monitor, OptionChange, SetChange, Setup, State};
 
 use crate::common::random_run::Schedule;
 use crate::rounds;
@@ -18,8 +18,7 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
     let field = *rng.pick(StableField::ALL).unwrap();
-    let values: Vec<_> = ProtocolOption::ALL
-        .iter()
+    let values: Vec<_> = ProtocolOption::selectable()
         .flat_map(ProtocolOption::values)
         .collect();
     Action::SetOption(match rng.next_below(15) {

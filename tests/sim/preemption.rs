@@ -37,12 +37,12 @@ fn assert_takeover(world: &World, target: LeaderId, plan: &[Action]) -> World {
 pub(super) fn reaches_majority(world: &World, leader: LeaderId) -> bool {
     let configuration = world.leader(leader).unwrap().state.latest_configuration();
     let acceptors = world.context().acceptors_of(configuration);
-    let reachable = acceptors.iter().filter(|&&acceptor| {
+    let reachable = acceptors.iter().filter(|&acceptor| {
         world.is_up(acceptor.into())
             && world.are_connected(leader.into(), acceptor.into())
             && world.are_connected(acceptor.into(), leader.into())
     });
-    2 * reachable.count() > acceptors.len()
+    2 * reachable.count() > acceptors.count()
 }
 
 fn run_of(lines: &[&str]) -> RunTree {

@@ -10,9 +10,11 @@ use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
 use crate::app::keymap::Intent;
 use crate::app::{AppEvent, InputError, UpdateResult};
-use crate::protocol::{Cluster, ProtocolOptions, StableField};
+use crate::protocol::{
+    Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,
+};
 use crate::sim::format::format_count;
-use crate::sim::{BackOff, OptionChange, ProtocolOption, TimingSettings};
+use crate::sim::{BackOff, TimingSettings};
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
@@ -348,18 +350,13 @@ fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
             *window = window.saturating_add_signed(direction.sign().into()).max(1);
         },
     );
-    let variants = ProtocolOption::ALL.iter().map(|option| {
-        let current = option.value_in(protocol);
-        OptionRow::new(
-            option.name,
-            current,
-            option.help,
-            move |draft, direction| {
-                let values: Vec<_> = option.values().collect();
-                let value = wrapping_neighbor(&values, current, direction);
-                OptionChange::Select(value).apply_to(&mut draft.protocol);
-            },
-        )
+    let variants = ProtocolOption::selectable().filter_map(|option| {
+        let current = option.value_in(protocol)?;
+        let step = move |draft: &mut OptionsMenuValues, direction| {
+            let values: Vec<_> = option.values().collect();
+            wrapping_neighbor(&values, current, direction).apply_to(&mut draft.protocol);
+        };
+        Some(OptionRow::new(option.name, current, option.help(), step))
     });
     iter::once(window).chain(variants).collect()
 }
@@ -422,15 +419,15 @@ fn format_millis(duration: Duration) -> String {
 }
 
 fn describe_quorums(cluster: Cluster, protocol: &ProtocolOptions) -> String {
+    let context = ProtocolContext::new(cluster, protocol.clone());
+    let quorums = [Phase::One, Phase::Two].map(|it| context.quorum(it, Configuration::Initial));
+    let [phase1, phase2] = quorums.map(|quorum| quorum.size());
     let acceptors = usize::from(cluster.acceptors);
-    let majority = acceptors / 2 + 1;
-    let sizes = [protocol.phase1_quorum, protocol.phase2_quorum];
-    let [phase1, phase2] = sizes.map(|size| size.map_or(majority, |size| size as usize));
-    if [phase1, phase2] != [majority; 2] {
+    if !quorums.iter().all(|quorum| quorum.is_majority()) {
         return format!("A quorum is {phase1} of {acceptors} in phase 1, and {phase2} in phase 2.");
     }
-    let crashes = format_count(acceptors - majority, "acceptor crash", "acceptor crashes");
-    format!("A quorum is {majority} of {acceptors}, so the cluster tolerates {crashes}.")
+    let crashes = format_count(acceptors - phase2, "acceptor crash", "acceptor crashes");
+    format!("A quorum is {phase2} of {acceptors}, so the cluster tolerates {crashes}.")
 }
 
 /// Returns the item before or after `current` in `items`, wrapping around.

@@ -1,6 +1,8 @@
 //! The replica's pseudocode (Figure 1), and the lines that each of its branches executes.
 
-use crate::protocol::{CommandId, OnDuplicateRequest, ProtocolOptions, ReplicaBranch, Slot};
+use crate::protocol::{
+    CommandId, OnDuplicateRequest, ProtocolOptions, Replica, ReplicaBranch, Slot,
+};
 use crate::sim::format::comma_separated;
 
 use super::listing::{header, line, listing};
@@ -49,7 +51,8 @@ pub(super) fn caches_results(options: &ProtocolOptions) -> bool {
     options.duplicate_request == OnDuplicateRequest::Answer
 }
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
+pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: ReplicaBranch) {
+    let after = trace.step.after.world.replica_state(before.id);
     let view = trace.view;
     let name = |command| view.command_name(command);
     match branch {
@@ -70,9 +73,10 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
             trace.record_condition(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
             trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
         }
-        ReplicaBranch::WindowFull {
-            slot_in, slot_out, ..
-        } => {
+        ReplicaBranch::WindowFull { .. } => {
+            let Replica {
+                slot_in, slot_out, ..
+            } = after;
             let window = trace.context.options.window;
             let values = format!("{slot_in} < {slot_out} + {window}");
             trace.record_condition(&WINDOW_CHECK, false, values);
@@ -82,30 +86,27 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ReplicaBranch) {
             trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
             trace.record_condition(&DECISION_CHECK, true, values);
         }
-        ReplicaBranch::DecisionKnown { slot, known, .. } => {
+        ReplicaBranch::DecisionKnown { slot, .. } => {
+            let known = before.decisions.get(&slot).copied();
             trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
-            trace.record_condition(&DECISION_CHECK, false, trace.slot_entry(slot, Some(known)));
+            trace.record_condition(&DECISION_CHECK, false, trace.slot_entry(slot, known));
         }
-        ReplicaBranch::ProposalDisplaced { slot, command, by } => {
-            let values = format!("slot {slot}: {} ≠ {}", name(command), name(by));
+        ReplicaBranch::ProposalDisplaced { slot, proposed } => {
+            let decided = after.decisions[&slot];
+            let values = format!("slot {slot}: {} ≠ {}", name(proposed), name(decided));
             trace.record_lines(&[&PERFORM_LOOP, &REQUEUE]);
             trace.record_condition(&DISPLACED_CHECK, true, values);
         }
         ReplicaBranch::Perform { slot, command } => {
-            trace_perform_call(trace, slot, command);
+            trace_perform_call(trace, after, slot, command);
             trace.record_lines(&[&APPLY]);
         }
-        ReplicaBranch::SkipDuplicate {
-            slot,
-            command,
-            earlier,
-        } => {
-            trace_perform_call(trace, slot, command);
-            trace.record_condition(&DUPLICATE_CHECK, true, format!("in slot {earlier}"));
+        ReplicaBranch::SkipDuplicate { slot, command } => {
+            trace_perform_call(trace, after, slot, command);
         }
         ReplicaBranch::Reconfigure { configuration } => {
             let slot = configuration.first_slot();
-            let acceptors = comma_separated(trace.context.acceptors_of(configuration));
+            let acceptors = comma_separated(trace.context.acceptors_of(configuration).iter());
             trace.record_lines(&[&ON_RECONFIGURATION]);
             trace.record_with_values(&NEW_CONFIGURATION, format!("slot {slot}: {acceptors}"));
         }
@@ -126,7 +127,10 @@ fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: b
     trace.record_condition(&REQUEST_CHECK, holds, format!("{name} {state}"));
 }
 
-fn trace_perform_call(trace: &mut Trace<'_>, slot: Slot, command: CommandId) {
+fn trace_perform_call(trace: &mut Trace<'_>, after: &Replica, slot: Slot, command: CommandId) {
     trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
     trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
+    if let Some(earlier) = after.earlier_slot_deciding(slot, command) {
+        trace.record_condition(&DUPLICATE_CHECK, true, format!("in slot {earlier}"));
+    }
 }

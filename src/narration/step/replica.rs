@@ -1,7 +1,9 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
 use crate::narration::phrases::{PhraseFormatter, join_with_and};
-use crate::protocol::{CommandId, Configuration, HandlerBranch, ReplicaBranch, ReplicaId, Slot};
+use crate::protocol::{
+    CommandId, Configuration, HandlerBranch, Replica, ReplicaBranch, ReplicaId, Slot,
+};
 use crate::sim::Step;
 use crate::sim::format::format_count;
 
@@ -36,8 +38,7 @@ struct ReplicaStepNarrator<'a> {
     id: ReplicaId,
     proposed: Vec<(Slot, CommandId)>,
     performed: Vec<(Slot, CommandId)>,
-    /// The next slot to perform after the step.
-    slot_out: Slot,
+    after: &'a Replica,
 }
 
 impl<'a> ReplicaStepNarrator<'a> {
@@ -63,7 +64,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             id,
             proposed,
             performed,
-            slot_out: replica.state.slot_out,
+            after: &replica.state,
         }
     }
 
@@ -77,15 +78,14 @@ impl<'a> ReplicaStepNarrator<'a> {
                 self.describe_already_performed(command)
             }
             ReplicaBranch::Propose { .. } => self.describe_proposals(),
-            ReplicaBranch::WindowFull { command, .. } => self.describe_queued_request(command),
+            ReplicaBranch::WindowFull { command } => self.describe_queued_request(command),
             ReplicaBranch::DecisionNew { slot, command } => {
                 self.append_new_proposals(self.describe_new_decision(slot, command))
             }
-            ReplicaBranch::DecisionKnown {
-                slot,
-                command,
-                known,
-            } => self.append_new_proposals(self.describe_known_decision(slot, command, known)),
+            ReplicaBranch::DecisionKnown { slot, command } => {
+                let known = *self.after.decisions.get(&slot)?;
+                self.append_new_proposals(self.describe_known_decision(slot, command, known))
+            }
             ReplicaBranch::Reconfigure { configuration } => {
                 self.describe_installed_configuration(configuration)?
             }
@@ -130,7 +130,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let name = self.phrases.command_name(command);
         let members = self.step.after.world.context().acceptors_of(configuration);
-        let members = self.phrases.process_list(members, "the new acceptors");
+        let members = self
+            .phrases
+            .process_list(members.iter(), "the new acceptors");
         let handover = format!("{members} take over at slot {first_slot}");
         Some(StepDescription {
             text: format!("{id} performs reconfiguration {name}: {handover}."),
@@ -159,7 +161,7 @@ impl<'a> ReplicaStepNarrator<'a> {
     }
 
     fn describe_queued_request(&self, command: CommandId) -> StepDescription {
-        let Self { id, slot_out, .. } = *self;
+        let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.phrases.command_name(command);
         let decision = format!("the decision for slot {slot_out}");
         StepDescription {
@@ -169,7 +171,7 @@ impl<'a> ReplicaStepNarrator<'a> {
     }
 
     fn describe_new_decision(&self, slot: Slot, command: CommandId) -> StepDescription {
-        let Self { id, slot_out, .. } = *self;
+        let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.phrases.command_name(command);
         let learns = format!("{id} learns that {name} is decided for slot {slot}");
         if slot_out <= slot {
@@ -206,10 +208,10 @@ impl<'a> ReplicaStepNarrator<'a> {
         self.step
             .handler_branches()
             .find_map(|branch| match *branch {
-                HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, earlier, .. })
+                HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
                     if slot == skipped =>
                 {
-                    Some(earlier)
+                    self.after.earlier_slot_deciding(slot, command)
                 }
                 _ => None,
             })

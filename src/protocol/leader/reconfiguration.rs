@@ -5,13 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::protocol::ballot::Slot;
-use crate::protocol::command::CommandId;
-use crate::protocol::configuration::Configuration;
-use crate::protocol::context::ProtocolContext;
-use crate::protocol::effects::Effects;
-use crate::protocol::handler_branch::LeaderBranch;
-use crate::protocol::scout::Scout;
+use crate::protocol::{Configuration, Effects, LeaderBranch, ProtocolContext, Scout, Slot};
 
 use super::Leader;
 
@@ -33,22 +27,30 @@ impl Leader {
     }
 
     /// Returns the configurations that the leader knows to have adopted `ballot_num`.
-    pub(super) fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
+    fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
         self.membership.adopted_configurations(self.active)
     }
 
-    /// Returns the proposals in `slots` that `configuration` is ready to decide.
-    pub(super) fn proposals_ready_for_phase2(
-        &self,
-        ctx: &ProtocolContext,
-        slots: Range<Slot>,
+    /// Records that `configuration` has adopted `ballot_num`, and returns the slots that it may
+    /// decide. Returns `None` if the adoption must be ignored, which takes a reconfiguration.
+    pub(super) fn record_adoption(
+        &mut self,
         configuration: Configuration,
-    ) -> Vec<(Slot, CommandId)> {
-        self.proposals
-            .range(slots)
-            .map(|(&slot, &command)| (slot, command))
-            .filter(|&(slot, _)| self.phase2_configuration(ctx, slot) == Some(configuration))
-            .collect()
+        effects: &mut Effects,
+    ) -> Option<Range<Slot>> {
+        // Invariant C1: a second `pmax` could change a proposal that already has a commander.
+        if self.adopted_configurations().any(|it| it == configuration) {
+            effects.record_branch(LeaderBranch::AdoptedTwice { configuration });
+            return None;
+        }
+        // If the leader became active again, the proposals that it has since recorded for the other
+        // configurations would never get commanders.
+        if !self.active && self.adopted_configurations().next().is_some() {
+            effects.record_branch(LeaderBranch::AdoptedAfterSteppingDown);
+            return None;
+        }
+        self.membership.record_adoption(configuration);
+        Some(self.membership.possible_slots(configuration))
     }
 
     /// Learns from a proposal that `slot` belongs to `configuration`.
@@ -67,9 +69,11 @@ impl Leader {
         let is_new_configuration = known.latest_unadopted() != previous;
         if self.active {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
-            for (slot, command) in self.proposals_ready_for_phase2(ctx, new_slots, configuration) {
-                effects.record_branch(LeaderBranch::ProposalResumed { slot });
-                self.spawn_commander(ctx, slot, command, configuration, effects);
+            for (&slot, &command) in self.proposals.clone().range(new_slots) {
+                if self.phase2_configuration(ctx, slot) == Some(configuration) {
+                    effects.record_branch(LeaderBranch::ProposalResumed { slot });
+                    self.spawn_commander(ctx, slot, command, effects);
+                }
             }
         }
         if is_new_configuration && self.is_active_or_campaigning() {
@@ -123,7 +127,7 @@ impl Membership {
     }
 
     /// Records that `configuration` has completed phase 1 of `ballot_num`.
-    pub(super) fn record_adoption(&mut self, configuration: Configuration) {
+    fn record_adoption(&mut self, configuration: Configuration) {
         if let Self::Reconfigurable(known) = self {
             known.adopted.insert(configuration);
         }
@@ -137,7 +141,7 @@ impl Membership {
     }
 
     /// Returns the slots from the start of `configuration` to that of the next known one.
-    pub(super) fn possible_slots(&self, configuration: Configuration) -> Range<Slot> {
+    fn possible_slots(&self, configuration: Configuration) -> Range<Slot> {
         let next = self.learned().find(|&known| known > configuration);
         configuration.first_slot()..next.map_or(Slot(u32::MAX), Configuration::first_slot)
     }

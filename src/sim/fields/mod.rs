@@ -62,14 +62,14 @@ impl FieldReader {
             .iter()
             .map(|(ballot, scout)| FieldValue::Thread {
                 request: Box::new(FieldValue::Ballot(Some(*ballot))),
-                waitfor: scout.waitfor.iter().copied().collect(),
+                waitfor: scout.waitfor.iter().collect(),
             });
         let commanders = state
             .commanders
             .iter()
             .map(|(pvalue, commander)| FieldValue::Thread {
                 request: Box::new(FieldValue::PValue(*pvalue)),
-                waitfor: commander.waitfor.iter().copied().collect(),
+                waitfor: commander.waitfor.iter().collect(),
             });
         let rival = state.preempted_by.map_or(text(&"none"), |by| text(&by));
         vec![

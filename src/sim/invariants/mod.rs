@@ -1,104 +1,17 @@
-//! The invariants of Paxos (paper, sections 2 and 3), and the monitor that checks them.
+//! The monitor that checks each [`Invariant`], and the ways in which one can be violated.
 
 mod incremental_check;
 mod monitor;
 mod state_check;
 mod step_check;
 
-use std::fmt;
-
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, Configuration, LeaderId, PValue, ReplicaId, Slot,
+    AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, ReplicaId, Slot,
 };
 
-use super::AcceptorSet;
-
+pub use crate::protocol::Invariant;
 pub use monitor::Monitor;
 pub(crate) use state_check::violates_agreement;
-
-/// Generates [`Invariant`] from a table of variants, codes, names and meanings.
-macro_rules! invariants {
-    ($($variant:ident $code:literal $name:literal $meaning:literal,)+) => {
-        /// A safety property that is checked after every step.
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-        pub enum Invariant { $(#[doc = concat!($code, ": ", $meaning, ".")] $variant),+ }
-
-        impl Invariant {
-            /// All invariants, in the order of their codes.
-            pub const ALL: [Self; [$($code),+].len()] = [$(Self::$variant),+];
-
-            /// Returns the code. Those with R, A and C are the paper's, and those with D are
-            /// derived from them.
-            pub const fn code(self) -> &'static str {
-                match self { $(Self::$variant => $code),+ }
-            }
-
-            /// Returns the name used in files and on the command line.
-            pub const fn name(self) -> &'static str {
-                match self { $(Self::$variant => $name),+ }
-            }
-
-            /// Returns the property as a clause, without a capital or a period.
-            pub const fn meaning(self) -> &'static str {
-                match self { $(Self::$variant => $meaning),+ }
-            }
-        }
-    };
-}
-
-invariants! {
-    SameDecisions "R1" "same_decisions"
-        "no two replicas know different decisions for a slot",
-    NoGaps "R2" "no_gaps"
-        "a replica knows the decision of every slot below its slot_out",
-    PerformedInOrder "R3" "performed_in_order"
-        "a replica performs all its decided commands in order, each once",
-    SlotOutGrows "R4" "slot_out_grows"
-        "a replica's slot_out never decreases",
-    WithinWindow "R5" "within_window"
-        "a replica proposes only for slots below slot_out + WINDOW",
-    BallotNeverDecreases "A1" "ballot_never_decreases"
-        "an acceptor's ballot_num never decreases",
-    AcceptsOnlyPromised "A2" "accepts_only_promised"
-        "an acceptor accepts only in its current ballot_num",
-    AcceptedIsKept "A3" "accepted_is_kept"
-        "an acceptor keeps each vote, unless state reduction supersedes it",
-    OneCommandPerBallot "A4" "one_command_per_ballot"
-        "in one ballot all acceptors accept the same command for a slot",
-    ChosenStaysChosen "A5" "chosen_stays_chosen"
-        "above a chosen command's ballot only that command is accepted",
-    OneCommander "C1" "one_commander"
-        "at most one commander is ever started for a ballot and slot",
-    LeadersKeepChosen "C2" "leaders_keep_chosen"
-        "above a chosen command's ballot leaders propose only that command",
-    DecidedIsChosen "D1" "decided_is_chosen"
-        "a decided command was chosen by a majority",
-    OneCommandChosen "D2" "one_command_chosen"
-        "at most one command is chosen for a slot, and at most one decided",
-    DecidedWasRequested "D3" "decided_was_requested"
-        "only requested commands are decided",
-    PromiseReportsVotes "D4" "promise_reports_votes"
-        "a p1b reports everything its acceptor accepted, and the promise is kept",
-    ReportedVotesAreReal "D5" "reported_votes_are_real"
-        "a p2b reports a vote only if its acceptor accepted the pvalue",
-    LeaderHasMajority "D6" "leader_has_majority"
-        "a majority of acceptors is at or above an active leader's ballot",
-    BallotsUsedOnce "D7" "ballots_used_once"
-        "a leader's ballots are its own, grow, and are used once",
-    NoBallotAhead "D8" "no_ballot_ahead"
-        "scout and commander ballots never exceed their leader's ballot",
-    ProposalsAreSafe "D9" "proposals_are_safe"
-        "no leader proposes a command while a lower ballot can choose another",
-    OneConfiguration "D10" "one_configuration"
-        "all replicas assign a slot to the same configuration",
-}
-
-/// Formats the name with spaces: `one command chosen`.
-impl fmt::Display for Invariant {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.name().replace('_', " "))
-    }
-}
 
 /// A counterexample to an [`Invariant`].
 ///

@@ -390,22 +390,17 @@ impl<'a> InvariantCheck<'a> {
     fn check_leader_has_majority(&self, id: LeaderId) -> Option<Violation> {
         let leader = &self.world.leader(id)?.state;
         let ballot = leader.ballot_num;
-        let quorum_size = self.world.context().quorum_size(Phase::One);
-        let promises_in = |configuration| {
-            let members = self.world.context().acceptors_of(configuration).into_iter();
-            members
-                .filter(|&id| self.world.promised_ballot(id) >= Some(ballot))
-                .count()
-        };
-        let count = leader.active_configurations().map(promises_in).min()?;
-        if count >= quorum_size {
-            return None;
-        }
+        let is_at_or_above = |acceptor| self.world.promised_ballot(acceptor) >= Some(ballot);
+        let quorum = leader
+            .active_configurations()
+            .map(|configuration| self.world.context().quorum(Phase::One, configuration))
+            .map(|quorum| quorum.with_replies_where(is_at_or_above))
+            .find(|quorum| !quorum.is_reached())?;
         Some(Violation::ActiveWithoutQuorum {
             leader: id,
             ballot,
-            promises: count,
-            needed: quorum_size,
+            promises: quorum.replies().count(),
+            needed: quorum.size(),
         })
     }
 
@@ -437,13 +432,11 @@ impl<'a> InvariantCheck<'a> {
     /// Returns `true` if a quorum has accepted `pvalue` or could still do so.
     fn could_be_chosen(&self, pvalue: &PValue) -> bool {
         let voters = self.history.voters(pvalue);
-        let context = self.world.context();
-        let configuration = self.history.configurations_for_slot(pvalue.slot).next();
-        let acceptors = context.acceptors_of(configuration.unwrap_or_default());
-        let possible_voters = acceptors.into_iter().filter(|&id| {
-            voters.contains(id) || self.world.promised_ballot(id) <= Some(pvalue.ballot)
-        });
-        possible_voters.count() >= context.quorum_size(Phase::Two)
+        let may_vote = |acceptor| {
+            voters.contains(acceptor) || self.world.promised_ballot(acceptor) <= Some(pvalue.ballot)
+        };
+        let quorum = self.history.quorum_for_slot(pvalue.slot);
+        quorum.with_replies_where(may_vote).is_reached()
     }
 
     fn check_one_configuration_per_slot(&self, slot: Slot) -> Option<Violation> {

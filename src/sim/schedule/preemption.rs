@@ -119,11 +119,10 @@ impl TakeoverGoal {
             .filter(|_| rival.is_active_or_campaigning())?;
         let (higher, willing): (Vec<_>, Vec<_>) = world
             .reachable_acceptors(self.rival)
-            .filter(|acceptor| scout.waitfor.contains(acceptor))
+            .filter(|&acceptor| scout.waitfor.contains(acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
-        let replies = usize::from(world.cluster().acceptors) - scout.waitfor.len();
-        let quorum = world.context().effective_quorum_size(Phase::One);
-        let acceptor = if ballot > self.ballot && replies + willing.len() >= quorum {
+        let can_win = willing.len() >= scout.quorum(world.context()).missing();
+        let acceptor = if ballot > self.ballot && can_win {
             // Acceptors that the target waits for come first, so that one of them can reject it.
             // Then come those that its next command would go to.
             let is_awaited = |acceptor| {
@@ -133,7 +132,7 @@ impl TakeoverGoal {
             let members = world.current_acceptors();
             willing
                 .into_iter()
-                .min_by_key(|&id| (!is_awaited(id), !members.contains(&id)))?
+                .min_by_key(|&id| (!is_awaited(id), !members.contains(id)))?
         } else {
             // The rejection tells the rival which ballot it has to beat.
             let ballot_num = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
@@ -190,12 +189,12 @@ impl TakeoverGoal {
 fn request_awaiting_acceptor_reply(leader: &Leader, acceptor: AcceptorId) -> Option<Message> {
     let ballot = leader.ballot_num;
     if let Some(scout) = leader.scouts.get(&ballot)
-        && scout.waitfor.contains(&acceptor)
+        && scout.waitfor.contains(acceptor)
     {
         return Some(Message::P1a { ballot });
     }
     let mut commanders = leader.commanders.iter();
-    let (&pvalue, _) = commanders.find(|(_, commander)| commander.waitfor.contains(&acceptor))?;
+    let (&pvalue, _) = commanders.find(|(_, commander)| commander.waitfor.contains(acceptor))?;
     Some(Message::P2a { pvalue })
 }
 

@@ -47,7 +47,7 @@ pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Acti
     let accepts_higher = world.context().options.p2a == P2aRule::AtLeast;
     let can_get_reply = world
         .reachable_acceptors(leader.id)
-        .filter(|acceptor| commander.waitfor.contains(acceptor))
+        .filter(|&acceptor| commander.waitfor.contains(acceptor))
         .any(|acceptor| accepts_higher || world.promised_ballot(acceptor) >= Some(ballot));
     Some(if can_get_reply {
         resend

@@ -44,9 +44,9 @@ impl World {
         configuration: Configuration,
         phase: Phase,
     ) -> bool {
-        let members = self.context().acceptors_of(configuration).into_iter();
-        let reachable = members.filter(|&acceptor| self.can_reach(leader, acceptor));
-        reachable.count() >= self.context().effective_quorum_size(phase)
+        let quorum = self.context().effective_quorum(phase, configuration);
+        let is_reachable = |acceptor| self.can_reach(leader, acceptor);
+        quorum.with_replies_where(is_reachable).is_reached()
     }
 }
 

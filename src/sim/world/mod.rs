@@ -58,11 +58,7 @@ impl World {
     pub fn new(setup: &Setup) -> Result<Self, SetupError> {
         check_cluster(setup.cluster)?;
         check_options(setup.cluster, &setup.options)?;
-        let context = ProtocolContext {
-            cluster: setup.cluster,
-            options: setup.options.clone(),
-            commands: imbl::Vector::new(),
-        };
+        let context = ProtocolContext::new(setup.cluster, setup.options.clone());
         let mut world = Self {
             clients: setup
                 .cluster

@@ -2,11 +2,9 @@
 //!
 //! The queries follow the replica that has performed the most slots.
 
-use std::collections::BTreeSet;
-
 use strum::Display;
 
-use crate::protocol::{AcceptorId, Configuration, Op, Replica, Slot};
+use crate::protocol::{AcceptorId, AcceptorSet, Configuration, Op, Phase, Quorum, Replica, Slot};
 use crate::sim::InvalidReconfiguration;
 
 use super::World;
@@ -43,15 +41,20 @@ impl World {
     }
 
     /// Returns the members of [`Self::current_configuration`].
-    pub fn current_acceptors(&self) -> BTreeSet<AcceptorId> {
+    pub fn current_acceptors(&self) -> AcceptorSet {
         self.context().acceptors_of(self.current_configuration())
+    }
+
+    /// Returns the quorum that `phase` needs in [`Self::current_configuration`].
+    pub fn current_quorum(&self, phase: Phase) -> Quorum {
+        self.context().quorum(phase, self.current_configuration())
     }
 
     /// Returns whether `acceptor` is a member, a standby or retired.
     pub fn acceptor_status(&self, acceptor: AcceptorId) -> AcceptorStatus {
         let includes = |&configuration: &Configuration| {
             let members = self.context().acceptors_of(configuration);
-            members.contains(&acceptor)
+            members.contains(acceptor)
         };
         let in_use = self.configurations_in_use();
         if includes(&in_use[0]) {
@@ -73,12 +76,12 @@ impl World {
         let mut members = self.context().acceptors_of(latest);
         let outsiders = self.cluster().acceptors();
         let incoming = outsiders
-            .filter(|&id| !members.contains(&id) && self.is_up(id.into()))
+            .filter(|&id| !members.contains(id) && self.is_up(id.into()))
             .min_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired)?;
-        let outgoing = *members.iter().min_by_key(|&&id| self.is_up(id.into()))?;
-        members.remove(&outgoing);
+        let outgoing = members.iter().min_by_key(|&id| self.is_up(id.into()))?;
+        members.remove(outgoing);
         members.insert(incoming);
-        Some(Op::Reconfigure(members))
+        Some(Op::Reconfigure(members.iter().collect()))
     }
 
     /// Returns the current configuration, followed by those that have yet to take effect.

@@ -1,6 +1,6 @@
 //! Narration of the step in which a leader's ballot is adopted, and of what it must then propose.
 
-use crate::narration::phrases::{quorum_noun, spell_count_with_noun};
+use crate::narration::phrases::spell_count_with_noun;
 use crate::narration::step::{StepDescription, first_fitting_narration};
 use crate::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message, PValue, Phase, Slot,
@@ -54,18 +54,17 @@ impl LeaderStepNarrator<'_> {
 
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.
     fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
-        let context = self.step.after.world.context();
-        let promises = self
-            .step
-            .after
-            .history()
-            .acceptors_that_promised(ballot)
-            .count();
-        if promises < context.quorum_size(Phase::One) {
-            let promises = spell_count_with_noun(promises, "promise");
+        let after = &self.step.after;
+        let scouted = self.before.scouts.get(&ballot).map(|it| it.configuration);
+        let reported = self.delivered_message().and_then(Message::configuration);
+        let configuration = reported.or(scouted).unwrap_or_default();
+        let quorum = after.world.context().quorum(Phase::One, configuration);
+        let quorum = quorum.with_replies(after.history().acceptors_that_promised(ballot));
+        if !quorum.is_reached() {
+            let promises = spell_count_with_noun(quorum.replies().count(), "promise");
             return format!("Ballot {ballot} wins with just {promises}. {outcome}");
         }
-        let quorum = quorum_noun(context, Phase::One);
+        let quorum = quorum.noun();
         format!("Ballot {ballot} has a {quorum}. {outcome}")
     }
 

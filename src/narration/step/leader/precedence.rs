@@ -2,17 +2,20 @@
 
 use std::cmp::Reverse;
 
-use crate::protocol::{
-    CommanderBranch, HandlerBranch, LeaderBranch, PreemptionOutcome, ScoutBranch,
-};
+use crate::protocol::{Ballot, CommanderBranch, HandlerBranch, Leader, LeaderBranch, ScoutBranch};
 use crate::sim::Step;
 
-/// Returns the branch of `step` with the highest precedence.
+/// Returns the branch of `step` with the highest precedence. `before` is the leader's old state.
 ///
 /// Only the iterations of one loop can tie, so the order of a handler's lines doesn't matter.
-pub(super) fn main_branch(step: &Step) -> Option<HandlerBranch> {
+pub(super) fn main_branch(step: &Step, before: &Leader) -> Option<HandlerBranch> {
     let branches = step.handler_branches().copied();
-    branches.min_by_key(|&branch| Reverse(NarrationPrecedence::of_branch(branch)))
+    branches.min_by_key(|&branch| Reverse(NarrationPrecedence::of_branch(branch, before)))
+}
+
+/// Returns `true` if `leader` has already been preempted by the ballot `by` or a higher one.
+pub(super) fn is_known_preemption(leader: &Leader, by: Ballot) -> bool {
+    !leader.active && leader.preempted_by >= Some(by)
 }
 
 /// The claim of a branch to describe its step, from weakest to strongest.
@@ -31,9 +34,9 @@ enum NarrationPrecedence {
 }
 
 impl NarrationPrecedence {
-    const fn of_branch(branch: HandlerBranch) -> Self {
+    fn of_branch(branch: HandlerBranch, before: &Leader) -> Self {
         match branch {
-            HandlerBranch::Leader(branch) => Self::of_leader_branch(branch),
+            HandlerBranch::Leader(branch) => Self::of_leader_branch(branch, before),
             HandlerBranch::Scout(ScoutBranch::P1bQuorum)
             | HandlerBranch::Commander(
                 CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. },
@@ -42,15 +45,12 @@ impl NarrationPrecedence {
         }
     }
 
-    const fn of_leader_branch(branch: LeaderBranch) -> Self {
+    fn of_leader_branch(branch: LeaderBranch, before: &Leader) -> Self {
         match branch {
+            LeaderBranch::Preempted { by } if is_known_preemption(before, by) => Self::Detail,
             LeaderBranch::Pmax { .. }
             | LeaderBranch::AdoptedStale { .. }
-            | LeaderBranch::PreemptedStale { .. }
-            | LeaderBranch::Preempted {
-                outcome: PreemptionOutcome::AlreadyKnown,
-                ..
-            } => Self::Detail,
+            | LeaderBranch::PreemptedStale { .. } => Self::Detail,
             LeaderBranch::ProposeNew { .. }
             | LeaderBranch::ProposeSlotTaken { .. }
             | LeaderBranch::PingSent { .. }

@@ -20,7 +20,7 @@ impl LeaderStepNarrator<'_> {
     /// Returns `A0, A1 and A3`, or `group` if there are too many to list.
     fn acceptor_names(self, configuration: Configuration, group: &str) -> String {
         let members = self.step.after.world.context().acceptors_of(configuration);
-        self.phrases.process_list(members, group)
+        self.phrases.process_list(members.iter(), group)
     }
 
     pub(super) fn describe_new_configuration_scout(

@@ -1,0 +1,28 @@
+//! Recovery from lost messages and crashes. Figure 7 assumes reliable channels and no restarts.
+
+use crate::protocol::{Effects, Message, ProtocolContext, StableField};
+
+use super::Leader;
+
+impl Leader {
+    /// Retransmits the `p1a` of each scout and the `p2a` of each commander to the acceptors that
+    /// have not replied.
+    pub fn resend(&self, effects: &mut Effects) {
+        for (&ballot, scout) in &self.scouts {
+            effects.broadcast(scout.waitfor.iter(), &Message::P1a { ballot });
+        }
+        for (&pvalue, commander) in &self.commanders {
+            effects.broadcast(commander.waitfor.iter(), &Message::P2a { pvalue });
+        }
+    }
+
+    /// Returns what is left of the leader after a crash (section 4.3).
+    pub(super) fn stable_state(&self, ctx: &ProtocolContext) -> Self {
+        let mut stable = Self::new(self.id, ctx);
+        if ctx.options.survives_crash(StableField::LeaderBallotNum) {
+            stable.ballot_num = self.ballot_num;
+            stable.has_scouted = self.has_scouted;
+        }
+        stable
+    }
+}
