@@ -3,10 +3,13 @@
 use std::collections::BTreeMap;
 
 use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::Position;
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr;
 
-use crate::ui::{CellSide, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb};
+use crate::ui::{
+    Arrow, CellSide, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb,
+};
 
 /// Size of a terminal cell, in pixels.
 const CELL_WIDTH: u32 = 9;
@@ -42,8 +45,8 @@ const FONT_GROUP: &str = "<g font-family=\"ui-monospace, 'DejaVu Sans Mono', Men
 
 /// Returns an SVG image of one screen, or a looping animation of several.
 ///
-/// `title` is the description that screen readers announce.
-pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
+/// `arrows` are painted on top, and `title` is the description that screen readers announce.
+pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme) -> String {
     let columns = screens.iter().map(|screen| screen.area.width).max();
     let rows = screens.iter().map(|screen| screen.area.height).max();
     let width = u32::from(columns.unwrap_or_default()) * CELL_WIDTH + 2 * MARGIN;
@@ -67,6 +70,7 @@ pub fn render(screens: &[Buffer], title: &str, theme: SvgTheme) -> String {
         out.push_str(&screen_elements(screen, theme));
         out.push_str("</g>\n");
     }
+    out.extend(arrows.iter().map(|arrow| arrow_element(*arrow, theme)));
     out.push_str("</g>\n</svg>\n");
     out
 }
@@ -207,6 +211,30 @@ fn path_data(mut segments: Vec<BorderSegment>) -> String {
     path
 }
 
+/// Returns a line that stops just short of the mark in its last cell. The line of a lost message is
+/// dashed and has no head.
+fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
+    const GAP: f32 = 4.0;
+    let center = |Position { x, y }| {
+        let x = MARGIN + u32::from(x) * CELL_WIDTH + CELL_WIDTH / 2;
+        let y = MARGIN + u32::from(y) * CELL_HEIGHT + CELL_HEIGHT / 2;
+        (x as f32, y as f32)
+    };
+    let ((x, y), (head_x, head_y)) = (center(arrow.tail), center(arrow.head));
+    let length = (head_x - x).hypot(head_y - y) - GAP;
+    let degrees = (head_y - y).atan2(head_x - x).to_degrees();
+    let color = css_color(arrow.color).unwrap_or_else(|| theme.foreground.to_owned());
+    let (head, dashes) = if arrow.is_lost {
+        ("", " stroke-dasharray=\"4 3\"")
+    } else {
+        ("l-8 -3v6l8 -3", "")
+    };
+    format!(
+        "<path d=\"M0 0H{length:.1}{head}\" transform=\"translate({x} {y}) rotate({degrees:.2})\" \
+         stroke=\"{color}\" fill=\"{color}\"{dashes}/>\n"
+    )
+}
+
 /// Returns the foreground and background colors of `cell`.
 fn cell_colors(cell: &Cell, theme: SvgTheme) -> (String, String) {
     let is_dim = cell.modifier.contains(Modifier::DIM);
@@ -268,7 +296,7 @@ mod tests {
     #[test]
     fn markup_and_characters_invalid_in_xml_are_escaped() {
         let screen = Buffer::with_lines(["<b>"]);
-        let image = render(&[screen], "a\u{ffff}\u{fffe}\u{1b} & \"b\"", DARK);
+        let image = render(&[screen], &[], "a\u{ffff}\u{fffe}\u{1b} & \"b\"", DARK);
         assert!(image.contains("<title>a??? &amp; &quot;b&quot;</title>"));
         assert!(image.contains(">&lt;b&gt;</text>"));
     }

@@ -298,6 +298,11 @@ impl RunTree {
         self.nodes[*node].step.as_deref()
     }
 
+    /// Returns the virtual time of step `number` of the current branch, or `None` if it is untimed.
+    pub fn time_of_step(&self, number: u32) -> Option<Duration> {
+        self.time_at_node(*self.nodes.current_branch().get(number as usize)?)
+    }
+
     /// Returns the action that leads to `node`, or `None` for the initial state.
     pub fn action_at_node(&self, node: NodeId) -> Option<&Action> {
         self.nodes[node].action()

@@ -1,4 +1,15 @@
-//! The sequence diagram: a lifeline for each process, and an arrow for each delivery.
+//! The sequence diagram: a lifeline for each process, and a row for each step.
+//!
+//! A terminal can't draw a slanted line. So a message leaves its sender in the row in which it is
+//! sent, runs down beside the sender's lifeline, and crosses over in the row in which it arrives:
+//!
+//! ```text
+//!  # L0   A0   A1
+//!  1 ●╮   │    │    L0 starts an election with 0.0
+//!  2 ✗╎   │    │    L0 crashes
+//!  3  ├───▸╮   │    p1a(0.0)
+//!  4  ╰────────▸╮   p1a(0.0)
+//! ```
 
 use std::ops::RangeInclusive;
 
@@ -8,43 +19,51 @@ use ratatui::text::{Line, Span};
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
-use crate::sim::{Action, ActionClass, Detail, Envelope, Step, World};
+use crate::sim::{ActionClass, Detail, Envelope, State, Step, World};
 use crate::timeline::RunTree;
 
 use super::highlight::highlight_notation;
 use super::text::{display_width, first_fitting_text, truncate};
 use super::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
+/// The least and the greatest distance between two lifelines, in columns.
 const MIN_PITCH: usize = 3;
-const MAX_PITCH: usize = 10;
+pub(super) const MAX_PITCH: usize = 10;
 /// The captions get this many columns before the lifelines move further apart.
 const PREFERRED_CAPTION_WIDTH: usize = 24;
 const MIN_CAPTION_WIDTH: usize = 9;
 
 /// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
+///
+/// To fit in `width` columns, it omits the lifelines of clients and then of replicas.
 pub(super) fn sequence_diagram_lines(
     model: &RunViewModel<'_>,
     numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let number_width = step_number_span(model.run, 0).width() + 1;
-    let diagram = SequenceDiagram::new(
-        model,
-        usize::from(width).saturating_sub(number_width),
-        PREFERRED_CAPTION_WIDTH,
-    );
-    let mut lines = vec![Line::styled(
-        format!("{:number_width$}{}", "", diagram.lifeline_header()),
-        BOLD,
-    )];
+    let margin = StepMargin::new(model.run, numbers.clone());
+    let width = usize::from(width).saturating_sub(margin.width());
+    let mut processes = shown_processes(model);
+    let fits = |count: usize| count * MIN_PITCH + MIN_CAPTION_WIDTH <= width;
+    if !fits(processes.len()) {
+        processes.retain(|process| !matches!(process, ProcessId::Client(_)));
+    }
+    if !fits(processes.len()) {
+        processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
+    }
+    let pitch = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / processes.len().max(1);
+    let lifelines = Lifelines::new(processes, pitch.clamp(MIN_PITCH, MAX_PITCH));
+    let caption_width = width.saturating_sub(lifelines.width()) as u16;
+
+    let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
     for number in numbers {
         let Some(step) = model.run.step_at(number) else {
             break;
         };
-        let is_chosen = step.after.monitor.newly_chosen_pvalue().is_some()
-            && model.view.shows_concept(HideableConcept::Chosen);
-        let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
-        line.extend(diagram.line_for_steps(&[step], if is_chosen { " chosen" } else { "" }));
+        let mut line = Line::from(step_number_span(model.run, number));
+        line.push_span(Span::styled(margin.time(number), DIM));
+        line.extend(lifelines.row_with_arrows(step));
+        line.extend(step_caption(model, step, caption_width));
         if number > model.run.step_number() {
             // Dimmed colors would be unreadable.
             line = Line::styled(line.to_string(), DIM);
@@ -54,9 +73,22 @@ pub(super) fn sequence_diagram_lines(
     lines
 }
 
+/// Returns the processes that are displayed, and all leaders, since every p1a and p2a needs one.
+pub(super) fn shown_processes(model: &RunViewModel<'_>) -> Vec<ProcessId> {
+    let is_shown = |process: &ProcessId| {
+        model.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
+    };
+    model
+        .world()
+        .cluster()
+        .processes()
+        .filter(is_shown)
+        .collect()
+}
+
 /// Returns `number`, right-aligned, and highlighted if it is the current step.
 pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
-    let width = run.branch_length().to_string().len().max(2);
+    let width = step_number_width(run);
     let style = if number == run.step_number() {
         SELECTED
     } else {
@@ -65,93 +97,146 @@ pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
     Span::styled(format!("{number:>width$}"), style)
 }
 
-/// The layout of a sequence diagram: the lifeline columns, and the caption area to their right.
-pub(super) struct SequenceDiagram<'a> {
-    model: &'a RunViewModel<'a>,
-    lifelines: Vec<(ProcessId, usize)>,
-    width: usize,
-    caption_width: u16,
+fn step_number_width(run: &RunTree) -> usize {
+    run.branch_length().to_string().len().max(2)
 }
 
-type StyledSymbolRow = Vec<(&'static str, Style)>;
+/// The columns to the left of the lifelines: the step's number and, if any step is timed, its time
+/// in milliseconds.
+pub(super) struct StepMargin<'a> {
+    run: &'a RunTree,
+    /// Includes the space before the time. Zero if there are no times.
+    time_width: usize,
+}
 
-impl<'a> SequenceDiagram<'a> {
-    /// Fits the diagram into `width` columns, omitting clients and then replicas if necessary.
-    pub(super) fn new(model: &'a RunViewModel<'a>, width: usize, caption_width: usize) -> Self {
-        let mut processes: Vec<ProcessId> = model.world().cluster().processes().collect();
-        processes.retain(|process| {
-            model.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
-        });
-        let fits = |count: usize| count * MIN_PITCH + MIN_CAPTION_WIDTH <= width;
-        if !fits(processes.len()) {
-            processes.retain(|process| !matches!(process, ProcessId::Client(_)));
-        }
-        if !fits(processes.len()) {
-            processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
-        }
-        let pitch = (width.saturating_sub(caption_width) / processes.len().max(1))
-            .clamp(MIN_PITCH, MAX_PITCH);
-        let lifelines_width = pitch * processes.len().saturating_sub(1) + 2;
-        Self {
-            model,
-            lifelines: processes.into_iter().zip((0..).step_by(pitch)).collect(),
-            width: lifelines_width,
-            caption_width: width.saturating_sub(lifelines_width + 1) as u16,
-        }
+impl<'a> StepMargin<'a> {
+    pub(super) fn new(run: &'a RunTree, numbers: RangeInclusive<u32>) -> Self {
+        let latest = numbers.filter_map(|number| run.time_of_step(number)).max();
+        let time_width = latest.map_or(0, |time| time.as_millis().to_string().len().max(2) + 1);
+        Self { run, time_width }
     }
 
-    /// Returns the column of the lifeline of `process`.
-    pub(super) fn lifeline_column(&self, process: ProcessId) -> Option<usize> {
-        let lifeline = self.lifelines.iter().find(|(other, _)| *other == process);
-        lifeline.map(|(_, column)| *column)
+    pub(super) fn width(&self) -> usize {
+        step_number_width(self.run) + self.time_width + 1
+    }
+
+    pub(super) fn header(&self) -> String {
+        let unit = if self.time_width > 0 { "ms" } else { "" };
+        let (number_width, time_width) = (step_number_width(self.run), self.time_width);
+        format!("{:>number_width$}{unit:>time_width$} ", "#")
+    }
+
+    /// Returns the part of the margin that follows the number of step `number`.
+    pub(super) fn time(&self, number: u32) -> String {
+        let time = self.run.time_of_step(number);
+        let millis = time.map_or(String::new(), |time| time.as_millis().to_string());
+        format!("{millis:>0$} ", self.time_width)
+    }
+}
+
+/// The processes of a diagram, at equal distances.
+pub(super) struct Lifelines {
+    processes: Vec<ProcessId>,
+    pitch: usize,
+}
+
+type Cells = Vec<(&'static str, Style)>;
+
+impl Lifelines {
+    pub(super) fn new(processes: Vec<ProcessId>, pitch: usize) -> Self {
+        Self { processes, pitch }
+    }
+
+    /// Returns the width of a row, including the gap before its caption.
+    pub(super) fn width(&self) -> usize {
+        self.pitch * self.processes.len().saturating_sub(1) + MIN_PITCH
+    }
+
+    /// Returns the column of the lifeline of `process`, if it has one.
+    pub(super) fn column(&self, process: ProcessId) -> Option<usize> {
+        let index = self.processes.iter().position(|other| *other == process)?;
+        Some(index * self.pitch)
     }
 
     /// Returns the names of the processes, each above its lifeline.
-    pub(super) fn lifeline_header(&self) -> String {
-        let mut names = String::new();
-        for (process, column) in &self.lifelines {
-            names = format!("{names:<column$}{process}");
-        }
-        names
+    pub(super) fn header(&self) -> String {
+        let names = self.processes.iter().map(ProcessId::to_string);
+        names.map(|name| format!("{name:0$}", self.pitch)).collect()
     }
 
-    /// Returns the arrows of `steps`, the caption of the last one, and `remark` if it fits.
-    pub(super) fn line_for_steps(&self, steps: &[&Step], remark: &'static str) -> Line<'static> {
-        let (Some(first), Some(last)) = (steps.first(), steps.last()) else {
-            return Line::default();
-        };
-        let mut cells = self.lifeline_cells(&first.before.world);
-        for step in steps {
-            self.draw_step(step, &mut cells);
-        }
-        let mut line = cells_to_line(cells);
-        line.push_span(" ");
-        let caption = self.step_caption(last, self.caption_width);
-        line.extend(highlight_notation(self.model, &caption, PLAIN));
-        if display_width(&caption) + display_width(remark) <= self.caption_width {
-            line.push_span(Span::styled(remark, BOLD));
-        }
-        line
+    /// Returns a row with nothing but the lifelines of the processes that are up in `world`.
+    pub(super) fn empty_row(&self, world: &World) -> Line<'static> {
+        cells_to_line(self.lifeline_cells(world))
     }
 
-    fn lifeline_cells(&self, world: &World) -> StyledSymbolRow {
-        let mut cells = vec![(" ", PLAIN); self.width];
-        for (_, column) in self
-            .lifelines
-            .iter()
-            .filter(|(process, _)| world.is_up(*process))
+    /// Returns the lifelines, with a mark on those of the processes that `step` happens to.
+    pub(super) fn row_without_arrows(&self, step: &Step) -> Line<'static> {
+        cells_to_line(self.marked_cells(step))
+    }
+
+    /// Like [`Self::row_without_arrows`], but also draws the messages.
+    pub(super) fn row_with_arrows(&self, step: &Step) -> Line<'static> {
+        let mut cells = self.marked_cells(step);
+        let mut lanes = vec![Sides::default(); cells.len()];
+        for (index, process) in self.processes.iter().enumerate() {
+            let lane = index * self.pitch + 1;
+            lanes[lane] = self.lane_sides(*process, step);
+            cells[lane] = (lanes[lane].symbol(), DIM);
+        }
+        if let Some(envelope) = ending_message(step)
+            && let (Some(from), Some(head)) = (self.column(envelope.from), self.column(envelope.to))
         {
-            cells[*column] = ("│", DIM);
+            let (tail, style) = (from + 1, arrow_style(envelope));
+            let (left, right) = (tail.min(head), tail.max(head));
+            for column in (left..=right).filter(|column| *column != head) {
+                // The arrow passes over the lanes that this step has nothing to do with.
+                let is_joined = column == tail || lanes[column].left;
+                let mut sides = if is_joined {
+                    lanes[column]
+                } else {
+                    Sides::default()
+                };
+                sides.left |= column > left;
+                sides.right = column < right;
+                cells[column] = (sides.symbol(), style);
+            }
+            if cells[head].0 == RECEIPT {
+                cells[head] = (if tail < head { "▸" } else { "◂" }, style);
+            }
+        }
+        cells_to_line(cells)
+    }
+
+    /// Returns the shape of the lane beside the lifeline of `sender`, in which its messages wait.
+    fn lane_sides(&self, sender: ProcessId, step: &Step) -> Sides {
+        let is_drawn =
+            |envelope: &Envelope| envelope.from == sender && self.column(envelope.to).is_some();
+        let has_messages = |state: &State| state.world.network().sent_by(sender).any(is_drawn);
+        let down = has_messages(&step.after);
+        Sides {
+            up: has_messages(&step.before),
+            down,
+            left: down && step.sent_messages().any(is_drawn),
+            right: false,
+        }
+    }
+
+    fn lifeline_cells(&self, world: &World) -> Cells {
+        let mut cells = vec![(" ", PLAIN); self.width()];
+        for (index, process) in self.processes.iter().enumerate() {
+            if world.is_up(*process) {
+                cells[index * self.pitch] = ("│", DIM);
+            }
         }
         cells
     }
 
-    fn draw_step(&self, step: &Step, cells: &mut StyledSymbolRow) {
+    fn marked_cells(&self, step: &Step) -> Cells {
+        let mut cells = self.lifeline_cells(&step.before.world);
         let mark = match step.action.class() {
-            ActionClass::Delivery(envelope) => {
-                return self.draw_arrow(envelope, step_sends_rejection(step).then_some("!"), cells);
-            }
-            ActionClass::Loss(envelope) => return self.draw_arrow(envelope, Some("⊘"), cells),
+            ActionClass::Delivery(_) if sends_rejection(step) => ("!", FAULT.patch(BOLD)),
+            ActionClass::Delivery(envelope) => (RECEIPT, arrow_style(envelope)),
+            ActionClass::Loss(_) => ("⊘", FAULT.patch(BOLD)),
             ActionClass::Crash(_) => ("✗", FAULT),
             ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => {
                 ("✗", FAULT)
@@ -159,73 +244,98 @@ impl<'a> SequenceDiagram<'a> {
             ActionClass::Restart(_)
             | ActionClass::Initiative(_)
             | ActionClass::Retransmission(_)
-            | ActionClass::Ping(_)
-            | ActionClass::Duplication(_) => ("●", PLAIN),
-            ActionClass::NetworkFault | ActionClass::NetworkRepair | ActionClass::Bookkeeping => {
-                return;
-            }
+            | ActionClass::Ping(_) => ("●", PLAIN),
+            ActionClass::Duplication(_)
+            | ActionClass::NetworkFault
+            | ActionClass::NetworkRepair
+            | ActionClass::Bookkeeping => return cells,
         };
-        for column in step
-            .action
-            .involved_processes()
-            .filter_map(|process| self.lifeline_column(process))
-        {
+        let processes: Vec<ProcessId> = match ending_message(step) {
+            Some(envelope) => vec![envelope.to],
+            None => step.action.involved_processes().collect(),
+        };
+        for column in processes.into_iter().filter_map(|id| self.column(id)) {
             cells[column] = mark;
         }
-    }
-
-    /// Draws an arrow from the sender to the receiver. `failure` replaces its head.
-    fn draw_arrow(
-        &self,
-        envelope: &Envelope,
-        failure: Option<&'static str>,
-        cells: &mut StyledSymbolRow,
-    ) {
-        let style = match (envelope.from, envelope.to) {
-            (ProcessId::Leader(leader), _) | (_, ProcessId::Leader(leader)) => {
-                theme::leader_style(leader)
-            }
-            _ => PLAIN,
-        };
-        let (from, to) = match (
-            self.lifeline_column(envelope.from),
-            self.lifeline_column(envelope.to),
-        ) {
-            (Some(from), Some(to)) if from != to => (from, to),
-            (from, to) => {
-                if let Some(column) = to.or(from) {
-                    cells[column] = ("•", style);
-                }
-                return;
-            }
-        };
-        for cell in &mut cells[from.min(to) + 1..from.max(to)] {
-            if matches!(cell.0, " " | "│") {
-                *cell = ("─", style);
-            }
-        }
-        if cells[from].0 != "●" {
-            cells[from] = ("•", style);
-        }
-        let (column, head) = if from < to {
-            (to - 1, "▸")
-        } else {
-            (to + 1, "◂")
-        };
-        cells[column] = failure.map_or((head, style), |symbol| (symbol, FAULT.patch(BOLD)));
-    }
-
-    fn step_caption(&self, step: &Step, width: u16) -> String {
-        let view = &self.model.view;
-        let (Action::Deliver(envelope) | Action::Drop(envelope)) = &step.action else {
-            return truncate(&summarize_step(view, step), width);
-        };
-        let label = |detail| view.notation(detail).message(&envelope.message);
-        first_fitting_text(Detail::ON_SCREEN.map(label), width)
+        cells
     }
 }
 
-fn cells_to_line(cells: StyledSymbolRow) -> Line<'static> {
+/// The mark of a process that receives a message. An arrowhead replaces it.
+const RECEIPT: &str = "•";
+
+/// The sides of a cell that a line touches.
+#[derive(Clone, Copy, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "a cell has four sides")]
+struct Sides {
+    up: bool,
+    down: bool,
+    left: bool,
+    right: bool,
+}
+
+impl Sides {
+    const fn symbol(self) -> &'static str {
+        match (self.up, self.down, self.left, self.right) {
+            (true, true, true, true) => "┼",
+            (true, true, true, false) => "┤",
+            (true, true, false, true) => "├",
+            (true, false, true, true) => "┴",
+            (true, false, true, false) => "╯",
+            (true, false, false, true) => "╰",
+            (false, true, true, true) => "┬",
+            (false, true, true, false) => "╮",
+            (false, true, false, true) => "╭",
+            (false, false, true, true) => "─",
+            (true, _, false, false) | (_, true, false, false) => "╎",
+            (false, false, _, _) => " ",
+        }
+    }
+}
+
+/// Returns the message that `step` delivers or drops.
+pub(super) fn ending_message(step: &Step) -> Option<&Envelope> {
+    let is_copied = matches!(step.action.class(), ActionClass::Duplication(_));
+    step.action.envelope().filter(|_| !is_copied)
+}
+
+/// Returns the color of the leader that sends or receives `envelope`.
+pub(super) fn arrow_style(envelope: &Envelope) -> Style {
+    match (envelope.from, envelope.to) {
+        (ProcessId::Leader(leader), _) | (_, ProcessId::Leader(leader)) => {
+            theme::leader_style(leader)
+        }
+        _ => PLAIN,
+    }
+}
+
+/// Returns the message or the summary of `step` in `width` columns. If there is room, it adds that
+/// the message is lost, or that a command is now chosen.
+pub(super) fn step_caption(model: &RunViewModel<'_>, step: &Step, width: u16) -> Line<'static> {
+    let view = &model.view;
+    let caption = match ending_message(step) {
+        Some(envelope) => {
+            let label = |detail| view.notation(detail).message(&envelope.message);
+            first_fitting_text(Detail::ON_SCREEN.map(label), width)
+        }
+        None => truncate(&summarize_step(view, step), width),
+    };
+    let is_chosen = step.after.monitor.newly_chosen_pvalue().is_some();
+    let remark = if matches!(step.action.class(), ActionClass::Loss(_)) {
+        " lost"
+    } else if is_chosen && view.shows_concept(HideableConcept::Chosen) {
+        " chosen"
+    } else {
+        ""
+    };
+    let mut line = highlight_notation(model, &caption, PLAIN);
+    if display_width(&caption) + display_width(remark) <= width {
+        line.push_span(Span::styled(remark, BOLD));
+    }
+    line
+}
+
+fn cells_to_line(cells: Cells) -> Line<'static> {
     cells
         .into_iter()
         .map(|(symbol, style)| Span::styled(symbol, style))
@@ -233,7 +343,7 @@ fn cells_to_line(cells: StyledSymbolRow) -> Line<'static> {
 }
 
 /// Returns `true` if the receiver answered with a ballot higher than that of the request.
-fn step_sends_rejection(step: &Step) -> bool {
+fn sends_rejection(step: &Step) -> bool {
     step.sent_messages()
         .any(|reply| reply.message.ballot() > reply.message.request_ballot())
 }

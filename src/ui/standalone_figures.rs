@@ -9,11 +9,6 @@ use crate::app::{App, RunViewModel};
 use super::cluster::ClusterDiagram;
 use super::display_options::DisplayOptions;
 use super::grids::VoteGrid;
-use super::sequence_diagram;
-use super::text::draw_lines;
-
-/// Maximum number of steps in a sequence diagram. The newest are kept.
-const MAX_DIAGRAM_STEPS: u32 = 200;
 
 /// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
@@ -40,23 +35,6 @@ pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> O
     Some(render_cropped(display, size, |area, buf| {
         grid.render(area, buf);
     }))
-}
-
-/// Returns the sequence diagram of the steps so far, at most `width` columns wide.
-pub fn render_sequence_diagram(
-    model: &RunViewModel<'_>,
-    display: DisplayOptions,
-    width: u16,
-) -> Buffer {
-    let last = model.run.step_number();
-    let lines = sequence_diagram::sequence_diagram_lines(
-        model,
-        last.saturating_sub(MAX_DIAGRAM_STEPS) + 1..=last,
-        width,
-    );
-    render_cropped(display, (width, lines.len() as u16), |area, buf| {
-        draw_lines(lines, area, buf);
-    })
 }
 
 /// Calls `draw` on a buffer of `size`, and removes the blank rows and columns around the result.

@@ -1,6 +1,7 @@
 //! Tests that run the binary without a terminal.
 
 mod check_and_export;
+mod figures;
 mod file_io;
 mod help;
 #[cfg(unix)]

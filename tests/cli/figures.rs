@@ -1,0 +1,77 @@
+//! The figures that `export` draws.
+
+use crate::common::binary::with_stdin;
+
+/// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
+const CRASH: &str = r#"(format: 1, cluster: (leaders: 1), actions: [
+    "propose L0 1 put k v; elect L0; phase1 L0 A0 A1; crash L0",
+    "duplicate L0>A1 p2a; deliver L0>A1 p2a; drop L0>A2 p2a; deliver L0>A1 p2a",
+])"#;
+
+#[track_caller]
+fn export(scenario: &str, arguments: &[&str]) -> String {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = [&["export", "-"], arguments].concat();
+    let output = with_stdin(directory.path(), &arguments, scenario.as_bytes());
+    assert_eq!(output.code, Some(0), "{}", output.err);
+    output.out
+}
+
+fn sequence_text(scenario: &str, arguments: &[&str]) -> String {
+    export(
+        scenario,
+        &[&["--view=sequence", "--format=text"], arguments].concat(),
+    )
+}
+
+/// Returns the vertical position at which each arrow of an SVG diagram begins.
+fn arrow_origins(svg: &str) -> Vec<&str> {
+    let origins = svg.split("translate(").skip(1);
+    origins
+        .map(|rest| rest.split([' ', ')']).nth(1).unwrap())
+        .collect()
+}
+
+#[test]
+fn sequence_diagram_accounts_for_every_message() {
+    insta::assert_snapshot!(sequence_text(CRASH, &[]));
+}
+
+#[test]
+fn arrow_leaves_its_sender_in_the_step_that_sent_it() {
+    let svg = export(CRASH, &["--view=sequence"]);
+    let origins = arrow_origins(&svg);
+    // Two p1a from step 2, their replies from steps 3 and 4, and three p2a from step 6.
+    let rows = [2, 2, 3, 4, 6, 6, 6].map(|step| (37 + 18 * step).to_string());
+    assert_eq!(origins, rows);
+    assert_eq!(svg.matches("stroke-dasharray").count(), 1);
+}
+
+#[test]
+fn sequence_diagram_has_all_steps_unless_a_range_is_given() {
+    let elections = "elect L0; deliver all; ".repeat(40);
+    let scenario = format!("(format: 1, actions: [\"{elections}elect L1\"])");
+    let numbers = |arguments: &[&str]| -> Vec<u32> {
+        let text = sequence_text(&scenario, arguments);
+        let first_words = text.lines().filter_map(|row| row.split_whitespace().next());
+        first_words.filter_map(|word| word.parse().ok()).collect()
+    };
+    assert_eq!(numbers(&[]), Vec::from_iter(1..=281));
+    assert_eq!(numbers(&["--step=3", "--end-step=5"]), [3, 4, 5]);
+}
+
+#[test]
+fn sequence_diagram_of_a_timed_run_shows_times() {
+    let directory = tempfile::tempdir().unwrap();
+    let simulate = ["simulate", "--seconds=1", "--save", "run.ron"];
+    assert_eq!(with_stdin(directory.path(), &simulate, b"").code, Some(0));
+    let run = std::fs::read_to_string(directory.path().join("run.ron")).unwrap();
+    let text = sequence_text(&run, &["--step=30"]);
+    let mut second_column = text.lines().filter_map(|row| row.split_whitespace().nth(1));
+    assert_eq!(second_column.next(), Some("ms"));
+    let times: Vec<u32> = second_column.filter_map(|word| word.parse().ok()).collect();
+    assert!(
+        times.len() == 30 && times.is_sorted() && times[29] > 0,
+        "{text}"
+    );
+}
