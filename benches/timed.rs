@@ -1,7 +1,8 @@
-//! Time and memory for 30 virtual seconds of timed mode: `cargo bench --bench timed`.
+//! Time and memory of timed mode: `cargo bench --bench timed`.
 //!
-//! Invariants are checked after every step. The target for `headless` with the default setup is
-//! 50 ms. `recorded` keeps every step in a run tree, as the sandbox does.
+//! Invariants are checked after every step. The targets for `headless`: 600 virtual seconds of the
+//! default cluster cost at most 15 times as much as 60, and 600 seconds of a duel take less than a
+//! minute. `recorded` keeps every step in a run tree, as the sandbox does.
 
 #![allow(clippy::expect_used, missing_docs)]
 
@@ -9,12 +10,12 @@ use std::time::Duration;
 
 use paxoscope::protocol::OnDuplicateRequest;
 use paxoscope::sim::{BackOff, Setup, Simulation, State, TimingSettings};
-use paxoscope::timeline::{RunTree, next_timed_action};
+use paxoscope::timeline::{RunTree, TimedRun};
 
 #[global_allocator]
 static ALLOCATOR: divan::AllocProfiler = divan::AllocProfiler::system();
 
-const END: Duration = Duration::from_secs(30);
+const RECORDED_LENGTH: Duration = Duration::from_secs(30);
 
 fn main() {
     divan::main();
@@ -24,7 +25,7 @@ fn main() {
 enum Case {
     /// The sandbox's cluster: two leaders with a fixed timeout, and two clients.
     Default,
-    /// Three leaders that retry at once, and one client.
+    /// Three leaders that retry at once, and two clients.
     Duel,
 }
 
@@ -33,23 +34,23 @@ impl Case {
         let mut setup = Setup::default();
         let mut settings = TimingSettings::default();
         setup.options.duplicate_request = OnDuplicateRequest::Answer;
-        match self {
-            Self::Default => setup.cluster.clients = 2,
-            Self::Duel => {
-                setup.cluster.leaders = 3;
-                settings.back_off = BackOff::AtOnce;
-            }
+        setup.cluster.clients = 2;
+        if let Self::Duel = self {
+            setup.cluster.leaders = 3;
+            settings.back_off = BackOff::AtOnce;
         }
         (setup, settings)
     }
 }
 
-#[divan::bench(args = [Case::Default, Case::Duel], sample_count = 10)]
-fn headless(case: Case) -> Simulation {
+#[divan::bench(args = [Case::Default, Case::Duel], consts = [60, 600], sample_count = 3)]
+fn headless<const SECONDS: u64>(case: Case) -> Simulation {
     let (setup, settings) = case.parameters();
     let state = State::new(&setup).expect("the setup is valid");
     let mut simulation = Simulation::new(state, settings).expect("the settings are valid");
-    simulation.run_until(END).expect("the run is short");
+    simulation
+        .run_until(Duration::from_secs(SECONDS))
+        .expect("the run is short");
     simulation
 }
 
@@ -59,10 +60,6 @@ fn recorded(case: Case) -> RunTree {
     let mut run = RunTree::new(setup).expect("the setup is valid");
     run.set_timing(Some(settings))
         .expect("the settings are valid");
-    while let Some((time, action)) = next_timed_action(&run)
-        && time <= END
-    {
-        run.apply_at_time(time, action).expect("the run is short");
-    }
+    run.run_before(RECORDED_LENGTH).expect("the run is short");
     run
 }

@@ -1,35 +1,45 @@
 //! `paxoscope simulate`: a timed run without a screen.
 
+use std::ops::Range;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::value_parser;
 use serde::Serialize;
 use strum::VariantNames;
 
-use crate::protocol::{Cluster, OnDuplicateRequest};
-use crate::sim::{
-    Action, BackOff, InvalidTiming, Machine, NotEnabled, Setup, Simulation, State, TimingSettings,
+use crate::protocol::OnDuplicateRequest;
+use crate::sim::{BackOff, Clock, Simulation, TimingSettings};
+use crate::syntax::{FieldError, FieldPath, Scenario, TimedLine};
+use crate::timeline::{
+    ExperimentError, MAX_EXPERIMENT_TIME, TimedRun, run_from_scenario, scenario_from_run,
 };
-use crate::timeline::{RunTree, scenario_from_run};
 
 use super::cluster_args::ClusterArgs;
+use super::input;
 use super::output::{self, CliError};
 use super::progress_line::ProgressLine;
 
-const MAX_SECONDS: f64 = 3_600.0;
+const DEFAULT_LENGTH: Duration = Duration::from_secs(30);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
+    /// A scenario with an experiment; see `paxoscope formats`. The flags give its initial settings
+    #[arg(value_name = "FILE", conflicts_with = "ClusterArgs")]
+    file: Option<PathBuf>,
     #[command(flatten)]
     cluster: ClusterArgs,
+    /// Number of slots that a replica may have in progress [default: 5]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u32).range(1..))]
+    window: Option<u32>,
     /// Seed for jitter and loss; the same seed gives the same run
     #[arg(long, value_name = "N", default_value_t = TimingSettings::default().seed)]
     seed: u64,
-    /// Length of the run in virtual seconds
-    #[arg(long, value_name = "SECONDS", default_value = "30", value_parser = parse_seconds)]
-    seconds: Duration,
+    /// Length of the run in virtual seconds [default: that of the experiment, or 30]
+    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
+    seconds: Option<Duration>,
     /// Mean one-way message delay
     #[arg(long, value_name = "MS", default_value_t = 100)]
     delay_ms: u64,
@@ -39,6 +49,12 @@ pub(crate) struct Args {
     /// Percentage of messages to drop
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = parse_percent)]
     loss: u8,
+    /// Time a node takes to send or receive one message
+    #[arg(long, value_name = "MS", default_value_t = 5)]
+    service_ms: u64,
+    /// Time an acceptor waits for its disk before it promises or accepts
+    #[arg(long, value_name = "MS", default_value_t = 50)]
+    disk_ms: u64,
     /// Interval at which a passive leader pings its rival
     #[arg(long, value_name = "MS", default_value_t = 500)]
     ping_ms: u64,
@@ -48,12 +64,6 @@ pub(crate) struct Args {
     /// Retry policy of a preempted leader
     #[arg(long, value_name = "POLICY", default_value = "fixed", value_parser = back_off_parser())]
     back_off: BackOff,
-    /// Make messages to and from this node 10 times slower (can be repeated)
-    #[arg(long, value_name = "NODE", value_parser = parse_node)]
-    slow: Vec<Machine>,
-    /// Crash the leader with the highest ballot at this virtual time
-    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
-    crash_leader_at: Option<Duration>,
     /// Save the run to a new file, which `paxoscope sandbox` can open
     #[arg(long, value_name = "RUN.ron")]
     save: Option<PathBuf>,
@@ -62,55 +72,23 @@ pub(crate) struct Args {
     json: bool,
 }
 
-/// The reason the simulation can't be run as requested.
-#[derive(Debug, thiserror::Error)]
-enum SimulateError {
-    #[error("expected seconds from 0 to {MAX_SECONDS}, such as 10 or 2.5")]
-    InvalidSeconds,
-    #[error("expected a whole percentage from 0 to 100, such as 10")]
-    InvalidPercent,
-    #[error("expected a node name, such as A2, L0, R1, C0 or S1")]
-    InvalidNode,
-    #[error(transparent)]
-    InvalidTiming(#[from] InvalidTiming),
-    #[error("--slow {0}: this cluster has no {0}")]
-    NoSuchNode(Machine),
-    #[error("--crash-leader-at {} is after the end of the run; increase --seconds", .0.as_secs_f64())]
-    CrashAfterEnd(Duration),
-    #[error("{reason}; try --seconds {safe_seconds}")]
-    LimitReached {
-        reason: NotEnabled,
-        safe_seconds: u64,
-    },
-    #[error("the run is too long to save after {steps} steps; try --seconds {safe_seconds}")]
-    TooLongToSave { steps: u64, safe_seconds: u64 },
-}
-
-impl From<SimulateError> for CliError {
-    fn from(error: SimulateError) -> Self {
-        Self::Usage(error.to_string())
-    }
-}
-
-fn parse_seconds(text: &str) -> Result<Duration, SimulateError> {
+fn parse_seconds(text: &str) -> Result<Duration, String> {
+    let max = MAX_EXPERIMENT_TIME.as_secs_f64();
     match text.parse::<f64>() {
-        Ok(seconds) if (0.0..=MAX_SECONDS).contains(&seconds) => {
+        Ok(seconds) if (0.0..=max).contains(&seconds) => {
             Ok(Duration::from_millis((seconds * 1_000.0).round() as u64))
         }
-        _ => Err(SimulateError::InvalidSeconds),
+        _ => Err(format!(
+            "expected seconds from 0 to {max}, such as 10 or 2.5"
+        )),
     }
 }
 
-fn parse_percent(text: &str) -> Result<u8, SimulateError> {
+fn parse_percent(text: &str) -> Result<u8, &'static str> {
     match text.strip_suffix('%').unwrap_or(text).parse() {
         Ok(percent @ 0..=100) => Ok(percent),
-        _ => Err(SimulateError::InvalidPercent),
+        _ => Err("expected a whole percentage from 0 to 100, such as 10"),
     }
-}
-
-fn parse_node(text: &str) -> Result<Machine, SimulateError> {
-    let node = text.to_uppercase().parse();
-    node.map_err(|_| SimulateError::InvalidNode)
 }
 
 fn back_off_parser() -> impl TypedValueParser<Value = BackOff> {
@@ -124,44 +102,98 @@ impl Args {
             delay: Duration::from_millis(self.delay_ms),
             jitter: Duration::from_millis(self.jitter_ms.unwrap_or(self.delay_ms / 5)),
             loss_percent: self.loss,
+            service_time: Duration::from_millis(self.service_ms),
+            disk_delay: Duration::from_millis(self.disk_ms),
             ping_interval: Duration::from_millis(self.ping_ms),
             timeout: Duration::from_millis(self.timeout_ms),
             back_off: self.back_off,
         }
     }
 
-    fn validate(&self, cluster: Cluster) -> Result<(), SimulateError> {
-        if let Some(&node) = self.slow.iter().find(|node| !node.exists_in(cluster)) {
-            return Err(SimulateError::NoSuchNode(node));
+    /// Returns the scenario that the flags describe, and the file that it came from, if any.
+    fn scenario(&self) -> Result<(Scenario, Source), CliError> {
+        let (mut scenario, mut source) = (Scenario::default(), Source::default());
+        if let Some(path) = &self.file {
+            source.name = input::display_path(path);
+            source.text = input::read_text(path)?;
+            scenario = Scenario::parse(&source.name, &source.text)?;
+        } else {
+            scenario.setup.cluster = self.cluster.cluster();
+            // Otherwise a client whose responses are all lost never gets one.
+            scenario.setup.options.duplicate_request = OnDuplicateRequest::Answer;
         }
-        match self.crash_leader_at {
-            Some(time) if time > self.seconds => Err(SimulateError::CrashAfterEnd(time)),
-            _ => Ok(()),
+        if let Some(window) = self.window {
+            scenario.setup.options.window = window;
         }
+        Ok((scenario, source))
+    }
+
+    /// Returns the lines of `experiment` that come before the end of the run, and one for the end.
+    fn lines_to_play(&self, mut experiment: Vec<TimedLine>) -> Vec<TimedLine> {
+        let last = experiment.iter().map(|line| line.time).max();
+        let end = self.seconds.or(last.filter(|time| !time.is_zero()));
+        let time = end.unwrap_or(DEFAULT_LENGTH);
+        let played = experiment
+            .iter()
+            .take_while(|line| line.time <= time)
+            .count();
+        experiment.truncate(played);
+        experiment.push(TimedLine {
+            time,
+            settings: Vec::new(),
+            actions: String::new(),
+        });
+        experiment
+    }
+}
+
+/// The file that is being simulated. Both fields are empty if there is none.
+#[derive(Default)]
+struct Source {
+    name: String,
+    text: String,
+}
+
+impl Source {
+    fn locate(&self, error: &FieldError) -> CliError {
+        if self.name.is_empty() {
+            return CliError::Usage(error.to_string());
+        }
+        error.to_file_error(&self.name, &self.text).into()
     }
 }
 
 /// Runs the simulation and prints its metrics. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let mut runner = SimulationRunner::new(args)?;
-    for &machine in &args.slow {
-        runner.apply_at(Duration::ZERO, Action::Slow(machine))?;
+    let (mut scenario, source) = args.scenario()?;
+    let lines = args.lines_to_play(std::mem::take(&mut scenario.experiment));
+    let mut run = run_from_scenario(&scenario).map_err(|error| source.locate(&error))?;
+    run.jump_to_end();
+    let clock = match run.clock() {
+        Some(clock) => clock.clone(),
+        None => Clock::new(args.timing_settings(), run.world())
+            .map_err(|error| CliError::Usage(error.to_string()))?,
+    };
+    if let Some(path) = &args.save {
+        output::reject_existing_file(path)?;
+        run.set_timing(Some(clock.settings().clone()))
+            .map_err(|error| CliError::Usage(error.to_string()))?;
     }
-    if let Some(time) = args.crash_leader_at {
-        runner.run_until(time)?;
-        runner.crash_leader(time)?;
+    let mut simulation = Simulation::resume(run.state().clone(), clock);
+    if args.save.is_some() {
+        play(&mut run, &lines).map_err(|error| source.locate(&error))?;
     }
-    runner.run_until(args.seconds)?;
-    let report = MetricsReport::new(&runner);
+    play(&mut simulation, &lines).map_err(|error| source.locate(&error))?;
+
+    let report = Report::new(&simulation, &lines);
     if args.json {
         let json = serde_json::to_string_pretty(&report).expect("a report has no maps");
         output::print(&format!("{json}\n"))?;
     } else {
         output::print(&report.format_table())?;
     }
-    if let (Some(path), Some(run)) = (&args.save, &runner.recording) {
-        let scenario = scenario_from_run(run, "Simulation", &[]);
-        output::write_new_file(path, &scenario.to_ron())?;
+    if let Some(path) = &args.save {
+        output::write_new_file(path, &scenario_from_run(&run, "Simulation", &[]).to_ron())?;
     }
     if !report.invariants_hold {
         return Ok(ExitCode::FAILURE);
@@ -169,135 +201,137 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-struct SimulationRunner {
-    simulation: Simulation,
-    /// A copy of the run with all its steps, kept only if it is to be saved.
-    recording: Option<RunTree>,
-    steps: u64,
-    /// The virtual time at which the run ends.
-    end: Duration,
-}
-
-impl SimulationRunner {
-    fn new(args: &Args) -> Result<Self, CliError> {
-        let mut setup = Setup {
-            cluster: args.cluster.cluster(),
-            ..Setup::default()
+/// Plays `lines` a second at a time, and reports the progress.
+fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> {
+    let mut progress = ProgressLine::new();
+    let mut second = 0;
+    for (index, line) in lines.iter().enumerate() {
+        let path = FieldPath::ROOT.join_field("experiment").join_index(index);
+        let locate = |error| match error {
+            ExperimentError::TooLong { time, .. } => {
+                path.error(format!("{error}; try --seconds {}", time.as_secs()))
+            }
+            _ => path.error(error),
         };
-        // Otherwise a client whose responses are all lost never gets one.
-        setup.options.duplicate_request = OnDuplicateRequest::Answer;
-        args.validate(setup.cluster)?;
-        let simulation = Simulation::new(State::new(&setup)?, args.timing_settings())
-            .map_err(SimulateError::from)?;
-        let mut recording = None;
-        if let Some(path) = &args.save {
-            output::reject_existing_file(path)?;
-            let run = recording.insert(RunTree::new(setup)?);
-            run.set_timing(Some(args.timing_settings()))
-                .map_err(SimulateError::from)?;
+        while line.time <= MAX_EXPERIMENT_TIME && second < line.time.as_secs() {
+            second += 1;
+            run.run_before(Duration::from_secs(second))
+                .map_err(locate)?;
+            progress.update(format_args!("Simulated {second} s"));
         }
-        Ok(Self {
-            simulation,
-            recording,
-            steps: 0,
-            end: args.seconds,
-        })
+        run.play_line(line).map_err(locate)?;
     }
-
-    fn run_until(&mut self, stop: Duration) -> Result<(), SimulateError> {
-        let mut progress = ProgressLine::new();
-        while let Some((time, action)) = self.simulation.next_action_due_by(stop) {
-            self.apply_at(time, action)?;
-            let (done, total) = (time.as_secs_f64(), self.end.as_secs_f64());
-            progress.update(format_args!("Simulated {done:.1} of {total} s"));
-        }
-        Ok(())
-    }
-
-    fn crash_leader(&mut self, time: Duration) -> Result<(), SimulateError> {
-        let world = &self.simulation.state().world;
-        let leaders = world.leaders().iter().map(|node| &node.state);
-        let Some(leader) = leaders.max_by_key(|leader| (leader.active, leader.ballot_num)) else {
-            return Ok(());
-        };
-        let machine = Machine::hosting(leader.id.into(), world.cluster());
-        self.apply_at(time, Action::Crash(machine))
-    }
-
-    fn apply_at(&mut self, time: Duration, action: Action) -> Result<(), SimulateError> {
-        let safe_seconds = time.as_secs().saturating_sub(1);
-        if let Err(reason) = self.simulation.apply_at(time, &action) {
-            return Err(SimulateError::LimitReached {
-                reason,
-                safe_seconds,
-            });
-        }
-        if let Some(run) = &mut self.recording
-            && run.apply_at_time(time, action).is_err()
-        {
-            return Err(SimulateError::TooLongToSave {
-                steps: self.steps,
-                safe_seconds,
-            });
-        }
-        self.steps += 1;
-        Ok(())
-    }
+    Ok(())
 }
 
 #[derive(Serialize)]
-struct MetricsReport {
-    seconds: f64,
+struct Report {
+    #[serde(flatten)]
+    whole_run: Figures,
+    /// The intervals between the lines of the experiment, if there are several.
+    parts: Vec<Figures>,
     steps: u64,
-    commands: u32,
-    median_latency_ms: Option<u128>,
-    elections: u32,
-    longest_gap_ms: u128,
-    messages_per_command: Option<f64>,
     invariants_hold: bool,
 }
 
-impl MetricsReport {
-    fn new(runner: &SimulationRunner) -> Self {
-        let metrics = runner.simulation.clock().metrics();
-        let per_command = metrics.messages_per_command();
+#[derive(Serialize)]
+struct Figures {
+    from_seconds: f64,
+    to_seconds: f64,
+    commands: u32,
+    commands_per_second: f64,
+    median_latency_ms: Option<u64>,
+    longest_gap_ms: u64,
+    elections: u32,
+    messages_per_command: Option<f64>,
+    slots_per_command: Option<f64>,
+    replica_utilization: f64,
+    leader_utilization: f64,
+    acceptor_utilization: f64,
+}
+
+impl Figures {
+    fn new(clock: &Clock, interval: Range<Duration>) -> Self {
+        let measured = clock.measure(interval.clone());
+        let round = |value: f64| (value * 100.0).round() / 100.0;
         Self {
-            seconds: runner.end.as_secs_f64(),
-            steps: runner.steps,
-            commands: metrics.completed_command_count(),
-            median_latency_ms: metrics.median_latency().map(|latency| latency.as_millis()),
-            elections: metrics.election_count(),
-            longest_gap_ms: metrics.longest_response_gap(runner.end).as_millis(),
-            messages_per_command: per_command.map(|ratio| (ratio * 10.0).round() / 10.0),
-            invariants_hold: runner
-                .simulation
-                .state()
-                .monitor
-                .ever_violated_invariants()
-                .is_empty(),
+            from_seconds: interval.start.as_secs_f64(),
+            to_seconds: interval.end.as_secs_f64(),
+            commands: measured.commands,
+            commands_per_second: round(measured.throughput),
+            median_latency_ms: measured.median_latency.map(|time| time.as_millis() as u64),
+            longest_gap_ms: measured.longest_gap.as_millis() as u64,
+            elections: measured.elections,
+            messages_per_command: measured.messages_per_command.map(round),
+            slots_per_command: measured.slots_per_command.map(round),
+            replica_utilization: round(measured.replica_utilization),
+            leader_utilization: round(measured.leader_utilization),
+            acceptor_utilization: round(measured.acceptor_utilization),
         }
     }
 
-    fn format_table(&self) -> String {
+    /// Returns the name and the value of each row of the table.
+    fn cells(&self) -> [(&'static str, String); 11] {
         let or_dash = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
+        let ratio = |value: Option<f64>| or_dash(value.map(|ratio| format!("{ratio:.1}")));
+        let percent = |fraction: f64| format!("{:.0}%", fraction * 100.0);
         let latency = self.median_latency_ms.map(|millis| format!("{millis} ms"));
-        let per_command = self.messages_per_command.map(|ratio| format!("{ratio:.1}"));
+        [
+            (
+                "Virtual time",
+                format!("{}-{} s", self.from_seconds, self.to_seconds),
+            ),
+            ("Commands", self.commands.to_string()),
+            (
+                "Commands per second",
+                format!("{:.1}", self.commands_per_second),
+            ),
+            ("Median latency", or_dash(latency)),
+            ("Longest gap", format!("{} ms", self.longest_gap_ms)),
+            ("Elections", self.elections.to_string()),
+            ("Messages per command", ratio(self.messages_per_command)),
+            ("Slots per command", ratio(self.slots_per_command)),
+            ("Replica utilization", percent(self.replica_utilization)),
+            ("Leader utilization", percent(self.leader_utilization)),
+            ("Acceptor utilization", percent(self.acceptor_utilization)),
+        ]
+    }
+}
+
+impl Report {
+    fn new(simulation: &Simulation, lines: &[TimedLine]) -> Self {
+        let clock = simulation.clock();
+        let mut times = vec![Duration::ZERO];
+        times.extend(lines.iter().map(|line| line.time));
+        times.dedup();
+        let parts = times.windows(2).filter(|_| times.len() > 2);
+        let monitor = &simulation.state().monitor;
+        Self {
+            whole_run: Figures::new(clock, Duration::ZERO..clock.now()),
+            parts: parts
+                .map(|part| Figures::new(clock, part[0]..part[1]))
+                .collect(),
+            steps: clock.step_count(),
+            invariants_hold: monitor.ever_violated_invariants().is_empty(),
+        }
+    }
+
+    /// Returns a table with a column for the whole run, and one for each part.
+    fn format_table(&self) -> String {
+        let format_row = |(name, value)| format!("{name:<21}{value:>11}");
+        let mut rows = self.whole_run.cells().map(format_row).to_vec();
+        for part in &self.parts {
+            for (row, (_, value)) in rows.iter_mut().zip(part.cells()) {
+                *row = format!("{row}{value:>11}");
+            }
+        }
         let invariants = if self.invariants_hold {
             "hold"
         } else {
             "VIOLATED"
         };
-        let rows = [
-            ("Virtual time", format!("{} s", self.seconds)),
-            ("Steps", self.steps.to_string()),
-            ("Commands", self.commands.to_string()),
-            ("Median latency", or_dash(latency)),
-            ("Elections", self.elections.to_string()),
-            ("Longest gap", format!("{} ms", self.longest_gap_ms)),
-            ("Messages per command", or_dash(per_command)),
-            ("Invariants", invariants.to_owned()),
-        ];
-        rows.map(|(name, value)| format!("{name:<22}{value:>10}\n"))
-            .concat()
+        rows.push(format_row(("Steps", self.steps.to_string())));
+        rows.push(format_row(("Invariants", invariants.to_owned())));
+        rows.join("\n") + "\n"
     }
 }

@@ -10,7 +10,8 @@ use std::sync::Arc;
 use imbl::OrdMap;
 
 use crate::protocol::{
-    Ballot, ClientBranch, CommandId, HandlerBranch, LeaderBranch, Message, ProcessId,
+    Ballot, ClientBranch, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message,
+    ProcessId,
 };
 
 use super::action::Action;
@@ -21,18 +22,29 @@ use super::step::Step;
 /// The cost of one command or election.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MessageCost {
-    /// Number of messages sent for it, not counting those within a server.
+    /// Number of messages sent for it, not counting those within a server. Repeating phase 2 for a
+    /// slot that was chosen in an earlier ballot counts toward the election.
     pub messages: u64,
     /// Message delays from the client's first request to the first response, or from the `p1a` to
     /// the ballot's adoption. `None` until then.
     pub message_delays: Option<u32>,
+    /// Those of a command's message delays that its proposal spent waiting for an election.
+    pub election_delays: u32,
     started_at: Option<u32>,
+    /// The time at which the command's proposal first reached a leader.
+    proposed_at: Option<u32>,
 }
 
 impl MessageCost {
     /// A retry doesn't restart the clock: the client has been waiting since its first request.
     fn record_start_time(&mut self, now: u32) {
         self.started_at.get_or_insert(now);
+    }
+
+    fn record_adoption_time(&mut self, now: u32) {
+        if let (None, Some(proposed_at)) = (self.message_delays, self.proposed_at) {
+            self.election_delays = now.saturating_sub(proposed_at);
+        }
     }
 
     fn record_finish_time(&mut self, now: u32) {
@@ -46,7 +58,7 @@ impl MessageCost {
 pub struct RunCosts {
     /// The cost of each command.
     pub commands: OrdMap<CommandId, MessageCost>,
-    /// The cost of phase 1 for each ballot.
+    /// The cost of each ballot's election.
     pub elections: OrdMap<Ballot, MessageCost>,
     process_clocks: OrdMap<ProcessId, u32>,
     /// The earliest time at which each message in flight can arrive.
@@ -70,10 +82,8 @@ impl RunCosts {
         }
         for event in &step.events {
             match event {
-                Event::Sent(envelope) => {
-                    self.record_sent(envelope, envelope.is_local(world.cluster()), now);
-                }
-                Event::Executed { branch, .. } => self.record_start_or_finish(branch, now),
+                Event::Sent(envelope) => self.record_sent(envelope, step, now),
+                Event::Executed { branch, .. } => self.record_start_or_finish(branch, step, now),
             }
         }
     }
@@ -87,33 +97,54 @@ impl RunCosts {
         receiver_clock.max(arrival).copied().unwrap_or(0)
     }
 
-    fn record_sent(&mut self, envelope: &Envelope, is_local: bool, now: u32) {
-        let hops = if is_local { 0 } else { 1 };
+    fn record_sent(&mut self, envelope: &Envelope, step: &Step, now: u32) {
+        let hops = u32::from(!envelope.is_local(step.after.world.cluster()));
         self.process_clocks.insert(envelope.from, now);
         self.arrival_times
             .insert(Arc::new(envelope.clone()), now + hops);
-        if let Some(cost) = self.cost_for_message_mut(&envelope.message) {
+        if let Some(cost) = self.cost_for_message_mut(&envelope.message, step) {
             cost.messages += u64::from(hops);
         }
     }
 
-    /// Returns the cost that `message` counts toward.
-    fn cost_for_message_mut(&mut self, message: &Message) -> Option<&mut MessageCost> {
-        match message {
+    /// Returns the cost that `message`, which `step` sent, counts toward.
+    fn cost_for_message_mut(&mut self, message: &Message, step: &Step) -> Option<&mut MessageCost> {
+        // A decision belongs to the commander whose p2b was just delivered.
+        let cause = match (message, step.action.envelope()) {
+            (Message::Decision { .. }, Some(delivered)) => &delivered.message,
+            _ => message,
+        };
+        match *cause {
             Message::P1a { ballot } | Message::P1b { to: ballot, .. } => {
-                Some(self.election_cost_mut(*ballot))
+                Some(self.election_cost_mut(ballot))
+            }
+            Message::P2a { pvalue } | Message::P2b { to: pvalue, .. }
+                if step.before.history().is_reproposal(pvalue) =>
+            {
+                Some(self.election_cost_mut(pvalue.ballot))
             }
             _ => Some(self.command_cost_mut(message.command()?)),
         }
     }
 
-    fn record_start_or_finish(&mut self, branch: &HandlerBranch, now: u32) {
+    fn record_start_or_finish(&mut self, branch: &HandlerBranch, step: &Step, now: u32) {
         match *branch {
             HandlerBranch::Client(ClientBranch::Request { command }) => {
                 self.command_cost_mut(command).record_start_time(now);
             }
             HandlerBranch::Client(ClientBranch::Response { command, .. }) => {
                 self.command_cost_mut(command).record_finish_time(now);
+            }
+            HandlerBranch::Leader(LeaderBranch::ProposeNew { command, .. }) => {
+                self.command_cost_mut(command)
+                    .proposed_at
+                    .get_or_insert(now);
+            }
+            HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
+                if step.handler_branches().any(is_adoption) =>
+            {
+                self.command_cost_mut(pvalue.command)
+                    .record_adoption_time(now);
             }
             HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
                 self.election_cost_mut(ballot).record_start_time(now);
@@ -132,4 +163,8 @@ impl RunCosts {
     fn election_cost_mut(&mut self, ballot: Ballot) -> &mut MessageCost {
         self.elections.entry(ballot).or_default()
     }
+}
+
+const fn is_adoption(branch: &HandlerBranch) -> bool {
+    matches!(branch, HandlerBranch::Leader(LeaderBranch::Adopted { .. }))
 }

@@ -59,7 +59,7 @@ pub use setup::{
 };
 pub use step::{State, Step};
 pub use timed::{
-    BackOff, Clock, FailureDetector, InvalidTiming, Metrics, Simulation, TimeAxisMark,
-    TimingSettings,
+    BackOff, Clock, FailureDetector, InvalidTiming, Measurements, Metrics, ParseTimingError,
+    Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
 pub use world::{AcceptorStatus, MessageRelevance, NotEnabled, World};

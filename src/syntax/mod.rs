@@ -26,7 +26,7 @@ mod ron_file;
 mod saved_run_merge;
 mod scenario;
 mod setup_fields;
-mod step_timing;
+mod timed_line;
 
 pub use action::{format_action, parse_action};
 pub use action_script::parse_actions;
@@ -47,4 +47,4 @@ pub use predicate::format_predicate;
 pub use ron_file::{FormatVersion, parse_ron};
 pub use scenario::{Branch, RunPosition, Scenario};
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
-pub use step_timing::{StepTiming, StepTimingError};
+pub use timed_line::{TimedLine, TimedLineError};

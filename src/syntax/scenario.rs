@@ -14,6 +14,7 @@ use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
 use super::field_path::{FieldError, FieldPath};
 use super::ron_file::{FormatVersion, parse_ron, ron_options};
 use super::setup_fields::serialize_changed_options;
+use super::timed_line::TimedLine;
 
 /// A parsed scenario file.
 ///
@@ -29,6 +30,8 @@ pub struct Scenario {
     pub labels: Vec<String>,
     /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
     pub actions: Vec<Arc<str>>,
+    /// The events of a timed experiment that follows `actions`. The clock runs between them.
+    pub experiment: Vec<TimedLine>,
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
     /// The step that was on screen when the run was saved.
@@ -81,6 +84,8 @@ struct ScenarioFile {
     #[serde(default, skip_serializing_if = "is_default")]
     actions: Vec<Arc<str>>,
     #[serde(default, skip_serializing_if = "is_default")]
+    experiment: Vec<TimedLine>,
+    #[serde(default, skip_serializing_if = "is_default")]
     branches: Vec<Branch>,
     #[serde(default, skip_serializing_if = "is_default")]
     at: Option<RunPosition>,
@@ -123,6 +128,7 @@ impl Scenario {
         let mut scenario = Self {
             title: parsed.title,
             actions: parsed.actions,
+            experiment: parsed.experiment,
             setup,
             labels: parsed.labels,
             branches: parsed.branches,
@@ -170,6 +176,7 @@ impl Scenario {
             rules: scenario.setup.options,
             labels: scenario.labels,
             actions: scenario.actions,
+            experiment: scenario.experiment,
             branches: scenario.branches,
             at: scenario.at,
         };

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::sim::{Action, InvalidTiming, NotEnabled};
-use crate::syntax::{ActionError, StepTiming, StepTimingError, parse_action, parse_actions};
+use crate::sim::{InvalidTiming, NotEnabled};
+use crate::syntax::{ActionError, TimedLine, TimedLineError, parse_action, parse_actions};
 
 use super::run_tree::RunTree;
 use super::tree::NodeId;
@@ -19,7 +19,7 @@ pub enum ApplyLineError {
     Parse(#[from] ActionError),
     /// The line has a malformed timestamp.
     #[error(transparent)]
-    Timestamp(#[from] StepTimingError),
+    Timestamp(#[from] TimedLineError),
     /// The timestamp has a setting that is out of range.
     #[error(transparent)]
     Timing(#[from] InvalidTiming),
@@ -31,8 +31,8 @@ pub enum ApplyLineError {
 impl RunTree {
     /// Parses `line` as one or more actions and applies them.
     ///
-    /// A line that begins with `and ` joins the undo group of the previous step. A line with a
-    /// [`StepTiming`] is a timed step; one without happens now, in the current mode.
+    /// A line that begins with `and ` joins the undo group of the previous step. A
+    /// [`TimedLine`] is a timed step; any other happens now, in the current mode.
     ///
     /// # Errors
     ///
@@ -40,15 +40,15 @@ impl RunTree {
     /// tree is then unchanged.
     pub fn apply_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
-        let (timestamp, text) = StepTiming::split_from_line(continuation.unwrap_or(line))?;
-        // A saved run has one action per line, which is faster to load without a dry run.
-        match (timestamp, parse_action(text, self.world())) {
-            (Some(timestamp), action) => self.apply_with_timestamp(timestamp, action?)?,
-            (None, Ok(action)) => self.apply(action)?,
-            (None, Err(_)) => {
-                for action in parse_actions(text, self.world())? {
-                    self.apply(action)?;
-                }
+        let text = continuation.unwrap_or(line);
+        if text.starts_with(TimedLine::PREFIX) {
+            self.apply_timed_line(&text.parse()?)?;
+        } else if let Ok(action) = parse_action(text, self.world()) {
+            // A saved run has one action per line, which is faster to load without a dry run.
+            self.apply(action)?;
+        } else {
+            for action in parse_actions(text, self.world())? {
+                self.apply(action)?;
             }
         }
         if continuation.is_some() {
@@ -57,18 +57,13 @@ impl RunTree {
         Ok(())
     }
 
-    fn apply_with_timestamp(
-        &mut self,
-        timestamp: StepTiming,
-        action: Action,
-    ) -> Result<(), ApplyLineError> {
+    fn apply_timed_line(&mut self, line: &TimedLine) -> Result<(), ApplyLineError> {
+        let action = parse_action(&line.actions, self.world())?;
         let node = self.nodes.current();
         let old_clock = node.next_clock.clone();
-        let inherited = || Some(node.clock.as_ref()?.settings().clone());
-        self.set_timing(Some(
-            timestamp.settings.or_else(inherited).unwrap_or_default(),
-        ))?;
-        if let Err(error) = self.apply_at_time(timestamp.time, action) {
+        let inherited = node.clock.as_ref().map(|clock| clock.settings().clone());
+        self.set_timing(Some(inherited.unwrap_or_default().with(&line.settings)))?;
+        if let Err(error) = self.apply_at_time(line.time, action) {
             self.nodes.current_mut().next_clock = old_clock;
             return Err(error.into());
         }

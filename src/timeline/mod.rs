@@ -10,6 +10,7 @@
 mod action_lines;
 mod branches;
 mod bug_free_replay;
+mod experiment;
 mod mark;
 mod message_queue;
 mod node;
@@ -23,6 +24,7 @@ mod undo_group;
 pub use action_lines::ApplyLineError;
 pub use branches::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
+pub use experiment::{ExperimentError, MAX_EXPERIMENT_TIME, TimedRun};
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::sim::{Action, Clock, RunCosts, Step, World};
-use crate::syntax::{StepTiming, format_action};
+use crate::syntax::{TimedLine, format_action};
 
 use super::mark::Marks;
 use super::message_queue::MessageQueue;
@@ -56,7 +56,7 @@ impl Node {
         let mut clock = self.next_clock.clone();
         if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
             clock.observe(time, &step.action, &step.events, &step.after.world);
-            line = format!("{} {line}", self.step_timing_of_child(clock));
+            line = self.timed_line_of_child(clock, line).to_string();
         }
         Self {
             line: line.into(),
@@ -70,11 +70,16 @@ impl Node {
         }
     }
 
-    fn step_timing_of_child(&self, clock: &Clock) -> StepTiming {
-        let is_changed = self.clock.as_deref().map(Clock::settings) != Some(clock.settings());
-        StepTiming {
+    /// The first timed step lists every setting, so that the run doesn't depend on the defaults.
+    fn timed_line_of_child(&self, clock: &Clock, actions: String) -> TimedLine {
+        let settings = match &self.clock {
+            Some(earlier) => clock.settings().changes_since(earlier.settings()),
+            None => clock.settings().all().to_vec(),
+        };
+        TimedLine {
             time: clock.now(),
-            settings: is_changed.then(|| clock.settings().clone()),
+            settings,
+            actions,
         }
     }
 

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use crate::syntax::{Branch, FieldError, FieldPath, RunPosition, Scenario, quote_user_input};
 
 use super::branches::BranchInfo;
+use super::experiment::TimedRun;
 use super::run_tree::RunTree;
 use super::tree::NodeId;
 
 /// Replays every branch of `scenario` and moves to its saved position. Without one, the tree is
-/// at the initial state, with the scenario's actions ahead.
+/// at the initial state, with the scenario's actions and the steps of its experiment ahead.
 ///
 /// # Errors
 ///
@@ -32,7 +33,8 @@ pub fn run_from_scenario_until_error(
     let root = FieldPath::ROOT;
     let mut run = RunTree::new(scenario.setup.clone()).map_err(|error| root.error(error))?;
     run.set_branch_name(run.current_node_id(), &scenario.title);
-    match replay_saved_lines(&mut run, &root, &scenario.actions) {
+    let replayed = replay_saved_lines(&mut run, &root, &scenario.actions);
+    match replayed.and_then(|()| run.play_experiment(&root, &scenario.experiment)) {
         Ok(()) => {}
         Err(error) if run.step_number() == 0 => return Err(error),
         Err(error) => return Ok((run, Some(error))),
@@ -80,6 +82,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
         setup: run.setup().clone(),
         labels: command_labels.to_vec(),
         actions: branch_action_lines(run, &branches[0]),
+        experiment: Vec::new(),
         branches: side_branches.collect(),
         at: Some(RunPosition {
             run: 0,

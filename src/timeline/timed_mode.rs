@@ -30,6 +30,20 @@ impl RunTree {
         Ok(())
     }
 
+    /// Returns the number of the first step so far that jumps past a step that was due earlier.
+    pub fn first_step_that_skips_time(&self) -> Option<u32> {
+        let mut path = self.path_after_step(0).into_iter();
+        let late = path.find(|&id| {
+            let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);
+            let (Some(step), Some(before)) = (&node.step, &parent.next_clock) else {
+                return false;
+            };
+            let due = before.next_action(&step.before.world);
+            due.is_some_and(|(due, _)| Some(due) < self.time_at_node(id))
+        });
+        late.map(|id| self.step_number_of(id))
+    }
+
     /// Returns the clock of the current state, or `None` in untimed mode.
     pub fn clock(&self) -> Option<&Clock> {
         self.nodes.current().next_clock.as_deref()

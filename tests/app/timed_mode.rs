@@ -33,7 +33,7 @@ fn displayed_time(session: &Session) -> Duration {
 }
 
 fn is_stalled(session: &Session) -> bool {
-    clock(session).metrics().is_stalled(displayed_time(session))
+    clock(session).is_stalled(displayed_time(session))
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn leader_crash_stalls_commands_until_the_other_leader_times_out() {
     for _ in 0..12 {
         session.wait(250);
         let text = session.text();
-        was_stalled |= is_stalled(&session) && text.contains("now 0.0");
+        was_stalled |= is_stalled(&session) && text.contains("✗");
         saw_countdown |= text.contains("timeout █") && text.contains('░');
     }
     assert!(
@@ -154,12 +154,31 @@ fn k_cycles_through_the_back_off_policies() {
 }
 
 #[test]
+fn plot_survives_a_change_of_policy_and_names_it() {
+    let mut session = steady_state();
+    session
+        .shows("back-off: ")
+        .shows("Leader utilization")
+        .shows("Slots per command");
+    play(session.press("k"), 1)
+        .shows("┴")
+        .shows("3 s: adaptive timeout");
+    assert!(
+        clock(&session)
+            .metrics()
+            .throughput_at(Duration::from_secs(2))
+            > 0.0
+    );
+    session.resize(80, 24).press("esc").shows("aimd");
+}
+
+#[test]
 fn three_leaders_duel_without_back_off() {
     let elections_after = |keys| {
         let mut session = Session::sandbox(cluster(3, 3, 2));
         clock(play(session.press(keys), 3))
-            .metrics()
-            .election_count()
+            .measure(Duration::ZERO..Duration::from_secs(3))
+            .elections
     };
     let (fixed, at_once) = (elections_after("t"), elections_after("t k k"));
     assert!(at_once > 3 * fixed, "{at_once} and {fixed} elections");

@@ -1,8 +1,10 @@
 //! `paxoscope simulate`.
 
+use std::path::Path;
+
 use serde_json::Value;
 
-use crate::common::binary::paxoscope;
+use crate::common::binary::{ProcessOutput, paxoscope};
 
 fn arguments(flags: &str) -> Vec<&str> {
     ["simulate"]
@@ -11,24 +13,94 @@ fn arguments(flags: &str) -> Vec<&str> {
         .collect()
 }
 
+/// Runs `simulate` with `flags` on a file whose experiment has `lines`, one per line from line 2 on.
+fn simulate_file(directory: &Path, lines: &[&str], flags: &str) -> ProcessOutput {
+    let lines: Vec<String> = lines.iter().map(|line| format!("{line:?}")).collect();
+    let text = format!("Scenario(format: 1, experiment: [\n{}])", lines.join(",\n"));
+    std::fs::write(directory.join("experiment.ron"), text).unwrap();
+    paxoscope(directory, &arguments(&format!("experiment.ron {flags}")))
+}
+
 #[test]
 fn json_output_matches_the_reference_metrics() {
     let directory = tempfile::tempdir().unwrap();
-    let flags = "--clients 1 --jitter-ms 0 --slow A1 --slow a2 --json";
+    let flags = "--clients 1 --jitter-ms 0 --service-ms 0 --disk-ms 150 --window 1 --json";
     let output = paxoscope(directory.path(), &arguments(flags));
     let report: Value = serde_json::from_str(&output.out).unwrap();
-    assert_eq!(report["commands"], 11);
-    assert_eq!(report["median_latency_ms"], 2_400);
+    assert_eq!(report["median_latency_ms"], 750);
     assert_eq!(report["elections"], 2);
-    assert_eq!(report["longest_gap_ms"], 2_400);
-    assert!(report["messages_per_command"].as_f64() > Some(16.0));
+    // The first command waits for the disk in phase 1 as well.
+    assert_eq!(report["longest_gap_ms"], 900);
+    assert_eq!(report["commands"], 39);
+    assert_eq!(report["slots_per_command"], 1.0);
+}
+
+#[test]
+fn experiment_is_reported_part_by_part() {
+    let directory = tempfile::tempdir().unwrap();
+    let lines = [
+        "at 3s: crash A0; crash A1",
+        "at 4s",
+        "at 6 s: restart A0",
+        "at 12s",
+    ];
+    let output = simulate_file(directory.path(), &lines, "--json");
+    let report: Value = serde_json::from_str(&output.out).unwrap();
+    let parts = report["parts"].as_array().unwrap().iter();
+    let has_commands: Vec<_> = parts.map(|part| part["commands"] != 0).collect();
+    assert!(
+        matches!(has_commands[..], [true, _, false, true]),
+        "{report}"
+    );
+    let output = simulate_file(directory.path(), &lines, "--seconds 5");
+    assert!(
+        output.out.contains("0-3 s      3-4 s      4-5 s\n"),
+        "{output:?}"
+    );
+}
+
+#[test]
+fn bad_experiment_gets_its_line_and_an_example() {
+    let directory = tempfile::tempdir().unwrap();
+    for (line, message) in [
+        ("crash L0", "as in `at 5s with back-off=at-once`"),
+        ("at 3: crash L0", "expected a time in s or ms"),
+        (
+            "at 3s with backoff=aimd",
+            "is not a timing setting; expected one like seed=1",
+        ),
+        (
+            "at 3s with delay=0",
+            "a line that works is `at 5s with delay=50 jitter=10`",
+        ),
+        (
+            "at 3s: crash L7",
+            "a line that works is `at 5s: crash leader`",
+        ),
+        ("at 1s: crash L0", "list the lines in order"),
+        ("at 1e9s", "expected a time from 2 to 3600 s"),
+    ] {
+        let output = simulate_file(directory.path(), &["at 2s", line], "");
+        assert_eq!(output.code, Some(2), "{line}");
+        assert!(output.err.contains("experiment.ron:3:"), "{output:?}");
+        assert!(output.err.contains(message), "{output:?}");
+    }
+}
+
+#[test]
+fn check_warns_when_timed_actions_skip_what_was_due() {
+    let directory = tempfile::tempdir().unwrap();
+    let text = r#"Scenario(format: 1, actions: ["at 0ms: elect L0", "at 3s: crash L0"])"#;
+    std::fs::write(directory.path().join("run.ron"), text).unwrap();
+    let checked = paxoscope(directory.path(), &["check", "run.ron"]);
+    assert!(checked.out.contains("action 2 skips steps"), "{checked:?}");
 }
 
 #[test]
 fn saved_run_includes_the_crash_and_passes_check() {
     let directory = tempfile::tempdir().unwrap();
-    let flags = "--seconds 4 --crash-leader-at 1.5 --save run.ron";
-    let output = paxoscope(directory.path(), &arguments(flags));
+    let lines = ["at 1.5s: crash leader", "at 4s"];
+    let output = simulate_file(directory.path(), &lines, "--save run.ron");
     assert!(
         output.out.contains("Elections                      3"),
         "{output:?}"
@@ -37,6 +109,7 @@ fn saved_run_includes_the_crash_and_passes_check() {
     assert!(saved.contains("\"at 1500ms: crash L1\""));
     let checked = paxoscope(directory.path(), &["check", "run.ron"]);
     assert_eq!(checked.code, Some(0), "{checked:?}");
+    assert!(!checked.out.contains("warning"), "{checked:?}");
 }
 
 #[test]
@@ -44,12 +117,15 @@ fn out_of_range_values_are_rejected_with_an_explanation() {
     let directory = tempfile::tempdir().unwrap();
     for (flags, message) in [
         ("--delay-ms 0", "the delay must be from 1 to 60000 ms"),
-        ("--jitter-ms 101", "up to the delay (100ms)"),
+        ("--jitter-ms 101", "must be from 0 to 100 ms"),
         ("--timeout-ms 0", "the timeout must be from 1"),
         ("--loss 0.1", "a whole percentage from 0 to 100"),
         ("--seconds nan", "expected seconds from 0 to 3600"),
-        ("--slow A3", "this cluster has no A3"),
-        ("--crash-leader-at 31", "after the end of the run"),
+        (
+            "--disk-ms 60001",
+            "the disk delay must be from 0 to 60000 ms",
+        ),
+        ("run.ron --leaders 3", "cannot be used with"),
         ("--back-off never", "at-once, fixed, aimd"),
     ] {
         let output = paxoscope(directory.path(), &arguments(flags));

@@ -68,17 +68,20 @@ fn costs_match_the_formulas() {
         for cost in costs.commands.values() {
             assert_eq!(
                 (cost.messages, cost.message_delays),
-                (4 * r + r * l + 4 * n, Some(6)),
+                (3 * r + r * l + 2 * n, Some(6)),
                 "{cluster:?}"
             );
         }
-        for cost in costs.elections.values() {
-            assert_eq!(
-                (cost.messages, cost.message_delays),
-                (2 * n, Some(2)),
-                "{cluster:?}"
-            );
-        }
+        let elections = costs.elections.values();
+        let elections: Vec<_> = elections
+            .map(|it| (it.messages, it.message_delays))
+            .collect();
+        let reproposals = command_count * (2 * n + r);
+        assert_eq!(
+            elections,
+            [(2 * n, Some(2)), (2 * n + reproposals, Some(2))],
+            "{cluster:?}"
+        );
     }
 }
 
@@ -148,6 +151,16 @@ fn waiting_counts_toward_message_delays() {
         delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]),
         Some(8),
         "phase 1 adds two delays"
+    );
+    let election_delays =
+        |parts: &[&[&str]]| after(&parts.concat()).costs().commands[&CommandId(0)].election_delays;
+    assert_eq!(
+        election_delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]),
+        2
+    );
+    assert_eq!(
+        election_delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]),
+        0
     );
     let lost = ["drop L0>A0 p2a", "drop L0>A1 p2a", "resend L0"];
     assert_eq!(

@@ -6,7 +6,7 @@ use std::time::Duration;
 use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, BackOff, Machine, Metrics, Partition, Setup, Simulation, State, TimeAxisMark,
+    Action, BackOff, Machine, Partition, Setup, Simulation, State, TimeAxisMark, TimingSetting,
     TimingSettings, World,
 };
 use paxoscope::syntax::{Scenario, parse_action};
@@ -29,9 +29,12 @@ fn setup(acceptors: u8, leaders: u8) -> Setup {
     setup
 }
 
-fn no_jitter() -> TimingSettings {
+/// Returns settings in which only the network takes time, exactly 100 ms per message.
+fn exact_delays() -> TimingSettings {
     TimingSettings {
         jitter: Duration::ZERO,
+        service_time: Duration::ZERO,
+        disk_delay: Duration::ZERO,
         ..TimingSettings::default()
     }
 }
@@ -50,8 +53,8 @@ fn simulate(setup: &Setup, settings: TimingSettings, end: Duration) -> Simulatio
     simulation
 }
 
-fn measure(setup: &Setup, settings: TimingSettings, end: Duration) -> Metrics {
-    simulate(setup, settings, end).clock().metrics().clone()
+fn election_count(simulation: &Simulation) -> u32 {
+    simulation.clock().measure(ms(0)..ms(60_000)).elections
 }
 
 fn timed_run(settings: TimingSettings) -> RunTree {
@@ -70,27 +73,25 @@ fn advance(run: &mut RunTree, end: Duration) {
 
 #[test]
 fn latency_is_six_message_delays_through_the_fastest_quorum() {
-    for (acceptors, slow, latency, commands) in [
-        (3, 0..0, 600, 50),
-        (5, 0..0, 600, 50),
-        (3, 2..3, 600, 50),
-        (3, 1..3, 2_400, 11),
+    // The longest gap is the first, because a slow majority also slows down the election.
+    for (acceptors, slow, latency, gap, commands) in [
+        (3, 0..0, 600, 600, 49),
+        (5, 0..0, 600, 600, 49),
+        (3, 2..3, 600, 600, 49),
+        (3, 1..3, 2_400, 4_200, 11),
     ] {
         let state = State::new(&setup(acceptors, 2)).unwrap();
-        let mut simulation = Simulation::new(state, no_jitter()).unwrap();
+        let mut simulation = Simulation::new(state, exact_delays()).unwrap();
         for id in slow {
             simulation
                 .apply_at(ms(0), &Action::Slow(AcceptorId(id).into()))
                 .unwrap();
         }
         simulation.run_until(ms(30_000)).unwrap();
-        let metrics = simulation.clock().metrics();
-        assert_eq!(metrics.median_latency(), Some(ms(latency)));
-        assert_eq!(metrics.longest_response_gap(ms(30_000)), ms(latency));
-        assert_eq!(
-            (metrics.completed_command_count(), metrics.election_count()),
-            (commands, 2)
-        );
+        let measured = simulation.clock().measure(ms(0)..ms(30_000));
+        assert_eq!(measured.median_latency, Some(ms(latency)));
+        assert_eq!(measured.longest_gap, ms(gap));
+        assert_eq!((measured.commands, measured.elections), (commands, 2));
     }
 }
 
@@ -111,7 +112,7 @@ fn same_seed_gives_the_same_run() {
 
 #[test]
 fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
-    let mut run = timed_run(no_jitter());
+    let mut run = timed_run(exact_delays());
     advance(&mut run, ms(3_000));
     run.apply(Action::Crash(L1.into())).unwrap();
     advance(&mut run, ms(3_500));
@@ -127,7 +128,7 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
     advance(&mut run, ms(7_000));
     let metrics = run.clock().unwrap().metrics();
     let marks: Vec<_> = metrics
-        .recent_marks(ms(7_000), ms(5_000))
+        .marks_since(ms(2_000))
         .map(|(_, mark)| mark)
         .collect();
     assert!(matches!(
@@ -135,38 +136,35 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
         [TimeAxisMark::Crash(_), TimeAxisMark::Election(_)]
     ));
 
-    let mut is_flowing: Vec<bool> = metrics
-        .throughput_samples(ms(7_000), ms(5_000), 50)
-        .into_iter()
-        .map(|rate| rate > 0.0)
-        .collect();
+    let rates = (20..70).map(|tenth| metrics.throughput_at(ms(tenth * 100)));
+    let mut is_flowing: Vec<bool> = rates.map(|rate| rate > 0.0).collect();
     is_flowing.dedup();
     assert_eq!(is_flowing, [true, false, true]);
 }
 
 #[test]
 fn steady_throughput_is_the_inverse_of_the_latency() {
-    let metrics = measure(&setup(3, 2), no_jitter(), ms(5_000));
-    for rate in metrics.throughput_samples(ms(5_000), ms(4_000), 20) {
+    let simulation = simulate(&setup(3, 2), exact_delays(), ms(5_000));
+    for tenth in 12..50 {
+        let rate = simulation.clock().metrics().throughput_at(ms(tenth * 100));
         assert!((rate - 1.0 / 0.6).abs() < 1e-9, "{rate}");
     }
 }
 
 #[test]
 fn quickly_restarted_leader_is_replaced_although_it_is_up() {
-    let mut simulation = simulate(&setup(3, 2), no_jitter(), ms(3_000));
+    let mut simulation = simulate(&setup(3, 2), exact_delays(), ms(3_000));
     simulation
         .apply_at(ms(3_000), &Action::Restart(L1.into()))
         .unwrap();
     simulation.run_until(ms(8_000)).unwrap();
-    let metrics = simulation.clock().metrics();
-    assert!(!metrics.is_stalled(ms(8_000)));
-    assert_eq!(metrics.election_count(), 3);
+    assert!(!simulation.clock().is_stalled(ms(8_000)));
+    assert_eq!(election_count(&simulation), 3);
 }
 
 #[test]
 fn restarted_leader_does_not_disturb_an_active_one() {
-    let mut simulation = simulate(&setup(3, 2), no_jitter(), ms(1_000));
+    let mut simulation = simulate(&setup(3, 2), exact_delays(), ms(1_000));
     simulation
         .apply_at(ms(1_000), &Action::Restart(L0.into()))
         .unwrap();
@@ -179,7 +177,7 @@ fn restarted_leader_does_not_disturb_an_active_one() {
             .rival,
         None
     );
-    assert_eq!(simulation.clock().metrics().election_count(), 2);
+    assert_eq!(election_count(&simulation), 2);
 }
 
 #[test]
@@ -199,28 +197,14 @@ fn leader_is_replaced_after_the_retired_acceptors_are_shut_down() {
     apply_at(ms(10_000), "restart L1");
     apply_at(ms(12_000), "crash L0");
     simulation.run_until(ms(18_000)).unwrap();
-    assert!(!simulation.clock().metrics().is_stalled(ms(18_000)));
-}
-
-#[test]
-fn back_off_ends_the_duel_of_three_leaders() {
-    let measure = |back_off, timeout| measure(&setup(3, 3), policy(back_off, timeout), ms(10_000));
-    let at_once = measure(BackOff::AtOnce, ms(1_000));
-    let fixed = measure(BackOff::Fixed, ms(1_000));
-    assert_eq!(fixed.election_count(), 3);
-    assert!(at_once.completed_command_count() < fixed.completed_command_count() * 2 / 3);
-    assert!(at_once.messages_per_command() > fixed.messages_per_command().map(|cost| cost * 10.0));
-
-    let impatient = measure(BackOff::Fixed, ms(100));
-    let adaptive = measure(BackOff::Aimd, ms(100));
-    assert!(adaptive.election_count() < impatient.election_count() / 2);
+    assert!(!simulation.clock().is_stalled(ms(18_000)));
 }
 
 #[test]
 fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
     let settings = TimingSettings {
         back_off: BackOff::Aimd,
-        ..no_jitter()
+        ..exact_delays()
     };
     let mut simulation = simulate(&setup(3, 2), settings, ms(1_200));
     assert_eq!(simulation.clock().leader_timeout(L0), ms(2_000));
@@ -231,13 +215,9 @@ fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
         let (time, action) = simulation.next_action_due_by(ms(10_000)).unwrap();
         simulation.apply_at(time, &action).unwrap();
     }
-    // L0 got three commands chosen, one of them twice because its client retried.
-    assert_eq!(
-        simulation.state().world.leaders()[0].state.proposals.len(),
-        6
-    );
-    assert_eq!(simulation.clock().leader_timeout(L0), ms(1_600));
-    simulation.run_until(ms(15_000)).unwrap();
+    let shrunk = simulation.clock().leader_timeout(L0);
+    assert!((ms(1_950)..ms(2_000)).contains(&shrunk), "{shrunk:?}");
+    simulation.run_until(ms(70_000)).unwrap();
     assert_eq!(simulation.clock().leader_timeout(L0), ms(1_000));
 }
 
@@ -256,7 +236,7 @@ fn going_back_restores_the_clock_and_replays_the_same_steps() {
 
 #[test]
 fn delivering_early_does_not_advance_the_clock() {
-    let mut run = timed_run(no_jitter());
+    let mut run = timed_run(exact_delays());
     advance(&mut run, ms(0));
     let envelope = run.messages_in_flight().next().unwrap().envelope.clone();
     assert_eq!(run.clock().unwrap().arrival_time(&envelope), Some(ms(100)));
@@ -266,15 +246,28 @@ fn delivering_early_does_not_advance_the_clock() {
 }
 
 #[test]
-fn changing_the_policy_restarts_the_metrics() {
+fn changing_a_setting_keeps_the_metrics_and_marks_the_change() {
     let mut run = timed_run(TimingSettings::default());
     advance(&mut run, ms(2_000));
-    let commands = |run: &RunTree| run.clock().unwrap().metrics().completed_command_count();
-    run.set_timing(Some(no_jitter())).unwrap();
-    assert_eq!(commands(&run), 3);
+    let before = run.clock().unwrap().measure(ms(0)..ms(2_000));
     run.set_timing(Some(policy(BackOff::Aimd, ms(1_000))))
         .unwrap();
-    assert_eq!(commands(&run), 0);
+    let clock = run.clock().unwrap();
+    assert!(before.commands > 0);
+    assert_eq!(clock.measure(ms(0)..ms(2_000)), before);
+    let mark = TimeAxisMark::Setting(TimingSetting::BackOff(BackOff::Aimd));
+    assert_eq!(
+        clock.metrics().marks_since(ms(0)).last(),
+        Some((clock.now(), mark))
+    );
+}
+
+#[test]
+fn figures_of_an_interval_do_not_change_as_the_run_goes_on() {
+    let mut simulation = simulate(&setup(3, 2), TimingSettings::default(), ms(2_999));
+    let early = simulation.clock().measure(ms(1_000)..ms(3_000));
+    simulation.run_until(ms(5_000)).unwrap();
+    assert_eq!(simulation.clock().measure(ms(1_000)..ms(3_000)), early);
 }
 
 #[test]
@@ -284,8 +277,8 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
     run.set_timing(Some(TimingSettings::default())).unwrap();
     advance(&mut run, ms(900));
     let fork = run.current_node_id();
-    let slow = policy(BackOff::AtOnce, ms(300));
-    for settings in [Some(slow), None, Some(TimingSettings::default())] {
+    let eager = policy(BackOff::AtOnce, ms(300));
+    for settings in [Some(eager), None, Some(TimingSettings::default())] {
         run.jump(fork);
         run.set_timing(settings).unwrap();
         run.apply_at_time(ms(901), Action::Crash(L0.into()))
@@ -311,7 +304,7 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
 fn malformed_timestamp_is_rejected_and_changes_nothing() {
     let mut run = RunTree::new(Setup::default()).unwrap();
     for (line, message) in [
-        ("at noon: elect L0", "as in `at 1250ms: crash L0`"),
+        ("at noon: elect L0", "`at 1250ms: crash L0`"),
         ("at 5ms with speed=2: elect L0", "is not a timing setting"),
         ("at 5ms with delay=0: elect L0", "the delay must be from 1"),
         ("at 5ms: heal", "not partitioned"),
@@ -331,9 +324,13 @@ fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     Some(match rng.next_below(5) {
         0 => {
             let (left, right) = machines.iter().partition(|_| rng.next_below(2) == 0);
-            Action::Partition(Partition::new([left, right])?)
+            Action::Partition(match rng.next_below(3) {
+                0 => Partition::one_way(&left, &right)?,
+                _ => Partition::new([left, right])?,
+            })
         }
-        1 => world.partition().map(|_| Action::Heal)?,
+        1 if world.has_network_fault() => Action::Heal,
+        1 => Action::Slow(machine),
         2 | 3 if world.is_machine_up(machine) => Action::Crash(machine),
         _ => Action::Restart(machine),
     })
@@ -341,7 +338,7 @@ fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
 
 fn repairs(world: &World, cluster: Cluster) -> Vec<Action> {
     let crashed = Machine::all(cluster).filter(|&machine| !world.is_machine_up(machine));
-    let heal = world.partition().map(|_| Action::Heal);
+    let heal = world.has_network_fault().then_some(Action::Heal);
     crashed.map(Action::Restart).chain(heal).collect()
 }
 

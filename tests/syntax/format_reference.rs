@@ -50,6 +50,15 @@ fn example_scenario_runs() {
 }
 
 #[test]
+fn example_experiment_runs() {
+    let reference = reference();
+    let section = &reference[reference.find("# Experiments").unwrap()..];
+    let example = section.find("Scenario(").unwrap()..section.find("\nA line has").unwrap();
+    let scenario = Scenario::parse("reference", &section[example]).unwrap();
+    run_from_scenario(&scenario).unwrap();
+}
+
+#[test]
 fn every_verb_has_an_example_that_parses() {
     let scouting = world_after(r#"(format: 1, actions: ["Put k1 v1", "elect L0"])"#);
     let active =

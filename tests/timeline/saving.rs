@@ -135,7 +135,7 @@ fn errors_in_branches_name_their_position() {
     };
     assert_eq!(
         error("branches: [(run: 0, after: 1, actions: [\"heal\"])]"),
-        "a.ron:2:41: action 1, `heal`: the network is not partitioned"
+        "a.ron:2:41: action 1, `heal`: the network is not partitioned, and no node is slow"
     );
     assert_eq!(
         error("branches: [(run: 0, after: 2, actions: [])]"),

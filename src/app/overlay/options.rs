@@ -23,6 +23,8 @@ const MAX_STANDBY: u8 = 3;
 
 const DELAY_PRESETS_MS: &[u64] = &[10, 20, 50, 100, 200, 500, 1000];
 const JITTER_PRESETS_MS: &[u64] = &[0, 5, 10, 20, 50, 100, 200];
+const SERVICE_PRESETS_MS: &[u64] = &[0, 1, 2, 5, 10, 20, 50];
+const DISK_PRESETS_MS: &[u64] = &[0, 10, 20, 50, 100, 200, 500];
 const TIMEOUT_PRESETS_MS: &[u64] = &[100, 200, 500, 1000, 2000, 5000, 10_000];
 const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 500, 1000, 2000];
 
@@ -256,7 +258,7 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         "A virtual clock picks the steps: messages take time, and leaders time out.",
         |draft, _| draft.is_timed ^= true,
     )];
-    rows.extend(network_rows(timing));
+    rows.extend(cost_rows(timing));
     rows.extend(leader_timer_rows(timing));
     rows.push(OptionRow::new(
         "Seed",
@@ -269,7 +271,7 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
     rows
 }
 
-fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
+fn cost_rows(timing: &TimingSettings) -> Vec<OptionRow> {
     vec![
         OptionRow::new(
             "Delay",
@@ -291,6 +293,18 @@ fn network_rows(timing: &TimingSettings) -> Vec<OptionRow> {
                 let loss = &mut draft.timing.loss_percent;
                 *loss = loss.saturating_add_signed(5 * direction.sign()).min(50);
             },
+        ),
+        OptionRow::new(
+            "Service time",
+            format_millis(timing.service_time),
+            "The time that a node takes to send or receive one message. A busy node has a queue.",
+            duration_preset_stepper(|timing| &mut timing.service_time, SERVICE_PRESETS_MS),
+        ),
+        OptionRow::new(
+            "Disk write",
+            format_millis(timing.disk_delay),
+            "The time that an acceptor waits for its disk before it promises or accepts.",
+            duration_preset_stepper(|timing| &mut timing.disk_delay, DISK_PRESETS_MS),
         ),
     ]
 }

@@ -1,13 +1,15 @@
-//! The arrival time of each message in flight, and random message loss.
+//! The path of each message: the sender's processor, the network, and the receiver's queue.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use imbl::OrdMap;
 
+use crate::protocol::{Cluster, Message};
 use crate::sim::rng::Rng;
-use crate::sim::{Action, Envelope, World};
+use crate::sim::{Action, Envelope, Machine, World};
 
+use super::processors::Processors;
 use super::settings::TimingSettings;
 
 /// A lower bound on the network delay. Without it, virtual time might never advance.
@@ -16,22 +18,31 @@ const MIN_DELAY: Duration = Duration::from_millis(1);
 #[derive(Clone, Debug)]
 struct Arrival {
     envelope: Envelope,
+    /// The time at which the message leaves its sender.
+    departure: Duration,
     is_lost: bool,
 }
+
+/// Keyed by arrival time, then by send order.
+type Inbox = OrdMap<(Duration, u64), Arc<Arrival>>;
 
 /// One entry for each copy of each message in flight.
 #[derive(Clone, Debug)]
 pub(super) struct ArrivalQueue {
-    /// Keyed by arrival time, then by send order.
-    queue: OrdMap<(Duration, u64), Arc<Arrival>>,
+    /// The messages for each machine. Those that take no service time are under `None`.
+    inboxes: OrdMap<Option<Machine>, Inbox>,
+    pub(super) processors: Processors,
+    cluster: Cluster,
     sent: u64,
     rng: Rng,
 }
 
 impl ArrivalQueue {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(super) fn new(seed: u64, cluster: Cluster) -> Self {
         Self {
-            queue: OrdMap::new(),
+            inboxes: OrdMap::new(),
+            processors: Processors::default(),
+            cluster,
             sent: 0,
             rng: Rng::new(seed),
         }
@@ -41,23 +52,41 @@ impl ArrivalQueue {
         self.rng = Rng::new(seed);
     }
 
-    /// Picks the delay and loss of a message sent at `now`. Local messages arrive immediately.
-    pub(super) fn schedule_arrival_or_loss(
+    /// Adds `envelope` to its sender's work, and returns the time at which it is ready to leave.
+    pub(super) fn occupy_sender(
         &mut self,
         envelope: &Envelope,
         now: Duration,
         settings: &TimingSettings,
+    ) -> Duration {
+        if !has_cost(envelope, self.cluster) {
+            return now;
+        }
+        let sender = Machine::hosting(envelope.from, self.cluster);
+        self.processors.occupy(sender, now, settings.service_time)
+    }
+
+    /// Picks the network delay and loss of a message. Local messages arrive immediately.
+    pub(super) fn transmit(
+        &mut self,
+        envelope: &Envelope,
+        departure: Duration,
+        settings: &TimingSettings,
         world: &World,
     ) {
-        let (delay, is_lost) = if envelope.is_local(world.cluster()) {
+        let (delay, is_lost) = if envelope.is_local(self.cluster) {
             (Duration::ZERO, false)
         } else {
             let is_lost = self.rng.next_below(100) < usize::from(settings.loss_percent);
             (self.sample_delay(envelope, settings, world), is_lost)
         };
-        let envelope = envelope.clone();
-        let arrival = Arc::new(Arrival { envelope, is_lost });
-        self.queue.insert((now + delay, self.sent), arrival);
+        let arrival = Arrival {
+            envelope: envelope.clone(),
+            departure,
+            is_lost,
+        };
+        let inbox = self.inboxes.entry(self.queue_of(envelope)).or_default();
+        inbox.insert((departure + delay, self.sent), Arc::new(arrival));
         self.sent += 1;
     }
 
@@ -76,18 +105,40 @@ impl ArrivalQueue {
         delay
     }
 
-    /// Removes the earliest copy of `envelope`. In a scheduled step, that is the first entry.
-    pub(super) fn remove(&mut self, envelope: &Envelope) {
-        if let Some(key) = self.key_of_earliest_copy(envelope) {
-            self.queue.remove(&key);
+    /// Removes the earliest copy of `envelope`, and occupies its receiver.
+    pub(super) fn receive(
+        &mut self,
+        envelope: &Envelope,
+        now: Duration,
+        settings: &TimingSettings,
+    ) {
+        self.remove(envelope);
+        if let Some(receiver) = self.queue_of(envelope) {
+            self.processors.occupy(receiver, now, settings.service_time);
         }
     }
 
-    /// Removes the messages that were lost inside a machine when it crashed.
-    pub(super) fn retain_in_flight(&mut self, world: &World) {
-        for (key, arrival) in &self.queue.clone() {
-            if !world.network().contains(&arrival.envelope) {
-                self.queue.remove(key);
+    /// Removes the earliest copy of `envelope`. In a scheduled step, it is the first in its inbox.
+    pub(super) fn remove(&mut self, envelope: &Envelope) {
+        if let Some(key) = self.key_of_earliest_copy(envelope) {
+            let queue = self.queue_of(envelope);
+            self.inboxes[&queue].remove(&key);
+        }
+    }
+
+    /// Loses the messages that `machine` had yet to send or handle when it crashed.
+    pub(super) fn observe_crash(&mut self, machine: Machine, now: Duration, world: &World) {
+        self.processors.abort(machine, now);
+        for (queue, inbox) in &self.inboxes.clone() {
+            for (key @ (time, _), arrival) in inbox {
+                let Envelope { from, to, .. } = arrival.envelope;
+                let is_unsent = machine.hosts(from) && arrival.departure > now;
+                let is_queued = machine.hosts(to) && *time < now;
+                if !world.network().contains(&arrival.envelope) {
+                    self.inboxes[queue].remove(key);
+                } else if is_unsent || is_queued {
+                    Arc::make_mut(&mut self.inboxes[queue][key]).is_lost = true;
+                }
             }
         }
     }
@@ -97,18 +148,41 @@ impl ArrivalQueue {
     }
 
     fn key_of_earliest_copy(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
-        let mut entries = self.queue.iter();
+        let mut entries = self.inboxes.get(&self.queue_of(envelope))?.iter();
         let (key, _) = entries.find(|(_, arrival)| arrival.envelope == *envelope)?;
         Some(*key)
     }
 
-    /// Returns the next arrival. A message to a crashed node or over a cut link is dropped.
+    /// Returns the next message that has arrived at an idle machine. A message to a crashed node or
+    /// over a cut link is dropped.
     pub(super) fn next_delivery_or_drop(&self, world: &World) -> Option<(Duration, Action)> {
-        let ((time, _), arrival) = self.queue.get_min()?;
+        let heads = self.inboxes.iter().filter_map(|(queue, inbox)| {
+            let &((time, order), ref arrival) = inbox.get_min()?;
+            let idle = queue.map_or(time, |machine| self.processors.busy_until(machine));
+            Some(((time.max(idle), order), arrival))
+        });
+        let ((time, _), arrival) = heads.min_by_key(|(key, _)| *key)?;
         let envelope = arrival.envelope.clone();
-        if arrival.is_lost || world.check_deliverable(&envelope).is_err() {
-            return Some((*time, Action::Drop(envelope)));
+        if arrival.is_lost || world.is_held(&envelope) {
+            return Some((time, Action::Drop(envelope)));
         }
-        Some((*time, Action::Deliver(envelope)))
+        Some((time, Action::Deliver(envelope)))
     }
+
+    /// Returns the machine in whose queue `envelope` waits, if any.
+    fn queue_of(&self, envelope: &Envelope) -> Option<Machine> {
+        has_cost(envelope, self.cluster).then(|| Machine::hosting(envelope.to, self.cluster))
+    }
+}
+
+/// Returns `true` if `envelope` takes service time, and counts as a message in the metrics.
+///
+/// Pings and pongs skip the queues, as if they had a thread of their own. Otherwise a new leader
+/// with a long log would be suspected before it had caught up, and so would the next.
+pub(super) fn has_cost(envelope: &Envelope, cluster: Cluster) -> bool {
+    let is_heartbeat = matches!(
+        envelope.message,
+        Message::Ping { .. } | Message::Pong { .. }
+    );
+    !is_heartbeat && !envelope.is_local(cluster)
 }

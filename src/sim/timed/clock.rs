@@ -1,19 +1,20 @@
 //! The virtual clock and its timers.
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
 use imbl::OrdSet;
 
-use crate::protocol::{LeaderId, ProcessId};
+use crate::protocol::{AcceptorBranch, HandlerBranch, LeaderId, ProcessId};
 use crate::sim::schedule::recovery_timers::is_before_first_election;
 use crate::sim::schedule::workload::{clients_in_turn_order, next_op};
 use crate::sim::{Action, ActionClass, Envelope, Event, Machine, World};
 
 use super::arrival_queue::ArrivalQueue;
 use super::failure_detector::{FailureDetector, FailureDetectors};
-use super::metrics::Metrics;
-use super::retransmission::{RetransmissionTimers, action_on_timeout};
+use super::metrics::{Measurements, Metrics, TimeAxisMark};
+use super::retransmission::RetransmissionTimers;
 use super::settings::{InvalidTiming, TimingSettings, truncate_to_millis};
 
 /// The virtual time, timers and metrics that belong to one state of a run.
@@ -23,6 +24,7 @@ use super::settings::{InvalidTiming, TimingSettings, truncate_to_millis};
 #[derive(Clone, Debug)]
 pub struct Clock {
     now: Duration,
+    step_count: u64,
     settings: Arc<TimingSettings>,
     /// The leaders that have yet to start their initial election, as in Figure 7.
     starting: OrdSet<LeaderId>,
@@ -43,18 +45,19 @@ impl Clock {
         settings.validate()?;
         let mut clock = Self {
             now: Duration::ZERO,
+            step_count: 0,
             starting: OrdSet::new(),
-            arrivals: ArrivalQueue::new(settings.seed),
+            arrivals: ArrivalQueue::new(settings.seed, world.cluster()),
             detectors: FailureDetectors::default(),
             retransmissions: RetransmissionTimers::default(),
-            metrics: Metrics::default(),
+            metrics: Metrics::new(world),
             settings: Arc::new(settings),
         };
         if is_before_first_election(world) {
             clock.starting = world.cluster().leaders().collect();
         }
         for envelope in world.network().all_copies() {
-            clock.schedule_arrival(envelope, world);
+            clock.transmit(envelope, Duration::ZERO, world);
         }
         for process in world.cluster().processes() {
             clock.sync_timers(process, world);
@@ -63,7 +66,7 @@ impl Clock {
     }
 
     /// Returns this clock with other settings. Messages in flight keep their arrival times. A new
-    /// back-off policy or base timeout restarts the countdowns and the metrics.
+    /// back-off policy or base timeout restarts the countdowns. The metrics go on, and mark the change.
     ///
     /// # Errors
     ///
@@ -73,6 +76,9 @@ impl Clock {
         settings: TimingSettings,
         world: &World,
     ) -> Result<Self, InvalidTiming> {
+        if self.step_count == 0 {
+            return Self::new(settings, world);
+        }
         settings.validate()?;
         let old = &self.settings;
         let mut clock = self.clone();
@@ -80,13 +86,17 @@ impl Clock {
             clock.arrivals.reseed(settings.seed);
         }
         if (settings.back_off, settings.timeout) != (old.back_off, old.timeout) {
-            clock.metrics.restart(self.now);
             for leader in world.cluster().leaders() {
                 clock.detectors.reset(leader);
                 clock
                     .detectors
                     .sync_with_leader_state(leader, self.now, world);
             }
+        }
+        for change in settings.changes_since(old) {
+            clock
+                .metrics
+                .record_mark(self.now, TimeAxisMark::Setting(change));
         }
         clock.settings = Arc::new(settings);
         Ok(clock)
@@ -97,6 +107,11 @@ impl Clock {
         self.now
     }
 
+    /// Returns the number of steps since the clock started.
+    pub fn step_count(&self) -> u64 {
+        self.step_count
+    }
+
     /// Returns the settings in effect.
     pub fn settings(&self) -> &TimingSettings {
         &self.settings
@@ -105,6 +120,23 @@ impl Clock {
     /// Returns the measurements so far.
     pub fn metrics(&self) -> &Metrics {
         &self.metrics
+    }
+
+    /// Returns the figures for `interval`, which may end after the last step.
+    ///
+    /// This takes time in proportion to the length of the interval, not of the run.
+    pub fn measure(&self, interval: Range<Duration>) -> Measurements {
+        self.metrics.measure(interval, &self.arrivals.processors)
+    }
+
+    /// Returns `true` if commands have stopped completing at `now`: none has for twice the usual
+    /// latency or, before the first one, for a retransmission interval.
+    pub fn is_stalled(&self, now: Duration) -> bool {
+        let patience = match self.metrics.usual_latency() {
+            Some(latency) => latency * 2,
+            None => self.settings.retransmission_interval(),
+        };
+        self.metrics.time_since_last_response(now) > patience
     }
 
     /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if
@@ -133,14 +165,17 @@ impl Clock {
         }
         let arrival = self.arrivals.next_delivery_or_drop(world);
         let detection = self.detectors.next_ping_or_timeout(world, &self.settings);
-        let events = arrival.into_iter().chain(detection);
-        let event = events.min_by_key(|(time, _)| self.now.max(*time));
+        let busy_until = |process| {
+            let machine = Machine::hosting(process, world.cluster());
+            self.arrivals.processors.busy_until(machine)
+        };
+        let interval = self.settings.retransmission_interval();
         let retry = self
             .retransmissions
-            .next_expiry(self.settings.retransmission_interval())
-            .filter(|(due, _)| event.as_ref().is_none_or(|(time, _)| due < time))
-            .map(|(due, process)| (due, action_on_timeout(world, process)));
-        let (time, action) = retry.or(event)?;
+            .next_expiry(interval, busy_until, world);
+        // In a tie the first wins, so a machine empties its queue before it retransmits.
+        let candidates = [arrival, detection, retry].into_iter().flatten();
+        let (time, action) = candidates.min_by_key(|(time, _)| self.now.max(*time))?;
         Some((self.now.max(time), action))
     }
 
@@ -163,18 +198,30 @@ impl Clock {
     /// Advances to `time` and records a step in which `action` caused `events` and led to `world`.
     pub fn observe(&mut self, time: Duration, action: &Action, events: &[Event], world: &World) {
         self.now = self.effective_step_time(time);
-        self.metrics.observe(self.now, action, events, world);
+        self.step_count += 1;
+        self.metrics.advance_to(self.now, &self.arrivals.processors);
+        self.metrics.observe(action, events, world);
         self.observe_action(action, world);
+        let disk_wait = if events.iter().any(is_disk_write) {
+            self.settings.disk_delay
+        } else {
+            Duration::ZERO
+        };
         for event in events {
             match event {
-                Event::Sent(envelope) => self.schedule_arrival(envelope, world),
+                Event::Sent(envelope) => {
+                    let ready = self
+                        .arrivals
+                        .occupy_sender(envelope, self.now, &self.settings);
+                    self.transmit(envelope, ready + disk_wait, world);
+                }
                 Event::Executed {
                     process: ProcessId::Leader(leader),
                     branch,
                 } => self
                     .detectors
                     .observe_branch(*leader, branch, self.now, &self.settings),
-                _ => {}
+                Event::Executed { .. } => {}
             }
         }
         for process in action.involved_processes() {
@@ -184,15 +231,18 @@ impl Clock {
 
     fn observe_action(&mut self, action: &Action, world: &World) {
         match action.class() {
-            ActionClass::Delivery(envelope) | ActionClass::Loss(envelope) => {
-                self.arrivals.remove(envelope)
+            ActionClass::Delivery(envelope) => {
+                self.arrivals.receive(envelope, self.now, &self.settings)
             }
-            ActionClass::Duplication(envelope) => self.schedule_arrival(envelope, world),
+            ActionClass::Loss(envelope) => self.arrivals.remove(envelope),
+            ActionClass::Duplication(envelope) => self.transmit(envelope, self.now, world),
             ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
                 self.reset_machine_timers(machine, world);
             }
             ActionClass::Ping(leader) => self.detectors.observe_ping_sent(leader, self.now),
-            ActionClass::Retransmission(process) => self.retransmissions.cancel(process),
+            ActionClass::Retransmission(process) => {
+                self.retransmissions.observe_retry(process, self.now)
+            }
             ActionClass::Initiative(_)
             | ActionClass::NetworkFault
             | ActionClass::NetworkRepair
@@ -200,13 +250,13 @@ impl Clock {
         }
     }
 
-    fn schedule_arrival(&mut self, envelope: &Envelope, world: &World) {
+    fn transmit(&mut self, envelope: &Envelope, departure: Duration, world: &World) {
         self.arrivals
-            .schedule_arrival_or_loss(envelope, self.now, &self.settings, world);
+            .transmit(envelope, departure, &self.settings, world);
     }
 
     fn reset_machine_timers(&mut self, machine: Machine, world: &World) {
-        self.arrivals.retain_in_flight(world);
+        self.arrivals.observe_crash(machine, self.now, world);
         for process in machine.processes() {
             self.retransmissions.cancel(process);
             if let ProcessId::Leader(leader) = process {
@@ -227,4 +277,14 @@ impl Clock {
             self.starting.remove(&leader);
         }
     }
+}
+
+/// Returns `true` if an acceptor adopts a ballot or accepts a pvalue. A rejection writes nothing.
+fn is_disk_write(event: &Event) -> bool {
+    matches!(
+        event.handler_branch(),
+        Some(HandlerBranch::Acceptor(
+            AcceptorBranch::P1aAdopt { .. } | AcceptorBranch::P2aAccept { .. }
+        ))
+    )
 }

@@ -9,8 +9,9 @@ use crate::sim::{Action, World};
 
 use super::settings::{BackOff, TimingSettings};
 
-/// The additive decrease of an AIMD timeout, per command chosen.
-const AIMD_DECREASE: Duration = Duration::from_millis(100);
+/// The additive decrease of an AIMD timeout, per command chosen. It must be small compared with a
+/// round trip, or one command undoes a doubling.
+const AIMD_DECREASE: Duration = Duration::from_millis(10);
 
 /// The limit of an AIMD timeout, as a multiple of the base timeout.
 const MAX_AIMD_FACTOR: u32 = 64;

@@ -1,14 +1,27 @@
 //! Throughput, latency and cost of a timed run.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use imbl::OrdMap;
 
-use crate::protocol::{Ballot, ClientBranch, CommandId, HandlerBranch, LeaderBranch, Message};
-use crate::sim::{Action, ActionClass, Envelope, Event, Machine, World};
+use crate::protocol::{
+    Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, ProcessId,
+};
+use crate::sim::{Action, ActionClass, Event, Machine, World};
+
+use super::arrival_queue::has_cost;
+use super::processors::Processors;
+use super::settings::TimingSetting;
 
 /// The shortest interval over which throughput is averaged.
-const SMOOTHING: Duration = Duration::from_millis(500);
+const SMOOTHING: Duration = Duration::from_secs(1);
+
+/// The running totals are saved this often, so they are exact at its multiples.
+const CHECKPOINT_MILLIS: u32 = 100;
+
+/// The number of recent commands that define the usual latency.
+const USUAL_LATENCY_SAMPLES: usize = 15;
 
 /// An event to mark on the time axis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -19,83 +32,83 @@ pub enum TimeAxisMark {
     Crash(Machine),
     /// A node restarted.
     Restart(Machine),
-    /// The network was partitioned.
-    Partition,
+    /// Links were cut or slowed down.
+    NetworkFault,
     /// The network was healed.
-    Heal,
+    NetworkRepair,
+    /// A setting took this value.
+    Setting(TimingSetting),
 }
 
-/// Measurements since the clock started, or since the back-off policy last changed.
+/// The figures for one interval of a timed run.
 ///
-/// A command is complete when its client receives the first response. Methods that take `now`
-/// accept any time at or after the last step, so a screen can animate between steps.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+/// A command is complete when its client receives the first response. The figures that are per
+/// command are `None` if no command completed.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Measurements {
+    /// The number of commands that completed.
+    pub commands: u32,
+    /// The commands per second.
+    pub throughput: f64,
+    /// The median time from submission to completion.
+    pub median_latency: Option<Duration>,
+    /// The longest time in which no command completed, including at either end of the interval.
+    pub longest_gap: Duration,
+    /// The number of scouts spawned.
+    pub elections: u32,
+    /// The messages sent per command, except for pings, pongs and messages within a machine.
+    pub messages_per_command: Option<f64>,
+    /// The slots used per command. Replicas that propose a command for different slots raise it.
+    pub slots_per_command: Option<f64>,
+    /// The utilization of the busiest replica, from 0 to 1.
+    pub replica_utilization: f64,
+    /// The utilization of the busiest leader.
+    pub leader_utilization: f64,
+    /// The utilization of the busiest acceptor.
+    pub acceptor_utilization: f64,
+}
+
+/// The counters at one point in time.
+#[derive(Clone, Debug)]
+struct Totals {
+    messages: u64,
+    /// The highest `slot_out` that a replica has reached.
+    slot_out: u32,
+    processors: Processors,
+}
+
+/// The record of a timed run, from which [`Measurements`] and the plot are made.
+///
+/// Methods that take `now` accept any time at or after the last step, so a screen can animate
+/// between steps.
+#[derive(Clone, Debug)]
 pub struct Metrics {
-    start_time: Duration,
+    /// The time of the last step.
+    now: Duration,
+    cluster: Cluster,
     /// The submission time of each command that is not yet complete.
     submitted: OrdMap<CommandId, Duration>,
-    /// Cumulative number of completed commands, keyed by completion time.
-    completed: OrdMap<Duration, u32>,
-    /// Latency histogram: the number of commands with each latency.
-    latencies: OrdMap<Duration, u32>,
-    longest_response_gap: Duration,
+    /// The latency of each completed command, keyed by time and then by the number of earlier ones.
+    /// It is unknown for a command that was submitted before the clock started.
+    completions: OrdMap<(Duration, usize), Option<Duration>>,
     messages: u64,
-    elections: u32,
+    slot_out: u32,
+    /// The totals of the steps before each of these times.
+    checkpoints: OrdMap<Duration, Totals>,
     /// Keyed by time, then by the order of occurrence.
-    recent_marks: OrdMap<(Duration, usize), TimeAxisMark>,
+    marks: OrdMap<(Duration, usize), TimeAxisMark>,
 }
 
 impl Metrics {
-    /// Returns the time at which measuring began.
-    pub fn start_time(&self) -> Duration {
-        self.start_time
-    }
-
     /// Returns the number of completed commands.
     pub fn completed_command_count(&self) -> u32 {
-        self.completed.get_max().map_or(0, |(_, total)| *total)
+        self.completions.len() as u32
     }
 
-    /// Returns the number of scouts spawned.
-    pub fn election_count(&self) -> u32 {
-        self.elections
-    }
-
-    /// Returns the median time from submission to completion, or `None` without a measurement.
-    pub fn median_latency(&self) -> Option<Duration> {
-        let half = self.latencies.values().sum::<u32>() / 2;
-        let mut seen = 0;
-        self.latencies.iter().find_map(|(latency, count)| {
-            seen += count;
-            (seen > half).then_some(*latency)
-        })
-    }
-
-    /// Returns the messages sent per completed command, or `None` if none has completed.
-    ///
-    /// Pings, pongs and messages within a machine are not counted.
-    pub fn messages_per_command(&self) -> Option<f64> {
-        let commands = self.completed_command_count();
-        (commands > 0).then(|| self.messages as f64 / f64::from(commands))
-    }
-
-    /// Returns the time since the last command completed, or since measuring began if none has.
+    /// Returns the time since the last command completed, or since the clock started if none has.
     pub fn time_since_last_response(&self, now: Duration) -> Duration {
-        let last = self.completed.get_max().map(|(time, _)| *time);
-        now.saturating_sub(last.unwrap_or(self.start_time))
-    }
-
-    /// Returns the longest time between two completions, or since the last one if that is longer.
-    pub fn longest_response_gap(&self, now: Duration) -> Duration {
-        self.longest_response_gap
-            .max(self.time_since_last_response(now))
-    }
-
-    /// Returns `true` if no command has completed for more than twice the median latency.
-    pub fn is_stalled(&self, now: Duration) -> bool {
-        let silence = self.time_since_last_response(now);
-        self.median_latency()
-            .is_some_and(|latency| silence > latency * 2)
+        let last = self.completions.get_max().map(|((time, _), _)| *time);
+        now.saturating_sub(last.unwrap_or_default())
     }
 
     /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
@@ -104,127 +117,204 @@ impl Metrics {
         Some(now.saturating_sub(*self.submitted.get(&command)?))
     }
 
-    /// Returns the commands per second at `samples` evenly spaced times in the `span` that ends at
-    /// `now`, oldest first.
+    /// Returns the commands per second at `time`.
     ///
-    /// The rate is averaged over at least 0.5 s and holds from one completion to the next. It drops
-    /// to zero when the next one is overdue by half the median latency.
-    pub fn throughput_samples(&self, now: Duration, span: Duration, samples: usize) -> Vec<f64> {
-        let hold = SMOOTHING.max(self.median_latency().unwrap_or_default() * 3 / 2);
-        let ages = (0..samples as u32)
-            .rev()
-            .map(|age| span * age / samples as u32);
-        let rates = ages.map(|age| self.throughput_at(now.checked_sub(age)?, hold));
-        rates.map(Option::unwrap_or_default).collect()
-    }
-
-    fn throughput_at(&self, time: Duration, hold: Duration) -> Option<f64> {
-        let (&end, &total) = self.completed.get_prev(&time)?;
-        if time > end + hold {
-            return None;
+    /// The rate is averaged over at least a second and holds from one completion to the next. It
+    /// is zero once the next one is overdue by half the latency, and it ignores earlier outages.
+    pub fn throughput_at(&self, time: Duration) -> f64 {
+        let Some((&(end, last), latency)) = self.completions.get_prev(&(time, usize::MAX)) else {
+            return 0.0;
+        };
+        let usual = self.usual_latency_up_to(time).or(*latency);
+        let hold = usual.unwrap_or_default().mul_f64(1.5);
+        if time > end + hold.max(SMOOTHING / 2) {
+            return 0.0;
         }
-        let earlier = self.completed.get_prev(&end.saturating_sub(SMOOTHING));
-        let (start, before) = earlier.map_or((self.start_time, 0), |(&time, &total)| (time, total));
-        let interval = SMOOTHING.max(end.saturating_sub(start));
-        Some(f64::from(total - before) / interval.as_secs_f64())
+        let window_start = (end.saturating_sub(SMOOTHING), usize::MAX);
+        let (interval, count) = match self.completions.get_prev(&window_start) {
+            Some((&(start, first), _)) => (end.saturating_sub(start), last - first),
+            None => (end, last + 1),
+        };
+        count as f64 / interval.clamp(SMOOTHING, SMOOTHING + hold).as_secs_f64()
     }
 
-    /// Returns the faults and elections in the `span` that ends at `now`, oldest first.
-    pub fn recent_marks(
-        &self,
-        now: Duration,
-        span: Duration,
-    ) -> impl DoubleEndedIterator<Item = (Duration, TimeAxisMark)> {
-        let marks = self
-            .recent_marks
-            .range((now.saturating_sub(span), 0)..=(now, usize::MAX));
+    /// Returns the faults, elections and changes of settings from `start` on, oldest first.
+    pub fn marks_since(&self, start: Duration) -> impl Iterator<Item = (Duration, TimeAxisMark)> {
+        let marks = self.marks.range((start, 0)..);
         marks.map(|(&(time, _), &mark)| (time, mark))
+    }
+
+    /// Returns the median latency of the latest commands.
+    pub(super) fn usual_latency(&self) -> Option<Duration> {
+        self.usual_latency_up_to(self.now)
+    }
+
+    fn usual_latency_up_to(&self, time: Duration) -> Option<Duration> {
+        let newest_first = self.completions.range(..(time, usize::MAX)).rev();
+        let latencies = newest_first.filter_map(|(_, latency)| *latency);
+        median(latencies.take(USUAL_LATENCY_SAMPLES).collect())
+    }
+
+    /// Returns the figures for `interval`, given the current state of the `processors`.
+    pub(super) fn measure(
+        &self,
+        interval: Range<Duration>,
+        processors: &Processors,
+    ) -> Measurements {
+        let (start, end) = (interval.start, interval.end.max(interval.start));
+        let keys = (start, 0)..(end, 0);
+        let completions = || self.completions.range(keys.clone());
+        let commands = completions().count() as u32;
+        let mut times = vec![start];
+        times.extend(completions().map(|(&(time, _), _)| time));
+        times.push(end);
+        let gaps = times.windows(2).map(|pair| pair[1].saturating_sub(pair[0]));
+        let marks = self.marks.range(keys.clone());
+        let elections = marks.filter(|(_, mark)| matches!(mark, TimeAxisMark::Election(_)));
+
+        let [before, after] = [start, end].map(|time| self.totals_before(time, processors));
+        let seconds = end.saturating_sub(start).as_secs_f64().max(f64::EPSILON);
+        let per_command = |total: f64| (commands > 0).then(|| total / f64::from(commands));
+        let utilization = |process: ProcessId| {
+            let machine = Machine::hosting(process, self.cluster);
+            let earlier = before.processors.busy_time(machine, start);
+            let busy = after
+                .processors
+                .busy_time(machine, end)
+                .saturating_sub(earlier);
+            (busy.as_secs_f64() / seconds).min(1.0)
+        };
+        let busiest = |is_in_role: fn(&ProcessId) -> bool| {
+            let processes = self.cluster.processes().filter(is_in_role);
+            processes.map(utilization).fold(0.0, f64::max)
+        };
+        Measurements {
+            commands,
+            throughput: f64::from(commands) / seconds,
+            median_latency: median(completions().filter_map(|(_, latency)| *latency).collect()),
+            longest_gap: gaps.max().unwrap_or_default(),
+            elections: elections.count() as u32,
+            messages_per_command: per_command((after.messages - before.messages) as f64),
+            slots_per_command: per_command(f64::from(after.slot_out - before.slot_out)),
+            replica_utilization: busiest(|process| matches!(process, ProcessId::Replica(_))),
+            leader_utilization: busiest(|process| matches!(process, ProcessId::Leader(_))),
+            acceptor_utilization: busiest(|process| matches!(process, ProcessId::Acceptor(_))),
+        }
+    }
+
+    fn totals_before(&self, time: Duration, processors: &Processors) -> Totals {
+        match self.checkpoints.get_prev(&time) {
+            Some((_, totals)) if time <= self.now => totals.clone(),
+            _ => self.current_totals(processors),
+        }
+    }
+
+    fn current_totals(&self, processors: &Processors) -> Totals {
+        Totals {
+            messages: self.messages,
+            slot_out: self.slot_out,
+            processors: processors.clone(),
+        }
     }
 }
 
 // Recording.
 impl Metrics {
-    /// Discards the measurements so far. Commands in progress keep their submission times.
-    pub(super) fn restart(&mut self, now: Duration) {
-        *self = Self {
-            start_time: now,
-            submitted: self.submitted.clone(),
-            ..Self::default()
+    pub(super) fn new(world: &World) -> Self {
+        let mut metrics = Self {
+            now: Duration::ZERO,
+            cluster: world.cluster(),
+            submitted: OrdMap::new(),
+            completions: OrdMap::new(),
+            messages: 0,
+            slot_out: highest_slot_out(world),
+            checkpoints: OrdMap::new(),
+            marks: OrdMap::new(),
         };
+        let totals = metrics.current_totals(&Processors::default());
+        metrics.checkpoints.insert(Duration::ZERO, totals);
+        metrics
     }
 
-    pub(super) fn observe(
-        &mut self,
-        now: Duration,
-        action: &Action,
-        events: &[Event],
-        world: &World,
-    ) {
-        match action.class() {
-            ActionClass::Crash(machine) => self.record_mark(now, TimeAxisMark::Crash(machine)),
-            ActionClass::Restart(machine) => self.record_mark(now, TimeAxisMark::Restart(machine)),
-            ActionClass::NetworkFault => self.record_mark(now, TimeAxisMark::Partition),
-            ActionClass::NetworkRepair => self.record_mark(now, TimeAxisMark::Heal),
-            ActionClass::Initiative(_)
-            | ActionClass::Retransmission(_)
-            | ActionClass::Ping(_)
-            | ActionClass::Delivery(_)
-            | ActionClass::Loss(_)
-            | ActionClass::Duplication(_)
-            | ActionClass::Bookkeeping => {}
+    /// Moves to the time of the next step, and saves the totals if a checkpoint lies on the way.
+    pub(super) fn advance_to(&mut self, now: Duration, processors: &Processors) {
+        let millis = (self.now.subsec_millis() / CHECKPOINT_MILLIS + 1) * CHECKPOINT_MILLIS;
+        let checkpoint = Duration::new(self.now.as_secs(), millis * 1_000_000);
+        if checkpoint <= now {
+            self.checkpoints
+                .insert(checkpoint, self.current_totals(processors));
         }
+        self.now = now;
+    }
+
+    pub(super) fn observe(&mut self, action: &Action, events: &[Event], world: &World) {
+        if let Some(mark) = mark_for(action) {
+            self.record_mark(self.now, mark);
+        }
+        self.slot_out = self.slot_out.max(highest_slot_out(world));
         for event in events {
             match event {
-                Event::Sent(envelope) if counts_toward_message_total(envelope, world) => {
-                    self.messages += 1;
+                Event::Sent(envelope) => {
+                    self.messages += u64::from(has_cost(envelope, self.cluster))
                 }
-                Event::Executed { branch, .. } => self.observe_branch(now, action, branch),
-                _ => {}
+                Event::Executed { branch, .. } => self.observe_branch(action, branch),
             }
         }
     }
 
-    fn observe_branch(&mut self, now: Duration, action: &Action, branch: &HandlerBranch) {
+    fn observe_branch(&mut self, action: &Action, branch: &HandlerBranch) {
         match *branch {
             HandlerBranch::Client(ClientBranch::Request { command })
                 if matches!(action, Action::Request(..)) =>
             {
-                self.submitted.insert(command, now);
+                self.submitted.insert(command, self.now);
             }
             HandlerBranch::Client(ClientBranch::Response {
                 command,
                 first: true,
-            }) => self.record_completion(now, command),
+            }) => {
+                let latency = self.pending_command_age(command, self.now);
+                self.submitted.remove(&command);
+                self.completions
+                    .insert((self.now, self.completions.len()), latency);
+            }
             HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
-                self.elections += 1;
-                self.record_mark(now, TimeAxisMark::Election(ballot));
+                self.record_mark(self.now, TimeAxisMark::Election(ballot));
             }
             _ => {}
         }
     }
 
-    fn record_completion(&mut self, now: Duration, command: CommandId) {
-        if let Some(latency) = self.pending_command_age(command, now) {
-            self.submitted.remove(&command);
-            *self.latencies.entry(latency).or_default() += 1;
-        }
-        if self.completed_command_count() > 0 {
-            self.longest_response_gap = self.longest_response_gap(now);
-        }
-        self.completed
-            .insert(now, self.completed_command_count() + 1);
-    }
-
-    fn record_mark(&mut self, now: Duration, mark: TimeAxisMark) {
-        self.recent_marks
-            .insert((now, self.recent_marks.len()), mark);
+    pub(super) fn record_mark(&mut self, now: Duration, mark: TimeAxisMark) {
+        self.marks.insert((now, self.marks.len()), mark);
     }
 }
 
-fn counts_toward_message_total(envelope: &Envelope, world: &World) -> bool {
-    let is_heartbeat = matches!(
-        envelope.message,
-        Message::Ping { .. } | Message::Pong { .. }
-    );
-    !is_heartbeat && !envelope.is_local(world.cluster())
+fn mark_for(action: &Action) -> Option<TimeAxisMark> {
+    match action.class() {
+        ActionClass::Crash(machine) => Some(TimeAxisMark::Crash(machine)),
+        ActionClass::Restart(machine) => Some(TimeAxisMark::Restart(machine)),
+        ActionClass::NetworkFault => Some(TimeAxisMark::NetworkFault),
+        ActionClass::NetworkRepair => Some(TimeAxisMark::NetworkRepair),
+        ActionClass::Initiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_)
+        | ActionClass::Delivery(_)
+        | ActionClass::Loss(_)
+        | ActionClass::Duplication(_)
+        | ActionClass::Bookkeeping => None,
+    }
+}
+
+fn highest_slot_out(world: &World) -> u32 {
+    let replicas = world.replicas().iter();
+    replicas
+        .map(|node| node.state.slot_out.0)
+        .max()
+        .unwrap_or(0)
+}
+
+fn median(mut values: Vec<Duration>) -> Option<Duration> {
+    values.sort_unstable();
+    values.get(values.len().saturating_sub(1) / 2).copied()
 }

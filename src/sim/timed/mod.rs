@@ -3,17 +3,21 @@
 //! The protocol knows nothing about time. A [`Clock`] observes each step, keeps the timers that a
 //! real deployment would have, and says which ordinary [`Action`](super::Action) is due next. The
 //! caller may take that action or any other one, so faults can be injected at any moment.
+//!
+//! A message costs its sender and its receiver a service time, and each machine does one thing at a
+//! time, so queues form at a busy one. An acceptor also waits for its disk before it replies.
 
 mod arrival_queue;
 mod clock;
 mod failure_detector;
 mod metrics;
+mod processors;
 mod retransmission;
 mod settings;
 mod simulation;
 
 pub use clock::Clock;
 pub use failure_detector::FailureDetector;
-pub use metrics::{Metrics, TimeAxisMark};
-pub use settings::{BackOff, InvalidTiming, TimingSettings};
+pub use metrics::{Measurements, Metrics, TimeAxisMark};
+pub use settings::{BackOff, InvalidTiming, ParseTimingError, TimingSetting, TimingSettings};
 pub use simulation::Simulation;

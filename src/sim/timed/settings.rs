@@ -1,10 +1,11 @@
 //! The parameters of timed mode.
 
-use std::ops::RangeInclusive;
+use std::fmt;
+use std::str::FromStr;
 use std::time::Duration;
 
-/// The longest delay, ping interval or base timeout, in milliseconds.
-const MAX_MILLIS: u128 = 60_000;
+/// The upper limit of every duration in the settings.
+const MAX_DURATION: Duration = Duration::from_secs(60);
 
 /// The policy for restarting phase 1 after a preemption (section 3 of the paper).
 #[derive(
@@ -27,7 +28,7 @@ pub enum BackOff {
     #[default]
     Fixed,
     /// Like `Fixed`, but each preemption doubles the timeout, and each command that the leader
-    /// gets chosen takes 0.1 s off it, down to the base timeout.
+    /// gets chosen takes 10 ms off it, down to the base timeout.
     Aimd,
 }
 
@@ -43,7 +44,7 @@ impl BackOff {
     }
 }
 
-/// The network model and the timeouts of a timed run. Durations are whole milliseconds.
+/// The cost model and the timeouts of a timed run. Durations are whole milliseconds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TimingSettings {
     /// The seed for jitter and loss.
@@ -54,6 +55,11 @@ pub struct TimingSettings {
     pub jitter: Duration,
     /// The probability that a message is lost, in percent.
     pub loss_percent: u8,
+    /// The time that a machine takes to receive or to send one message.
+    pub service_time: Duration,
+    /// The time from an acceptor's change of state until it is on disk and the reply may leave.
+    /// Writes overlap with each other and with other work.
+    pub disk_delay: Duration,
     /// The interval between a passive leader's pings.
     pub ping_interval: Duration,
     /// The base timeout: how long a monitored leader may be silent before it is suspected.
@@ -69,6 +75,8 @@ impl Default for TimingSettings {
             delay: Duration::from_millis(100),
             jitter: Duration::from_millis(20),
             loss_percent: 0,
+            service_time: Duration::from_millis(5),
+            disk_delay: Duration::from_millis(50),
             ping_interval: Duration::from_millis(500),
             timeout: Duration::from_secs(1),
             back_off: BackOff::default(),
@@ -76,34 +84,139 @@ impl Default for TimingSettings {
     }
 }
 
+/// One field of [`TimingSettings`] with its value. Files write it as `delay=100`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimingSetting {
+    /// [`TimingSettings::seed`]
+    Seed(u64),
+    /// [`TimingSettings::delay`]
+    Delay(Duration),
+    /// [`TimingSettings::jitter`]
+    Jitter(Duration),
+    /// [`TimingSettings::loss_percent`]
+    Loss(u8),
+    /// [`TimingSettings::service_time`]
+    Service(Duration),
+    /// [`TimingSettings::disk_delay`]
+    Disk(Duration),
+    /// [`TimingSettings::ping_interval`]
+    Ping(Duration),
+    /// [`TimingSettings::timeout`]
+    Timeout(Duration),
+    /// [`TimingSettings::back_off`]
+    BackOff(BackOff),
+}
+
+/// Text that is not a [`TimingSetting`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error(
+    "expected one like seed=1, delay=100, jitter=20, loss=5, service=5, disk=50, ping=500, \
+     timeout=1000 or back-off=at-once"
+)]
+pub struct ParseTimingError;
+
+impl FromStr for TimingSetting {
+    type Err = ParseTimingError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let (name, value) = text.split_once('=').ok_or(ParseTimingError)?;
+        let millis = value.parse().ok().map(Duration::from_millis);
+        let setting = match name {
+            "seed" => value.parse().ok().map(Self::Seed),
+            "delay" => millis.map(Self::Delay),
+            "jitter" => millis.map(Self::Jitter),
+            "loss" => value.parse().ok().map(Self::Loss),
+            "service" => millis.map(Self::Service),
+            "disk" => millis.map(Self::Disk),
+            "ping" => millis.map(Self::Ping),
+            "timeout" => millis.map(Self::Timeout),
+            "back-off" => value.parse().ok().map(Self::BackOff),
+            _ => None,
+        };
+        setting.ok_or(ParseTimingError)
+    }
+}
+
+impl fmt::Display for TimingSetting {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Seed(seed) => write!(f, "seed={seed}"),
+            Self::Delay(time) => write!(f, "delay={}", time.as_millis()),
+            Self::Jitter(time) => write!(f, "jitter={}", time.as_millis()),
+            Self::Loss(percent) => write!(f, "loss={percent}"),
+            Self::Service(time) => write!(f, "service={}", time.as_millis()),
+            Self::Disk(time) => write!(f, "disk={}", time.as_millis()),
+            Self::Ping(time) => write!(f, "ping={}", time.as_millis()),
+            Self::Timeout(time) => write!(f, "timeout={}", time.as_millis()),
+            Self::BackOff(policy) => write!(f, "back-off={policy}"),
+        }
+    }
+}
+
 /// A timing setting that is out of range.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum InvalidTiming {
-    /// The delay is zero, too long, or not a whole number of milliseconds.
-    #[error("the delay must be from 1 to {MAX_MILLIS} ms, not {0:?}")]
-    Delay(Duration),
-    /// The jitter would allow negative delays.
-    #[error("the jitter must be from 0 ms up to the delay ({delay:?}), not {jitter:?}")]
-    Jitter {
+    /// A duration is too short, too long, or not a whole number of milliseconds.
+    #[error("the {name} must be from {} to {} ms, not {value:?}", .min.as_millis(), .max.as_millis())]
+    Duration {
+        /// The name of the setting.
+        name: &'static str,
         /// The rejected value.
-        jitter: Duration,
-        /// The mean delay.
-        delay: Duration,
+        value: Duration,
+        /// The lowest valid value.
+        min: Duration,
+        /// The highest valid value.
+        max: Duration,
     },
     /// The loss rate is above 100%.
     #[error("the loss rate must be from 0 to 100%, not {0}%")]
     Loss(u8),
-    /// The ping interval is zero, too long, or not a whole number of milliseconds.
-    #[error("the ping interval must be from 1 to {MAX_MILLIS} ms, not {0:?}")]
-    PingInterval(Duration),
-    /// The timeout is zero, too long, or not a whole number of milliseconds.
-    #[error("the timeout must be from 1 to {MAX_MILLIS} ms, not {0:?}")]
-    Timeout(Duration),
 }
 
 impl TimingSettings {
     /// The factor by which a slow node multiplies the delay.
     pub const SLOWDOWN: u32 = 10;
+
+    /// Returns every setting.
+    pub const fn all(&self) -> [TimingSetting; 9] {
+        [
+            TimingSetting::Seed(self.seed),
+            TimingSetting::Delay(self.delay),
+            TimingSetting::Jitter(self.jitter),
+            TimingSetting::Loss(self.loss_percent),
+            TimingSetting::Service(self.service_time),
+            TimingSetting::Disk(self.disk_delay),
+            TimingSetting::Ping(self.ping_interval),
+            TimingSetting::Timeout(self.timeout),
+            TimingSetting::BackOff(self.back_off),
+        ]
+    }
+
+    /// Returns the settings that differ from those in `earlier`.
+    pub fn changes_since(&self, earlier: &Self) -> Vec<TimingSetting> {
+        let (mut changes, earlier) = (self.all().to_vec(), earlier.all());
+        changes.retain(|setting| !earlier.contains(setting));
+        changes
+    }
+
+    /// Returns these settings with `changes` applied.
+    #[must_use]
+    pub fn with(mut self, changes: &[TimingSetting]) -> Self {
+        for change in changes {
+            match *change {
+                TimingSetting::Seed(seed) => self.seed = seed,
+                TimingSetting::Delay(time) => self.delay = time,
+                TimingSetting::Jitter(time) => self.jitter = time,
+                TimingSetting::Loss(percent) => self.loss_percent = percent,
+                TimingSetting::Service(time) => self.service_time = time,
+                TimingSetting::Disk(time) => self.disk_delay = time,
+                TimingSetting::Ping(time) => self.ping_interval = time,
+                TimingSetting::Timeout(time) => self.timeout = time,
+                TimingSetting::BackOff(policy) => self.back_off = policy,
+            }
+        }
+        self
+    }
 
     /// Checks that every setting is in range.
     ///
@@ -111,33 +224,41 @@ impl TimingSettings {
     ///
     /// Returns [`InvalidTiming`] for the first setting that is out of range.
     pub fn validate(&self) -> Result<(), InvalidTiming> {
-        let Self { delay, jitter, .. } = *self;
-        if !is_whole_millis_in_range(delay, 1..=MAX_MILLIS) {
-            return Err(InvalidTiming::Delay(delay));
-        }
-        if !is_whole_millis_in_range(jitter, 0..=delay.as_millis()) {
-            return Err(InvalidTiming::Jitter { jitter, delay });
+        let (zero, tick) = (Duration::ZERO, Duration::from_millis(1));
+        for (name, value, min, max) in [
+            ("delay", self.delay, tick, MAX_DURATION),
+            (
+                "jitter, which the delay limits,",
+                self.jitter,
+                zero,
+                self.delay,
+            ),
+            ("service time", self.service_time, zero, MAX_DURATION),
+            ("disk delay", self.disk_delay, zero, MAX_DURATION),
+            ("ping interval", self.ping_interval, tick, MAX_DURATION),
+            ("timeout", self.timeout, tick, MAX_DURATION),
+        ] {
+            if value != truncate_to_millis(value) || !(min..=max).contains(&value) {
+                return Err(InvalidTiming::Duration {
+                    name,
+                    value,
+                    min,
+                    max,
+                });
+            }
         }
         if self.loss_percent > 100 {
             return Err(InvalidTiming::Loss(self.loss_percent));
         }
-        if !is_whole_millis_in_range(self.ping_interval, 1..=MAX_MILLIS) {
-            return Err(InvalidTiming::PingInterval(self.ping_interval));
-        }
-        if !is_whole_millis_in_range(self.timeout, 1..=MAX_MILLIS) {
-            return Err(InvalidTiming::Timeout(self.timeout));
-        }
         Ok(())
     }
 
-    /// Returns how long a process waits for a reply before it retransmits: 20 message delays.
+    /// Returns how long a process waits for a reply before it retransmits: 20 message delays, or
+    /// longer if disks or processors are slower than the network. The retries of 99 clients then
+    /// take at most half of a replica's time.
     pub fn retransmission_interval(&self) -> Duration {
-        self.delay * 20
+        self.delay.max(self.disk_delay).max(self.service_time * 20) * 20
     }
-}
-
-fn is_whole_millis_in_range(duration: Duration, range: RangeInclusive<u128>) -> bool {
-    duration == truncate_to_millis(duration) && range.contains(&duration.as_millis())
 }
 
 /// Rounds down to the resolution of the clock.

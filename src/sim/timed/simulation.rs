@@ -17,6 +17,8 @@ use super::settings::{InvalidTiming, TimingSettings};
 ///
 /// let settings = TimingSettings {
 ///     jitter: Duration::ZERO,
+///     service_time: Duration::ZERO,
+///     disk_delay: Duration::ZERO,
 ///     ..TimingSettings::default()
 /// };
 /// let mut simulation = Simulation::new(State::new(&Setup::default())?, settings)?;
@@ -40,6 +42,11 @@ impl Simulation {
     pub fn new(state: State, settings: TimingSettings) -> Result<Self, InvalidTiming> {
         let clock = Clock::new(settings, &state.world)?;
         Ok(Self { state, clock })
+    }
+
+    /// Continues a run from `state`, which must be the result of the last step that `clock` saw.
+    pub fn resume(state: State, clock: Clock) -> Self {
+        Self { state, clock }
     }
 
     /// Returns the current state.

@@ -252,7 +252,7 @@ impl FreePlay {
         let policy = self.timing.back_off.next();
         self.timing.back_off = policy;
         self.set_timing(Some(self.timing.clone()))?;
-        let notice = format!("Back-off policy: {policy}. The metrics start over.");
+        let notice = format!("Back-off policy: {policy}.");
         Ok(Some(AppEvent::Notify(notice)))
     }
 
