@@ -4,6 +4,8 @@ mod incremental_check;
 mod monitor;
 mod state_check;
 mod step_check;
+#[cfg(test)]
+mod tests;
 
 use crate::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, ReplicaId, Slot,
