@@ -22,6 +22,8 @@ pub struct LessonFrame {
     pub page: usize,
     /// The text to show, in Markdown.
     pub text: String,
+    /// Whether the text is set above the cluster.
+    pub is_statement: bool,
     /// The run up to the state that is shown.
     pub run: RunTree,
     /// The labels and the visible parts of the cluster.
@@ -213,9 +215,15 @@ impl PageFrameBuilder<'_> {
     fn demo_frames(&self, stages: &[DemoStage]) -> Vec<LessonFrame> {
         let mut frames =
             vec![self.build_frame(FrameKind::Read, &self.compiled.end, &self.page().say)];
+        let mut shows = None;
         for (stage, run) in stages.iter().zip(&self.compiled.stages) {
             let mut frame = self.build_frame(FrameKind::Read, run, &stage.say);
             frame.narrates_last_step &= !stage.actions.is_empty();
+            frame.is_statement = false;
+            shows = stage.shows.as_ref().or(shows);
+            if let Some(shows) = shows {
+                frame.view.visible = shows.iter().copied().collect();
+            }
             frames.push(frame);
         }
         frames
@@ -288,6 +296,7 @@ impl PageFrameBuilder<'_> {
             lesson: Arc::clone(self.lesson),
             page: self.index + 1,
             text: text.to_owned(),
+            is_statement: self.page().statement && matches!(kind, FrameKind::Read),
             shows_vote_table,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),

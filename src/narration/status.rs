@@ -128,15 +128,15 @@ impl LeaderStatus<'_> {
         let PValue { slot, ballot, .. } = pvalue;
         let [tally, short_tally] =
             self.replies_needed_labels(Phase::Two, commander.configuration, commander.waitfor);
-        let in_full = if ballot != self.leader.ballot_num {
-            let wordings =
-                ["in ballot", "in"].map(|within| format!("slot {slot} {tally} {within} {ballot}"));
-            first_that_fits(self.width, wordings)
-        } else {
-            format!("commander for slot {slot} {tally}")
-        };
         let [long, short] = [&tally, &short_tally].map(|tally| format!("slot {slot} {tally}"));
-        first_that_fits(self.width, [in_full, long, short, tally, short_tally])
+        if ballot == self.leader.ballot_num {
+            let in_full = format!("commander for {long}");
+            return first_that_fits(self.width, [in_full, long, short, tally, short_tally]);
+        }
+        // Without its ballot, the line would contradict that of a later commander for the slot.
+        let in_full = format!("{long} in ballot {ballot}");
+        let shorter = [long, short, short_tally].map(|text| format!("{text} in {ballot}"));
+        first_that_fits(self.width, [in_full].into_iter().chain(shorter))
     }
 
     /// Returns `needs 1 more vote` and its short form, `needs 1 more`. Only the replies that have

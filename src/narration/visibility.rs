@@ -23,7 +23,7 @@ pub enum HideableConcept {
     Invariants,
     /// Remarks on the cluster as a whole, such as why it is stuck.
     Remarks,
-    /// State that the slides leave out, which needs taller boxes and the panel.
+    /// Taller boxes and the panel, as in the sandbox.
     Details,
 }
 
@@ -91,10 +91,10 @@ impl ProcessGroup {
     /// Returns the protocol variables of this role that can be displayed.
     pub const fn fields(self) -> &'static [ProcessField] {
         use ProcessField::{
-            Accepted, Active, BallotNum, Commanders, Decisions, Log, Proposals, Scouts,
+            Accepted, Active, App, BallotNum, Commanders, Decisions, Log, Proposals, Scouts,
         };
         match self {
-            Self::Replicas => &[Proposals, Decisions, Log],
+            Self::Replicas => &[Proposals, Decisions, Log, App],
             Self::Leaders => &[Active, BallotNum, Proposals, Scouts, Commanders],
             Self::Acceptors => &[BallotNum, Accepted],
         }

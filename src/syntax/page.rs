@@ -22,6 +22,10 @@ pub struct Page {
     /// The body text, in Markdown. It may be empty if the page asks a question.
     #[serde(default)]
     pub say: LessonText,
+    /// Whether `say` is set at the top of the screen, with room around it, above as much of the
+    /// cluster as fits. Questions, tasks and the stages of a demo keep the usual layout.
+    #[serde(default)]
+    pub statement: bool,
     /// Speaker notes, which only the lecturer sees.
     pub notes: Option<LessonText>,
 
@@ -190,6 +194,8 @@ impl CodeLineName {
 pub struct DemoStage {
     /// The text, which replaces the previous text.
     pub say: LessonText,
+    /// Overrides [`Page::shows`] from this stage on.
+    pub shows: Option<Vec<ViewItem>>,
     /// The actions, all applied before the text is shown.
     #[serde(default)]
     pub actions: Vec<LessonText>,

@@ -71,13 +71,6 @@ impl LogGridLines {
         }
     }
 
-    pub(super) fn without_chosen_row(self) -> Self {
-        Self {
-            chosen: None,
-            ..self
-        }
-    }
-
     pub(super) fn into_lines(self) -> impl Iterator<Item = Line<'static>> {
         let header = [self.slots].into_iter().chain(self.chosen);
         header.chain(self.replicas).chain(self.legend)
@@ -127,7 +120,7 @@ fn first_unperformed_cell_legend(
     let mut cells = grid.rows.iter().flat_map(|row| &row.cells);
     cells.find_map(|cell| {
         let meaning = match cell {
-            LogCell::Proposed(_) => "not yet learned",
+            LogCell::Proposed(_) => "proposed",
             LogCell::Decided(_) => "behind a gap",
             LogCell::Empty | LogCell::Performed(_) => return None,
         };

@@ -24,7 +24,7 @@ impl StatefulWidget for KeyBar<'_> {
 
     fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let area = area.inner(Margin::new(1, 0));
-        let rows = self.0.key_hints();
+        let mut rows = self.0.key_hints();
         if let Some(overlay) = self.0.overlay()
             && let Some(input) = overlay.text_input()
         {
@@ -36,10 +36,25 @@ impl StatefulWidget for KeyBar<'_> {
             HintRow(hints).render(hints_area, buf, clicks);
             return;
         }
+        if rows.len() > area.height.into() {
+            rows = vec![merge_rows(rows)];
+        }
         for (hints, row) in rows.into_iter().rev().zip(area.rows().rev()) {
             HintRow(hints).render(row, buf, clicks);
         }
     }
+}
+
+/// Puts the later rows behind the keys of the first that step forward and back.
+fn merge_rows(mut rows: Vec<Vec<KeyHint>>) -> Vec<KeyHint> {
+    let kept = rows[0].len().min(2);
+    let rest = rows[0].split_off(kept);
+    let (help, rest) = rest
+        .into_iter()
+        .partition(|hint| hint.intent == Intent::Help);
+    rows.insert(1, help);
+    rows.push(rest);
+    rows.concat()
 }
 
 /// As many hints as fit in one row. Help, Quit and Cancel are always shown, right-aligned.

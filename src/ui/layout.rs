@@ -1,10 +1,11 @@
 //! The layout of a screen that shows a run.
 
-use ratatui::layout::{Constraint, Layout, Margin, Rect};
+use ratatui::layout::Constraint::{Fill, Length};
+use ratatui::layout::{Layout, Margin, Rect};
 
 use crate::app::RunViewModel;
 
-use super::cluster::{self, COMFORTABLE_BOX_WIDTH, TableBorder};
+use super::cluster::{self, COMFORTABLE_BOX_WIDTH, ClusterDisplayMode, TableBorder};
 
 const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
 const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
@@ -30,23 +31,14 @@ pub(super) enum PanelSpaceRequest {
     Maximized,
 }
 
-/// The heights required by the areas below the cluster.
-pub(super) struct FooterHeights {
-    pub(super) status: u16,
-    pub(super) text: u16,
-    pub(super) keys: u16,
-}
-
-#[derive(Default)]
+/// The areas that don't depend on the text.
 pub(super) struct ScreenLayout {
     pub(super) header: Rect,
-    pub(super) cluster: Rect,
-    /// Whether the cluster must be drawn as tables.
-    pub(super) uses_tables: bool,
+    /// The cluster, the narration, the text and a panel that has no side column.
+    pub(super) main: Rect,
     pub(super) side_column: Option<Rect>,
-    pub(super) bottom_panel: Option<Rect>,
-    pub(super) status: Rect,
-    pub(super) text: Rect,
+    /// Whether the panel goes below the cluster.
+    pub(super) has_bottom_panel: bool,
     pub(super) keys: Rect,
 }
 
@@ -54,77 +46,55 @@ impl ScreenLayout {
     pub(super) fn new(
         model: &RunViewModel<'_>,
         area: Rect,
-        rows: &FooterHeights,
-        dock: PanelSpaceRequest,
+        key_rows: u16,
+        request: PanelSpaceRequest,
     ) -> Self {
         let margin = u16::from(area.height >= MIN_HEIGHT_FOR_MARGINS);
-        let heights = [
-            Constraint::Length(1),
-            Constraint::Fill(1),
-            Constraint::Length(rows.keys),
-        ];
-        let [header, mut main, keys] = Layout::vertical(heights).areas(area);
-        main = main.inner(Margin::new(0, margin));
-        let mut layout = Self {
+        let [header, body, keys] =
+            Layout::vertical([Length(1), Fill(1), Length(key_rows)]).areas(area);
+        let side_width = match request {
+            PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required => {
+                side_column_width(model, area.width)
+            }
+            PanelSpaceRequest::Hidden | PanelSpaceRequest::Maximized => None,
+        };
+        let [main, side] = Layout::horizontal([Fill(1), Length(side_width.unwrap_or(0))])
+            .areas(body.inner(Margin::new(0, margin)));
+        let has_panel = match request {
+            PanelSpaceRequest::Hidden => false,
+            PanelSpaceRequest::IfRoom => area.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL,
+            PanelSpaceRequest::Required | PanelSpaceRequest::Maximized => true,
+        };
+        Self {
             header,
+            main,
+            side_column: side_width.map(|_| side),
+            has_bottom_panel: has_panel && side_width.is_none(),
             keys,
-            ..Self::default()
-        };
-
-        let side_width = side_column_width(model, area.width).filter(|_| {
-            matches!(
-                dock,
-                PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required
-            )
-        });
-        if let Some(width) = side_width {
-            let [left, right] =
-                Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)]).areas(main);
-            main = left;
-            layout.side_column = Some(right);
         }
-        let has_bottom_panel = side_width.is_none()
-            && match dock {
-                PanelSpaceRequest::Hidden => false,
-                PanelSpaceRequest::IfRoom => area.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL,
-                PanelSpaceRequest::Required | PanelSpaceRequest::Maximized => true,
-            };
-        // A panel below the cluster takes the place of a lesson's text.
-        let text_rows = if has_bottom_panel { 0 } else { rows.text };
-        let heights = [
-            Constraint::Fill(1),
-            Constraint::Length(rows.status),
-            Constraint::Length(text_rows),
-        ];
-        [layout.cluster, layout.status, layout.text] = Layout::vertical(heights).areas(main);
-        if has_bottom_panel {
-            layout.place_bottom_panel(model, dock);
-        }
-        layout
     }
+}
 
-    fn place_bottom_panel(&mut self, model: &RunViewModel<'_>, dock: PanelSpaceRequest) {
-        let area = self.cluster;
-        let above_panel = Rect {
-            height: area.height.saturating_sub(PREFERRED_PANEL_ROWS),
-            ..area
-        };
-        self.uses_tables =
-            dock == PanelSpaceRequest::Maximized || !cluster::fits_as_boxes(model, above_panel);
-        let with_borders = cluster::tables_height(model, TableBorder::Rounded);
-        let cluster_rows = if !self.uses_tables && model.has_visible_processes() {
-            above_panel.height
-        } else if with_borders + PREFERRED_PANEL_ROWS <= area.height {
-            with_borders
-        } else {
-            cluster::tables_height(model, TableBorder::None)
-                .min(area.height.saturating_sub(MIN_PANEL_ROWS))
-        };
-        let [cluster, panel] =
-            Layout::vertical([Constraint::Length(cluster_rows), Constraint::Fill(1)]).areas(area);
-        self.cluster = cluster;
-        self.bottom_panel = Some(panel);
+/// Splits `area` between the cluster and the panel below it, and says how to draw the cluster.
+pub(super) fn split_off_bottom_panel(
+    model: &RunViewModel<'_>,
+    area: Rect,
+    request: PanelSpaceRequest,
+) -> ([Rect; 2], ClusterDisplayMode) {
+    let split = |rows| Layout::vertical([Length(rows), Fill(1)]).areas(area);
+    let spacious: [Rect; 2] = split(area.height.saturating_sub(PREFERRED_PANEL_ROWS));
+    if request != PanelSpaceRequest::Maximized
+        && model.has_visible_processes()
+        && cluster::fits_as_boxes(model, spacious[0])
+    {
+        return (spacious, ClusterDisplayMode::Boxes);
     }
+    let mut rows = cluster::tables_height(model, TableBorder::Rounded);
+    if rows > spacious[0].height {
+        rows = cluster::tables_height(model, TableBorder::None)
+            .min(area.height.saturating_sub(MIN_PANEL_ROWS));
+    }
+    (split(rows), ClusterDisplayMode::Tables)
 }
 
 /// Returns the width of the side column, including its separator, or `None` if the boxes need the

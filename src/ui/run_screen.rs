@@ -1,26 +1,30 @@
 //! A screen that shows a run: the sandbox, a slide, a lesson or a task.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
-use ratatui::widgets::{Block, Borders, Clear, Padding, StatefulWidget, Widget};
+use ratatui::layout::Constraint::{Fill, Length};
+use ratatui::layout::{Layout, Margin, Rect, Size};
+use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
-use crate::app::{App, Overlay, PanelSize, RunViewModel, TextPanel};
+use crate::app::{App, Intent, KeyHint, Overlay, PanelSize, RunViewModel, TextPanel};
 use crate::narration::HideableConcept;
 
-use super::cluster::{ClusterDiagram, ClusterDisplayMode};
+use super::cluster::{ClusterDiagram, ClusterDisplayMode, fits_as_boxes};
+use super::grids::VoteGrid;
 use super::header::{self, Header};
-use super::key_bar::{HintRow, KeyBar};
-use super::layout::{FooterHeights, PanelSpaceRequest, ScreenLayout, side_column_width};
+use super::key_bar::{HintRow, KeyBar, single_hint_line};
+use super::layout::{PanelSpaceRequest, ScreenLayout, side_column_width, split_off_bottom_panel};
 use super::panel::{self, TabbedPanel};
+use super::status_narration::Narration;
 use super::text::display_width;
 use super::text_panel::{self, TextPanelFit};
 use super::theme::DIM;
-use super::{ClickAreas, RenderState, menu, status_narration};
+use super::{ClickAreas, RenderState, menu};
 
-/// Minimum screen height for a third line of narration.
-const MIN_HEIGHT_FOR_NOTE: u16 = 30;
+/// Minimum screen height for a third line of narration and a second row of keys.
+const MIN_HEIGHT_FOR_FULL_FOOTER: u16 = 30;
 /// The header, the narration and the key bar around a page of text.
 const ROWS_AROUND_PAGE: u16 = 3;
+const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
 pub(super) struct RunWidget<'a> {
     app: &'a App,
@@ -33,16 +37,33 @@ impl StatefulWidget for RunWidget<'_> {
 
     fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let (app, model) = (self.app, self.model);
-        let layout = self.layout(area);
+        let request = self.panel_space_request(area.width);
+        let fault_menu = match app.overlay() {
+            Some(Overlay::FaultMenu(menu)) if side_column_width(model, area.width).is_none() => {
+                Some(menu)
+            }
+            _ => None,
+        };
+        let is_tall = u16::from(area.height >= MIN_HEIGHT_FOR_FULL_FOOTER);
+        let (narration_rows, key_rows) = match &self.text {
+            Some(_) => (1 + u16::from(model.is_interactive()), 1),
+            None => (2 + is_tall, 1 + is_tall),
+        };
+        // The fault menu takes the place of the narration and the keys.
+        let (narration_rows, key_rows) = match fault_menu {
+            Some(_) => (0, COMPACT_FAULT_MENU_ROWS.max(narration_rows + key_rows)),
+            None => (narration_rows, key_rows),
+        };
+        let layout = ScreenLayout::new(model, area, key_rows, request);
         Header { app, model }.render(layout.header, buf);
-        self.draw_cluster_and_text(&layout, buf, &mut state.clicks);
+        self.draw_main_area(&layout, narration_rows, area.height, buf, state);
         if let Some(column) = layout.side_column {
             self.draw_side_column(column, buf, state);
         }
-        if let Some(panel) = layout.bottom_panel {
-            self.draw_menu_or_bottom_panel(panel, buf, state);
+        match fault_menu {
+            Some(menu) => menu::draw_compact_fault_menu(menu, layout.keys, buf, &mut state.clicks),
+            None => KeyBar(app).render(layout.keys, buf, &mut state.clicks),
         }
-        self.draw_footer(&layout, buf, &mut state.clicks);
     }
 }
 
@@ -52,25 +73,72 @@ impl<'a> RunWidget<'a> {
         Self { app, model, text }
     }
 
-    fn layout(&self, area: Rect) -> ScreenLayout {
-        let model = self.model;
-        let dock = self.panel_space_request(area.width);
-        let side_width =
-            side_column_width(model, area.width).filter(|_| dock == PanelSpaceRequest::Required);
-        let text_size = Size::new(area.width - side_width.unwrap_or(0), area.height);
-        let rows = match &self.text {
-            Some(text) => FooterHeights {
-                status: 1 + u16::from(model.is_interactive()),
-                text: TextPanelFit::new(model, text, text_size).height,
-                keys: 1,
-            },
-            None => FooterHeights {
-                status: 2 + u16::from(area.height >= MIN_HEIGHT_FOR_NOTE),
-                text: 0,
-                keys: 2,
-            },
+    /// Draws the cluster, the narration and the text. Neither covers another: a long notice takes
+    /// the rows that the text doesn't need, and then rows of the cluster.
+    fn draw_main_area(
+        &self,
+        layout: &ScreenLayout,
+        narration_rows: u16,
+        screen_height: u16,
+        buf: &mut Buffer,
+        state: &mut RenderState,
+    ) {
+        let (model, area) = (self.model, layout.main);
+        let narration = Narration::new(self.app, model, area.width, narration_rows);
+        let split = |text_rows| {
+            Layout::vertical([Fill(1), Length(narration.height()), Length(text_rows)]).areas(area)
         };
-        ScreenLayout::new(model, area, &rows, dock)
+        let [mut picture, mut status, _] = split(0);
+        match &self.text {
+            Some(text) if !layout.has_bottom_panel && model.is_statement() => {
+                self.draw_statement(text, picture, buf, &mut state.clicks);
+            }
+            Some(text) if !layout.has_bottom_panel && !model.has_visible_processes() => {
+                let title = self.app.top_screen().heading().title;
+                text_panel::draw_text_only_page(&title, text, picture, buf, &mut state.clicks);
+            }
+            Some(text) if !self.is_text_replaced(layout) => {
+                let fit = TextPanelFit::new(model, text, Size::new(area.width, screen_height));
+                let yielded_rows = if layout.has_bottom_panel {
+                    fit.height
+                } else {
+                    narration.height() - narration_rows
+                };
+                let rows = fit
+                    .needed
+                    .clamp(fit.height.saturating_sub(yielded_rows), fit.height);
+                let text_area;
+                [picture, status, text_area] = split(rows);
+                self.draw_cluster_and_bottom_panel(layout, picture, buf, state);
+                text_panel::draw(model, text, text_area, buf, &mut state.clicks);
+            }
+            _ => self.draw_cluster_and_bottom_panel(layout, picture, buf, state),
+        }
+        narration.draw(&self.panel_key_hint(layout), status, buf);
+    }
+
+    /// Returns `true` if a menu or the maximized panel takes the place of a lesson's text.
+    fn is_text_replaced(&self, layout: &ScreenLayout) -> bool {
+        let is_maximized = self.app.effective_panel_tab_and_size().1 == PanelSize::Maximized;
+        let has_menu = matches!(
+            self.app.overlay(),
+            Some(Overlay::Picker(_) | Overlay::Options(_))
+        );
+        layout.has_bottom_panel && (is_maximized || has_menu)
+    }
+
+    /// Returns the keys of a panel that has no side column to list them in.
+    fn panel_key_hint(&self, layout: &ScreenLayout) -> String {
+        let key = |hint: KeyHint| single_hint_line(&hint).to_string();
+        if self.app.overlay().is_some() || self.text.is_some() || layout.side_column.is_some() {
+            return String::new();
+        }
+        if !layout.has_bottom_panel {
+            return key(KeyHint::new(Intent::NextPanel));
+        }
+        let next = key(KeyHint::labeled(Intent::NextPanel, "next"));
+        let close = key(KeyHint::labeled(Intent::Cancel, "close"));
+        format!("{next}  {close}")
     }
 
     fn panel_space_request(&self, screen_width: u16) -> PanelSpaceRequest {
@@ -96,42 +164,50 @@ impl<'a> RunWidget<'a> {
         }
     }
 
-    fn draw_cluster_and_text(
+    /// Draws the text, and below it the boxes and the vote grid as far as they fit.
+    fn draw_statement(
         &self,
-        layout: &ScreenLayout,
+        text: &TextPanel,
+        area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
     ) {
-        match &self.text {
-            Some(text) if !self.model.has_visible_processes() && layout.bottom_panel.is_none() => {
-                let title = self.app.top_screen().heading().title;
-                text_panel::draw_text_only_page(
-                    &title,
-                    text,
-                    layout.cluster.union(layout.text),
-                    buf,
-                    clicks,
-                );
+        let model = self.model;
+        let text_rows = text_panel::statement_height(text, area.width);
+        let [top, mut picture] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
+        text_panel::draw_statement(text, top, buf);
+        if let Some(grid) = VoteGrid::for_focused_slot(model) {
+            let size = grid.min_size();
+            let [above, below] = Layout::vertical([Length(size.height), Fill(1)]).areas(picture);
+            if fits_as_boxes(model, below) {
+                grid.render(above.centered_horizontally(Length(size.width)), buf);
+                picture = below;
             }
-            Some(text) => {
-                self.draw_cluster(layout, buf, clicks);
-                text_panel::draw(self.model, text, layout.text, buf, clicks);
-            }
-            None => self.draw_cluster(layout, buf, clicks),
+        }
+        if fits_as_boxes(model, picture) {
+            ClusterDiagram::new(model).render(picture, buf, clicks);
         }
     }
 
-    fn draw_cluster(&self, layout: &ScreenLayout, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let form = if layout.uses_tables {
-            ClusterDisplayMode::Tables
+    fn draw_cluster_and_bottom_panel(
+        &self,
+        layout: &ScreenLayout,
+        mut area: Rect,
+        buf: &mut Buffer,
+        state: &mut RenderState,
+    ) {
+        let mut mode = ClusterDisplayMode::Boxes;
+        if layout.has_bottom_panel {
+            let request = self.panel_space_request(layout.header.width);
+            let panel;
+            ([area, panel], mode) = split_off_bottom_panel(self.model, area, request);
+            self.draw_menu_or_bottom_panel(panel, buf, state);
         } else if self.text.is_none() && layout.side_column.is_none() {
-            ClusterDisplayMode::BoxesWithGrids
-        } else {
-            ClusterDisplayMode::Boxes
-        };
+            mode = ClusterDisplayMode::BoxesWithGrids;
+        }
         ClusterDiagram::new(self.model)
-            .with_display_mode(form)
-            .render(layout.cluster, buf, clicks);
+            .with_display_mode(mode)
+            .render(area, buf, &mut state.clicks);
     }
 
     /// Draws the open menu, or else the grids and the panel.
@@ -149,9 +225,9 @@ impl<'a> RunWidget<'a> {
             return;
         }
         let [grids, tabs, keys] = Layout::vertical([
-            Constraint::Length(panel::grids_height(self.model, area).min(area.height / 2)),
-            Constraint::Fill(1),
-            Constraint::Length(1),
+            Length(panel::grids_height(self.model, area).min(area.height / 2)),
+            Fill(1),
+            Length(1),
         ])
         .areas(area);
         panel::draw_log_and_vote_grids(self.model, grids, buf);
@@ -169,21 +245,6 @@ impl<'a> RunWidget<'a> {
             _ => TabbedPanel::new(self.app, self.model).render(area, buf, state),
         }
     }
-
-    /// Draws the narration and the key bar, or a fault menu that has no side column to go in.
-    fn draw_footer(&self, layout: &ScreenLayout, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        if let Some(Overlay::FaultMenu(menu)) = self.app.overlay()
-            && layout.side_column.is_none()
-        {
-            let footer = layout.status.union(layout.keys);
-            Clear.render(footer, buf);
-            clicks.retain(|(area, _)| !area.intersects(footer));
-            menu::draw_compact_fault_menu(menu, footer, buf, clicks);
-            return;
-        }
-        KeyBar(self.app).render(layout.keys, buf, clicks);
-        status_narration::draw(self.app, self.model, layout, buf);
-    }
 }
 
 /// Returns `true` if a screen of `size` shows the whole title and text of the open lesson frame.
@@ -191,8 +252,11 @@ pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
     let (Some(model), Some(text)) = (app.view_model(), app.top_screen().text_panel()) else {
         return true;
     };
-    let text_fits = if model.has_visible_processes() {
-        TextPanelFit::new(&model, &text, Size::new(width, height)).is_complete
+    let text_fits = if model.is_statement() {
+        text_panel::statement_height(&text, width) <= height - ROWS_AROUND_PAGE
+    } else if model.has_visible_processes() {
+        let fit = TextPanelFit::new(&model, &text, Size::new(width, height));
+        fit.needed <= fit.height
     } else {
         text_panel::text_only_page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
     };

@@ -5,17 +5,15 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
-use crate::app::{App, Intent, KeyHint, RunViewModel, StatusLine, StatusLineTopic};
+use crate::app::{App, RunViewModel, StatusLine, StatusLineTopic};
 
 use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
-use super::key_bar::single_hint_line;
-use super::layout::ScreenLayout;
 use super::text::{display_width, draw_lines, nth_row, truncate, wrap_with_hanging_indent};
 use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
-/// Maximum number of rows that an urgent line takes from the text panel.
-const MAX_ROWS_FROM_TEXT: u16 = 3;
+/// Maximum number of rows that urgent lines add to the usual height.
+const MAX_EXTRA_ROWS: u16 = 3;
 
 /// A status line, broken into rows.
 struct WrappedStatusLine {
@@ -26,63 +24,46 @@ struct WrappedStatusLine {
     text_width: u16,
 }
 
-/// Draws the narration in `layout.status`. An urgent line may extend below it.
-pub(super) fn draw(app: &App, model: &RunViewModel<'_>, layout: &ScreenLayout, buf: &mut Buffer) {
-    let mut area = layout.status.inner(Margin::new(1, 0));
-    let lines = app.status_lines(Some(model));
-    let lines: Vec<_> = lines
-        .iter()
-        .map(|line| WrappedStatusLine::new(model, line, area.width))
-        .collect();
-    let below = status_overflow_area(layout);
-    let heights = allocate_status_rows(&lines, area.height, below.height);
-    let lines = lines.into_iter().zip(heights);
-    let rows: Vec<_> = lines
-        .flat_map(|(line, height)| line.into_rows(model, height))
-        .collect();
-
-    let borrowed = (rows.len() as u16).saturating_sub(area.height);
-    Clear.render(
-        Rect {
-            height: borrowed,
-            ..below
-        },
-        buf,
-    );
-    area.height += borrowed;
-    let bottom_row = rows.get(usize::from(area.height) - 1);
-    let free_width = area
-        .width
-        .saturating_sub(bottom_row.map_or(0, Line::width) as u16);
-    draw_lines(rows, area, buf);
-
-    if app.overlay().is_none() && layout.text.is_empty() {
-        let fits = |hint: &String| display_width(hint) + 2 <= free_width;
-        if let Some(hint) = corner_hint_candidates(model, layout).into_iter().find(fits) {
-            Line::from(Span::styled(hint, DIM))
-                .right_aligned()
-                .render(nth_row(area, area.height - 1), buf);
-        }
-    }
+/// The lines of narration, broken into rows.
+pub(super) struct Narration {
+    rows: Vec<Line<'static>>,
+    usual_height: u16,
 }
 
-/// Returns the rows below the narration that an urgent line may cover: the top of the text panel,
-/// or else everything above the last row of the key bar.
-fn status_overflow_area(layout: &ScreenLayout) -> Rect {
-    let y = layout.status.bottom();
-    if layout.text.is_empty() {
-        let height = layout.keys.bottom() - 1 - y;
-        Rect {
-            y,
-            height,
-            ..layout.keys
+impl Narration {
+    /// Fits the lines into `usual_height` rows of `width` columns. Urgent lines may take more,
+    /// unless `usual_height` is 0.
+    pub(super) fn new(app: &App, model: &RunViewModel<'_>, width: u16, usual_height: u16) -> Self {
+        let wrap = |line| WrappedStatusLine::new(model, line, width.saturating_sub(2));
+        let lines = match usual_height {
+            0 => Vec::new(),
+            _ => app.status_lines(Some(model)),
+        };
+        let lines: Vec<_> = lines.iter().map(wrap).collect();
+        let heights = allocate_status_rows(&lines, usual_height);
+        let lines = lines.into_iter().zip(heights);
+        let rows = lines.flat_map(|(line, height)| line.into_rows(model, height));
+        Self {
+            rows: rows.collect(),
+            usual_height,
         }
-    } else {
-        let height = layout.text.height.min(MAX_ROWS_FROM_TEXT);
-        Rect {
-            height,
-            ..layout.text
+    }
+
+    pub(super) fn height(&self) -> u16 {
+        self.usual_height.max(self.rows.len() as u16)
+    }
+
+    /// Draws the lines, and `corner_hint` at the end of the last row if there is room.
+    pub(super) fn draw(self, corner_hint: &str, area: Rect, buf: &mut Buffer) {
+        let area = area.inner(Margin::new(1, 0));
+        let last = area.height.saturating_sub(1);
+        let used = self.rows.get(usize::from(last)).map_or(0, Line::width);
+        if used + 2 + usize::from(display_width(corner_hint)) <= area.width.into() {
+            Line::from(Span::styled(corner_hint, DIM))
+                .right_aligned()
+                .render(nth_row(area, last), buf);
         }
+        draw_lines(self.rows, area, buf);
     }
 }
 
@@ -95,35 +76,11 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
     }
 }
 
-/// Returns the number of hidden stale messages, and the keys of a panel that has no side column,
-/// in each wording from the longest to the shortest.
-fn corner_hint_candidates(model: &RunViewModel<'_>, layout: &ScreenLayout) -> Vec<String> {
-    let key = |hint: KeyHint| single_hint_line(&hint).to_string();
-    if layout.bottom_panel.is_some() {
-        let next = key(KeyHint::labeled(Intent::NextPanel, "next"));
-        let close = key(KeyHint::labeled(Intent::Cancel, "close"));
-        return vec![format!("{next}  {close}")];
-    }
-    let panel_key = match layout.side_column {
-        None => format!("  {}", key(KeyHint::new(Intent::NextPanel))),
-        Some(_) => String::new(),
-    };
-    let count = match model.hidden_stale_count() {
-        0 => return vec![panel_key.trim_start().to_owned()],
-        100.. => "99+".to_owned(),
-        count => count.to_string(),
-    };
-    vec![
-        format!("stale messages hidden: {count}{panel_key}"),
-        format!("stale: {count}{panel_key}"),
-    ]
-}
-
 /// Returns the number of rows allocated to each line.
 ///
-/// Urgent lines have priority and may use `borrowable` rows beyond the `reserved` ones. Every other
+/// Urgent lines have priority and may use rows beyond the `reserved` ones. Every other
 /// line then gets one row, in order of importance, and long lines share the rest.
-fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, borrowable: u16) -> Vec<u16> {
+fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16) -> Vec<u16> {
     let mut order: Vec<usize> = (0..lines.len()).collect();
     order.sort_by_key(|index| priority_rank(lines[*index].kind));
     let mut heights = vec![0; lines.len()];
@@ -131,7 +88,7 @@ fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, borrowable: 
         for index in order.iter().copied() {
             let needed = lines[index].rows.len() as u16;
             let (wanted, limit) = if is_urgent(lines[index].kind) {
-                (needed, reserved + borrowable)
+                (needed, reserved + MAX_EXTRA_ROWS)
             } else {
                 (needed.min(max_ordinary_height), reserved)
             };

@@ -11,10 +11,13 @@ use strum::VariantArray;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::narration::first_that_fits;
-use crate::syntax::{Emphasis, parse_markdown};
+use crate::syntax::{Emphasis, StyledSpan, parse_markdown};
 
 use super::highlight::highlight_ballots_and_leaders;
 use super::theme::{BOLD, DIM, PLAIN};
+
+/// The marker of a list item.
+pub(super) const BULLET: &str = "• ";
 
 /// Formats a duration as `0.7 s`, with a no-break space so that it is not highlighted as a ballot.
 pub(super) fn format_seconds(duration: Duration) -> String {
@@ -90,17 +93,23 @@ pub(super) fn tab_bar_widget<T: VariantArray + PartialEq + Display>(
 pub(super) fn markdown_lines(markdown: &str) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
     for paragraph in parse_markdown(markdown) {
-        let mut line = Line::from(if paragraph.is_list_item { "- " } else { "" });
-        for span in paragraph.spans {
-            let style = match span.style {
-                Emphasis::Plain => PLAIN,
-                _ => BOLD,
-            };
-            line.extend(highlight_ballots_and_leaders(&span.text, style));
-        }
+        let mut line = Line::from(if paragraph.is_list_item { BULLET } else { "" });
+        line.extend(emphasized_line(&paragraph.spans));
         lines.push(line);
     }
     lines
+}
+
+/// Converts a paragraph of Markdown into a line.
+pub(super) fn emphasized_line(spans: &[StyledSpan]) -> Line<'static> {
+    let styled = spans.iter().flat_map(|span| {
+        let style = match span.style {
+            Emphasis::Plain => PLAIN,
+            Emphasis::Bold | Emphasis::Code => BOLD,
+        };
+        highlight_ballots_and_leaders(&span.text, style)
+    });
+    styled.collect()
 }
 
 pub(super) fn wrapped_paragraph<'a>(text: impl Into<Text<'a>>) -> Paragraph<'a> {

@@ -1,16 +1,19 @@
 //! The text of a lesson or a task, with its choices and the vote grid beside it.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Rect, Size};
+use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 
 use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel};
-use crate::syntax::strip_markdown;
+use crate::syntax::{parse_markdown, strip_markdown};
 
 use super::ClickAreas;
 use super::grids::VoteGrid;
-use super::text::{display_width, draw_lines, markdown_lines, wrapped_height, wrapped_paragraph};
+use super::text::{
+    BULLET, display_width, draw_lines, emphasized_line, markdown_lines, wrapped_height,
+    wrapped_paragraph,
+};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
@@ -25,12 +28,14 @@ const MAX_PAGE_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
+/// The blank columns and rows around the text of a statement.
+const STATEMENT_MARGIN: Margin = Margin::new(3, 1);
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 
 pub(super) struct TextPanelFit {
     pub(super) height: u16,
-    /// Whether all of the text fits in that height.
-    pub(super) is_complete: bool,
+    /// The height that all of the text needs.
+    pub(super) needed: u16,
 }
 
 impl TextPanelFit {
@@ -45,10 +50,7 @@ impl TextPanelFit {
             .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + extra_rows)
             .unwrap_or_else(|| required_panel_height(text, size.width));
         let height = needed.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + extra_rows);
-        Self {
-            height,
-            is_complete: needed <= height,
-        }
+        Self { height, needed }
     }
 }
 
@@ -84,6 +86,25 @@ pub(super) fn draw(
     draw_text_and_choices(text, body, buf, clicks);
 }
 
+/// Returns the height of a statement in `width` columns, including the rule below it.
+pub(super) fn statement_height(text: &TextPanel, width: u16) -> u16 {
+    let width = body_width(width.saturating_sub(2 * STATEMENT_MARGIN.horizontal - 2));
+    prose_height(&text.markdown, width, 1).saturating_add(2 * STATEMENT_MARGIN.vertical + 1)
+}
+
+/// Draws the text with blank lines between its paragraphs, and a rule below it.
+pub(super) fn draw_statement(text: &TextPanel, area: Rect, buf: &mut Buffer) {
+    let block = Block::new().borders(Borders::BOTTOM).border_style(DIM);
+    let body = block.inner(area).inner(STATEMENT_MARGIN);
+    block.render(area, buf);
+    draw_prose(
+        &text.markdown,
+        body.centered_horizontally(Constraint::Max(MAX_TEXT_WIDTH)),
+        1,
+        buf,
+    );
+}
+
 /// Draws a page that has no cluster, as either a centered question or a title page.
 pub(super) fn draw_text_only_page(
     title: &str,
@@ -111,7 +132,12 @@ pub(super) fn draw_text_only_page(
     // A list is centered as a block, so that its items stay aligned.
     let lines = markdown_lines(&text.markdown);
     let widest = lines.iter().map(Line::width).max().unwrap_or(0) as u16;
-    wrapped_paragraph(lines).render(body.centered_horizontally(Constraint::Length(widest)), buf);
+    draw_prose(
+        &text.markdown,
+        body.centered_horizontally(Constraint::Length(widest)),
+        0,
+        buf,
+    );
 }
 
 pub(super) fn text_only_page_fits(text: &TextPanel, size: Size) -> bool {
@@ -128,7 +154,7 @@ pub(super) fn draw_text_and_choices(
     let choices = text.choices.iter();
     let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
-    draw_markdown(&text.markdown, areas[0], buf);
+    draw_prose(&text.markdown, areas[0], 0, buf);
     for ((choice, area), digit) in text.choices.iter().zip(&areas[1..]).zip('1'..='9') {
         let [digit_area, text_area] =
             Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
@@ -139,14 +165,43 @@ pub(super) fn draw_text_and_choices(
     }
 }
 
-/// Draws `markdown`, ending with `…` if it doesn't fit.
-fn draw_markdown(markdown: &str, area: Rect, buf: &mut Buffer) {
-    let prose = wrapped_paragraph(markdown_lines(markdown));
-    let is_cut_off = wrapped_height(&prose, area.width) > area.height;
-    prose.render(area, buf);
+/// Draws `markdown` with `gap` rows between its paragraphs, ending with `…` if it doesn't fit.
+fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) {
+    let mut free = area;
+    for (marker, paragraph) in paragraphs(markdown) {
+        let indent = display_width(marker).min(free.width);
+        let body = Rect {
+            x: free.x + indent,
+            width: free.width - indent,
+            ..free
+        };
+        let height = wrapped_height(&paragraph, body.width)
+            .saturating_add(gap)
+            .min(free.height);
+        Line::from(marker).render(free, buf);
+        paragraph.render(body, buf);
+        free.y += height;
+        free.height -= height;
+    }
+    let is_cut_off = prose_height(markdown, area.width, gap) > area.height;
     if is_cut_off && let Some(last_row) = area.rows().next_back() {
         Line::from(" …").right_aligned().render(last_row, buf);
     }
+}
+
+fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
+    let heights = paragraphs(markdown).map(|(marker, paragraph)| {
+        wrapped_height(&paragraph, width.saturating_sub(display_width(marker))).saturating_add(gap)
+    });
+    heights.fold(0, u16::saturating_add).saturating_sub(gap)
+}
+
+/// Returns the paragraphs of `markdown`, each with its bullet or an empty string.
+fn paragraphs(markdown: &str) -> impl Iterator<Item = (&'static str, Paragraph<'static>)> {
+    parse_markdown(markdown).into_iter().map(|paragraph| {
+        let marker = if paragraph.is_list_item { BULLET } else { "" };
+        (marker, wrapped_paragraph(emphasized_line(&paragraph.spans)))
+    })
 }
 
 fn choice_paragraph(choice: &ChoiceRow) -> Paragraph<'static> {
@@ -172,7 +227,7 @@ fn required_panel_height(text: &TextPanel, width: u16) -> u16 {
 }
 
 pub(super) fn text_and_choices_height(text: &TextPanel, width: u16) -> u16 {
-    let prose_height = wrapped_height(&wrapped_paragraph(markdown_lines(&text.markdown)), width);
+    let prose_height = prose_height(&text.markdown, width, 0);
     let choice_heights = text
         .choices
         .iter()

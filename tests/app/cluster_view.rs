@@ -237,19 +237,16 @@ impl Votes {
     }
 }
 
-/// Asserts that the box of `process` lists the newest of `entries`, and counts the others.
+/// Asserts that the box of `process` lists a run of `entries`, and that its border counts the rest.
 fn assert_list_shown(frame: &Frame, process: ProcessId, field: &str, entries: &[String]) {
-    let contents = frame.box_contents(process).replace("older", "");
-    let is_shown = (0..=entries.len()).any(|omitted| {
-        let count = (omitted > 0).then(|| format!("+{omitted}"));
-        let items: Vec<&str> = count
-            .iter()
-            .chain(&entries[omitted..])
-            .map(String::as_str)
-            .collect();
-        contents.contains(&format!("{field}:[{}]", items.join(",")))
-    });
-    assert!(is_shown, "{process}.{field} is {entries:?}:\n{frame}");
+    let (earlier, later) = frame.hidden_entries(process);
+    let ellipsis = |count| if count > 0 { "…" } else { "" };
+    let shown = entries[earlier..entries.len() - later].join(",");
+    let list = format!("{field}:[{}{shown}{}]", ellipsis(earlier), ellipsis(later));
+    assert!(
+        frame.box_contents(process).contains(&list),
+        "{process} should show {list}:\n{frame}"
+    );
 }
 
 fn assert_lists_shown(frame: &Frame, world: &World) {
@@ -366,13 +363,91 @@ fn screen_matches_the_state_in_random_runs() {
 }
 
 #[test]
-fn narrow_box_shows_its_newest_pvalue_instead_of_the_field_name() {
+fn narrow_box_shows_its_newest_pvalue() {
     let mut session = Session::lesson(&lesson("reconfiguration"));
     session.resize(80, 24);
     session.press_until("page-down", 20, |session| {
         !session.world().acceptors()[0].state.accepted.is_empty()
     });
-    session.shows("[⟨0.0, 1, A⟩]").does_not_show("[+1]");
+    session.shows("⟨0.0, 1, A⟩]").does_not_show("[…]");
+}
+
+/// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
+fn sandbox_with_pvalues(acceptors: u8, slots: usize) -> Session {
+    let mut session = Session::sandbox(cluster(acceptors, 2, 2));
+    session.apply("elect L0; deliver all");
+    for slot in 1..=slots {
+        session.apply(&format!("propose L0 {slot} put k v; deliver all"));
+    }
+    session
+}
+
+#[test]
+fn acceptors_have_room_for_their_pvalues() {
+    for (acceptors, pvalues, (width, height)) in [
+        (3, 5, (80, 24)),
+        (3, 9, (100, 30)),
+        (3, 9, (120, 36)),
+        (5, 4, (100, 30)),
+    ] {
+        let mut session = sandbox_with_pvalues(acceptors, pvalues);
+        let frame = Frame::of(session.resize(width, height));
+        for id in session.world().cluster().acceptors() {
+            let shown = frame.box_contents(id.into()).matches('⟩').count();
+            assert_eq!(shown, pvalues, "{id}:\n{frame}");
+        }
+        assert_eq!(
+            frame.to_string().contains("Events"),
+            width == 120,
+            "{frame}"
+        );
+    }
+}
+
+#[test]
+fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
+    let a0 = AcceptorId(0).into();
+    let mut session = sandbox_with_pvalues(3, 8);
+    let frame = Frame::of(&session);
+    assert_eq!(frame.hidden_entries(a0), (3, 0), "{frame}");
+    assert_lists_shown(&frame, session.world());
+
+    session.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
+    let frame = Frame::of(&session);
+    assert!(frame.box_contents(a0).contains("⟨0.1,1,A⟩"), "{frame}");
+    assert_lists_shown(&frame, session.world());
+}
+
+#[test]
+fn messages_keep_their_ballot_and_slot_in_narrow_boxes_and_tables() {
+    for (acceptors, others) in [(5, 2), (9, 5)] {
+        let mut session = Session::sandbox(cluster(acceptors, others, others));
+        session.apply("elect L1; deliver all; propose L1 7 put k v");
+        let frame = Frame::of(&session);
+        assert_eq!(frame.messages().count(), usize::from(acceptors), "{frame}");
+        for (_, area) in frame.messages() {
+            assert!(frame.text_in(area).contains("0.1,7"), "{frame}");
+        }
+    }
+}
+
+#[test]
+fn partition_keeps_the_clients_and_the_log_grid_and_reveals_no_stale_message() {
+    let mut session = sandbox();
+    session.resize(100, 30).repeat("space", 31);
+    let drawn = |session: &Session| -> BTreeSet<Envelope> {
+        Frame::of(session)
+            .messages()
+            .map(|(envelope, _)| envelope.clone())
+            .collect()
+    };
+    let before = drawn(&session);
+    session
+        .press("n L 0 enter")
+        .shows("no quorum")
+        .shows("Client C0")
+        .shows("Log ");
+    assert!(drawn(&session).is_subset(&before), "{}", session.text());
 }
 
 fn cluster_text(session: &Session, size: (u16, u16)) -> String {

@@ -28,7 +28,7 @@ fn crashed_acceptor_shows_its_disk_and_recovers_from_it() {
 #[test]
 fn crashed_leader_lists_the_fields_it_lost() {
     let mut session = sandbox_after("elect L0; deliver all");
-    session.press("c enter").shows("lost: active");
+    session.press("c enter").shows("active: lost");
     assert!(
         !session.is_up("L0"),
         "the active leader is the default target"

@@ -172,6 +172,21 @@ impl Frame {
         squeeze(&self.text_in(inner)).replace("disk", "")
     }
 
+    /// Returns the numbers of earlier and of later entries that the border of `process` counts.
+    pub(super) fn hidden_entries(&self, process: ProcessId) -> (usize, usize) {
+        let border = self.text_in(self.node_area(process).rows().next().unwrap());
+        let words: Vec<&str> = border.split(' ').collect();
+        let count = |word, arrow| {
+            let spelled = words
+                .windows(2)
+                .find(|pair| pair[1] == word)
+                .map(|pair| pair[0]);
+            let number = spelled.or(words.iter().find_map(|word| word.strip_prefix(arrow)));
+            number.map_or(0, |number| number.parse().unwrap())
+        };
+        (count("earlier", '↑'), count("later", '↓'))
+    }
+
     /// Returns the label of the message, or `None` if it isn't drawn.
     pub(super) fn message_label(&self, envelope: &Envelope) -> Option<String> {
         let area = self.area_of(&ClickTarget::Message(envelope.clone()))?;

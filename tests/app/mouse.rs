@@ -33,6 +33,7 @@ fn click_on_a_node_inspects_it() {
 #[test]
 fn faults_can_be_injected_by_mouse_alone() {
     let mut session = sandbox_after("elect L0");
+    session.resize(100, 30);
     session
         .click_on("[d] drop")
         .click_on("L0→A2")
@@ -59,6 +60,7 @@ fn click_on_a_tab_opens_it() {
 #[test]
 fn click_on_a_list_entry_picks_it() {
     let mut session = sandbox();
+    session.resize(100, 30);
     session.repeat("space", 14).click_on("[z] reset");
     session.press("j").click_on("First branch");
     assert_eq!(session.step_number(), 14);

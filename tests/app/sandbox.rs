@@ -175,7 +175,7 @@ fn submitted_command_reaches_the_key_value_state() {
     let mut session = sandbox();
     session.resize(120, 36).enter("s", "Put color blue");
     session.apply("elect L0; deliver all");
-    session.shows("state: color=blue");
+    session.shows("state: [color = blue]");
 }
 
 #[test]

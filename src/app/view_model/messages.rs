@@ -82,44 +82,41 @@ impl MessageView {
     }
 }
 
-pub(super) struct VisibleMessages {
-    oldest_first: Vec<MessageView>,
-    hidden_stale_count: usize,
-}
-
-impl VisibleMessages {
-    pub(super) fn new(scene: &RunScene<'_>, user: &UserViewState) -> Self {
-        let selected = scene.next_action.as_ref().and_then(Action::envelope);
-        let is_new = |message: &MessageView| message.sent_at_step == scene.run.step_number();
-        let mut messages = just_removed_messages(scene);
-        messages.extend(visible_in_flight_messages(scene, selected));
-        if matches!(scene.presentation, PresentationMode::Preview) {
-            messages.retain(is_new);
-        }
-
-        let count = messages.len();
-        // Until everything is revealed, the text may refer to any message.
-        if user.hides_stale_messages
-            && scene.presentation.is_interactive()
-            && scene.presentation.spoiler_level() == SpoilerLevel::All
-        {
-            messages.retain(|message| {
-                message.state != MessageState::Stale
-                    || is_new(message)
-                    || Some(&message.envelope) == selected
-            });
-        }
-        Self {
-            hidden_stale_count: count - messages.len(),
-            oldest_first: messages,
-        }
+/// Returns the messages to draw, oldest first.
+pub(super) fn visible_messages(scene: &RunScene<'_>, user: &UserViewState) -> Vec<MessageView> {
+    let selected = scene.next_action.as_ref().and_then(Action::envelope);
+    let is_new = |message: &MessageView| message.sent_at_step == scene.run.step_number();
+    let mut messages = just_removed_messages(scene);
+    messages.extend(visible_in_flight_messages(scene, selected));
+    if matches!(scene.presentation, PresentationMode::Preview) {
+        messages.retain(is_new);
     }
+
+    // Until everything is revealed, the text may refer to any message.
+    if user.hides_stale_messages
+        && scene.presentation.is_interactive()
+        && scene.presentation.spoiler_level() == SpoilerLevel::All
+    {
+        let is_stale = |message: &MessageView| match message.state {
+            MessageState::Stale => true,
+            MessageState::Held => {
+                scene.run.world().relevance_of(&message.envelope) == MessageRelevance::Stale
+            }
+            MessageState::JustDropped | MessageState::Deliverable | MessageState::JustDelivered => {
+                false
+            }
+        };
+        messages.retain(|message| {
+            !is_stale(message) || is_new(message) || Some(&message.envelope) == selected
+        });
+    }
+    messages
 }
 
 impl RunViewModel<'_> {
     /// Returns the messages to draw, oldest first.
     pub fn messages(&self) -> &[MessageView] {
-        &self.messages.oldest_first
+        &self.messages
     }
 
     /// Returns those of [`Self::messages`] that are still in the network.
@@ -127,11 +124,6 @@ impl RunViewModel<'_> {
         self.messages()
             .iter()
             .filter(|message| message.is_in_flight())
-    }
-
-    /// Returns the number of stale messages omitted from [`Self::messages`].
-    pub const fn hidden_stale_count(&self) -> usize {
-        self.messages.hidden_stale_count
     }
 
     /// Returns the message that the next action targets.

@@ -21,7 +21,7 @@ pub use processes::{ClientCommandProgress, ClientCommandStatus, ElectionCountdow
 pub use scene::PromptTargets;
 pub(super) use scene::{PresentationMode, RunScene, UserViewState};
 
-use messages::VisibleMessages;
+use messages::visible_messages;
 
 /// The view model for a run.
 pub struct RunViewModel<'a> {
@@ -31,13 +31,13 @@ pub struct RunViewModel<'a> {
     pub view: ViewOptions,
     presentation: PresentationMode<'a>,
     next_action: Option<Action>,
-    messages: VisibleMessages,
+    messages: Vec<MessageView>,
     user: UserViewState,
 }
 
 impl<'a> RunViewModel<'a> {
     pub(super) fn new(scene: RunScene<'a>, user: UserViewState) -> Self {
-        let messages = VisibleMessages::new(&scene, &user);
+        let messages = visible_messages(&scene, &user);
         let next_action = match &user.prompt {
             Some(PromptTargets::Message(envelope)) => Some(Action::Deliver(envelope.clone())),
             _ => scene.next_action,
@@ -116,6 +116,11 @@ impl<'a> RunViewModel<'a> {
             }
             _ => true,
         }
+    }
+
+    /// Returns `true` if the text is the point of the frame, and the cluster only illustrates it.
+    pub const fn is_statement(&self) -> bool {
+        matches!(self.presentation, PresentationMode::Lesson(frame) if frame.is_statement)
     }
 
     /// Returns the last step, if it is narrated and highlighted.

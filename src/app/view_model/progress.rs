@@ -95,10 +95,4 @@ impl RunViewModel<'_> {
             .map(|slot: Slot| VoteTable::new(self.state(), slot))
             .find(|table| !table.rows.is_empty())
     }
-
-    /// Returns the command that was submitted last.
-    pub fn newest_command(&self) -> Option<CommandId> {
-        let index = self.world().context().commands.len().checked_sub(1)?;
-        Some(CommandId(index as u16))
-    }
 }

@@ -26,7 +26,8 @@ pub enum ProcessField {
     Decisions,
     /// The commands that a replica has performed.
     Log,
-    /// A replica's key-value state.
+    /// A replica's key-value state, which the paper calls `state`.
+    #[strum(serialize = "state")]
     App,
     /// Whether a leader is active.
     Active,

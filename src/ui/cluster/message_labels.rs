@@ -20,7 +20,7 @@ pub(super) struct ArrowSymbols {
 /// Returns a label such as `2▾ L1→A0 p2a(⟨0.1, 1, A⟩)` of at most `width` columns.
 ///
 /// `anchor` is the end of the message that the label is drawn at. Short labels name only the
-/// other end.
+/// other end, or neither.
 pub(super) fn message_label(
     model: &RunViewModel<'_>,
     message: &MessageView,
@@ -35,11 +35,11 @@ pub(super) fn message_label(
         _ => " ".to_owned(),
     };
     let Envelope { from, to, .. } = message.envelope;
-    let both_ends = format!("{from}→{to}");
+    let both_ends = format!("{from}→{to} ");
     let other_end = if anchor == to {
-        from.to_string()
+        format!("{from} ")
     } else {
-        format!("to {to}")
+        format!("to {to} ")
     };
     let copies = match message.copies {
         1 => String::new(),
@@ -47,14 +47,21 @@ pub(super) fn message_label(
     };
     let notes = label_suffix_candidates(model, message);
     let mut candidates = Vec::new();
-    for detail in Detail::ON_SCREEN {
+    // The position and the ballot already tell who is talking to whom.
+    let ends = [both_ends.as_str(), other_end.as_str(), ""];
+    let forms = [
+        (Detail::Full, &ends[..2]),
+        (Detail::Compact, &ends[..]),
+        (Detail::Minimal, &ends[1..]),
+    ];
+    for (detail, ends) in forms {
         let text = model
             .view
             .notation(detail)
             .message(&message.envelope.message);
         for note in notes.iter().map(String::as_str).chain([""]) {
-            for ends in [&both_ends, &other_end] {
-                let label = format!("{digit}{mark} {ends} {text}{copies}{note}");
+            for ends in ends {
+                let label = format!("{digit}{mark} {ends}{text}{copies}{note}");
                 candidates.push((label, note.is_empty()));
             }
         }
@@ -78,7 +85,7 @@ fn message_symbol_and_style(
         MessageState::Deliverable => (arrows.deliverable, PLAIN),
         MessageState::Stale => (arrows.deliverable, DIM),
         MessageState::Held => (arrows.held, DIM),
-        MessageState::JustDelivered => ('✓', DIM),
+        MessageState::JustDelivered => ('·', DIM),
         MessageState::JustDropped => ('⊘', FAULT),
     }
 }
@@ -87,6 +94,9 @@ fn message_symbol_and_style(
 fn label_suffix_candidates(model: &RunViewModel<'_>, message: &MessageView) -> Vec<String> {
     if message.state == MessageState::JustDropped {
         return vec![" (dropped)".to_owned(), " dropped".to_owned()];
+    }
+    if message.state == MessageState::JustDelivered {
+        return vec![" (delivered)".to_owned()];
     }
     if model.is_marked_as_rejection(&message.envelope) {
         return vec![" (rejection)".to_owned(), " (reject)".to_owned()];

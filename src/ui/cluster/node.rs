@@ -13,16 +13,18 @@ use crate::protocol::ProcessId;
 use crate::sim::format::format_count;
 use crate::sim::{Machine, ProcessField};
 use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{display_width, draw_lines, first_fitting_text, pad_to_width, truncate};
+use crate::ui::text::{display_width, draw_lines, first_fitting_text, pad_to_width};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
-use super::box_footer_lines::{process_status_lines, replica_detail_lines};
-use super::fields::field_lines;
+use super::fields::{FieldText, field_text};
+use super::status_lines::process_status_lines;
 
 /// Minimum box width for padding inside the border.
 const MIN_PADDED_WIDTH: u16 = 22;
 /// Minimum box width for tagging the fields in stable storage.
 pub(super) const MIN_TAGGED_WIDTH: u16 = 33;
+/// No box has room for more entries of a list.
+const MAX_LIST_ENTRIES: usize = 32;
 const DISK_TAG: &str = " disk";
 
 const DASHED: border::Set<'_> = border::Set {
@@ -46,7 +48,11 @@ pub(super) struct NodeBox<'a> {
 #[derive(Default)]
 struct NodeBoxText {
     lines: Vec<Line<'static>>,
-    /// Overflow text, which is drawn on the bottom border.
+    /// The number of list entries that are hidden before those in `lines`.
+    earlier: usize,
+    /// The number of list entries that are hidden after those in `lines`.
+    later: usize,
+    /// Text for the bottom border.
     footer: Option<String>,
 }
 
@@ -55,19 +61,18 @@ impl Widget for NodeBox<'_> {
         let badge = self.model.status_badge(self.process);
         let (border_set, border_style) = self.border_set_and_style(badge);
         let padding = Padding::horizontal(u16::from(area.width >= MIN_PADDED_WIDTH));
-        let [name, state] = self.border_titles(badge, area.width - 2);
-        // Where the titles overlap, the last one is on top.
         let mut block = Block::bordered()
             .border_set(border_set)
             .border_style(border_style)
-            .padding(padding)
-            .title(state.right_aligned())
-            .title(name);
+            .padding(padding);
         let inner = block.inner(area);
         let contents = match badge {
             Some(NodeBadge::Crashed) => self.crashed_contents(inner),
             _ => self.running_contents(inner),
         };
+        let [name, state] = self.border_titles(badge, &contents, area.width - 2);
+        // Where the titles overlap, the last one is on top.
+        block = block.title(state.right_aligned()).title(name);
         if let Some(footer) = contents.footer {
             let footer = format!(" {} ", drop_leading_words_to_fit(&footer, area.width - 4));
             block = block.title_bottom(
@@ -93,140 +98,158 @@ impl NodeBox<'_> {
         }
     }
 
-    /// Returns the left and right titles for a top border of `width` columns.
-    fn border_titles(&self, badge: Option<NodeBadge>, width: u16) -> [Line<'static>; 2] {
-        let name = process_name_span(self.model, self.process);
-        let mut right = Line::default().style(Style::reset());
-        if let Some(badge) = badge {
-            right.push_span(" ");
-            right.push_span(badge_span(badge, self.process));
-        }
-        let room = usize::from(width).saturating_sub(name.width() + right.width() + 2);
-        if let Some(overflow) = self.hidden_messages_label(room) {
-            right.spans.insert(0, Span::raw(overflow));
-        }
+    /// Returns the most explicit left and right titles that fit a top border of `width` columns.
+    fn border_titles(
+        &self,
+        badge: Option<NodeBadge>,
+        contents: &NodeBoxText,
+        width: u16,
+    ) -> [Line<'static>; 2] {
+        let NodeBoxText { earlier, later, .. } = *contents;
+        let overflow = self.overflow;
+        let if_any = |count: usize, text: String| if count > 0 { text } else { String::new() };
+        let hidden = if_any(earlier, format!(" {earlier} earlier"))
+            + &if_any(later, format!(" {later} later"));
+        let short_hidden =
+            if_any(earlier, format!(" ↑{earlier}")) + &if_any(later, format!(" ↓{later}"));
+        let messages = if_any(
+            overflow,
+            format!(" +{}", format_count(overflow, "message", "messages")),
+        );
+        let short_messages = if_any(overflow, format!(" +{overflow}▾"));
         let role = format!(" {} ", role_name(self.process));
-        let has_room = role.len() + name.width() + right.width() + 2 <= width.into();
-        let role = if has_room { role } else { " ".to_owned() };
+        let candidates = [
+            (role.as_str(), messages + &hidden),
+            (role.as_str(), short_messages.clone() + &hidden),
+            (" ", short_messages.clone() + &hidden),
+            (" ", short_messages + &short_hidden),
+            (" ", short_hidden),
+        ];
+        let mut titles = candidates
+            .into_iter()
+            .map(|(role, counts)| self.titles(role, counts, badge));
+        let fitting = titles.find(|[left, right]| left.width() + right.width() <= width.into());
+        fitting.unwrap_or_else(|| self.titles(" ", String::new(), badge))
+    }
+
+    fn titles(&self, role: &str, counts: String, badge: Option<NodeBadge>) -> [Line<'static>; 2] {
+        let name = process_name_span(self.model, self.process);
+        let left = Line::from_iter([Span::styled(role.to_owned(), BOLD), name, Span::raw(" ")]);
+        let mut right = Line::from(counts);
+        if let Some(badge) = badge {
+            right.extend([Span::raw(" "), badge_span(badge, self.process)]);
+        }
         if right.width() > 0 {
             right.push_span(" ");
         }
-        let left = Line::from_iter([Span::styled(role, BOLD), name, Span::raw(" ")]);
-        [left.style(Style::reset()), right]
+        [left, right].map(|title| title.style(Style::reset()))
     }
 
-    /// Counts the messages that don't fit above the box, in at most `room` columns.
-    fn hidden_messages_label(&self, room: usize) -> Option<String> {
-        let count = self.overflow;
-        let labels = [
-            format!(" +{}", format_count(count, "message", "messages")),
-            format!(" +{count}▾"),
-        ];
-        let fits = |label: &String| usize::from(display_width(label)) <= room;
-        labels.into_iter().find(fits).filter(|_| count > 0)
-    }
-
+    /// Shows the fields, then as many status lines as fit. The next one goes on the border.
     fn running_contents(&self, area: Rect) -> NodeBoxText {
-        let mut fields = self.visible_fields(area);
-        let mut spare_rows = area.height.saturating_sub(fields.len() as u16);
-        if fields.len() > area.height.into() {
-            fields.retain(|field| field.field != ProcessField::Decisions);
-        }
-        let mut details = replica_detail_lines(self.model, self.process);
+        let fields = self.fields_that_fit(area.height);
         let mut status = process_status_lines(self.model, self.process, area.width);
-        details.truncate(spare_rows.into());
-        spare_rows -= details.len() as u16;
-        let hidden_status = status.split_off(status.len().min(spare_rows.into()));
-        spare_rows -= status.len() as u16;
+        let spare_rows = area.height - fields.len() as u16;
+        let status_rows = (spare_rows / 2).min(status.len() as u16);
+        let mut contents = self.format_fields(&fields, area.width, spare_rows - status_rows);
 
-        let mut lines = self.field_lines(&fields, area.width, spare_rows);
-        lines.extend(
-            details
-                .iter()
-                .map(|text| highlight_notation(self.model, &truncate(text, area.width), PLAIN)),
-        );
-        lines.extend(status.iter().map(|text| {
-            highlight_notation(
-                self.model,
-                &drop_leading_words_to_fit(text, area.width),
-                PLAIN,
-            )
-        }));
-        let footer = match hidden_status.as_slice() {
+        let free_rows = usize::from(area.height) - contents.lines.len();
+        let hidden_status = status.split_off(status.len().min(free_rows));
+        for text in &status {
+            let text = drop_leading_words_to_fit(text, area.width);
+            contents
+                .lines
+                .push(highlight_notation(self.model, &text, PLAIN));
+        }
+        contents.footer = match hidden_status.as_slice() {
             [] => None,
             [only] => Some(only.clone()),
             [first, ..] if status.is_empty() => Some(first.clone()),
             rest => Some(format!("+{} more", rest.len())),
         };
-        NodeBoxText { lines, footer }
+        contents
     }
 
     /// Shows what is in stable storage, and only the names of the fields that were lost.
     fn crashed_contents(&self, area: Rect) -> NodeBoxText {
-        let fields = self.visible_fields(area).into_iter();
-        let (on_disk, lost): (Vec<_>, Vec<_>) =
-            fields.partition(|field| self.model.is_field_on_disk(self.process, field.field));
-        let lost: Vec<&str> = lost.iter().map(|field| field.field.name()).collect();
-        let needed_rows = on_disk.len() as u16 + u16::from(!lost.is_empty());
-        let mut spare_rows = area.height.saturating_sub(needed_rows);
-
-        let mut contents = NodeBoxText::default();
-        // The first spare row goes to the fields. But on the bottom border, "on disk" would seem to
-        // describe the lost fields above it.
-        let has_heading_row = spare_rows > 1 || !lost.is_empty();
-        if has_heading_row && !on_disk.is_empty() {
-            contents.lines.push(Line::styled("on disk", DIM));
-            spare_rows = spare_rows.saturating_sub(1);
-        } else if !on_disk.is_empty() {
-            contents.footer = Some("on disk".to_owned());
+        let fields = self.fields_that_fit(area.height);
+        let lost = fields.iter().filter(|field| self.is_lost(field)).count();
+        let footer = match lost {
+            _ if lost == fields.len() => None,
+            0 => Some("on disk".to_owned()),
+            _ => Some("the rest is on disk".to_owned()),
+        };
+        let spare_rows = area.height - fields.len() as u16;
+        NodeBoxText {
+            footer,
+            ..self.format_fields(&fields, area.width, spare_rows)
         }
-        let lines = self.field_lines(&on_disk, area.width, spare_rows);
-        contents.lines.extend(lines);
-        if lost.is_empty() {
-            return contents;
-        }
-        let lost = [
-            format!("lost in the crash: {}", lost.join(", ")),
-            format!("lost: {}", lost.join(", ")),
-            format!("lost: {}", lost.join(",")),
-        ];
-        let lost = first_fitting_text(lost, area.width);
-        if contents.lines.len() < area.height.into() {
-            contents.lines.push(Line::styled(lost, FAULT));
-        } else {
-            contents.footer = Some(lost);
-        }
-        contents
     }
 
-    fn visible_fields(&self, area: Rect) -> Vec<VisibleField> {
-        // No entry is shorter than "A,".
-        let max_entries = usize::from(area.width / 2).min(12) * usize::from(area.height.min(4));
-        self.model.visible_fields(self.process, max_entries)
+    fn is_lost(&self, field: &VisibleField) -> bool {
+        !self.model.world().is_up(self.process)
+            && !self.model.is_field_on_disk(self.process, field.field)
     }
 
-    /// Gives each field one line, and `spare_rows` more to the first lists that need them.
-    fn field_lines(
+    /// Returns at most one field per row, leaving out the least important.
+    fn fields_that_fit(&self, rows: u16) -> Vec<VisibleField> {
+        let mut fields = self.model.visible_fields(self.process, MAX_LIST_ENTRIES);
+        for optional in optional_fields(self.process) {
+            if fields.len() > rows.into() {
+                fields.retain(|field| field.field != *optional);
+            }
+        }
+        fields.truncate(rows.into());
+        fields
+    }
+
+    /// Gives each field one line, and `spare_rows` more to the lists that need them.  The last list
+    /// is served first.
+    fn format_fields(
         &self,
         fields: &[VisibleField],
         width: u16,
         mut spare_rows: u16,
-    ) -> Vec<Line<'static>> {
-        let mut all_lines = Vec::new();
-        for field in fields {
-            let mut lines = field_lines(self.model, field, width, 1 + spare_rows);
-            spare_rows -= lines.len() as u16 - 1;
-            let text_width = width.saturating_sub(display_width(DISK_TAG));
-            if self.shows_disk_tags
-                && self.model.is_field_on_disk(self.process, field.field)
-                && lines[0].width() <= text_width.into()
-            {
-                pad_to_width(&mut lines[0], text_width);
-                lines[0].push_span(Span::styled(DISK_TAG, DIM));
-            }
-            all_lines.extend(lines);
+    ) -> NodeBoxText {
+        let mut contents = NodeBoxText::default();
+        for field in fields.iter().rev() {
+            let text = self.format_field(field, width, 1 + spare_rows);
+            spare_rows -= text.lines.len() as u16 - 1;
+            contents.earlier += text.earlier;
+            contents.later += text.later;
+            contents.lines.splice(0..0, text.lines);
         }
-        all_lines
+        contents
+    }
+
+    fn format_field(&self, field: &VisibleField, width: u16, max_rows: u16) -> FieldText {
+        if self.is_lost(field) {
+            let texts = [format!("{}: lost", field.field), "lost".to_owned()];
+            return Line::styled(first_fitting_text(texts, width), FAULT).into();
+        }
+        let mut text = field_text(self.model, field, width, max_rows);
+        let first_line = &mut text.lines[0];
+        let text_width = width.saturating_sub(display_width(DISK_TAG));
+        if self.shows_disk_tags
+            && self.model.is_field_on_disk(self.process, field.field)
+            && first_line.width() <= text_width.into()
+        {
+            pad_to_width(first_line, text_width);
+            first_line.push_span(Span::styled(DISK_TAG, DIM));
+        }
+        text
+    }
+}
+
+/// Returns the fields that a short box leaves out, the first to go first.
+pub(super) const fn optional_fields(process: ProcessId) -> &'static [ProcessField] {
+    match process {
+        ProcessId::Replica(_) => &[
+            ProcessField::App,
+            ProcessField::Decisions,
+            ProcessField::Proposals,
+        ],
+        ProcessId::Client(_) | ProcessId::Leader(_) | ProcessId::Acceptor(_) => &[],
     }
 }
 

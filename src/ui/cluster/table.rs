@@ -33,6 +33,8 @@ const LEAVING: ArrowSymbols = ArrowSymbols {
 const MIN_CELL_WIDTH: u16 = 26;
 /// Minimum cell width for full badges and column titles.
 const MIN_WIDE_CELL_WIDTH: u16 = 70;
+/// Fits a message with its ballot and slot.
+const MIN_MESSAGE_WIDTH: u16 = 13;
 const HEADER_ROWS: u16 = 1;
 const MAX_LIST_ENTRIES: usize = 12;
 
@@ -255,10 +257,14 @@ impl RoleTable<'_> {
     /// Splits a line into the name, the two fields and the messages.
     fn column_areas(&self, format: TableDensity, cell: Rect) -> [Rect; 4] {
         use Constraint::{Fill, Length};
+        // In a narrow cell, a message with its count may take all but the name and the ballot.
+        let message_width = cell.width.saturating_sub(13).min(MIN_MESSAGE_WIDTH + 3);
         let widths = match (format, self.role) {
             (TableDensity::Wide, _) => [Length(13), Length(11), Fill(4), Fill(5)],
-            (TableDensity::Narrow, Role::Replica) => [Length(5), Length(7), Fill(1), Length(14)],
-            (TableDensity::Narrow, _) => [Length(5), Length(5), Fill(1), Length(14)],
+            (TableDensity::Narrow, Role::Replica) => {
+                [Length(5), Length(7), Fill(1), Length(message_width)]
+            }
+            (TableDensity::Narrow, _) => [Length(5), Length(5), Fill(1), Length(message_width)],
         };
         Layout::horizontal(widths).spacing(1).areas(cell)
     }
@@ -318,8 +324,8 @@ fn draw_most_relevant_message(
         row_process_for_message(model, envelope) == process
     });
     let more = match others.len() {
-        0 => String::new(),
-        count => format!(" +{count}"),
+        count @ 1.. if area.width >= MIN_MESSAGE_WIDTH + 3 => format!(" +{count}"),
+        _ => String::new(),
     };
     let message = messages.first()?;
     let arrows = if message.envelope.to == process {

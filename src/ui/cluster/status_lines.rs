@@ -1,37 +1,10 @@
-//! The lines of a box that follow its fields.
+//! The lines of a box that say what its process is waiting for.
 
 use crate::app::{ElectionCountdown, RunViewModel};
-use crate::narration::HideableConcept;
 use crate::protocol::ProcessId;
-use crate::sim::ProcessRef;
 use crate::ui::text::format_seconds;
 
-/// No box has room for more of a replica's state.
-const MAX_KEY_VALUE_PAIRS: usize = 12;
 const GAUGE_WIDTH: usize = 8;
-
-/// Returns the state of `process` that the slides leave out, the most useful line first.
-pub(super) fn replica_detail_lines(model: &RunViewModel<'_>, process: ProcessId) -> Vec<String> {
-    let shows_details = model.view.shows_concept(HideableConcept::Details);
-    let replica = match model.world().process(process) {
-        Some(ProcessRef::Replica(replica)) if shows_details => &replica.state,
-        _ => return Vec::new(),
-    };
-    let pairs = replica.app.iter().take(MAX_KEY_VALUE_PAIRS);
-    let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={value}")).collect();
-    let state = if pairs.is_empty() {
-        "empty".to_owned()
-    } else {
-        pairs.join(" ")
-    };
-    vec![
-        format!("state: {state}"),
-        format!(
-            "slot_in: {}  slot_out: {}",
-            replica.slot_in, replica.slot_out
-        ),
-    ]
-}
 
 /// Returns what `process` is waiting for, the most important line first.
 pub(super) fn process_status_lines(
