@@ -8,6 +8,7 @@
 mod actions;
 mod cluster_remarks;
 mod log_grid;
+mod milestone;
 mod phrases;
 mod protocol_help;
 pub mod pseudocode;
@@ -22,6 +23,7 @@ mod vote_table;
 pub use actions::describe_action;
 pub use cluster_remarks::{stale_leader_remark, stuck_cluster_hint};
 pub use log_grid::{LogCell, LogGrid, LogRow};
+pub use milestone::Milestone;
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and};
 pub use status::process_status_lines;
 pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};

@@ -1,0 +1,82 @@
+//! Milestones: the steps of a run that a class must not miss.
+
+use crate::protocol::{AcceptorId, Ballot, CommandId, Message, MessageKind, ProcessId, Slot};
+use crate::sim::{Envelope, Step};
+
+use super::ViewOptions;
+
+/// An election result, a rejection, a decision or a violation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Milestone {
+    /// An invariant became violated.
+    Violation,
+    /// The leader of this ballot became active.
+    Elected(Ballot),
+    /// The leader of this ballot learned of a higher one, and gave up its own.
+    Preempted(Ballot),
+    /// An acceptor refused a p1a or p2a with this ballot.
+    Rejection(AcceptorId, Ballot),
+    /// A command was decided for a slot, for the first time.
+    Decision(Slot, CommandId),
+}
+
+impl Milestone {
+    /// Returns the most important milestone of `step`, or `None` if it is an ordinary step.
+    pub fn of(step: &Step) -> Option<Self> {
+        if !step.after.monitor.new_violations().is_empty() {
+            return Some(Self::Violation);
+        }
+        let of_message = |sent| Self::rejection(sent).or_else(|| Self::first_decision(step, sent));
+        Self::election_result(step).or_else(|| step.sent_messages().find_map(of_message))
+    }
+
+    /// Names the milestone in a few words, such as "L1 is elected with ballot 0.1".
+    pub fn describe(self, view: &ViewOptions) -> String {
+        match self {
+            Self::Violation => "An invariant is violated".to_owned(),
+            Self::Elected(ballot) => format!("{} is elected with ballot {ballot}", ballot.leader),
+            Self::Preempted(ballot) => format!("{} is preempted in ballot {ballot}", ballot.leader),
+            Self::Rejection(acceptor, ballot) => format!("{acceptor} rejects ballot {ballot}"),
+            Self::Decision(slot, command) => {
+                format!("{} is decided for slot {slot}", view.command_name(command))
+            }
+        }
+    }
+
+    fn election_result(step: &Step) -> Option<Self> {
+        let ProcessId::Leader(id) = step.action.envelope()?.to else {
+            return None;
+        };
+        let before = &step.before.world.leader(id)?.state;
+        let after = &step.after.world.leader(id)?.state;
+        if after.active && !before.active {
+            return Some(Self::Elected(after.ballot_num));
+        }
+        // A leader that retries at once has a new ballot instead of a rival.
+        let has_given_up = after.preempted_by.is_some() || after.ballot_num != before.ballot_num;
+        (before.preempted_by.is_none() && has_given_up)
+            .then_some(Self::Preempted(before.ballot_num))
+    }
+
+    fn rejection(sent: &Envelope) -> Option<Self> {
+        let ProcessId::Acceptor(acceptor) = sent.from else {
+            return None;
+        };
+        let message = &sent.message;
+        let requested = message.request_ballot()?;
+        let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
+        let is_refused = is_reply && message.ballot() > Some(requested);
+        is_refused.then_some(Self::Rejection(acceptor, requested))
+    }
+
+    fn first_decision(step: &Step, sent: &Envelope) -> Option<Self> {
+        let Message::Decision { slot, command } = sent.message else {
+            return None;
+        };
+        let mut earlier = step.before.history().decided_commands_in_slot(slot);
+        earlier
+            .next()
+            .is_none()
+            .then_some(Self::Decision(slot, command))
+    }
+}
