@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use divan::Bencher;
-use paxoscope::app::{App, Key, SandboxScreen};
+use paxoscope::app::{App, Key, Session};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::Cluster;
 use paxoscope::sim::CommandSubmissionMode;
@@ -25,8 +25,8 @@ fn main() {
 
 /// Returns the first `steps` steps of the default run.
 fn default_run(steps: u32) -> RunTree {
-    let screen = SandboxScreen::new(Cluster::default()).expect("the cluster is valid");
-    let mut run = screen.run_tree().clone();
+    let session = Session::sandbox(Cluster::default()).expect("the cluster is valid");
+    let mut run = session.run().clone();
     for _ in 0..steps {
         let action = suggested_action(&run, CommandSubmissionMode::Continuous);
         run.apply(action.expect("the run never ends"))
@@ -37,8 +37,8 @@ fn default_run(steps: u32) -> RunTree {
 
 /// Returns a sandbox that shows `run`, after `keys`.
 fn sandbox(run: RunTree, keys: &str) -> App {
-    let screen = SandboxScreen::from_run("Sandbox", run, ViewOptions::default());
-    let mut app = App::with_screen(screen);
+    let session = Session::from_run("Sandbox", run, ViewOptions::default());
+    let mut app = App::showing(session);
     for key in keys.split_whitespace() {
         _ = app.handle_key(key.parse().expect("the key exists"));
     }

@@ -112,9 +112,14 @@ function readEntries(keys) {
   return Object.fromEntries(entries.filter(([, text]) => text))
 }
 
+const unwritten = {}
+
 function writeEntries(entries) {
   const isSaved = tryStorage(() => {
-    for (const [key, text] of entries) localStorage.setItem(STORAGE_PREFIX + key, text)
+    for (const [key, text] of Object.entries(entries)) {
+      localStorage.setItem(STORAGE_PREFIX + key, text)
+      delete entries[key]
+    }
     return true
   })
   // A reload should now resume the saved work rather than go back to the link.
@@ -126,11 +131,10 @@ function writeEntries(entries) {
   if (saveError) notify(`Your work can't be saved: ${saveError}.`)
 }
 
-function save({ openWork, reads, writes }) {
+function save({ openWork, writes }) {
   tryStorage(() => sessionStorage.setItem(OPEN_WORK_KEY, openWork ?? ""))
-  const entries = Object.entries(writes)
-  if (entries.length > 0) writeEntries(entries)
-  if (reads.length > 0) send({ stored: readEntries(reads) })
+  // Writes that failed are retried with the next ones.
+  if (Object.keys(writes).length > 0) writeEntries(Object.assign(unwritten, writes))
 }
 
 function download({ name, text }) {

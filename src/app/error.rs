@@ -4,9 +4,10 @@ use crate::lesson::ActionNotAllowed;
 use crate::sim::{InvalidTiming, NotEnabled, SetupError};
 use crate::syntax::{ActionError, FileError};
 
+use super::command::Command;
 use super::injection::{InjectionError, NodeOperation};
 use super::key::Key;
-use super::keymap::Intent;
+use super::keymap::KeyBinding;
 
 /// A rejected input. Its message is shown as a notice, and any open overlay stays open.
 #[derive(Debug, thiserror::Error)]
@@ -14,10 +15,10 @@ pub(super) enum InputError {
     // Keys.
     #[error("Unknown key {0}. Press ? for help.")]
     UnboundKey(Key),
-    #[error("[{}] {} is not available here.", .0.binding().key_text(), .0.binding().label)]
-    Unsupported(Intent),
-    #[error("That works in the sandbox, but not on this screen.")]
-    UnsupportedEvent,
+    #[error("{} is not available here.", describe_command(.0))]
+    Unsupported(Command),
+    #[error("That needs a run. Open the sandbox, the slides or a lesson first.")]
+    NoRun,
     #[error("Press Esc to close this first.")]
     OverlayIsOpen,
 
@@ -34,7 +35,7 @@ pub(super) enum InputError {
     NoSuchDigit(char),
     #[error("No message is in flight.")]
     NoMessageInFlight,
-    #[error("Expected a name, as in `save run.ron` or `name My run`.")]
+    #[error("Expected a name, as in `save next-year`.")]
     ExpectedName,
     #[error("Expected a leader, as in: preempt L0")]
     ExpectedLeader,
@@ -50,6 +51,9 @@ pub(super) enum InputError {
     NoSuchStep { step: u32, last: u32 },
     #[error("{}", .hint.as_deref().unwrap_or("Nothing is left to do."))]
     NoNextAction { hint: Option<String> },
+
+    #[error("No milestone came within {0} steps.")]
+    NoMilestone(usize),
 
     // Changing a run.
     #[error("No link is cut.")]
@@ -96,6 +100,13 @@ pub(super) enum InputError {
     NoSavedRuns,
     #[error(transparent)]
     InvalidFile(#[from] FileError),
+}
+
+fn describe_command(command: &Command) -> String {
+    let describe = |binding: &KeyBinding| format!("[{}] {}", binding.key_text(), binding.label);
+    command
+        .binding()
+        .map_or_else(|| "That".to_owned(), describe)
 }
 
 /// Capitalizes the message of `error`, and ends it with a period.

@@ -5,12 +5,11 @@ use std::sync::Arc;
 use crate::narration::{SpoilerLevel, join_with_and};
 use crate::syntax::{Lesson, LessonText, PageKind};
 
+use super::command::{Command, Menu};
 use super::injection::{Injection, MessageOperation, NodeOperation};
 use super::library::ContentLibrary;
-use super::overlay::{Overlay, Picker, PickerEntry, suggested_goals};
-use super::pickers::pseudocode_line_picker;
+use super::overlay::{Picker, PickerEntry, suggested_goals};
 use super::view_model::RunViewModel;
-use super::{AppEvent, ScreenEvent};
 
 const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
@@ -63,7 +62,7 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqPicker
             detail.push_str("\n\nEnter shows it in a run.");
         }
         let keywords: Vec<&str> = faq.keywords.iter().map(LessonText::as_str).collect();
-        let event = AppEvent::OpenFaqAnswer(Arc::clone(lesson), number);
+        let event = Command::OpenAnswer(Arc::clone(lesson), number);
         let entry = PickerEntry::new(page.title.as_str(), event)
             .with_detail(detail)
             .with_keywords(keywords.join(" "));
@@ -98,7 +97,7 @@ fn group_into_topic_folders(mut answers: Vec<FaqPickerEntry<'_>>) -> Vec<PickerE
 
 fn current_run_question_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let experiment = |question: &str, keywords: &str, injection| {
-        PickerEntry::new(question, ScreenEvent::Inject(injection).into())
+        PickerEntry::new(question, Command::Inject(injection))
             .with_detail("Enter tries it on this run. Space then shows what happens next.")
             .with_keywords(keywords)
     };
@@ -138,14 +137,14 @@ fn current_run_question_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     }
     let answer = describe_chosen_commands(model);
     entries.push(
-        PickerEntry::new("Is anything chosen yet?", AppEvent::Notify(answer.clone()))
+        PickerEntry::new("Is anything chosen yet?", Command::Notify(answer.clone()))
             .with_detail(answer)
             .with_keywords("decided already"),
     );
     entries.push(
         PickerEntry::new(
             "What is the pseudocode of each role?",
-            AppEvent::OpenOverlay(Overlay::Picker(pseudocode_line_picker(model.run))),
+            Menu::Pseudocode.into(),
         )
         .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
         .with_keywords("code listing algorithm"),
@@ -188,7 +187,7 @@ fn reachability_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     let entries = goals.map(|goal| {
         PickerEntry::new(
             format!("Can it happen that {}?", goal.text),
-            AppEvent::Search(goal),
+            Command::Search(goal),
         )
         .with_group(SEARCH_GROUP)
         .with_detail("Enter searches for a run from here that gets there.")

@@ -43,7 +43,7 @@ pub enum MessageOperation {
 
 /// A fault or other operation that the user injects into a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) enum Injection {
+pub enum Injection {
     /// Applies the operation to a node.
     OnNode(NodeOperation, Machine),
     /// Applies the operation to a message.
@@ -80,6 +80,12 @@ pub(super) enum InjectionPlan {
     /// The steps of a preemption, which are played and undone one at a time. There are none if a
     /// rival has already taken over.
     Preemption(Vec<Action>),
+}
+
+impl From<Action> for Injection {
+    fn from(action: Action) -> Self {
+        Self::Actions(vec![action])
+    }
 }
 
 impl Injection {

@@ -1,86 +1,8 @@
 //! The key binding table, shared by key handling, the key bar, the fault menu and the help.
 
+use super::command::{Command, Menu, Move};
 use super::injection::{MessageOperation, NodeOperation};
 use super::key::Key;
-
-/// The meaning of a key. Bindings are global, but a screen may not support them all.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Intent {
-    /// Take the next step, or show the next frame.
-    Step,
-    /// Like `Step`, but never wait for a choice, so that a presenter needs only a clicker.
-    Advance,
-    /// Go back one step, or decrease the selected value.
-    Back,
-    /// Undo `Advance`.
-    Retreat,
-    /// Redo one recorded step, or increase the selected value.
-    Forward,
-    /// Deliver the message, or pick the item, that has this digit (1 to 9).
-    Digit(u8),
-    /// Select the previous item.
-    Up,
-    /// Select the next item.
-    Down,
-    /// Go to the first step or page.
-    First,
-    /// Go to the last step or page.
-    Last,
-    /// Open the list of steps, branches or pages.
-    Jump,
-    /// Return to the start, keeping the recorded steps.
-    Reset,
-    /// Toggle autoplay.
-    Autoplay,
-    /// Double the autoplay speed.
-    Faster,
-    /// Halve the autoplay speed.
-    Slower,
-    /// Toggle timed mode.
-    Timed,
-    /// Switch to the next back-off policy.
-    BackOff,
-    /// Open the fault menu.
-    FaultMenu,
-    /// Prompt for a node to apply the operation to.
-    OnNode(NodeOperation),
-    /// Prompt for a message to apply the operation to.
-    OnMessage(MessageOperation),
-    /// Prompt for the nodes on one side of a partition.
-    Partition,
-    /// Restore all links.
-    Heal,
-    /// Open the list of injectable bugs.
-    BugMenu,
-    /// Replay the first faulty step with all bugs disabled.
-    ReplayWithoutBug,
-    /// Prompt for a client command to submit.
-    Submit,
-    /// Show the next hint of a task.
-    Hint,
-    /// Show the next panel.
-    NextPanel,
-    /// Show the previous panel.
-    PreviousPanel,
-    /// Maximize or restore the panel.
-    Maximize,
-    /// Blank the screen until the next key.
-    Blank,
-    /// Open the options.
-    Options,
-    /// Open the command line.
-    CommandLine,
-    /// Open the FAQ.
-    Faq,
-    /// Open the help.
-    Help,
-    /// Confirm the selection.
-    Confirm,
-    /// Cancel a prompt or close a menu or panel. It never leaves a screen.
-    Cancel,
-    /// Leave the screen. It never closes a menu.
-    Quit,
-}
 
 /// The heading under which the help and the fault menu list a binding.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
@@ -121,8 +43,8 @@ impl KeyGroup {
 pub struct KeyBinding {
     /// The key.
     pub key: Key,
-    /// The intent that the key is bound to.
-    pub intent: Intent,
+    /// The command that the key is bound to.
+    pub command: Command,
     /// Its heading in the help.
     pub group: KeyGroup,
     /// The short label shown in the key bar.
@@ -134,106 +56,111 @@ pub struct KeyBinding {
 /// Every key binding.
 #[rustfmt::skip]
 pub const BINDINGS: &[KeyBinding] = {
-    use Intent::{OnMessage, OnNode};
+    use Command::{Move as Go, Open};
+    use Menu::{OnMessage, OnNode};
+    use MessageOperation::{CutLink, CutOneWay, Drop, Duplicate};
+    use NodeOperation::{Crash, Elect, Inspect, Preempt, Resend, Restart, Slow, WipeDisk};
     use Key::Char;
     use KeyGroup::{General, Leaders, Messages, Network, Nodes, Play, Protocol, Step, View};
-    const fn bind(key: Key, intent: Intent, group: KeyGroup, label: &'static str, help: &'static str) -> KeyBinding {
-        KeyBinding { key, intent, group, label, help }
+    const fn bind(key: Key, command: Command, group: KeyGroup, label: &'static str, help: &'static str) -> KeyBinding {
+        KeyBinding { key, command, group, label, help }
     }
     &[
-        bind(Key::SPACE,    Intent::Step,                           Step,     "step",      "next step"),
-        bind(Char('1'),     Intent::Digit(1),                       Step,     "deliver",   "deliver a message"),
-        bind(Key::Up,       Intent::Up,                             Step,     "select",    "select a message"),
-        bind(Key::Down,     Intent::Down,                           Step,     "select",    ""),
-        bind(Key::Left,     Intent::Back,                           Step,     "back",      "back one step"),
-        bind(Key::Right,    Intent::Forward,                        Step,     "forward",   "forward again"),
-        bind(Key::PageDown, Intent::Advance,                        Step,     "next",      "next (clicker)"),
-        bind(Key::PageUp,   Intent::Retreat,                        Step,     "back",      "back (clicker)"),
-        bind(Key::Home,     Intent::First,                          Step,     "first",     "first step"),
-        bind(Key::End,      Intent::Last,                           Step,     "last",      "last step"),
-        bind(Char('j'),     Intent::Jump,                           Step,     "jump",      "jump to a step"),
-        bind(Char('z'),     Intent::Reset,                          Step,     "reset",     "reset the run"),
-        bind(Char('H'),     Intent::Hint,                           Step,     "hint",      "hint for a task"),
-        bind(Char('g'),     Intent::Autoplay,                       Play,     "autoplay",  "autoplay, pause"),
-        bind(Char('+'),     Intent::Faster,                         Play,     "faster",    "faster"),
-        bind(Char('='),     Intent::Faster,                         Play,     "faster",    ""),
-        bind(Char('-'),     Intent::Slower,                         Play,     "slower",    "slower"),
-        bind(Char('t'),     Intent::Timed,                          Play,     "timed",     "timed mode"),
-        bind(Char('k'),     Intent::BackOff,                        Play,     "back-off",  "back-off policy"),
-        bind(Char('c'),     OnNode(NodeOperation::Crash),           Nodes,    "crash",     "crash a node"),
-        bind(Char('r'),     OnNode(NodeOperation::Restart),         Nodes,    "restart",   "restart a node"),
-        bind(Char('w'),     OnNode(NodeOperation::WipeDisk),        Nodes,    "wipe disk", "wipe a disk"),
-        bind(Char('l'),     OnNode(NodeOperation::Slow),            Nodes,    "slow",      "slow down a node"),
-        bind(Char('y'),     OnNode(NodeOperation::Resend),          Nodes,    "resend",    "resend requests"),
-        bind(Char('p'),     OnNode(NodeOperation::Preempt),         Leaders,  "preempt",   "preempt a leader"),
-        bind(Char('e'),     OnNode(NodeOperation::Elect),           Leaders,  "elect",     "start an election"),
-        bind(Char('d'),     OnMessage(MessageOperation::Drop),      Messages, "drop",      "drop a message"),
-        bind(Char('u'),     OnMessage(MessageOperation::Duplicate), Messages, "duplicate", "duplicate a message"),
-        bind(Char('x'),     OnMessage(MessageOperation::CutLink),   Messages, "cut link",  "cut its link"),
-        bind(Char('X'),     OnMessage(MessageOperation::CutOneWay), Messages, "one way",   "cut it one way"),
-        bind(Char('n'),     Intent::Partition,                      Network,  "partition", "partition the network"),
-        bind(Char('h'),     Intent::Heal,                           Network,  "heal",      "heal all links"),
-        bind(Char('s'),     Intent::Submit,                         Protocol, "submit",    "submit a command"),
-        bind(Char('!'),     Intent::BugMenu,                        Protocol, "bug",       "toggle a bug"),
-        bind(Char('F'),     Intent::ReplayWithoutBug,               Protocol, "fix",       "replay without bugs"),
-        bind(Key::Tab,      Intent::NextPanel,                      View,     "panels",    "next panel"),
-        bind(Key::BackTab,  Intent::PreviousPanel,                  View,     "panels",    ""),
-        bind(Char('m'),     Intent::Maximize,                       View,     "maximize",  "maximize panel"),
-        bind(Char('i'),     OnNode(NodeOperation::Inspect),         View,     "inspect",   "inspect a node"),
-        bind(Char('b'),     Intent::Blank,                          View,     "blank",     "blank the screen"),
-        bind(Char('.'),     Intent::Blank,                          View,     "blank",     ""),
-        bind(Char('f'),     Intent::FaultMenu,                      General,  "faults",    "fault menu"),
-        bind(Char('o'),     Intent::Options,                        General,  "options",   "options"),
-        bind(Char(':'),     Intent::CommandLine,                    General,  "type",      "command line"),
-        bind(Char('/'),     Intent::Faq,                            General,  "FAQ",       "ask a question"),
-        bind(Char('?'),     Intent::Help,                           General,  "help",      "this help"),
-        bind(Key::Enter,    Intent::Confirm,                        General,  "confirm",   "confirm"),
-        bind(Key::Esc,      Intent::Cancel,                         General,  "close",     "cancel, close"),
-        bind(Char('q'),     Intent::Quit,                           General,  "quit",      "leave the screen"),
+        bind(Key::SPACE,    Go(Move::Step),              Step,     "step",           "next step"),
+        bind(Char('1'),     Go(Move::Digit(1)),          Step,     "deliver",        "deliver a message"),
+        bind(Key::Up,       Go(Move::Up),                Step,     "select",         "select a message"),
+        bind(Key::Down,     Go(Move::Down),              Step,     "select",         ""),
+        bind(Key::Left,     Go(Move::Back),              Step,     "back",           "back one step"),
+        bind(Key::Right,    Go(Move::Forward),           Step,     "forward",        "forward again"),
+        bind(Key::PageDown, Go(Move::Advance),           Step,     "next",           "next (clicker)"),
+        bind(Key::PageUp,   Go(Move::Retreat),           Step,     "back",           "back (clicker)"),
+        bind(Char('>'),     Go(Move::NextMilestone),     Step,     "next milestone", "next milestone"),
+        bind(Char('<'),     Go(Move::PreviousMilestone), Step,     "last milestone", "previous milestone"),
+        bind(Key::Home,     Go(Move::First),             Step,     "first",          "first step"),
+        bind(Key::End,      Go(Move::Last),              Step,     "last",           "last step"),
+        bind(Char('j'),     Open(Menu::Jump),            Step,     "jump",           "jump to a step"),
+        bind(Char('z'),     Go(Move::Reset),             Step,     "reset",          "reset the run"),
+        bind(Char('H'),     Go(Move::Hint),              Step,     "hint",           "hint for a task"),
+        bind(Char('g'),     Command::Autoplay,           Play,     "autoplay",       "autoplay, pause"),
+        bind(Char('+'),     Command::Faster,             Play,     "faster",         "faster"),
+        bind(Char('='),     Command::Faster,             Play,     "faster",         ""),
+        bind(Char('-'),     Command::Slower,             Play,     "slower",         "slower"),
+        bind(Char('t'),     Command::Timed,              Play,     "timed",          "timed mode"),
+        bind(Char('k'),     Command::BackOff,            Play,     "back-off",       "back-off policy"),
+        bind(Char('c'),     Open(OnNode(Crash)),         Nodes,    "crash",          "crash a node"),
+        bind(Char('r'),     Open(OnNode(Restart)),       Nodes,    "restart",        "restart a node"),
+        bind(Char('w'),     Open(OnNode(WipeDisk)),      Nodes,    "wipe disk",      "wipe a disk"),
+        bind(Char('l'),     Open(OnNode(Slow)),          Nodes,    "slow",           "slow down a node"),
+        bind(Char('y'),     Open(OnNode(Resend)),        Nodes,    "resend",         "resend requests"),
+        bind(Char('p'),     Open(OnNode(Preempt)),       Leaders,  "preempt",        "preempt a leader"),
+        bind(Char('e'),     Open(OnNode(Elect)),         Leaders,  "elect",          "start an election"),
+        bind(Char('d'),     Open(OnMessage(Drop)),       Messages, "drop",           "drop a message"),
+        bind(Char('u'),     Open(OnMessage(Duplicate)),  Messages, "duplicate",      "duplicate a message"),
+        bind(Char('x'),     Open(OnMessage(CutLink)),    Messages, "cut link",       "cut its link"),
+        bind(Char('X'),     Open(OnMessage(CutOneWay)),  Messages, "one way",        "cut it one way"),
+        bind(Char('n'),     Open(Menu::Partition),       Network,  "partition",      "partition the network"),
+        bind(Char('h'),     Command::Heal,               Network,  "heal",           "heal all links"),
+        bind(Char('s'),     Open(Menu::Submit),          Protocol, "submit",         "submit a command"),
+        bind(Char('!'),     Open(Menu::Bugs),            Protocol, "bug",            "toggle a bug"),
+        bind(Char('F'),     Command::ReplayWithoutBug,   Protocol, "fix",            "replay without bugs"),
+        bind(Key::Tab,      Command::NextPanel,          View,     "panels",         "next panel"),
+        bind(Key::BackTab,  Command::PreviousPanel,      View,     "panels",         ""),
+        bind(Char('m'),     Command::Maximize,           View,     "maximize",       "maximize panel"),
+        bind(Char('i'),     Open(OnNode(Inspect)),       View,     "inspect",        "inspect a node"),
+        bind(Char('b'),     Command::Blank,              View,     "blank",          "blank the screen"),
+        bind(Char('.'),     Command::Blank,              View,     "blank",          ""),
+        bind(Char('f'),     Open(Menu::Faults),          General,  "faults",         "fault menu"),
+        bind(Char('o'),     Open(Menu::Options),         General,  "options",        "options"),
+        bind(Char('C'),     Open(Menu::Caption),         General,  "caption",        "caption this step"),
+        bind(Char('S'),     Open(Menu::Save),            General,  "save",           "save under a name"),
+        bind(Char(':'),     Open(Menu::CommandLine),     General,  "type",           "command line"),
+        bind(Char('/'),     Open(Menu::Faq),             General,  "FAQ",            "ask a question"),
+        bind(Char('?'),     Open(Menu::Help),            General,  "help",           "this help"),
+        bind(Key::Enter,    Go(Move::Confirm),           General,  "confirm",        "confirm"),
+        bind(Key::Esc,      Command::Cancel,             General,  "close",          "cancel, close"),
+        bind(Char('q'),     Command::Quit,               General,  "quit",           "leave the screen"),
     ]
 };
 
-impl Intent {
-    /// Returns the intent that `key` is bound to, or `None` if it is unbound.
+impl Command {
+    /// Returns the command that `key` is bound to, or `None` if it is unbound.
     pub fn from_key(key: Key) -> Option<Self> {
         if let Key::Char(digit @ '1'..='9') = key {
-            return Some(Self::Digit(digit as u8 - b'0'));
+            return Some(Move::Digit(digit as u8 - b'0').into());
         }
         let binding = BINDINGS.iter().find(|binding| binding.key == key)?;
-        Some(binding.intent)
+        Some(binding.command.clone())
     }
 
-    /// Returns the first row of the table for this intent. All digits share one row.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the table lacks the intent, which is a bug.
-    pub fn binding(self) -> &'static KeyBinding {
+    /// Returns the first row of the table for this command, or `None` if no key is bound to it. All
+    /// digits share one row.
+    pub fn binding(&self) -> Option<&'static KeyBinding> {
         let listed = match self {
-            Self::Digit(_) => Self::Digit(1),
+            Self::Move(Move::Digit(_)) => &Self::Move(Move::Digit(1)),
             other => other,
         };
-        let binding = BINDINGS.iter().find(|binding| binding.intent == listed);
-        binding.expect("every intent has a binding")
+        BINDINGS.iter().find(|binding| binding.command == *listed)
     }
 }
 
 impl KeyBinding {
     /// Returns the display text for the key. The digits share one entry, as do the two arrows.
     pub fn key_text(&self) -> String {
-        match self.intent {
-            Intent::Digit(_) => "1-9".to_owned(),
-            Intent::Up => "↑↓".to_owned(),
+        match self.command {
+            Command::Move(Move::Digit(_)) => "1-9".to_owned(),
+            Command::Move(Move::Up) => "↑↓".to_owned(),
             _ => self.key.to_string(),
         }
     }
 }
 
 /// An entry of the key bar.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct KeyHint {
-    /// The intent that the key is bound to.
-    pub intent: Intent,
+    /// The command that the key is bound to.
+    pub command: Command,
+    /// The key, or the first of a range of keys.
+    pub key: Key,
     /// The key, or range of keys, as shown in brackets.
     pub keys: String,
     /// The text next to the key.
@@ -255,25 +182,41 @@ pub enum KeyAvailability {
 
 impl KeyHint {
     /// Creates a hint with the default label from the binding table.
-    pub fn new(intent: Intent) -> Self {
-        Self::labeled(intent, intent.binding().label)
+    ///
+    /// # Panics
+    ///
+    /// Panics if no key is bound to `command`, which is a bug.
+    pub fn new(command: impl Into<Command>) -> Self {
+        let command = command.into();
+        let binding = command
+            .binding()
+            .expect("hints are for commands that have a key");
+        Self {
+            command,
+            key: binding.key,
+            keys: binding.key_text(),
+            label: binding.label.to_owned(),
+            availability: KeyAvailability::Available,
+        }
     }
 
     /// Creates a hint with a screen-specific label.
-    pub fn labeled(intent: Intent, label: impl Into<String>) -> Self {
+    pub fn labeled(command: impl Into<Command>, label: impl Into<String>) -> Self {
         Self {
-            intent,
-            keys: intent.binding().key_text(),
             label: label.into(),
-            availability: KeyAvailability::Available,
+            ..Self::new(command)
         }
     }
 
     /// Returns the hint for the digits 1 to `count`.
     pub(super) fn for_digit_range(count: usize, label: &str) -> Self {
+        Self::labeled(Move::Digit(1), label).with_keys(&format!("1-{count}"))
+    }
+
+    pub(super) fn with_keys(self, keys: &str) -> Self {
         Self {
-            keys: format!("1-{count}"),
-            ..Self::labeled(Intent::Digit(1), label)
+            keys: keys.to_owned(),
+            ..self
         }
     }
 
@@ -294,9 +237,7 @@ impl KeyHint {
 
     /// Returns the key that a click on the hint sends, or `None` if the hint covers several keys.
     pub fn key_sent_on_click(&self) -> Option<Key> {
-        match self.intent {
-            Intent::Digit(_) | Intent::Up => None,
-            intent => Some(intent.binding().key),
-        }
+        let is_range = matches!(self.command, Command::Move(Move::Digit(_) | Move::Up));
+        (!is_range).then_some(self.key)
     }
 }

@@ -3,10 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::lesson::{FramePosition, LessonProgress, built_in_lessons};
+use crate::lesson::{LessonProgress, built_in_lessons};
 use crate::syntax::{Lesson, LessonTrack, Scenario};
 
-use super::save_data::{DEFAULT_RUN_TITLE, SaveData};
+use super::command::Command;
+use super::overlay::PickerEntry;
+use super::save_data::{DEFAULT_RUN_TITLE, EXPERIMENT_PREFIX, SaveData};
+
+/// The id of the built-in slides.
+pub(super) const SLIDES_ID: &str = "slides";
 
 /// A run in the data directory.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -19,13 +24,11 @@ pub struct SavedRun {
     pub step: u32,
     /// The number of actions in all its branches.
     pub action_count: usize,
-    /// The contents of its file.
-    pub contents: String,
 }
 
 impl SavedRun {
-    /// Creates an entry for the file `file_stem`. `scenario` is the parsed form of `contents`.
-    pub fn new(file_stem: String, scenario: &Scenario, contents: String) -> Self {
+    /// Creates an entry for the file `file_stem`, which contains `scenario`.
+    pub fn new(file_stem: String, scenario: &Scenario) -> Self {
         let cluster = scenario.setup.cluster;
         let title = match scenario.title.as_str() {
             "" | DEFAULT_RUN_TITLE => format!(
@@ -39,12 +42,21 @@ impl SavedRun {
             title,
             step: scenario.at.unwrap_or_default().step,
             action_count: scenario.action_count(),
-            contents,
         }
     }
 
+    /// Returns `true` if the run is the latest experiment on some page, which the next one replaces.
+    pub fn is_experiment(&self) -> bool {
+        self.file_stem.starts_with(EXPERIMENT_PREFIX)
+    }
+
+    pub(super) fn picker_entry(&self) -> PickerEntry {
+        PickerEntry::new(&self.title, Command::OpenSavedRun(self.file_stem.clone()))
+            .with_status(self.status())
+    }
+
     /// Returns the run's status in a list: its step, and its size if it has steps beyond that one.
-    pub(super) fn status(&self) -> String {
+    fn status(&self) -> String {
         if self.action_count <= self.step as usize {
             return format!("step {}", self.step);
         }
@@ -103,6 +115,18 @@ impl ContentLibrary {
         self.all_lessons().find(|lesson| lesson.id == id)
     }
 
+    pub(super) fn slides(&self) -> &Arc<Lesson> {
+        self.find_lesson(SLIDES_ID)
+            .expect("the slides are built in")
+    }
+
+    /// Returns the built-in lesson that follows `lesson` in the course. A deck leads nowhere.
+    pub(super) fn lesson_after(&self, lesson: &Lesson) -> Option<&Arc<Lesson>> {
+        let built_in = self.menu_lessons().skip(self.custom_lessons.len());
+        let course = built_in.filter(|other| other.track != Some(LessonTrack::Lecture));
+        course.skip_while(|other| other.id != lesson.id).nth(1)
+    }
+
     /// Adds `lesson`, replacing any custom lesson with the same id, and returns it.
     ///
     /// If the id collides with a built-in lesson, the new lesson gets a different id, so that their
@@ -131,21 +155,9 @@ impl ContentLibrary {
     /// at its end. A lecture always resumes.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
-        let index = lesson
-            .pages
-            .iter()
-            .position(|page| page.title.as_str() == progress.position.page)?;
+        let index = progress.page_index_in(lesson);
         let is_over = progress.is_finished && index + 1 == lesson.pages.len();
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
-    }
-
-    /// Returns the progress with which `lesson` opens, or `None` if it was never opened.
-    pub(super) fn progress_to_resume(&self, lesson: &Lesson) -> Option<LessonProgress> {
-        let mut progress = self.lesson_progress(lesson)?.clone();
-        if self.resume_page_number(lesson).is_none() {
-            progress.position = FramePosition::default();
-        }
-        Some(progress)
     }
 
     /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise
@@ -164,9 +176,11 @@ impl ContentLibrary {
         })
     }
 
-    /// Returns the newest saved run that has any steps, on any branch.
+    /// Returns the newest sandbox run that has any steps, on any branch.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        self.saved_runs.iter().find(|run| run.action_count > 0)
+        self.saved_runs
+            .iter()
+            .find(|run| run.action_count > 0 && !run.is_experiment())
     }
 
     /// Updates the library with `data`, which is being saved.
@@ -174,10 +188,8 @@ impl ContentLibrary {
         match data {
             SaveData::Run(file_stem, scenario) => {
                 self.saved_runs.retain(|run| run.file_stem != *file_stem);
-                self.saved_runs.insert(
-                    0,
-                    SavedRun::new(file_stem.clone(), scenario, scenario.to_ron()),
-                );
+                self.saved_runs
+                    .insert(0, SavedRun::new(file_stem.clone(), scenario));
             }
             SaveData::LessonProgress(progress) => {
                 let id = &progress.lesson;

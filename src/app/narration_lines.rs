@@ -8,6 +8,9 @@ use crate::protocol::CommandId;
 
 use super::view_model::RunViewModel;
 
+const FULL_RUN_ADVICE: &str =
+    "This run is full. Press z to go on in a fresh run with the same settings.";
+
 /// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StatusLine {
@@ -32,6 +35,8 @@ pub enum StatusLineTopic {
     Note,
     /// A note that has been on screen before, and is shown only if there is room.
     Reminder,
+    /// The caption of the current step.
+    Caption,
     /// The explanation of an open menu or prompt.
     Explanation,
     /// Feedback on the last key press.
@@ -45,7 +50,7 @@ impl StatusLineTopic {
             Self::Last | Self::Chosen(_) | Self::Violation => "Last:",
             Self::Next => "Next:",
             Self::Note | Self::Reminder => "Note:",
-            Self::Explanation | Self::Notice => "",
+            Self::Caption | Self::Explanation | Self::Notice => "",
         }
     }
 }
@@ -59,10 +64,20 @@ impl StatusLine {
     }
 }
 
-/// Returns the Last line and, in an interactive run, the Next line and a note.
+/// Returns the caption, the Last line and, in an interactive run, the Next line and a note.
 pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> Vec<StatusLine> {
-    let mut lines = Vec::from_iter(last_step_line(model));
+    let caption = model.run.caption();
+    let mut lines =
+        Vec::from_iter(caption.map(|text| StatusLine::new(StatusLineTopic::Caption, text)));
+    lines.extend(last_step_line(model));
     if !model.is_interactive() {
+        return lines;
+    }
+    if model.run.is_full() && model.run.steps_ahead() == 0 {
+        lines.push(StatusLine::new(
+            StatusLineTopic::Explanation,
+            FULL_RUN_ADVICE,
+        ));
         return lines;
     }
     let (view, world) = (&model.view, model.world());

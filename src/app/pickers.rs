@@ -8,10 +8,10 @@ use crate::sim::{Action, OptionChange, SetChange};
 use crate::syntax::{Lesson, LessonTrack};
 use crate::timeline::RunTree;
 
+use super::command::Command;
 use super::injection::Injection;
-use super::library::ContentLibrary;
+use super::library::{ContentLibrary, SavedRun};
 use super::overlay::{Picker, PickerEntry};
-use super::{AppEvent, ScreenEvent};
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
@@ -44,7 +44,7 @@ pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
             .map_or("From your lecturer", track_title);
         PickerEntry::new(
             lesson.title.as_str(),
-            AppEvent::OpenLesson(Arc::clone(lesson)),
+            Command::OpenLesson(Arc::clone(lesson)),
         )
         .with_group(group)
         .with_status(status)
@@ -64,9 +64,7 @@ const fn track_title(track: LessonTrack) -> &'static str {
 }
 
 pub(super) fn saved_run_picker(library: &ContentLibrary) -> Picker {
-    let entries = library.saved_runs.iter().map(|run| {
-        PickerEntry::new(&run.title, AppEvent::OpenSavedRun(run.clone())).with_status(run.status())
-    });
+    let entries = library.saved_runs.iter().map(SavedRun::picker_entry);
     Picker::new("Saved runs, newest first", entries.collect())
 }
 
@@ -79,7 +77,7 @@ pub(super) fn bug_picker(options: &ProtocolOptions) -> Picker {
             (SetChange::Add(*bug), "off")
         };
         let injection = Injection::Actions(vec![Action::SetOption(OptionChange::Bugs(change))]);
-        PickerEntry::new(bug.name(), ScreenEvent::Inject(injection).into())
+        PickerEntry::new(bug.name(), Command::Inject(injection))
             .with_status(status)
             .with_detail(bug.help_text())
     });
@@ -95,7 +93,7 @@ pub(super) fn pseudocode_line_picker(run: &RunTree) -> Picker {
             role = line.text;
             continue;
         };
-        let entry = PickerEntry::new(line.text, AppEvent::OpenFaqAnswer(Arc::clone(lesson), page));
+        let entry = PickerEntry::new(line.text, Command::OpenAnswer(Arc::clone(lesson), page));
         let detail = format!(
             "Enter shows what goes wrong without this line: {}, page {page}.",
             lesson.title

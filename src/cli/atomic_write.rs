@@ -3,18 +3,21 @@
 use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
+use std::time::Duration;
 
 use tempfile::{Builder, NamedTempFile};
 
 const TEMP_PREFIX: &str = ".paxoscope-";
 const TEMP_SUFFIX: &str = ".part";
+/// No write takes this long, so an older temporary file belongs to no running process.
+const MAX_TEMP_FILE_AGE: Duration = Duration::from_secs(3600);
 
 /// The policy for a target file that already exists.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum IfExists {
     /// Leave the file alone and fail with [`io::ErrorKind::AlreadyExists`].
     Keep,
-    /// Overwrite the file. Only for Paxoscope's own data files.
+    /// Overwrite the file. Only for files that Paxoscope has written itself.
     Replace,
 }
 
@@ -31,13 +34,16 @@ pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>, if_exists: IfExists)
 }
 
 /// Deletes the temporary files that killed processes have left in `dir`, ignoring errors.
-///
-/// The caller must ensure that no other process is writing there.
-pub(crate) fn remove_temp_files(dir: &Path) {
+pub(crate) fn remove_old_temp_files(dir: &Path) {
     for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
         let name = entry.file_name();
         let name = name.to_string_lossy();
-        if name.starts_with(TEMP_PREFIX) && name.ends_with(TEMP_SUFFIX) {
+        let modified = entry.metadata().and_then(|metadata| metadata.modified());
+        let age = modified.ok().and_then(|time| time.elapsed().ok());
+        if name.starts_with(TEMP_PREFIX)
+            && name.ends_with(TEMP_SUFFIX)
+            && age > Some(MAX_TEMP_FILE_AGE)
+        {
             let _ = fs::remove_file(entry.path());
         }
     }

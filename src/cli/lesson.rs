@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use crate::app::ResumedLesson;
+use crate::app::Session;
 use crate::lesson::split_page_suffix;
 
 use super::display_flags::DisplayFlags;
@@ -55,13 +55,13 @@ fn open_lesson(
 ) -> Result<ExitCode, CliError> {
     let mut library = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
-    let mut resumed = ResumedLesson::new(&lesson, &library)?;
+    let mut session = Session::resume_lesson(&lesson, &library)?;
     if let Some(page) = page
-        && !resumed.go_to_page(page)
+        && !session.go_to_page(page)
     {
         return Err(load::no_such_page_error(&lesson, page));
     }
-    interactive::run_app(library, |app| app.open_resumed_lesson(resumed), options)
+    interactive::run_app(library, Some(session), options)
 }
 
 fn list_lessons() -> Result<ExitCode, CliError> {

@@ -1,12 +1,10 @@
 //! A lesson as a printable HTML page, with the cluster diagram below each passage of text.
 
-use std::ops::Range;
-
-use crate::app::LessonScreen;
+use crate::app::Session;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice, pseudocode_with_lesson_links};
 use crate::sim::World;
 use crate::sim::format::format_count;
-use crate::syntax::{Emphasis, LinkedScreen, Paragraph, parse_markdown};
+use crate::syntax::{Emphasis, Paragraph, parse_markdown};
 use crate::ui::{self, DisplayOptions};
 
 /// The intended reader of a handout.
@@ -28,17 +26,20 @@ pre { font: 9pt/1.16 'DejaVu Sans Mono', Menlo, Consolas, monospace; break-insid
 blockquote { margin: 0; padding-left: 1em; border-left: 3px solid #888 }
 li { margin: .2em 0 }";
 
-/// Returns the whole lesson as an HTML document.
-pub(super) fn render_lesson_html(lesson: &LessonScreen, audience: Audience) -> String {
-    let frames = lesson.frames();
-    let mut body = lesson_heading_html(lesson.current_frame());
+/// Returns the whole lesson as an HTML document. `frames` are those of `session`.
+pub(super) fn render_lesson_html(
+    session: &mut Session,
+    frames: &[LessonFrame],
+    audience: Audience,
+) -> String {
+    let mut body = lesson_heading_html(&frames[0]);
     let mut start = 0;
     for page in frames.chunk_by(|frame, next| frame.page == next.page) {
         body += &headings_and_notes_html(&page[0], &frames[..start], audience);
-        body += &page_body_html(lesson, start..start + page.len(), audience);
+        body += &page_body_html(session, page, start, audience);
         start += page.len();
     }
-    let title = escape_html(&lesson.current_frame().lesson.title);
+    let title = escape_html(&frames[0].lesson.title);
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>{title}</title>\n\
          <style>\n{STYLE}\n</style>\n{body}</html>\n"
@@ -88,10 +89,14 @@ fn headings_and_notes_html(
     html
 }
 
-/// Returns the `frames` of one page, omitting text and diagrams that repeat the previous frame.
-fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audience) -> String {
-    let page = &lesson.frames()[frames.clone()];
-    let mut screen = lesson.clone();
+/// Returns the frames of `page`, omitting text and diagrams that repeat the previous frame. `start`
+/// is the index of its first frame.
+fn page_body_html(
+    session: &mut Session,
+    page: &[LessonFrame],
+    start: usize,
+    audience: Audience,
+) -> String {
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
     for (index, frame) in page.iter().enumerate() {
@@ -103,8 +108,8 @@ fn page_body_html(lesson: &LessonScreen, frames: Range<usize>, audience: Audienc
             last_text = &frame.text;
         }
         if needs_diagram(page, index) {
-            screen.seek_to_frame(frames.start + index);
-            let diagram = diagram_text(&screen);
+            session.seek(start + index);
+            let diagram = diagram_text(session, frame);
             if !diagram.trim().is_empty() && diagram != last_diagram {
                 html += &format!("<pre>\n{}</pre>\n", escape_html(&diagram));
                 last_diagram = diagram;
@@ -142,14 +147,13 @@ fn is_frame_in_handout(page: &[LessonFrame], index: usize) -> bool {
     index == question.or(first_with_text).unwrap_or(page.len() - 1)
 }
 
-/// Returns the cluster, followed by the vote table, as text. A page that opens the pseudocode
+/// Returns the cluster, followed by the vote table, as text. A page that lists the pseudocode
 /// shows that instead.
-fn diagram_text(lesson: &LessonScreen) -> String {
-    let frame = lesson.current_frame();
-    if frame.page_spec().opens == Some(LinkedScreen::Pseudocode) {
+fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
+    if frame.page_spec().lists_pseudocode {
         return pseudocode_text_with_lesson_titles(frame.run.world());
     }
-    let model = lesson.handout_view_model();
+    let model = session.handout_view_model();
     let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
     let mut text = remove_filler_rows(&ui::buffer_to_string(&cluster));
     if let Some(votes) = ui::render_vote_table(&model, DisplayOptions::default()) {
@@ -265,7 +269,9 @@ mod tests {
     fn printed(audience: Audience) -> String {
         let file =
             Lesson::parse("mine.ron", include_str!("../../assets/lesson-template.ron")).unwrap();
-        render_lesson_html(&LessonScreen::new(&Arc::new(file)).unwrap(), audience)
+        let mut session = Session::lesson(&Arc::new(file)).unwrap();
+        let frames = session.guide().unwrap().frames().to_vec();
+        render_lesson_html(&mut session, &frames, audience)
     }
 
     #[test]

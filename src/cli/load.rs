@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::app::{ContentLibrary, LessonScreen, SandboxScreen, Screen};
+use crate::app::{ContentLibrary, Session};
 use crate::lesson::split_page_suffix;
 use crate::syntax::{FileError, Lesson, Scenario, did_you_mean, is_lesson_source};
 
@@ -59,28 +59,28 @@ pub(crate) fn no_such_page_error(lesson: &Lesson, page: usize) -> CliError {
 ///
 /// A run is at its saved position, or at its end if it has none. It is loaded up to its first
 /// invalid action, whose error is returned with it.
-pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Screen, Option<FileError>), CliError> {
+pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Session, Option<FileError>), CliError> {
     if is_file_name(name) {
         let path = Path::new(name);
         let text = input::read_text(path)?;
         if !is_lesson_source(&text) {
             let file = input::display_path(path);
-            let (mut screen, error) = SandboxScreen::from_scenario_text(&file, &text)?;
+            let (mut session, error) = Session::from_scenario_text(&file, &text)?;
             if Scenario::parse(&file, &text)?.at.is_none() {
-                screen.jump_to_step(screen.run_tree().branch_length());
+                session.seek(session.run().branch_length() as usize);
             }
-            return Ok((screen.into(), error));
+            return Ok((session, error));
         }
     }
     let (id, page) = split_page_suffix(name);
     let lesson = find_or_load_lesson(&mut load_library(), id)?;
-    let mut screen = LessonScreen::new(&lesson)?;
+    let mut session = Session::lesson(&lesson)?;
     if let Some(page) = page
-        && !screen.go_to_page(page)
+        && !session.go_to_page(page)
     {
         return Err(no_such_page_error(&lesson, page));
     }
-    Ok((screen.into(), None))
+    Ok((session, None))
 }
 
 /// Returns `true` if `name` refers to a file rather than to a lesson's id. A directory may well be

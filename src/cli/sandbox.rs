@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use crate::app::SandboxScreen;
+use crate::app::Session;
 
 use super::cluster_args::ClusterArgs;
 use super::display_flags::DisplayFlags;
@@ -20,23 +20,19 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
-    let screen = match &args.file {
+    let session = match &args.file {
         Some(path) => load_sandbox_from_file(path)?,
-        None => SandboxScreen::new(args.cluster.cluster())?,
+        None => Session::sandbox(args.cluster.cluster())?,
     };
-    interactive::run_app(
-        load::load_library(),
-        |app| app.open_screen_with_effects(screen),
-        options,
-    )
+    interactive::run_app(load::load_library(), Some(session), options)
 }
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
-fn load_sandbox_from_file(path: &Path) -> Result<SandboxScreen, CliError> {
+fn load_sandbox_from_file(path: &Path) -> Result<Session, CliError> {
     let text = input::read_text(path)?;
-    let (screen, error) = SandboxScreen::from_scenario_text(&input::display_path(path), &text)?;
+    let (session, error) = Session::from_scenario_text(&input::display_path(path), &text)?;
     if let Some(error) = error {
         print_error(&error.to_string());
     }
-    Ok(screen)
+    Ok(session)
 }

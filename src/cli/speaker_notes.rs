@@ -1,41 +1,41 @@
 //! `paxoscope slides --notes`: speaker notes in a second window.
 //!
-//! The notes follow the lecture by polling the progress that the main window saves.
+//! The main window writes the notes of its page to a file, and the notes window shows that file.
 
-use std::io;
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
+use std::{fs, io};
 
 use ratatui::DefaultTerminal;
 use ratatui::widgets::{Paragraph, Wrap};
 
-use crate::app::Key;
-use crate::lesson::{LessonProgress, built_in_lessons};
-use crate::syntax::{LessonTrack, strip_markdown};
+use crate::app::{App, Key, Session};
+use crate::lesson::LessonFrame;
+use crate::syntax::{escape_unprintable, strip_markdown};
 use crate::terminal;
 
 use super::output::CliError;
 use super::storage;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-const NO_LECTURE: &str = "Open `paxoscope slides` in another window.";
+const NO_LESSON: &str = "Open the slides or a lesson in another window.";
 
-/// Shows the notes for the most recently saved lecture page until the user quits.
+/// Shows the notes for the page that was opened last, until the user quits.
 pub(super) fn run() -> Result<ExitCode, CliError> {
     terminal::ensure_terminal().map_err(CliError::Terminal)?;
-    let outcome = ratatui::try_init().and_then(follow_lecture);
+    let outcome = ratatui::try_init().and_then(follow_main_window);
     ratatui::restore();
     outcome.map_err(CliError::Terminal)?;
     Ok(ExitCode::SUCCESS)
 }
 
-fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
+fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
     loop {
-        let notes = storage::load_progress()
-            .iter()
-            .find_map(presenter_view_text);
-        let text = notes.as_deref().unwrap_or(NO_LECTURE);
-        let paragraph = Paragraph::new(text).wrap(Wrap::default());
+        let notes = notes_file().and_then(|path| fs::read_to_string(path).ok());
+        let lines = notes.as_deref().unwrap_or(NO_LESSON).lines();
+        let text: Vec<_> = lines.map(escape_unprintable).collect();
+        let paragraph = Paragraph::new(text.join("\n")).wrap(Wrap::default());
         terminal.draw(|frame| frame.render_widget(paragraph, frame.area()))?;
         // Any other key was probably meant for the main window.
         if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = terminal::poll_key(POLL_INTERVAL)?
@@ -45,62 +45,74 @@ fn follow_lecture(mut terminal: DefaultTerminal) -> io::Result<()> {
     }
 }
 
-/// Returns the current page's title, notes and correct answer, and the next page's title. Returns
-/// `None` unless `progress` belongs to a lecture.
-fn presenter_view_text(progress: &LessonProgress) -> Option<String> {
-    let lesson = built_in_lessons()
-        .iter()
-        .find(|lesson| lesson.id == progress.lesson)?;
-    if lesson.track != Some(LessonTrack::Lecture) {
-        return None;
+/// The main window's side of the notes.
+#[derive(Default)]
+pub(super) struct NotesPublisher {
+    published: Option<String>,
+}
+
+impl NotesPublisher {
+    /// Writes the notes of the lesson that is open in `app`, if they have changed.
+    pub(super) fn publish(&mut self, app: &App) {
+        let notes = app
+            .sessions()
+            .first()
+            .and_then(Session::frame)
+            .map(notes_text);
+        if notes == self.published {
+            return;
+        }
+        if let Some((path, text)) = notes_file().zip(notes.as_ref()) {
+            // The notes are not the user's work, so a failure is neither reported nor retried.
+            let _ = fs::create_dir_all(path.parent().unwrap_or(&path))
+                .and_then(|()| fs::write(&path, text));
+        }
+        self.published = notes;
     }
-    let mut pages = lesson.pages.iter();
-    let page = pages.find(|page| page.title.as_str() == progress.position.page)?;
-    let mut parts = vec![page.title.to_string()];
-    if let Some(notes) = &page.notes {
-        parts.push(notes.to_string());
-    }
+}
+
+fn notes_file() -> Option<PathBuf> {
+    Some(storage::data_dir()?.join("notes.txt"))
+}
+
+/// Returns the page's title, notes and correct answer, and the next page's title.
+fn notes_text(frame: &LessonFrame) -> String {
+    let (page, pages) = (frame.page_spec(), &frame.lesson.pages);
+    let mut parts = vec![format!(
+        "{} ({} of {})",
+        page.title,
+        frame.page,
+        pages.len()
+    )];
+    parts.extend(frame.speaker_notes().map(strip_markdown));
     if let Some(question) = page.question() {
-        parts.push(format!(
-            "Answer: {} {}",
-            question.right.text,
-            strip_markdown(&question.right.why)
-        ));
+        let answer = format!("Answer: {} {}", question.right.text, question.right.why);
+        parts.push(strip_markdown(&answer));
     }
-    let next = pages.next().map_or("the end", |next| &next.title);
+    let next = pages.get(frame.page).map_or("the end", |next| &next.title);
     parts.push(format!("Next: {next}"));
-    Some(parts.join("\n\n"))
+    parts.join("\n\n")
 }
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use super::*;
-    use crate::lesson::FramePosition;
-
-    fn progress(lesson: &str, page: &str) -> LessonProgress {
-        LessonProgress {
-            lesson: lesson.to_owned(),
-            position: FramePosition {
-                page: page.to_owned(),
-                offset: 0,
-            },
-            ..LessonProgress::default()
-        }
-    }
+    use crate::lesson::lesson_frames;
+    use crate::syntax::Lesson;
 
     #[test]
-    fn notes_include_the_next_title() {
-        let slides = &built_in_lessons()[0];
-        let shown = presenter_view_text(&progress("slides", &slides.pages[0].title)).unwrap();
-        assert!(shown.contains("match the original deck"), "{shown}");
-        assert!(shown.contains(&format!("Next: {}", slides.pages[1].title)));
-    }
-
-    #[test]
-    fn self_study_lessons_have_no_notes() {
+    fn notes_include_the_answer_and_the_next_title() {
+        let text = r#"Lesson(format: 1, id: "x", title: "X", about: "x", pages: [
+            Page(title: "Quiz", notes: "Take a vote.", kind: Question(ask: "Tea?",
+                right: (text: "Yes.", why: "It is **hot**."), wrong: [(text: "No.", why: "It isn't.")])),
+            Page(title: "Summary", say: "Words."),
+        ])"#;
+        let frames = lesson_frames(&Arc::new(Lesson::parse("x.ron", text).unwrap())).unwrap();
         assert_eq!(
-            presenter_view_text(&progress("chosen-is-final", "Chosen before anyone knows")),
-            None
+            notes_text(&frames[0]),
+            "Quiz (1 of 2)\n\nTake a vote.\n\nAnswer: Yes. It is hot.\n\nNext: Summary"
         );
     }
 }

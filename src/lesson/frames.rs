@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions};
 use crate::sim::Action;
-use crate::syntax::{
-    DemoStage, FileError, Lesson, LinkedScreen, Page, PageKind, QuestionSpec, TaskSpec,
-};
+use crate::syntax::{DemoStage, FileError, Lesson, Page, PageKind, QuestionSpec, TaskSpec};
 use crate::timeline::{BugFreeReplayPlan, RunTree};
 
 use super::compile::{CompiledPage, compile_lesson, compile_single_page};
@@ -53,8 +51,6 @@ pub enum FrameKind {
     Task(Task),
     /// The state in which the preceding task was solved.
     TaskSolved,
-    /// Another screen of the app, opened on top of the lesson.
-    OpenScreen(LinkedScreen),
 }
 
 impl LessonFrame {
@@ -198,7 +194,7 @@ impl PageFrameBuilder<'_> {
 
     fn content_frames(&self) -> Vec<LessonFrame> {
         let page = self.page();
-        let mut frames = match &page.kind {
+        match &page.kind {
             PageKind::Text => self.demo_frames(&[]),
             PageKind::Demo { stages, .. } => self.demo_frames(stages),
             PageKind::Walkthrough { press, after, .. } => {
@@ -206,9 +202,7 @@ impl PageFrameBuilder<'_> {
             }
             PageKind::Question(question) => self.question_frames(question),
             PageKind::Task(task) => self.task_frames(task),
-        };
-        frames.extend(page.opens.map(|screen| self.linked_screen_frame(screen)));
-        frames
+        }
     }
 
     /// Returns the result of the page's actions, followed by a frame for each of `stages`.
@@ -269,17 +263,6 @@ impl PageFrameBuilder<'_> {
             frames.extend(bug_free_replay_frames(&frames[1]));
         }
         frames
-    }
-
-    /// Returns the frame that opens `screen` on the state in which the page ends.
-    fn linked_screen_frame(&self, screen: LinkedScreen) -> LessonFrame {
-        let (page, kind) = (self.page(), FrameKind::OpenScreen(screen));
-        if let PageKind::Demo { stages, .. } = &page.kind
-            && let Some((stage, run)) = stages.last().zip(self.compiled.stages.last())
-        {
-            return self.build_frame(kind, run, &stage.say);
-        }
-        self.build_frame(kind, &self.compiled.end, &page.say)
     }
 
     fn build_frame(&self, kind: FrameKind, run: &RunTree, text: &str) -> LessonFrame {

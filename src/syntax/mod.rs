@@ -23,7 +23,6 @@ mod page;
 mod position;
 mod predicate;
 mod ron_file;
-mod saved_run_merge;
 mod scenario;
 mod setup_fields;
 mod timed_line;
@@ -39,12 +38,12 @@ pub use lesson_text::LessonText;
 pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdown};
 pub use message_description::format_message;
 pub use page::{
-    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LinkedScreen, NewRunSpec, Page,
-    PageKind, PageStart, QuestionSpec, TaskSpec,
+    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, NewRunSpec, Page, PageKind,
+    PageStart, QuestionSpec, TaskSpec,
 };
 pub use position::Position;
 pub use predicate::format_predicate;
 pub use ron_file::{FormatVersion, parse_ron};
-pub use scenario::{Branch, RunPosition, Scenario};
+pub use scenario::{Branch, Caption, RunPosition, Scenario};
 pub use setup_fields::{ClusterSpec, ClusterSpecError};
 pub use timed_line::{TimedLine, TimedLineError};

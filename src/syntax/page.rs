@@ -41,8 +41,9 @@ pub struct Page {
     /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`.
     #[serde(default)]
     pub expect: Vec<LessonText>,
-    /// A screen that opens at the end of the page.
-    pub opens: Option<LinkedScreen>,
+    /// Whether Enter lists the pseudocode of all roles on this page.
+    #[serde(default)]
+    pub lists_pseudocode: bool,
 
     /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
     pub shows: Option<Vec<ViewItem>>,
@@ -149,16 +150,6 @@ impl NewRunSpec {
             ..Setup::default()
         }
     }
-}
-
-/// A screen that a lesson page can open.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum LinkedScreen {
-    /// The complete pseudocode.
-    Pseudocode,
-    /// The page's run, playing in timed mode.
-    Timed,
 }
 
 /// Where a page is listed in the FAQ, and how it is found.

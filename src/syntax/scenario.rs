@@ -34,6 +34,8 @@ pub struct Scenario {
     pub experiment: Vec<TimedLine>,
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
+    /// The texts that are attached to steps.
+    pub captions: Vec<Caption>,
     /// The step that was on screen when the run was saved.
     pub at: Option<RunPosition>,
 }
@@ -51,6 +53,19 @@ pub struct Branch {
     pub title: String,
     /// The actions after the fork.
     pub actions: Vec<Arc<str>>,
+}
+
+/// A text that is shown when a run reaches a step.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Caption {
+    /// The number of the run: 0 for the main run, and 1 for the first branch.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub run: usize,
+    /// The step number, counted from the start of the main run. Step 0 is the initial state.
+    pub step: u32,
+    /// One line of text.
+    pub text: String,
 }
 
 /// A position in a tree of runs.
@@ -87,6 +102,8 @@ struct ScenarioFile {
     experiment: Vec<TimedLine>,
     #[serde(default, skip_serializing_if = "is_default")]
     branches: Vec<Branch>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    captions: Vec<Caption>,
     #[serde(default, skip_serializing_if = "is_default")]
     at: Option<RunPosition>,
 }
@@ -132,20 +149,24 @@ impl Scenario {
             setup,
             labels: parsed.labels,
             branches: parsed.branches,
+            captions: parsed.captions,
             at: parsed.at,
         };
-        scenario.sanitize_titles_and_labels();
+        scenario.sanitize_texts();
         Ok(scenario)
     }
 
-    /// Removes unprintable characters, which [`parse_ron`] would reject, from titles and labels.
-    fn sanitize_titles_and_labels(&mut self) {
+    /// Removes unprintable characters, which [`parse_ron`] would reject, from what users wrote.
+    fn sanitize_texts(&mut self) {
         strip_unprintable(&mut self.title);
         for label in &mut self.labels {
             strip_unprintable(label);
         }
         for branch in &mut self.branches {
             strip_unprintable(&mut branch.title);
+        }
+        for caption in &mut self.captions {
+            strip_unprintable(&mut caption.text);
         }
     }
 
@@ -162,7 +183,7 @@ impl Scenario {
     )]
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
-        scenario.sanitize_titles_and_labels();
+        scenario.sanitize_texts();
         let workload = scenario.setup.workload.iter();
         let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}"));
         let proposals = scenario.setup.proposals.iter();
@@ -178,6 +199,7 @@ impl Scenario {
             actions: scenario.actions,
             experiment: scenario.experiment,
             branches: scenario.branches,
+            captions: scenario.captions,
             at: scenario.at,
         };
         let pretty = PrettyConfig::new().new_line("\n");

@@ -10,6 +10,7 @@
 mod action_lines;
 mod branches;
 mod bug_free_replay;
+mod captions;
 mod experiment;
 mod mark;
 mod message_queue;

@@ -52,6 +52,7 @@ pub struct RunTree {
     event_count: usize,
     /// Keyed by the first node of the branch.
     pub(super) branch_names: BTreeMap<NodeId, String>,
+    pub(super) captions: BTreeMap<NodeId, String>,
 }
 
 impl RunTree {
@@ -68,6 +69,7 @@ impl RunTree {
             start,
             event_count: 0,
             branch_names: BTreeMap::new(),
+            captions: BTreeMap::new(),
         })
     }
 
@@ -93,25 +95,42 @@ impl RunTree {
         if self.move_to_existing_child(time, &action) {
             return Ok(());
         }
-        let step_count = self.nodes.node_count() - 1;
-        if step_count >= MAX_STEPS || self.event_count >= MAX_EVENTS {
-            return Err(NotEnabled::RunIsFull(step_count));
+        if self.is_full() {
+            return Err(NotEnabled::RunIsFull(self.step_count()));
         }
         let step = self.state().step(action)?;
         self.push_step(time, Arc::new(step));
         Ok(())
     }
 
-    /// Queues `actions` as the steps ahead of the current state, without changing the position.
+    /// Returns `true` if the tree has reached its size limit, and takes no new steps.
+    pub fn is_full(&self) -> bool {
+        self.step_count() >= MAX_STEPS || self.event_count >= MAX_EVENTS
+    }
+
+    /// Returns `true` if the tree has used at least half of its size limit.
+    pub fn is_half_full(&self) -> bool {
+        self.step_count() >= MAX_STEPS / 2 || self.event_count >= MAX_EVENTS / 2
+    }
+
+    /// Returns the number of steps in all branches.
+    pub fn step_count(&self) -> usize {
+        self.nodes.node_count() - 1
+    }
+
+    /// Records `actions` as the steps ahead of the current state, without changing the position.
+    /// The last of them gets `caption`.
     ///
     /// # Errors
     ///
-    /// Returns the error of the first action that can't be applied. Those before it stay queued.
-    pub fn queue_actions(&mut self, actions: Vec<Action>) -> Result<(), NotEnabled> {
+    /// Returns the error of the first action that can't be applied. Those before it stay recorded.
+    pub fn queue_actions(&mut self, actions: Vec<Action>, caption: &str) -> Result<(), NotEnabled> {
         let start = self.current_node_id();
         let result = actions
             .into_iter()
             .try_for_each(|action| self.apply(action));
+        self.set_caption(self.current_node_id(), caption);
+        self.clear_redo();
         self.jump(start);
         result
     }

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::syntax::{Branch, FieldError, FieldPath, RunPosition, Scenario, quote_user_input};
+use crate::syntax::{
+    Branch, Caption, FieldError, FieldPath, RunPosition, Scenario, quote_user_input,
+};
 
 use super::branches::BranchInfo;
 use super::experiment::TimedRun;
@@ -15,7 +17,7 @@ use super::tree::NodeId;
 /// # Errors
 ///
 /// Returns a [`FieldError`] if the setup is invalid, an action can't be
-/// applied, or a branch or the saved position refers to a step that doesn't exist.
+/// applied, or a branch, a caption or the saved position refers to a step that doesn't exist.
 pub fn run_from_scenario(scenario: &Scenario) -> Result<RunTree, FieldError> {
     let (run, error) = run_from_scenario_until_error(scenario)?;
     error.map_or(Ok(run), Err)
@@ -56,6 +58,15 @@ pub fn run_from_scenario_until_error(
         }
         ends.push(run.current_node_id());
     }
+    for (index, caption) in scenario.captions.iter().enumerate() {
+        let path = root.join_field("captions").join_index(index);
+        let position = RunPosition {
+            run: caption.run,
+            step: caption.step,
+        };
+        let node = find_node_at_saved_position(&run, &path, &ends, position)?;
+        run.set_caption(node, &caption.text);
+    }
     let position = scenario.at.unwrap_or_default();
     let current = find_node_at_saved_position(&run, &root.join_field("at"), &ends, position)?;
     run.jump(ends[position.run]);
@@ -84,11 +95,28 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
         actions: branch_action_lines(run, &branches[0]),
         experiment: Vec::new(),
         branches: side_branches.collect(),
+        captions: saved_captions(run, &branches),
         at: Some(RunPosition {
             run: 0,
             step: run.step_number(),
         }),
     }
+}
+
+/// Returns every caption, placed in the first of `branches` that passes through its step.
+fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
+    let place = |(&node, text): (&NodeId, &String)| {
+        let step = run.step_number_of(node);
+        let index = branches.iter().position(|branch| {
+            step <= branch.length && run.nodes.ancestor_at(branch.end, step) == node
+        })?;
+        Some(Caption {
+            run: index,
+            step,
+            text: text.clone(),
+        })
+    };
+    run.captions.iter().filter_map(place).collect()
 }
 
 /// Returns the node at `position`, given the last node of each branch loaded so far.

@@ -25,7 +25,7 @@ pub(super) struct Header<'a> {
 impl Widget for Header<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
         let Self { app, model } = self;
-        if app.top_screen().text_panel().is_some() {
+        if app.text_panel().is_some() {
             draw_lesson_header(app, model, area.inner(Margin::new(1, 0)), buf);
             return;
         }
@@ -63,10 +63,7 @@ fn draw_run_header(
     buf: &mut Buffer,
 ) {
     let inner = area.inner(Margin::new(1, 0));
-    let title = Span::styled(
-        truncate(&app.top_screen().heading().title, area.width / 3),
-        BOLD,
-    );
+    let title = Span::styled(truncate(&app.heading().title, area.width / 3), BOLD);
     let mut right = Line::from(Span::styled(format_step_position(model), BOLD));
     if let Some(headline) = model
         .chosen_headline()
@@ -97,7 +94,7 @@ fn draw_run_header(
 
 /// Draws the title and, right-aligned, as much of the status and position as fits.
 fn draw_lesson_header(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
-    let heading = app.top_screen().heading();
+    let heading = app.heading();
     let title = highlight_ballots_and_leaders(&truncate(&heading.title, area.width), BOLD);
     let mut room = usize::from(area.width).saturating_sub(title.width());
     title.render(area, buf);

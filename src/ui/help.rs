@@ -14,14 +14,15 @@ use super::theme::{BOLD, PLAIN};
 const TITLE: &str = "Help";
 
 const KEY_COLUMNS: [&[KeyGroup]; 3] = [
-    &[KeyGroup::Step, KeyGroup::Play],
+    &[KeyGroup::Step, KeyGroup::View],
     &[
         KeyGroup::Nodes,
         KeyGroup::Leaders,
         KeyGroup::Messages,
         KeyGroup::Network,
+        KeyGroup::Protocol,
     ],
-    &[KeyGroup::Protocol, KeyGroup::View, KeyGroup::General],
+    &[KeyGroup::Play, KeyGroup::General],
 ];
 /// Minimum width for the three-column key list.
 pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
@@ -90,8 +91,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("resend L0", "Send unanswered requests again."),
     ("ping L1", "Ping the rival. `timeout L1` gives up on it."),
     ("reconfigure A0 A1 A3", "Change the acceptors. Add a standby with [o]."),
-    ("save run.ron", "Write the run to a file."),
-    ("name My run", "Give the run a title."),
+    ("save next-year", "Name the run, and write it to next-year.ron."),
 ];
 const ACTIONS_FOOTER: &str =
     "Press : to type these. `paxoscope help formats` lists the whole language.";
@@ -118,13 +118,27 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
     }
 }
 
+/// Returns `page` as one line per entry.
+pub(super) fn lines(page: HelpPage) -> Vec<Line<'static>> {
+    let entries = match page {
+        HelpPage::Keys => return key_binding_lines(&KEY_COLUMNS.concat(), MIN_WIDTH_FOR_COLUMNS),
+        HelpPage::Legend => LEGEND,
+        HelpPage::Glossary => GLOSSARY,
+        HelpPage::Actions => ACTIONS,
+    };
+    entries
+        .iter()
+        .map(|(term, meaning)| Line::from(format!("{term}: {meaning}")))
+        .collect()
+}
+
 fn draw_keys(area: Rect, buf: &mut Buffer) {
     if area.width < MIN_WIDTH_FOR_COLUMNS {
         let lines = key_binding_lines(&KEY_COLUMNS.concat(), area.width).into_iter();
         draw_lines(lines.chain([Line::from(KEYS_FOOTER)]), area, buf);
         return;
     }
-    let [keys, footer] = Layout::vertical([Constraint::Max(20), Constraint::Length(1)]).areas(area);
+    let [keys, footer] = Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
     let columns: [Rect; 3] = Layout::horizontal([Constraint::Fill(1); 3])
         .spacing(1)
         .areas(keys);

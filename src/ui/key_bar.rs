@@ -5,7 +5,9 @@ use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
 
-use crate::app::{App, ClickTarget, Intent, KeyAvailability, KeyHint, Overlay, TextInput};
+use crate::app::{
+    App, ClickTarget, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, TextInput,
+};
 
 use super::ClickAreas;
 use super::text::{clipped_column_areas, display_width, nth_row};
@@ -29,7 +31,9 @@ impl StatefulWidget for KeyBar<'_> {
             && let Some(input) = overlay.text_input()
         {
             let mut hints = rows.concat();
-            hints.retain(|hint| matches!(hint.intent, Intent::Confirm | Intent::Cancel));
+            hints.retain(|hint| {
+                matches!(hint.command, Command::Move(Move::Confirm) | Command::Cancel)
+            });
             let [input_area, hints_area] =
                 split_off_hint_area(nth_row(area, area.height - 1), &hints);
             draw_input(overlay, input, input_area, buf);
@@ -51,7 +55,7 @@ fn merge_rows(mut rows: Vec<Vec<KeyHint>>) -> Vec<KeyHint> {
     let rest = rows[0].split_off(kept);
     let (help, rest) = rest
         .into_iter()
-        .partition(|hint| hint.intent == Intent::Help);
+        .partition(|hint| hint.command == Menu::Help.into());
     rows.insert(1, help);
     rows.push(rest);
     rows.concat()
@@ -64,7 +68,7 @@ impl HintRow {
     /// Returns the hints below the panel in the side column.
     pub(super) fn for_panel() -> Self {
         Self(
-            [Intent::NextPanel, Intent::Maximize, Intent::Jump]
+            [Command::NextPanel, Command::Maximize, Menu::Jump.into()]
                 .map(KeyHint::new)
                 .into(),
         )
@@ -75,8 +79,12 @@ impl StatefulWidget for HintRow {
     type State = ClickAreas;
 
     fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let is_way_out =
-            |hint: &KeyHint| matches!(hint.intent, Intent::Help | Intent::Quit | Intent::Cancel);
+        let is_way_out = |hint: &KeyHint| {
+            matches!(
+                hint.command,
+                Command::Open(Menu::Help) | Command::Quit | Command::Cancel
+            )
+        };
         let (right, mut left): (Vec<_>, Vec<_>) = self.0.into_iter().partition(is_way_out);
         let [left_area, right_area] = split_off_hint_area(area, &right);
         let min_gap = if area.width < MIN_WIDTH_FOR_USUAL_GAP {

@@ -1,4 +1,4 @@
-//! The screen as separate sections, for phones and screen readers.
+//! The screen as separate sections, for phones.
 //!
 //! The cluster is still drawn as a diagram. Everything else is text that the host lays out and
 //! scrolls.
@@ -8,7 +8,7 @@ use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 
-use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, Screen, StatusLineTopic};
+use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, StatusLineTopic};
 use crate::sim::Detail;
 
 use super::cluster::{ClusterDiagram, TableBorder};
@@ -84,25 +84,6 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
     sections
 }
 
-/// Returns the open menu, panel or lesson text as plain lines, for line mode.
-pub fn body_as_plain_text(app: &App) -> String {
-    if let Some(text) = app.overlay().and_then(menu::menu_as_plain_text) {
-        return text;
-    }
-    let sections = body_sections(app, app.view_model().as_ref(), STANDARD_SCREEN_SIZE.0);
-    let texts: Vec<String> = sections
-        .iter()
-        .map(|section| buffer_to_string(&section.rows))
-        .collect();
-    let text = texts.join("\n");
-    let lines: Vec<&str> = text
-        .lines()
-        .map(|line| line.trim_end_matches(['─', ' ']))
-        .filter(|line| !line.is_empty())
-        .collect();
-    lines.join("\n")
-}
-
 /// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
 /// tap doesn't hit another one.
 pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
@@ -145,7 +126,7 @@ pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
 
 /// Returns the title, the position and the narration.
 fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection {
-    let heading = app.top_screen().heading();
+    let heading = app.heading();
     let mut lines = vec![
         Line::styled(heading.title, BOLD),
         Line::from(
@@ -183,7 +164,7 @@ fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection
 fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSection> {
     let unwrapped = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
     let mut sections = Vec::new();
-    match (app.overlay(), app.top_screen(), model) {
+    match (app.overlay(), model) {
         (Some(overlay @ Overlay::Help(_)), ..) => {
             let size = Size::new(help::MIN_WIDTH_FOR_COLUMNS - 1, MAX_ROWS);
             sections.push(NarrowSection::render_wrappable(
@@ -202,19 +183,19 @@ fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec
                 },
             ));
         }
-        (None, Screen::Home(home), _) => {
+        (None, None) => {
             sections.push(NarrowSection::render_wrappable(
                 unwrapped,
                 |area, buf, clicks| {
-                    home::draw_menu_as_list(home, area, buf, clicks);
+                    home::draw_menu_as_list(app.home(), area, buf, clicks);
                 },
             ));
         }
-        (None, _, Some(model)) if app.effective_panel_tab_and_size().1 != PanelSize::Automatic => {
+        (None, Some(model)) if app.effective_panel_tab_and_size().1 != PanelSize::Automatic => {
             sections.push(panel_section(app, model, width));
         }
-        (None, screen, _) => {
-            sections.extend(screen.text_panel().map(|text| {
+        (None, Some(_)) => {
+            sections.extend(app.text_panel().map(|text| {
                 let size = Size::new(
                     UNWRAPPED_WIDTH,
                     text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH),

@@ -5,7 +5,7 @@ use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Layout, Margin, Rect, Size};
 use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
-use crate::app::{App, Intent, KeyHint, Overlay, PanelSize, RunViewModel, TextPanel};
+use crate::app::{App, Command, KeyHint, Overlay, PanelSize, RunViewModel, TextPanel};
 use crate::narration::HideableConcept;
 
 use super::cluster::{ClusterDiagram, ClusterDisplayMode, fits_as_boxes};
@@ -69,7 +69,7 @@ impl StatefulWidget for RunWidget<'_> {
 
 impl<'a> RunWidget<'a> {
     pub(super) fn new(app: &'a App, model: &'a RunViewModel<'a>) -> Self {
-        let text = app.top_screen().text_panel();
+        let text = app.text_panel();
         Self { app, model, text }
     }
 
@@ -94,7 +94,7 @@ impl<'a> RunWidget<'a> {
                 self.draw_statement(text, picture, buf, &mut state.clicks);
             }
             Some(text) if !layout.has_bottom_panel && !model.has_visible_processes() => {
-                let title = self.app.top_screen().heading().title;
+                let title = self.app.heading().title;
                 text_panel::draw_text_only_page(&title, text, picture, buf, &mut state.clicks);
             }
             Some(text) if !self.is_text_replaced(layout) => {
@@ -134,10 +134,10 @@ impl<'a> RunWidget<'a> {
             return String::new();
         }
         if !layout.has_bottom_panel {
-            return key(KeyHint::new(Intent::NextPanel));
+            return key(KeyHint::new(Command::NextPanel));
         }
-        let next = key(KeyHint::labeled(Intent::NextPanel, "next"));
-        let close = key(KeyHint::labeled(Intent::Cancel, "close"));
+        let next = key(KeyHint::labeled(Command::NextPanel, "next"));
+        let close = key(KeyHint::labeled(Command::Cancel, "close"));
         format!("{next}  {close}")
     }
 
@@ -153,7 +153,6 @@ impl<'a> RunWidget<'a> {
             }
             (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => PanelSpaceRequest::Required,
             (Some(Overlay::FaultMenu(_)), _) if has_side_column => PanelSpaceRequest::Required,
-            _ if !self.app.top_screen().has_interactive_run() => PanelSpaceRequest::Hidden,
             (_, PanelSize::Maximized) => PanelSpaceRequest::Maximized,
             (_, PanelSize::Open) => PanelSpaceRequest::Required,
             // Keep slides and simplified views uncluttered.
@@ -249,7 +248,7 @@ impl<'a> RunWidget<'a> {
 
 /// Returns `true` if a screen of `size` shows the whole title and text of the open lesson frame.
 pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
-    let (Some(model), Some(text)) = (app.view_model(), app.top_screen().text_panel()) else {
+    let (Some(model), Some(text)) = (app.view_model(), app.text_panel()) else {
         return true;
     };
     let text_fits = if model.is_statement() {
@@ -261,5 +260,5 @@ pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
         text_panel::text_only_page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
     };
     let title_room = width.saturating_sub(header::MIN_POSITION_WIDTH);
-    text_fits && display_width(&app.top_screen().heading().title) <= title_room
+    text_fits && display_width(&app.heading().title) <= title_room
 }

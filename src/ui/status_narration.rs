@@ -102,13 +102,16 @@ fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16) -> Vec<u16> 
 const fn is_urgent(kind: StatusLineTopic) -> bool {
     matches!(
         kind,
-        StatusLineTopic::Notice | StatusLineTopic::Explanation | StatusLineTopic::Violation
+        StatusLineTopic::Notice
+            | StatusLineTopic::Caption
+            | StatusLineTopic::Explanation
+            | StatusLineTopic::Violation
     )
 }
 
 const fn priority_rank(kind: StatusLineTopic) -> u8 {
     match kind {
-        StatusLineTopic::Notice => 0,
+        StatusLineTopic::Notice | StatusLineTopic::Caption => 0,
         StatusLineTopic::Explanation | StatusLineTopic::Violation => 1,
         StatusLineTopic::Last | StatusLineTopic::Chosen(_) => 2,
         StatusLineTopic::Note => 3,
@@ -173,6 +176,7 @@ pub(super) fn style_status_text(
         StatusLineTopic::Next | StatusLineTopic::Note | StatusLineTopic::Reminder => {
             highlight_notation(model, text, PLAIN)
         }
+        StatusLineTopic::Caption => Span::styled(text.to_owned(), theme::SELECTED).into(),
         StatusLineTopic::Notice => highlight_ballots_and_leaders(text, BOLD),
         StatusLineTopic::Explanation => highlight_ballots_and_leaders(text, PLAIN),
     }

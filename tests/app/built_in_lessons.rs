@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use paxoscope::app::{App, Key, LessonScreen, Screen};
+use paxoscope::app::{App, Key, Session as AppSession};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
 use paxoscope::sim::{Action, plan_preemption};
 use paxoscope::syntax::{Lesson, format_action};
@@ -28,19 +28,12 @@ fn course() -> impl Iterator<Item = &'static Arc<Lesson>> {
 /// shorten the stride.
 fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
     for lesson in course() {
-        let screen = LessonScreen::new(lesson).unwrap();
-        let count = screen.frames().len();
+        let opened = AppSession::lesson(lesson).unwrap();
+        let count = opened.guide().unwrap().frames().len();
         let mut session = Session::home(Vec::new());
-        session.app = App::with_screen(screen);
+        session.app = App::showing(opened);
         for index in (0..count).step_by(stride.div_ceil(rounds(1) as usize)) {
-            if let Screen::Lesson(screen) = session.app.top_screen_mut() {
-                screen.seek_to_frame(index);
-                // The user only ever sees the screen that such a frame opens.
-                let kind = &screen.current_frame().kind;
-                if matches!(kind, FrameKind::OpenScreen(_)) {
-                    continue;
-                }
-            }
+            session.app.seek(index);
             let model = session.app.view_model().unwrap();
             if model.has_visible_processes() {
                 check(&mut session);
@@ -61,15 +54,10 @@ fn every_lesson_can_be_completed_with_a_clicker() {
 #[test]
 fn every_question_and_task_can_be_solved() {
     for lesson in course() {
-        let mut session = Session::lesson(lesson);
+        let mut session = Session::of(AppSession::lesson(lesson).unwrap());
         for _ in 0..2_000 {
-            let Some(Screen::Lesson(screen)) = session.app.activity_screen() else {
-                panic!("{} was left", lesson.id)
-            };
-            let is_covered = session.app.screens().count() > 2 || session.app.overlay().is_some();
-            match screen.current_frame().kind.clone() {
+            match session.frame().kind.clone() {
                 FrameKind::Task(task) => solve(&mut session, &task.solution),
-                _ if is_covered => _ = session.press("page-down"),
                 FrameKind::Question(_) => answer(&mut session),
                 _ if is_finished(session.press("space")) => break,
                 _ => {}
@@ -102,11 +90,7 @@ fn answer(session: &mut Session) {
 /// Types `solution` on the command line, without waiting for the dead-end search.
 fn solve(session: &mut Session, solution: &[Action]) {
     for action in solution {
-        assert!(
-            matches!(session.app.top_screen(), Screen::Task(_)),
-            "{}",
-            session.text()
-        );
+        assert!(session.is_in_task(), "{}", session.text());
         let line = format_action(action, session.world());
         _ = session.app.handle_key(Key::Char(':'));
         session.app.paste(&line);
@@ -145,6 +129,10 @@ fn frames_draw_their_nodes_and_the_next_message() {
 fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
     let (mut crashes, mut preemptions) = (0, 0);
     for_each_frame(17, |session| {
+        // In a task, a fault may be a move.
+        if session.is_in_task() {
+            return;
+        }
         let page = session.text();
         let world = session.world().clone();
         for process in session
@@ -167,11 +155,7 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
         for leader in world.cluster().leaders() {
             if plan_preemption(&world, leader).is_ok_and(|plan| !plan.is_empty()) {
                 session.press(&format!("p {}", leader.0));
-                assert!(
-                    matches!(session.app.top_screen(), Screen::Scratch(_)),
-                    "{}",
-                    session.text()
-                );
+                assert!(session.is_in_experiment(), "{}", session.text());
                 session.press("q");
                 preemptions += 1;
             }

@@ -112,13 +112,16 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("jump list",       || busy_sandbox("j")),
     ("bug list",        || busy_sandbox("!")),
     ("command line",    || after(sandbox_after("crash A0"), "s")),
+    ("caption prompt",  || busy_sandbox("C")),
+    ("caption",         || busy_sandbox("C h i enter")),
+    ("save prompt",     || busy_sandbox("S")),
     ("FAQ",             || busy_sandbox("/")),
     ("lesson page",     || sample_page(2)),
     ("question",        || sample_page(QUESTION_PAGE)),
     ("walkthrough",     || sample_page(WALKTHROUGH_PAGE)),
     ("task",            || after(sample_page(TASK_PAGE), "down")),
     ("last page",       || sample_page(LAST_PAGE)),
-    ("scratch run",     || after(sample_page(2), "c A 2")),
+    ("experiment",     || after(sample_page(2), "c A 2")),
 ];
 
 fn after(mut session: Session, keys: &str) -> Session {

@@ -11,14 +11,13 @@ use crate::common::screen::Session;
 use crate::rounds;
 
 use super::fixtures::EVERY_SCREEN;
-use super::keymap::{key_of, was_key_rejected};
 
 const PASTES: &[&str] = &[
     "crash A0",
     "elect L1 250.1; deliver all",
     "rule bugs +amnesia",
     "put 键 a-value-that-is-much-too-long-for-any-column-of-any-panel",
-    "name \u{202e}a very long title with 宽 characters, long enough to fill the header",
+    "save \u{202e}a very long title with 宽 characters, long enough to fill the header",
     "partition L0 | L1 A0 | A1 A2 R0",
     "4294967295",
     "7",
@@ -98,9 +97,18 @@ fn press_offered_key(session: &mut Session, index: Index) {
     let mut hints = session.app.key_hints().concat();
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
-    session.app.notice = None;
-    _ = session.app.handle_key(key_of(hint));
-    assert!(!was_key_rejected(session), "{hint:?}:\n{}", session.text());
+    // A prompt may refuse what was typed into it, and a blank screen takes any key.
+    let is_answerable = session.app.overlay().is_none() && !session.app.is_screen_blanked();
+    // The first Enter after a complete target is ignored.
+    let is_ignorable = hint.key == Key::Enter;
+    _ = session.app.handle_key(hint.key);
+    // A digit stands for a range, and not every digit of it is in use.
+    let is_checked = is_answerable && !is_ignorable && hint.key_sent_on_click().is_some();
+    assert!(
+        !is_checked || !session.app.was_input_rejected(),
+        "{hint:?}:\n{}",
+        session.text()
+    );
 }
 
 proptest! {

@@ -1,30 +1,18 @@
 //! The binding table, and the key bar and help that are generated from it.
 
-use paxoscope::app::{BINDINGS, Effect, Intent, Key, KeyAvailability, KeyHint};
-
-use crate::common::screen::Session;
+use paxoscope::app::{BINDINGS, Command, Effect, KeyAvailability, Move};
 
 use super::fixtures::{EVERY_SCREEN, sandbox};
-
-/// Returns a key that `hint` offers. A hint may stand for several.
-pub(super) fn key_of(hint: &KeyHint) -> Key {
-    hint.intent.binding().key
-}
-
-/// Returns `true` if the app answered the last key by saying that it has no use for it.
-pub(super) fn was_key_rejected(session: &Session) -> bool {
-    let notice = session.app.notice.as_deref().unwrap_or_default();
-    ["is not available here", "Unknown key", "Press Esc to close"]
-        .iter()
-        .any(|rejection| notice.contains(rejection))
-}
 
 #[test]
 fn no_key_is_bound_twice() {
     for binding in BINDINGS {
         let rows = BINDINGS.iter().filter(|other| other.key == binding.key);
         assert_eq!(rows.count(), 1, "{} is bound twice", binding.key);
-        assert_eq!(Intent::from_key(binding.key), Some(binding.intent));
+        assert_eq!(
+            Command::from_key(binding.key).as_ref(),
+            Some(&binding.command)
+        );
     }
 }
 
@@ -62,11 +50,19 @@ fn every_key_in_the_key_bar_has_an_effect() {
         let before = session.draw().0;
         for hint in session.app.key_hints().concat() {
             let mut session = open();
-            session.press(&key_of(&hint).to_string());
+            // Digit 1 may be free, while other digits of the range deliver a message.
+            let model = session
+                .app
+                .view_model()
+                .filter(|model| model.is_interactive());
+            let digit =
+                model.and_then(|model| model.messages().iter().find_map(|message| message.digit));
+            let digit = digit.filter(|_| hint.command == Move::Digit(1).into());
+            session.press(&digit.map_or(hint.key.to_string(), |digit| digit.to_string()));
             let has_effect =
                 session.draw().0 != before || session.effects.contains(&Effect::RequestQuit);
             let is_available = hint.availability == KeyAvailability::Available;
-            if !has_effect || (is_available && was_key_rejected(&session)) {
+            if !has_effect || (is_available && session.app.was_input_rejected()) {
                 failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
             }
         }
@@ -78,9 +74,9 @@ fn every_key_in_the_key_bar_has_an_effect() {
 fn escape_closes_overlays_and_never_leaves_a_screen() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
-        let depth = session.app.screens().count();
+        let depth = session.depth();
         assert!(session.press("esc").app.overlay().is_none(), "{name}");
-        assert_eq!(session.press("esc").app.screens().count(), depth, "{name}");
+        assert_eq!(session.press("esc").depth(), depth, "{name}");
         assert!(!session.effects.contains(&Effect::RequestQuit), "{name}");
     }
 }
@@ -89,13 +85,10 @@ fn escape_closes_overlays_and_never_leaves_a_screen() {
 fn q_leaves_screens_and_never_closes_an_overlay() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
-        let (depth, has_overlay) = (
-            session.app.screens().count(),
-            session.app.overlay().is_some(),
-        );
+        let (depth, has_overlay) = (session.depth(), session.app.overlay().is_some());
         session.press("q");
-        let has_left = session.app.screens().count() + 1 == depth
-            || session.effects.contains(&Effect::RequestQuit);
+        let has_left =
+            session.depth() + 1 == depth || session.effects.contains(&Effect::RequestQuit);
         assert_eq!(has_left, !has_overlay, "{name}");
         assert_eq!(session.app.overlay().is_some(), has_overlay, "{name}");
     }

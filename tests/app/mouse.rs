@@ -35,7 +35,8 @@ fn faults_can_be_injected_by_mouse_alone() {
     let mut session = sandbox_after("elect L0");
     session.resize(100, 30);
     session
-        .click_on("[d] drop")
+        .click_on("[f] faults")
+        .click_on("drop")
         .click_on("L0→A2")
         .shows("dropped");
     session
@@ -44,7 +45,8 @@ fn faults_can_be_injected_by_mouse_alone() {
         .click_on("[A1]");
     assert!(!session.is_up("A1"));
     session
-        .click_on("[n] partition")
+        .click_on("[f] faults")
+        .click_on("partition")
         .click_on("Leader [L1]")
         .click_on("Acceptor [A2]");
     session.click_on("[Enter]").shows("no quorum");
@@ -61,7 +63,7 @@ fn click_on_a_tab_opens_it() {
 fn click_on_a_list_entry_picks_it() {
     let mut session = sandbox();
     session.resize(100, 30);
-    session.repeat("space", 14).click_on("[z] reset");
+    session.repeat("space", 14).press("z");
     session.press("j").click_on("First branch");
     assert_eq!(session.step_number(), 14);
 }

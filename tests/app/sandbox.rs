@@ -1,7 +1,8 @@
 //! The sandbox: stepping, branches, autoplay, the command line, options, panels and saving.
 
-use paxoscope::app::{Effect, PanelSize, PanelTab, SaveData, Screen};
+use paxoscope::app::{Effect, PanelSize, PanelTab, SaveData};
 use paxoscope::protocol::{Cluster, Phase};
+use paxoscope::sim::TimingSettings;
 
 use crate::common::screen::Session;
 
@@ -99,30 +100,100 @@ fn reset_does_not_replay_faults_that_followed_the_same_first_steps() {
 }
 
 #[test]
-fn reset_keeps_the_options_set_at_step_0() {
-    let mut session = sandbox();
-    session.press("o up right enter");
-    let options = session.world().context().options.clone();
-    assert_ne!(options, session.run_tree().setup().options);
-    for _ in 0..2 {
-        session
-            .press("space space z")
-            .shows("keeping the initial options");
-        assert_eq!(session.world().context().options, options);
-        assert_eq!(session.run_tree().branch_length(), 1);
+fn reset_keeps_the_options_and_bugs() {
+    for keys in ["o up right enter", "! enter"] {
+        let mut session = sandbox();
+        let options = session
+            .press("space")
+            .press(keys)
+            .world()
+            .context()
+            .options
+            .clone();
+        assert_ne!(options, session.run_tree().setup().options);
+        for _ in 0..2 {
+            session
+                .press("space space z")
+                .shows("with the same settings");
+            assert_eq!(session.world().context().options, options);
+            assert_eq!(session.run_tree().branch_length(), 1);
+        }
     }
 }
 
 #[test]
-fn reset_says_that_it_undid_a_mid_run_option_or_bug() {
-    for keys in ["o up right enter", "! enter"] {
-        let mut session = sandbox();
-        session.press("space").press(keys).press("z");
-        session
-            .shows("Reset undid mid-run options or bugs")
-            .shows("jump list (j).");
-        assert_eq!(session.step_number(), 0);
+fn full_run_says_so_and_z_continues_in_a_fresh_one() {
+    let mut run = sandbox_after("rule window 2").run_tree().clone();
+    run.set_timing(Some(TimingSettings::default())).unwrap();
+    while !run.is_full() {
+        run.apply_line("restart A0").unwrap();
     }
+    let mut session = Session::run(&run);
+    session.shows("This run is full.").shows("[z] fresh run");
+    session.press("z").shows("among the saved runs");
+    assert_eq!(session.repeat("space", 3).step_number(), 3);
+    assert_eq!(session.world().context().options.window, 2);
+    assert!(session.run_tree().clock().is_some());
+}
+
+#[test]
+fn milestone_keys_stop_at_elections_rejections_and_decisions() {
+    let mut session = sandbox();
+    session
+        .press(">")
+        .shows("Milestone: L0 is elected with ballot 0.0.");
+    let elected = session.step_number();
+    session
+        .press(">")
+        .shows("Milestone: A is decided for slot 1.");
+    assert_eq!(
+        session.press("<").shows("L0 is elected").step_number(),
+        elected
+    );
+    assert_eq!(session.press("<").step_number(), 0);
+    session
+        .press("> > p 0 >")
+        .shows("L1 is elected with ballot 0.1");
+    let mut notices = String::new();
+    for _ in 0..4 {
+        notices += session.press(">").app.notice.as_ref().unwrap();
+    }
+    assert!(
+        notices.contains("rejects ballot 0.0") && notices.contains("L0 is preempted"),
+        "{notices}"
+    );
+}
+
+#[test]
+fn milestone_key_stops_at_a_violation() {
+    let mut session =
+        sandbox_after("rule bugs +amnesia; elect L0; deliver L0>A0; restart A0; crash R1");
+    session
+        .press("<")
+        .shows("Milestone: An invariant is violated.");
+    assert_eq!(session.step_number(), 4);
+}
+
+#[test]
+fn caption_is_replaced_saved_and_shown_on_replay() {
+    let mut session = sandbox();
+    session.press("space space").enter("C", "First try");
+    session.enter("C", "Look at R0").does_not_show("First try");
+    session
+        .press("left c A 0")
+        .enter("C", "On a branch")
+        .press("z");
+
+    let mut reopened = Session::home(Vec::new());
+    _ = reopened.app.open_file_contents("run", &session.saved());
+    reopened.press("j").pick("A0 crashes").shows("On a branch");
+    reopened
+        .press("j")
+        .pick("Sandbox")
+        .press("home g")
+        .wait(9_000);
+    assert_eq!(reopened.shows("Look at R0").step_number(), 2);
+    reopened.enter("C", "").does_not_show("Look at R0");
 }
 
 #[test]
@@ -340,7 +411,7 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
     let mut session = sandbox();
     let before = session.repeat("space", 5).text();
     session.press("q").shows("resume at step 5");
-    assert!(matches!(session.app.top_screen(), Screen::Home(_)));
+    assert_eq!(session.depth(), 0);
     assert_eq!(session.press("space").text(), before);
     assert_eq!(session.press("q z").step_number(), 0);
 }
@@ -359,7 +430,7 @@ fn run_that_was_reset_is_resumed_and_listed_with_its_steps() {
 #[test]
 fn long_run_is_saved_within_a_second_and_on_quitting() {
     let mut run = sandbox().run_tree().clone();
-    for _ in 0..SaveData::MAX_IMMEDIATE_ACTIONS {
+    for _ in 0..SaveData::MAX_IMMEDIATE_STEPS {
         run.apply_line("crash A0; restart A0").unwrap();
     }
     let mut session = Session::run(&run);
@@ -370,16 +441,19 @@ fn long_run_is_saved_within_a_second_and_on_quitting() {
 }
 
 #[test]
-fn save_command_writes_the_run_to_a_file() {
-    let mut session = sandbox();
-    session.press("space").enter(":", "save run.ron");
-    let Some(Effect::WriteFile {
-        path: file,
-        contents: text,
-    }) = session.effects.last()
-    else {
-        panic!("nothing was written: {:?}", session.effects)
-    };
-    assert_eq!(file, "run.ron");
-    assert!(text.contains("request C0"), "{text}");
+fn saving_under_a_name_writes_a_file_and_names_the_saved_run() {
+    for (key, line) in [("S", "next-year"), (":", "save next-year.ron")] {
+        let mut session = sandbox();
+        session.press("space").enter(key, line);
+        let Some(Effect::WriteFile { path, contents }) = session.effects.last() else {
+            panic!("nothing was written: {:?}", session.effects)
+        };
+        assert_eq!(path, "next-year.ron");
+        assert!(contents.contains("request C0"), "{contents}");
+        let runs = session.app.library.saved_runs.iter();
+        assert_eq!(
+            runs.map(|run| &run.title).collect::<Vec<_>>(),
+            ["next-year"]
+        );
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use paxoscope::app::{Key, Overlay, Screen};
+use paxoscope::app::{Key, Overlay};
 use paxoscope::protocol::{Bug, CommandId, Slot};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, OptionChange, SetChange, Setup};
@@ -32,7 +32,7 @@ fn ask(session: &mut Session, goal: &str) -> String {
         .pick(&format!("Can it happen that {goal}"));
     match session.app.overlay() {
         Some(Overlay::Search(_)) => session.app.status_lines(None).swap_remove(0).text,
-        _ => session.app.top_screen().heading().title,
+        _ => session.app.heading().title,
     }
 }
 
@@ -57,23 +57,21 @@ fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
     );
     session.repeat("space", 5).shows("So it can happen");
     assert!(session.is_active(1));
-    assert_eq!(session.press("space").text(), before);
+    assert!(session.press("space").is_in_experiment());
+    assert_eq!(session.press("q").text(), before);
 }
 
 #[test]
-fn fault_in_a_demo_opens_a_scratch_run_until_it_is_undone() {
+fn found_run_continues_once_a_fault_is_undone() {
     let mut session = sandbox();
     ask(&mut session, "L1");
-    let demo = session.press("space").text();
-    session.press("c A 2");
-    assert!(matches!(session.app.top_screen(), Screen::Scratch(_)));
-    assert_eq!(session.press("left").text(), demo);
-    assert_eq!(session.press("c A 2 space space q").text(), demo);
+    session.press("space c A 2 left");
     session.repeat("space", 4).shows("So it can happen");
+    assert!(session.is_active(1));
 }
 
 #[test]
-fn demo_plays_one_step_a_second_and_stops_at_its_conclusion() {
+fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
     let mut session = sandbox();
     ask(&mut session, "L1");
     let start = session.press("g").step_number();
@@ -173,10 +171,7 @@ fn escape_cancels_a_running_search() {
     _ = session.app.handle_key(Key::Enter);
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());
-    assert!(matches!(
-        session.app.screens().collect::<Vec<_>>()[..],
-        [_, Screen::Sandbox(_)]
-    ));
+    assert_eq!(session.depth(), 1);
 }
 
 /// The search says "that is final" if `are_chosen_commands_final` holds. Only a new bug may

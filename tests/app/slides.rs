@@ -1,6 +1,6 @@
 //! The slides. Their page numbers and values are those of the original deck.
 
-use paxoscope::app::{Effect, Screen};
+use paxoscope::app::Effect;
 use paxoscope::lesson::LessonProgress;
 
 use crate::common::screen::{Session, lesson};
@@ -88,10 +88,44 @@ fn typed_number_jumps_to_that_slide() {
     let mut session = slides();
     for slide in 1..=lesson("slides").pages.len() {
         session.enter("j", &slide.to_string());
-        let Some(Screen::Lesson(screen)) = session.app.activity_screen() else {
-            unreachable!()
-        };
-        assert_eq!(screen.current_frame().page, slide);
+        assert_eq!(session.frame().page, slide);
+    }
+}
+
+#[test]
+fn crash_on_any_slide_leaves_the_slide_as_it_was() {
+    let mut session = slides();
+    for slide in 1..=lesson("slides").pages.len() {
+        let page = session.enter("j", &slide.to_string()).text();
+        session.press("c enter").repeat("space", 10);
+        assert!(
+            session.is_in_experiment(),
+            "slide {slide}:\n{}",
+            session.text()
+        );
+        assert_eq!(session.press("q").text(), page, "slide {slide}");
+    }
+}
+
+#[test]
+fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
+    let mut session = slides();
+    session.enter("j", "32").press("c L 0");
+    session.press_until("space", 40, |session| session.is_active(1));
+}
+
+#[test]
+fn any_one_key_pages_through_the_whole_deck() {
+    for key in ["space", "right", "page-down"] {
+        let mut session = slides();
+        let mut pages = vec![1];
+        while !session.press(key).app.was_input_rejected() {
+            assert_eq!(session.depth(), 1, "{key}");
+            pages.push(session.frame().page);
+        }
+        pages.dedup();
+        assert_eq!(pages, (1..=39).collect::<Vec<_>>(), "{key}");
+        session.shows("This is the last page.");
     }
 }
 

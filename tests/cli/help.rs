@@ -68,6 +68,6 @@ fn completion_scripts_cover_commands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell"] {
         let script = help(&["completions", shell]);
         assert!(script.contains("check-log"), "{shell}");
-        assert!(script.contains("answer-key"), "{shell}");
+        assert!(script.contains("no-answers"), "{shell}");
     }
 }

@@ -73,6 +73,41 @@ fn invariant_violation_is_reported() {
 }
 
 #[test]
+fn violation_in_the_middle_of_a_line_is_announced() {
+    let lines = "rule bugs +ignore_pvalues\npropose L0 1 put a 1\nelect L0\ndeliver all\n\
+        propose L1 1 put b 2\nelect L1\ndeliver all\n";
+    let output = run_plain(&["sandbox"], lines);
+    assert_in_order(&output, &["Violation at step"]);
+    let last_heading = output
+        .rsplit("> Sandbox, step")
+        .next()
+        .unwrap()
+        .lines()
+        .next()
+        .unwrap();
+    assert!(
+        last_heading.to_lowercase().contains("slot 1"),
+        "{last_heading}"
+    );
+}
+
+#[test]
+fn timed_mode_advances_by_one_second_per_line() {
+    let output = run_plain(&["sandbox"], "t\nc A2\n");
+    assert_in_order(&output, &["step 0", ", 1.00 s", ", 2.00 s"]);
+    assert!(output.lines().count() < 250, "{output}");
+}
+
+#[test]
+fn help_and_panels_are_printed() {
+    let output = run_plain(&["sandbox"], "?\ntab\ntab\nesc\nelect L0\ni L0\n");
+    assert_in_order(
+        &output,
+        &["save under a name", "quorum: Enough acceptors", "scouts"],
+    );
+}
+
+#[test]
 fn autoplay_finishes_before_the_next_prompt() {
     assert_in_order(
         &run_plain(&["sandbox"], "/\nL0 becomes active\ng\n"),

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, ClickTarget, ContentLibrary, Document, Effect, LaunchSettings, Overlay, ResumedLesson,
-    SandboxScreen, Screen,
+    App, ClickTarget, ContentLibrary, Effect, LaunchSettings, Overlay, SaveData, SaveFileKey,
+    Session as AppSession,
 };
 use paxoscope::lesson::{LessonFrame, LessonProgress, built_in_lessons};
 use paxoscope::narration::ViewOptions;
@@ -45,19 +45,15 @@ impl Session {
         }
     }
 
-    pub(crate) fn of(screen: impl Into<Screen>) -> Self {
+    pub(crate) fn of(opened: AppSession) -> Self {
         let mut session = Self::home(Vec::new());
-        session.effects = session.app.open_screen_with_effects(screen);
+        session.effects = session.app.open(opened);
         session.wait(0);
         session
     }
 
     pub(crate) fn lesson(lesson: &Arc<Lesson>) -> Self {
-        let mut session = Self::home(Vec::new());
-        let resumed = ResumedLesson::new(lesson, &session.app.library).unwrap();
-        session.effects = session.app.open_resumed_lesson(resumed);
-        session.wait(0);
-        session
+        Self::of(AppSession::resume_lesson(lesson, &ContentLibrary::default()).unwrap())
     }
 
     /// Opens a lesson that consists of `pages`.
@@ -69,7 +65,7 @@ impl Session {
     }
 
     pub(crate) fn run(run: &RunTree) -> Self {
-        Self::of(SandboxScreen::from_run(
+        Self::of(AppSession::from_run(
             "Sandbox",
             run.clone(),
             ViewOptions::default(),
@@ -77,30 +73,69 @@ impl Session {
     }
 
     pub(crate) fn sandbox(cluster: Cluster) -> Self {
-        Self::of(SandboxScreen::new(cluster).unwrap())
+        Self::of(AppSession::sandbox(cluster).unwrap())
     }
 
     /// Presses each of `keys`, which are separated by spaces: `c A 2 page-down`.
     pub(crate) fn press(&mut self, keys: &str) -> &mut Self {
         for key in keys.split_whitespace() {
-            self.effects
-                .extend(self.app.handle_key(key.parse().unwrap()));
-            self.wait(0);
+            let effects = self.app.handle_key(key.parse().unwrap());
+            self.perform(effects);
         }
         self
     }
 
-    /// Returns the text that was saved last.
-    pub(crate) fn saved(&self) -> String {
-        self.last_save().current().to_ron()
+    /// Records `effects`, and opens any saved run that they ask for.
+    fn perform(&mut self, effects: Vec<Effect>) {
+        for effect in effects {
+            self.effects.push(effect.clone());
+            if let Effect::OpenSavedRun(stem) = effect {
+                let key = SaveFileKey::Run(stem.clone());
+                let text = self
+                    .saves()
+                    .find(|data| data.file_key() == key)
+                    .unwrap()
+                    .to_ron();
+                self.effects
+                    .extend(self.app.open_saved_run(&stem, &text, true));
+            }
+        }
+        self.wait(0);
     }
 
-    pub(crate) fn last_save(&self) -> &Document {
-        let saved = self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::Save(data) => Some(data),
+    /// Returns the text that was saved last.
+    pub(crate) fn saved(&self) -> String {
+        self.saves().next().expect("nothing was saved").to_ron()
+    }
+
+    /// Returns the lesson progress that was saved last.
+    pub(crate) fn saved_progress(&self) -> LessonProgress {
+        let mut texts = self.saves().map(SaveData::to_ron);
+        texts
+            .find_map(|text| LessonProgress::parse("saved", &text).ok())
+            .expect("no progress was saved")
+    }
+
+    /// Returns everything that was saved, newest first.
+    fn saves(&self) -> impl Iterator<Item = &SaveData> {
+        self.effects.iter().rev().filter_map(|effect| match effect {
+            Effect::Save(data) => Some(&**data),
             _ => None,
-        });
-        saved.expect("nothing was saved")
+        })
+    }
+
+    /// Returns the number of open sessions.
+    pub(crate) fn depth(&self) -> usize {
+        self.app.sessions().len()
+    }
+
+    pub(crate) fn is_in_experiment(&self) -> bool {
+        self.app.session().is_some_and(AppSession::is_experiment)
+    }
+
+    pub(crate) fn is_in_task(&self) -> bool {
+        let frame = self.app.session().and_then(AppSession::frame);
+        frame.is_some_and(|frame| frame.task().is_some())
     }
 
     /// Presses `key` to open an input line, and enters `text`.
@@ -110,8 +145,8 @@ impl Session {
     }
 
     pub(crate) fn click(&mut self, target: &ClickTarget) -> &mut Self {
-        self.effects.extend(self.app.handle_click(target));
-        self.wait(0);
+        let effects = self.app.handle_click(target);
+        self.perform(effects);
         self
     }
 
@@ -171,7 +206,7 @@ impl Session {
 
     /// Returns the frame of the lesson on top.
     pub(crate) fn frame(&self) -> &LessonFrame {
-        let frame = self.app.top_screen().lesson_frame();
+        let frame = self.app.session().and_then(AppSession::frame);
         frame.unwrap_or_else(|| panic!("no lesson is on top:\n{}", self.text()))
     }
 
@@ -233,10 +268,7 @@ impl Session {
 
     /// Returns the run that is on screen.
     pub(crate) fn run_tree(&self) -> &RunTree {
-        match self.app.top_screen() {
-            Screen::Sandbox(screen) => screen.run_tree(),
-            other => other.view_model().expect("a run is on screen").run,
-        }
+        self.app.session().expect("a run is on screen").run()
     }
 
     pub(crate) fn world(&self) -> &World {

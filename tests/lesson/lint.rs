@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::app::{LessonScreen, Screen};
-use paxoscope::lesson::{FrameKind, LessonFrame, built_in_lessons, built_in_sources};
+use paxoscope::app::Session as AppSession;
+use paxoscope::lesson::{
+    FrameKind, LessonFrame, built_in_lessons, built_in_sources, lesson_frames,
+};
 use paxoscope::protocol::Ballot;
 use paxoscope::syntax::{Lesson, LessonTrack, strip_markdown};
 
@@ -46,11 +48,8 @@ fn no_duration_would_be_highlighted_as_a_ballot() {
 
 /// Returns a description of each problem in `file`.
 fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
-    let mut lesson = LessonScreen::new(file).unwrap();
     let mut problems = Vec::new();
-    for index in 0..lesson.frames().len() {
-        lesson.seek_to_frame(index);
-        let frame = lesson.current_frame();
+    for frame in &lesson_frames(file).unwrap() {
         let mut report = |problem: String| {
             problems.push(format!(
                 "{} ({}): {problem}",
@@ -80,7 +79,7 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
                 .is_some_and(|task| task.ends.is_none());
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
-            .filter(|keys| is_task && is_solved_by_repeating(&lesson, keys))
+            .filter(|keys| is_task && is_solved_by_repeating(frame, keys))
         {
             report(format!(
                 "the task is solved by repeating `{}`",
@@ -91,15 +90,16 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
     problems
 }
 
-/// Returns `true` if pressing `keys` over and over solves the current task.
-fn is_solved_by_repeating(lesson: &LessonScreen, keys: &[&str]) -> bool {
-    let mut screen = Session::of(lesson.clone());
-    let is_solved = |screen: &Session| matches!(screen.app.top_screen(), Screen::Lesson(_));
+/// Returns `true` if pressing `keys` over and over solves `task`.
+fn is_solved_by_repeating(task: &LessonFrame, keys: &[&str]) -> bool {
+    let mut opened = AppSession::lesson(&task.lesson).unwrap();
+    opened.go_to_page(task.page);
+    let mut screen = Session::of(opened);
     (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {
             _ = screen.app.handle_key(key.parse().unwrap());
         }
-        is_solved(&screen)
+        matches!(screen.frame().kind, FrameKind::TaskSolved)
     })
 }
 

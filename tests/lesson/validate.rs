@@ -226,7 +226,7 @@ fn errors_state_the_expected_input() {
             "did you mean `acceptors.accepted`?",
         ),
         (NOTES, "hides: [p3],", "unknown name `p3`"),
-        (NOTES, "opens: votes,", "unknown name `votes`"),
+        (NOTES, "hides: [votes],", "unknown name `votes`"),
         ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
         ("format: 1", "format: 2", "expected format 1"),

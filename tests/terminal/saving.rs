@@ -1,11 +1,14 @@
-//! Saving, tested on the binary: every change is written at once, and windows that share a file
-//! merge their work.
+//! Saving, tested on the binary: every change is written at once, and windows that share a run
+//! lose no steps.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
 use paxoscope::lesson::LessonProgress;
+use paxoscope::sim::rng::Rng;
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::run_from_scenario;
 use tempfile::tempdir;
 
 use crate::common::pty::Terminal;
@@ -38,7 +41,8 @@ fn saved_files(data: &Path) -> BTreeMap<String, String> {
         .iter()
         .filter_map(|dir| fs::read_dir(dir).ok())
         .flatten()
-        .map(|file| file.unwrap().path());
+        .map(|file| file.unwrap().path())
+        .filter(|file| file.extension().is_some_and(|extension| extension == "ron"));
     files
         .map(|file| {
             (
@@ -87,19 +91,6 @@ fn killing_the_process_loses_no_displayed_work() {
     }
 }
 
-#[test]
-fn tasks_solved_in_two_windows_are_merged() {
-    let data = tempdir().unwrap();
-    let mut windows = [open_lesson(data.path()), open_lesson(data.path())];
-    page_down(&mut windows[0]);
-    windows[0].wait_for("Solved.");
-    windows[1].type_keys("qj2\r");
-    windows[1].wait_for("Second");
-    page_down(&mut windows[1]);
-    windows[1].wait_for("Solved.");
-    assert_eq!(solved_tasks(data.path()), ["First", "Second"]);
-}
-
 /// Writes a lesson of five pages, which [`open_lesson`] then opens instead of [`TASKS`].
 fn write_five_page_lesson(data: &Path) {
     let pages = (1..=5).map(|number| format!(r#"Page(title: "Page {number}", say: "Words."),"#));
@@ -133,45 +124,29 @@ fn two_windows_on_one_lesson_advance_independently() {
 }
 
 #[test]
-fn key_in_a_stale_window_does_not_move_the_saved_page_back() {
+fn task_attempt_survives_a_kill_and_a_visit_to_another_page() {
     let data = tempdir().unwrap();
-    write_five_page_lesson(data.path());
-    let saved_page = || {
-        let text = saved_files(data.path()).remove("lesson-own.ron");
-        LessonProgress::parse("own", &text.unwrap())
-            .unwrap()
-            .position
-            .page
-    };
-    let [mut stale, mut active] = [open_lesson(data.path()), open_lesson(data.path())];
-    for page in ["Page 2", "Page 3", "Page 4"] {
-        page_down(&mut active);
-        active.wait_for(page);
-    }
-    page_down(&mut stale);
-    stale.wait_for("Page 2");
-    assert_eq!(saved_page(), "Page 4");
-
-    // Going back in the active window is deliberate, so it is saved.
-    active.type_keys("\x1b[5~");
-    active.wait_for("Page 3");
-    assert_eq!(saved_page(), "Page 3");
+    let mut terminal = open_lesson(data.path());
+    terminal.type_keys(":deliver L0>A2\r");
+    terminal.wait_for("A2 adopts");
+    terminal.kill();
+    let second_page = format!("{}/2", data.path().join("own.ron").display());
+    let mut terminal = Terminal::start(data.path(), &["lesson", &second_page]);
+    terminal.wait_for("Second");
+    terminal.type_keys("<");
+    terminal.wait_for("A2 adopts");
 }
 
 #[test]
-fn opening_a_lesson_at_a_page_keeps_the_saved_attempts() {
+fn notes_window_follows_a_lesson_from_a_file() {
     let data = tempdir().unwrap();
     write_five_page_lesson(data.path());
-    let mut terminal = open_lesson(data.path());
-    terminal.type_keys(":crash A2\r");
-    terminal.wait_for("A2 crashes");
-    terminal.kill();
-    let third_page = format!("{}/3", data.path().join("own.ron").display());
-    let mut terminal = Terminal::start(data.path(), &["lesson", &third_page]);
-    terminal.wait_for("Page 3");
-    page_down(&mut terminal);
-    terminal.wait_for("Page 4");
-    assert!(saved_files(data.path())["lesson-own.ron"].contains("crash A2"));
+    let notes = Terminal::start(data.path(), &["slides", "--notes"]);
+    notes.wait_for("in another window");
+    let mut lesson = open_lesson(data.path());
+    notes.wait_for("Next: Page 2");
+    page_down(&mut lesson);
+    notes.wait_for("Next: Page 3");
 }
 
 #[test]
@@ -194,7 +169,7 @@ fn idle_window_does_not_overwrite_progress() {
 }
 
 #[test]
-fn branches_from_two_windows_are_merged() {
+fn second_window_on_a_run_saves_to_a_copy() {
     let data = tempdir().unwrap();
     let mut first = Terminal::start(data.path(), &["sandbox"]);
     first.wait_for("C0 submits");
@@ -208,6 +183,7 @@ fn branches_from_two_windows_are_merged() {
         window.wait_for("A2 crashes");
         window
     });
+    windows[1].wait_for("working on a copy");
     for (window, steps) in [
         (1, ["crash A1", "restart A1"]),
         (0, ["crash A0", "restart A0"]),
@@ -221,8 +197,76 @@ fn branches_from_two_windows_are_merged() {
         window.kill();
     }
     let runs = saved_files(data.path());
-    assert_eq!(runs.len(), 1);
-    for step in ["crash A2", "restart A1", "restart A0"] {
-        assert!(runs.values().all(|run| run.contains(step)), "{runs:?}");
+    assert_eq!(runs.len(), 2);
+    for step in ["restart A1", "restart A0"] {
+        let has_steps = |run: &String| run.contains("crash A2") && run.contains(step);
+        assert!(runs.values().any(has_steps), "{runs:?}");
+    }
+}
+
+/// In each round, one of two windows gets random keys and a new size, takes a step, and is killed.
+#[test]
+fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
+    const KEYS: [&str; 22] = [
+        " ",
+        " ",
+        " ",
+        ">",
+        "<",
+        "\x1b[D",
+        "\x1b[C",
+        "z",
+        "cL0",
+        "r\r",
+        "p\r",
+        "d1",
+        "1",
+        "\t",
+        "m",
+        "t",
+        "g",
+        "j\r",
+        "Chello\r",
+        "o\x1b[C\r",
+        "nA0\r",
+        "h",
+    ];
+    let data = tempdir().unwrap();
+    let mut rng = Rng::new(7);
+    let open = || {
+        let mut window = Terminal::start(data.path(), &[]);
+        window.wait_for("Saved runs");
+        window.type_keys("1");
+        window.wait_for("[Space] step");
+        window
+    };
+    let mut windows = vec![open(), open()];
+    let rounds = crate::rounds(6);
+    for round in 0..rounds {
+        let mut window = windows.remove(rng.next_below(2));
+        for _ in 0..15 {
+            window.type_keys(rng.pick(&KEYS).unwrap());
+        }
+        window.resize(
+            100 + rng.next_below(40) as u16,
+            30 + rng.next_below(10) as u16,
+        );
+        // Page Up closes any menu, and the request is then a step that no other round takes.
+        window.type_keys(&format!(
+            "\x1b[5~z:put round{round} x\rCround {round} is over\r"
+        ));
+        window.wait_for(&format!("round {round} is over"));
+        window.type_keys("?");
+        window.wait_for("Glossary");
+        window.kill();
+        windows.push(open());
+    }
+    let runs = saved_files(data.path());
+    for round in 0..rounds {
+        let step = format!("round{round} x");
+        assert!(runs.values().any(|run| run.contains(&step)), "{step}");
+    }
+    for (name, text) in &runs {
+        run_from_scenario(&Scenario::parse(name, text).unwrap()).unwrap();
     }
 }

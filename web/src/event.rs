@@ -38,8 +38,6 @@ pub enum Event {
     Share,
     /// The tab is being hidden, and may be closed without further warning.
     Hide,
-    /// The answer to [`Response::reads`](crate::Response::reads): those entries that exist.
-    Stored(BTreeMap<String, String>),
     /// The reason why the latest writes failed, or `None` if they succeed again.
     SaveError(Option<String>),
     /// The page has a sentence to show.

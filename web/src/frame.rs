@@ -1,6 +1,6 @@
 //! Draws the app as pieces of HTML.
 
-use paxoscope::app::{App, ClickTarget, Overlay, Screen};
+use paxoscope::app::{App, ClickTarget, Overlay};
 use paxoscope::ui::{self, ClickAreas, DisplayOptions, STANDARD_SCREEN_SIZE, narrow_layout};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -56,7 +56,10 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
             sandbox_size,
             slide_size,
         } => {
-            let is_sandbox = matches!(app.activity_screen(), Some(Screen::Sandbox(_)));
+            let is_sandbox = app
+                .sessions()
+                .first()
+                .is_some_and(|session| session.guide().is_none());
             let size = if is_sandbox { sandbox_size } else { slide_size };
             (draw_full_screen(app, size), STANDARD_SCREEN_SIZE.0)
         }
@@ -74,12 +77,10 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
             app.set_panel_scroll(offset);
         }
     }
-    let messages = match (app.top_screen(), app.overlay(), app.view_model()) {
-        (
-            Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_),
-            None | Some(Overlay::Prompt(_)),
-            Some(model),
-        ) => html::section(&narrow_layout::message_list_section(&model), &mut targets),
+    let messages = match (app.overlay(), app.view_model()) {
+        (None | Some(Overlay::Prompt(_)), Some(model)) if model.is_interactive() => {
+            html::section(&narrow_layout::message_list_section(&model), &mut targets)
+        }
         _ => Vec::new(),
     };
     let areas = areas.into_iter().map(|(area, target)| ClickArea {
@@ -92,7 +93,7 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
     let (toolbar, menu) = toolbar::buttons(app);
     let input = app.overlay().and_then(Overlay::text_input);
     let frame = Frame {
-        title: app.activity_screen().map(|screen| screen.heading().title),
+        title: app.session().map(|screen| screen.heading().title),
         size: (grid.area.width, grid.area.height),
         grid: html::rows(&grid).map(html::spans).collect(),
         areas: areas.collect(),

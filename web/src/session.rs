@@ -2,22 +2,20 @@
 
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::sync::Arc;
 use std::time::Duration;
 
 use paxoscope::app::{
-    App, ClickTarget, ContentLibrary, Effect, Intent, LaunchSettings, ResumedLesson, SandboxScreen,
-    SaveFileKey, Screen,
+    App, ClickTarget, Command, ContentLibrary, Effect, KeyHint, LaunchSettings, Move, SaveFileKey,
+    Session as AppSession,
 };
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::protocol::Cluster;
 use paxoscope::syntax::{Lesson, is_lesson_source};
 use serde::Serialize;
 
 use crate::event::{Event, Layout, Startup};
 use crate::frame::{self, Frame};
 use crate::link::{Link, MAX_LINK_BYTES};
-use crate::storage::{self, Entries, SaveQueue};
+use crate::storage::{self, Storage};
 
 /// The result of handling an event. An error is only ever shown to the user, as a notice.
 type Outcome = Result<Vec<Effect>, Box<dyn Error>>;
@@ -32,8 +30,6 @@ pub struct Response {
     pub is_animating: bool,
     /// The storage key of the open work, for reopening it after a reload.
     pub open_work: Option<String>,
-    /// The storage keys whose entries the page must report with [`Event::Stored`].
-    pub reads: Vec<String>,
     /// The entries to write to storage.
     pub writes: BTreeMap<String, String>,
     /// A file to download.
@@ -57,7 +53,9 @@ pub struct Session {
     layout: Layout,
     /// The click targets of the latest frame, which the page knows by index.
     targets: Vec<ClickTarget>,
-    saves: SaveQueue,
+    storage: Storage,
+    /// The saved run that was opened last.
+    opened_run: Option<SaveFileKey>,
     /// Whether the opening demonstration is still untouched, and therefore not worth saving.
     is_demo: bool,
     /// The response to the event that is being handled.
@@ -70,7 +68,8 @@ impl Default for Session {
             app: App::new(ContentLibrary::default(), LaunchSettings::default()),
             layout: Layout::default(),
             targets: Vec::new(),
-            saves: SaveQueue::default(),
+            storage: Storage::default(),
+            opened_run: None,
             is_demo: false,
             response: Response::default(),
         }
@@ -88,12 +87,10 @@ impl Session {
         }
         let (frame, targets) = frame::render(&mut self.app, self.layout);
         self.targets = targets;
-        let open_work = self.app.current_save_file_key().filter(|_| !self.is_demo);
         Response {
             frame,
             is_animating: self.app.needs_frequent_ticks(),
-            open_work: open_work.as_ref().map(storage::entry_key),
-            reads: self.saves.keys(),
+            open_work: self.open_work(),
             ..std::mem::take(&mut self.response)
         }
     }
@@ -101,6 +98,18 @@ impl Session {
     /// Returns the app.
     pub const fn app(&self) -> &App {
         &self.app
+    }
+
+    /// Returns the key of the entry that a reload opens.
+    fn open_work(&self) -> Option<String> {
+        let file = self.app.current_save_file_key()?;
+        match file {
+            // A copy is not stored until it changes.
+            SaveFileKey::Run(name) if self.storage.run(name).is_none() => {
+                self.opened_run.as_ref().map(storage::entry_key)
+            }
+            SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => Some(storage::entry_key(file)),
+        }
     }
 
     fn dispatch(&mut self, event: Event) -> Outcome {
@@ -123,7 +132,6 @@ impl Session {
             Event::Paste(text) => self.app.paste(&text),
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
-            Event::Stored(stored) => self.finish_saves(&stored),
             Event::SaveError(error) => self.app.save_error = error,
             Event::Notice(notice) => self.app.notice = Some(notice),
         }
@@ -134,7 +142,14 @@ impl Session {
         for effect in effects {
             match effect {
                 Effect::Save(_) if self.is_demo => {}
-                Effect::Save(document) => self.saves.push(*document),
+                Effect::Save(data) => {
+                    let writes = self.storage.save(&data, &self.app.settings.window_id);
+                    self.response.writes.extend(writes);
+                }
+                Effect::OpenSavedRun(name) => {
+                    let effects = self.open_saved_run(&name);
+                    self.perform(effects.unwrap_or_default());
+                }
                 Effect::WriteFile {
                     path: name,
                     contents: text,
@@ -155,11 +170,6 @@ impl Session {
         }
     }
 
-    fn finish_saves(&mut self, stored: &Entries) {
-        let writes = self.saves.finish(stored, &self.app.settings.window_id);
-        self.response.writes.extend(writes);
-    }
-
     fn start(&mut self, startup: Startup) -> Outcome {
         let settings = LaunchSettings {
             window_id: startup.tab_id,
@@ -168,60 +178,55 @@ impl Session {
             ..LaunchSettings::default()
         };
         self.app = App::new(storage::load_library(&startup.stored), settings);
+        self.storage = Storage::new(startup.stored);
         if !startup.fragment.is_empty() {
             return self.open_link(startup.fragment.parse()?);
         }
         let work = startup.open_work.as_deref();
-        match work.and_then(storage::parse_entry_key) {
-            Some(work) => self.resume(&work).map_or_else(|| self.start_demo(), Ok),
-            None => self.start_demo(),
-        }
+        let resumed = match work.and_then(storage::parse_entry_key) {
+            Some(SaveFileKey::Run(name)) => self.open_saved_run(&name),
+            Some(SaveFileKey::LessonProgress(id)) => self.open_lesson(&id, None).ok(),
+            None => None,
+        };
+        Ok(resumed.unwrap_or_else(|| self.start_demo()))
     }
 
-    /// Reopens `work`, or returns `None` if it is no longer stored.
-    fn resume(&mut self, work: &SaveFileKey) -> Option<Vec<Effect>> {
-        let library = &self.app.library;
-        Some(match work {
-            SaveFileKey::Run(name) => {
-                let mut runs = library.saved_runs.iter();
-                let run = runs.find(|run| run.file_stem == *name)?.clone();
-                self.app.open_saved_run(run)
-            }
-            SaveFileKey::LessonProgress(id) => {
-                let lesson = Arc::clone(library.find_lesson(id)?);
-                self.app.open_lesson(lesson)
-            }
-        })
+    /// Opens the run `name`, or a copy of it if another tab saved it. Returns `None` if there is none.
+    fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
+        let (text, is_ours) = self.storage.run(name)?;
+        self.opened_run = Some(SaveFileKey::Run(name.to_owned()));
+        Some(self.app.open_saved_run(name, text, is_ours))
     }
 
     /// Opens a sandbox in which the first messages are already in flight.
-    fn start_demo(&mut self) -> Outcome {
+    fn start_demo(&mut self) -> Vec<Effect> {
         self.is_demo = true;
-        let mut effects = self.app.open_screen_with_effects(new_sandbox()?);
-        effects.extend(self.press(Intent::Step));
+        let mut effects = self.app.open(AppSession::default_sandbox());
+        effects.extend(self.press(Move::Step));
         if !self.app.settings.no_animation {
-            effects.extend(self.press(Intent::Autoplay));
+            effects.extend(self.press(Command::Autoplay));
         }
-        Ok(effects)
+        effects
     }
 
-    fn press(&mut self, intent: Intent) -> Vec<Effect> {
-        self.app.handle_key(intent.binding().key)
+    fn press(&mut self, command: impl Into<Command>) -> Vec<Effect> {
+        self.app.handle_key(KeyHint::new(command).key)
     }
 
     fn go_home(&mut self) {
         let effects = self.app.go_home();
         self.perform(effects);
+        self.opened_run = None;
         self.is_demo = false;
     }
 
     fn open_link(&mut self, link: Link) -> Outcome {
         self.go_home();
         Ok(match link {
-            Link::Sandbox => self.app.open_screen_with_effects(new_sandbox()?),
+            Link::Sandbox => self.app.open(AppSession::default_sandbox()),
             Link::TimedSandbox => {
-                let mut effects = self.app.open_screen_with_effects(new_sandbox()?);
-                effects.extend(self.press(Intent::Timed));
+                let mut effects = self.app.open(AppSession::default_sandbox());
+                effects.extend(self.press(Command::Timed));
                 effects
             }
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
@@ -233,15 +238,14 @@ impl Session {
         let Some(lesson) = self.app.library.find_lesson(id).cloned() else {
             return Err(format!("There is no lesson `{id}`. Check the link.").into());
         };
-        let Some(page) = page else {
-            return Ok(self.app.open_lesson(lesson));
-        };
-        let mut resumed = ResumedLesson::new(&lesson, &self.app.library)?;
-        if !resumed.go_to_page(page) {
+        let mut session = AppSession::resume_lesson(&lesson, &self.app.library)?;
+        if let Some(page) = page
+            && !session.go_to_page(page)
+        {
             let count = lesson.pages.len();
             return Err(format!("`{id}` has no page {page}: expected 1 to {count}.").into());
         }
-        Ok(self.app.open_resumed_lesson(resumed))
+        Ok(self.app.open(session))
     }
 
     /// Opens a scenario or a lesson. A lesson is also stored, so that it is listed from now on.
@@ -258,7 +262,7 @@ impl Session {
 
     /// Responds with a link to what is on screen, or with a file if the link would be too long.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
-        let link = self.app.screens().rev().find_map(link_to);
+        let link = self.app.session().map(link_to);
         let link = link.ok_or("Open a lesson or the sandbox first. The link will lead there.")?;
         let fragment = link.to_string();
         if let Link::File(text) = link
@@ -273,31 +277,16 @@ impl Session {
     }
 }
 
-fn new_sandbox() -> Result<SandboxScreen, Box<dyn Error>> {
-    let cluster = Cluster {
-        clients: 2,
-        ..Cluster::default()
-    };
-    Ok(SandboxScreen::new(cluster)?)
-}
-
-/// Returns a link to `screen`, or `None` if it has none or the screen below it serves better.
-fn link_to(screen: &Screen) -> Option<Link> {
-    match screen {
-        Screen::Home(_) => None,
-        Screen::Task(task) => Some(Link::File(task.attempt_as_scenario()?.to_ron())),
-        Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) => {
-            Some(Link::File(screen.to_scenario()?.to_ron()))
-        }
-        Screen::Lesson(_) | Screen::FaqAnswer(_) => {
-            let frame = screen.lesson_frame()?;
-            let id = &frame.lesson.id;
-            if built_in_lessons().iter().any(|lesson| lesson.id == *id) {
-                let (id, page) = (id.clone(), Some(frame.page));
-                return Some(Link::Lesson { id, page });
+/// Returns a link to the page of a built-in lesson, or else to the run that `session` shows.
+fn link_to(session: &AppSession) -> Link {
+    let is_built_in = |id: &str| built_in_lessons().iter().any(|lesson| lesson.id == id);
+    match session.guide() {
+        Some(guide) if is_built_in(&guide.frame().lesson.id) && !guide.has_steps_in_task() => {
+            Link::Lesson {
+                id: guide.frame().lesson.id.clone(),
+                page: Some(guide.frame().page),
             }
-            // The recipient doesn't have this lesson, but can still see its run.
-            Some(Link::File(screen.to_scenario()?.to_ron()))
         }
+        Some(_) | None => Link::File(session.to_scenario().to_ron()),
     }
 }

@@ -1,8 +1,8 @@
 //! The user's work as entries in the browser's local storage, which all tabs share.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::app::{ContentLibrary, Document, SaveFileKey, SavedRun};
+use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey, SavedRun};
 use paxoscope::lesson::LessonProgress;
 use paxoscope::syntax::{Lesson, Scenario};
 
@@ -42,7 +42,7 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
         .rev()
         .filter_map(|(name, text)| {
             let scenario = Scenario::parse(name, text).ok()?;
-            Some(SavedRun::new(name.to_owned(), &scenario, text.to_owned()))
+            Some(SavedRun::new(name.to_owned(), &scenario))
         });
     let progress = with_prefix(stored, PROGRESS_PREFIX)
         .filter_map(|(id, text)| LessonProgress::parse(id, text).ok());
@@ -55,71 +55,42 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     library
 }
 
-/// Saves work in two steps, because another tab may have added to the same entry: first the page
-/// reads the entry, then it writes the merged text.
+/// What this tab knows of local storage: the entries that it found there, and those that it wrote.
+///
+/// Tabs never merge. Each saves its runs under keys that begin with its own id, and for lesson
+/// progress the last writer wins.
 #[derive(Default)]
-pub(crate) struct SaveQueue {
-    /// The documents to write, by entry key.
-    pending: BTreeMap<String, Document>,
-    /// The last write to each entry. The page doesn't retry one that fails.
-    last_writes: BTreeMap<String, Write>,
+pub(crate) struct Storage {
+    entries: Entries,
+    /// The keys that this tab has written, and whose entries therefore parse.
+    written: BTreeSet<String>,
 }
 
-struct Write {
-    document: Document,
-    /// The entry before the write.
-    replaced: Option<String>,
-    /// The text of the document, before any merging.
-    own_text: String,
-}
-
-impl SaveQueue {
-    pub(crate) fn push(&mut self, document: Document) {
-        let key = entry_key(&document.key());
-        let combined = match self.pending.remove(&key) {
-            Some(older) => older.followed_by(document),
-            None => document,
-        };
-        self.pending.insert(key, combined);
-    }
-
-    /// Returns the keys of the entries that [`Self::finish`] needs.
-    pub(crate) fn keys(&self) -> Vec<String> {
-        self.pending.keys().cloned().collect()
-    }
-
-    /// Empties the queue, and returns the writes that merge its contents into `stored`.
-    ///
-    /// An entry that can't be merged is set aside, because another version may be able to read it.
-    pub(crate) fn finish(&mut self, stored: &Entries, tab_id: &str) -> Entries {
-        let mut writes = Entries::new();
-        for (key, mut document) in std::mem::take(&mut self.pending) {
-            let replaced = stored.get(&key).cloned();
-            let mut to_merge = replaced.clone();
-            if let Some(last) = self.last_writes.remove(&key) {
-                // Autoplay saves every second. An entry that only this tab wrote needs no merging.
-                to_merge.take_if(|text| *text == last.own_text);
-                if last.replaced == replaced {
-                    // That write never arrived, so this one carries its changes too.
-                    document = last.document.followed_by(document);
-                }
-            }
-            let own_text = document.current().to_ron();
-            let mut text = own_text.clone();
-            if let Some(existing) = to_merge {
-                match document.to_ron_merged_with(&existing) {
-                    Some(merged) => text = merged,
-                    None => _ = writes.insert(format!("unreadable/{tab_id}/{key}"), existing),
-                }
-            }
-            writes.insert(key.clone(), text);
-            let write = Write {
-                document,
-                replaced,
-                own_text,
-            };
-            self.last_writes.insert(key, write);
+impl Storage {
+    pub(crate) fn new(entries: Entries) -> Self {
+        Self {
+            entries,
+            written: BTreeSet::new(),
         }
+    }
+
+    /// Returns the text of the run `name`, and whether this tab wrote it.
+    pub(crate) fn run(&self, name: &str) -> Option<(&str, bool)> {
+        let key = entry_key(&SaveFileKey::Run(name.to_owned()));
+        Some((self.entries.get(&key)?, self.written.contains(&key)))
+    }
+
+    /// Returns the writes that save `data`, and set aside an older entry that doesn't parse.
+    pub(crate) fn save(&mut self, data: &SaveData, tab_id: &str) -> Entries {
+        let (file, text) = (data.file_key(), data.to_ron());
+        let key = entry_key(&file);
+        let is_first_write = self.written.insert(key.clone());
+        let replaced = self.entries.insert(key.clone(), text.clone());
+        let mut writes = Entries::new();
+        if let Some(old) = replaced.filter(|old| is_first_write && !file.can_parse(old)) {
+            writes.insert(format!("unreadable/{tab_id}/{key}"), old);
+        }
+        writes.insert(key, text);
         writes
     }
 }
@@ -131,34 +102,4 @@ fn with_prefix<'a>(
     stored
         .iter()
         .filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))
-}
-
-#[cfg(test)]
-mod tests {
-    use paxoscope::app::SaveData;
-
-    use super::*;
-
-    #[test]
-    fn change_that_failed_to_save_is_written_with_the_next_one() {
-        let solved_by = |action: &str| LessonProgress {
-            lesson: "test".to_owned(),
-            solutions: [("Task".to_owned(), vec![action.to_owned()])].into(),
-            ..LessonProgress::default()
-        };
-        let (old, new) = (solved_by("elect L0"), solved_by("elect L1"));
-        let finished = LessonProgress {
-            is_finished: true,
-            ..new.clone()
-        };
-        let stored = Entries::from([("progress/test".to_owned(), old.to_ron())]);
-        let mut queue = SaveQueue::default();
-        let mut save = |base: &LessonProgress, current: &LessonProgress| {
-            let current = SaveData::LessonProgress(current.clone());
-            queue.push(Document::new(Some(base.clone()), current));
-            queue.finish(&stored, "tab")
-        };
-        let _never_stored = save(&old, &new);
-        assert_eq!(save(&new, &finished)["progress/test"], finished.to_ron());
-    }
 }

@@ -1,6 +1,8 @@
 //! The buttons that stand in for the keyboard on a touch screen.
 
-use paxoscope::app::{App, Intent, KeyAvailability, KeyGroup, KeyHint, PanelSize, Screen};
+use paxoscope::app::{
+    App, Command, KeyAvailability, KeyGroup, KeyHint, Menu, Move, PanelSize, Session,
+};
 
 use crate::html::escape;
 
@@ -9,24 +11,20 @@ use crate::html::escape;
 /// The toolbar always begins with "back" and ends with the primary action.
 pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let mut hints = hints(app);
-    let primary = take(&mut hints, &[Intent::Step, Intent::Confirm])
-        .or_else(|| take(&mut hints, &[Intent::Cancel]));
+    let primary = take(&mut hints, &[Move::Step.into(), Move::Confirm.into()])
+        .or_else(|| take(&mut hints, &[Command::Cancel]));
     let mut toolbar = vec![back_button(app)];
-    if matches!(
-        app.top_screen(),
-        Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)
-    ) {
-        while let Some(hint) = take(&mut hints, &[Intent::Autoplay, Intent::FaultMenu]) {
+    let is_interactive = app.session().is_some_and(Session::is_interactive);
+    if is_interactive {
+        while let Some(hint) = take(&mut hints, &[Command::Autoplay, Menu::Faults.into()]) {
             toolbar.push(button(&hint, ""));
         }
     }
     let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
-    toolbar.push(match (primary, app.top_screen()) {
-        (Some(hint), _) => button(&hint, "primary"),
-        (None, Screen::Sandbox(_) | Screen::Scratch(_) | Screen::Demo(_) | Screen::Task(_)) => {
-            placeholder("tap a message")
-        }
-        (None, _) => placeholder("tap an answer"),
+    toolbar.push(match primary {
+        Some(hint) => button(&hint, "primary"),
+        None if is_interactive => placeholder("tap a message"),
+        None => placeholder("tap an answer"),
     });
     let menu = hints.iter().map(|hint| button(hint, "")).collect();
     (toolbar, menu)
@@ -40,43 +38,51 @@ fn hints(app: &App) -> Vec<KeyHint> {
         hint.key_sent_on_click().is_some() && hint.availability != KeyAvailability::Irrelevant
     });
     // The toolbar has a back button of its own.
-    take(&mut hints, &[Intent::Back]);
-    if take(&mut hints, &[Intent::Faster]).is_some() {
-        hints.extend([Intent::Faster, Intent::Slower].map(KeyHint::new));
+    take(&mut hints, &[Move::Back.into()]);
+    if take(&mut hints, &[Command::Faster]).is_some() {
+        hints.extend([Command::Faster, Command::Slower].map(KeyHint::new));
     }
-    let is_free_play = matches!(app.top_screen(), Screen::Sandbox(_) | Screen::Scratch(_));
+    let is_free_play = app
+        .session()
+        .is_some_and(|session| session.guide().is_none());
     if is_free_play && app.overlay().is_none() {
         // The fault menu lists these.
-        hints.retain(|hint| !KeyGroup::FAULTS.contains(&hint.intent.binding().group));
-        for intent in [Intent::FaultMenu, Intent::NextPanel] {
-            if hints.iter().all(|hint| hint.intent != intent) {
-                hints.push(KeyHint::new(intent));
+        hints.retain(|hint| {
+            hint.command
+                .binding()
+                .is_none_or(|binding| !KeyGroup::FAULTS.contains(&binding.group))
+        });
+        for command in [Menu::Faults.into(), Command::NextPanel] {
+            if hints.iter().all(|hint| hint.command != command) {
+                hints.push(KeyHint::new(command));
             }
         }
     }
     hints
 }
 
-/// Removes and returns the first hint for any of `intents`.
-fn take(hints: &mut Vec<KeyHint>, intents: &[Intent]) -> Option<KeyHint> {
-    let index = hints.iter().position(|hint| intents.contains(&hint.intent));
+/// Removes and returns the first hint for any of `commands`.
+fn take(hints: &mut Vec<KeyHint>, commands: &[Command]) -> Option<KeyHint> {
+    let index = hints
+        .iter()
+        .position(|hint| commands.contains(&hint.command));
     index.map(|index| hints.remove(index))
 }
 
 /// Returns the button that closes a menu or panel if one is open, and otherwise steps back.
 fn back_button(app: &App) -> String {
-    let intent = match app.top_screen() {
-        _ if app.overlay().is_some() => Intent::Cancel,
-        Screen::Home(_) => return r#"<button aria-label="back" disabled>←</button>"#.to_owned(),
-        _ if app.panel_state().size != PanelSize::Automatic => Intent::Cancel,
-        _ => Intent::Retreat,
+    let command = match app.session() {
+        _ if app.overlay().is_some() => Command::Cancel,
+        None => return r#"<button aria-label="back" disabled>←</button>"#.to_owned(),
+        _ if app.panel_state().size != PanelSize::Automatic => Command::Cancel,
+        Some(_) => Move::Retreat.into(),
     };
-    let key = intent.binding().key;
+    let key = KeyHint::new(command).key;
     format!(r#"<button aria-label="back" data-key="{key}">←</button>"#)
 }
 
 fn button(hint: &KeyHint, class: &str) -> String {
-    let key = escape(&hint.intent.binding().key.to_string());
+    let key = escape(&hint.key.to_string());
     let label = escape(&hint.label);
     // An unavailable button still works: like its key, it tells the user why it is unavailable.
     let dim = match hint.availability {

@@ -6,7 +6,6 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use paxoscope::app::Screen;
 use paxoscope::lesson::LessonProgress;
 use paxoscope_web::{Event, Layout, Response, Session, Startup};
 
@@ -74,13 +73,10 @@ impl Tab {
 
     fn send_after(&mut self, elapsed: Duration, event: Event) {
         self.response = self.session.handle(elapsed, event);
-        let storage = Rc::clone(&self.browser.storage);
-        storage.borrow_mut().append(&mut self.response.writes);
-        if !self.response.reads.is_empty() {
-            let mut stored = storage.borrow().clone();
-            stored.retain(|key, _| self.response.reads.contains(key));
-            self.send(Event::Stored(stored));
-        }
+        self.browser
+            .storage
+            .borrow_mut()
+            .append(&mut self.response.writes);
     }
 
     fn wait(&mut self, seconds: u64) {
@@ -131,10 +127,6 @@ impl Tab {
 
     fn step_number(&self) -> u32 {
         self.session.app().view_model().unwrap().run.step_number()
-    }
-
-    fn screen(&self) -> &Screen {
-        self.session.app().top_screen()
     }
 }
 
@@ -190,29 +182,33 @@ fn reload_resumes_a_custom_lesson() {
 }
 
 #[test]
-fn tasks_solved_in_two_tabs_are_merged() {
-    let browser = Browser::with_lesson();
-    let mut tabs = [browser.open("#fixture/2"), browser.open("#fixture/3")].map(Tab::on_phone);
-    tabs[0].tap("L0 → A1");
-    tabs[1].tap("L1 → A2");
-    let progress = LessonProgress::parse("fixture", &browser.stored("progress/fixture")).unwrap();
-    let solved: Vec<&String> = progress.solutions.keys().collect();
-    assert_eq!(solved, ["First task", "Second task"]);
-}
-
-#[test]
-fn branches_of_one_run_from_two_tabs_are_merged() {
+fn two_tabs_save_one_run_under_their_own_keys() {
     let browser = Browser::default();
     let mut first = browser.open("#sandbox");
     first.press("space");
     let mut second = first.reload();
     second.press("c A 1");
     first.press("c A 2 space");
-    let run = browser.stored(first.response.open_work.as_ref().unwrap());
-    assert!(
-        run.contains("crash A1") && run.contains("crash A2"),
-        "{run}"
-    );
+    for (tab, step) in [(first, "crash A2"), (second, "crash A1")] {
+        let run = browser.stored(tab.response.open_work.as_ref().unwrap());
+        assert!(run.contains(step), "{run}");
+    }
+}
+
+#[test]
+fn unchanged_run_survives_two_reloads_without_being_copied() {
+    let browser = Browser::default();
+    let mut tab = browser.open("#sandbox");
+    tab.press("space space");
+    assert_eq!(tab.reload().reload().step_number(), 2);
+    assert_eq!(browser.storage.borrow().len(), 1);
+}
+
+#[test]
+fn caption_travels_in_a_shared_link() {
+    let mut tab = Browser::default().open("#slides/16");
+    tab.press("c enter C w o w enter");
+    assert!(Browser::default().open(&tab.share()).text().contains("wow"));
 }
 
 #[test]
@@ -242,7 +238,7 @@ fn bad_links_open_the_home_screen_with_an_explanation() {
         ("#1,abc", "This link is damaged."),
     ] {
         let tab = Browser::with_lesson().open(link);
-        assert!(matches!(tab.screen(), Screen::Home(_)), "{link}");
+        assert!(tab.session.app().session().is_none(), "{link}");
         assert!(tab.text().contains(explanation), "{link}: {}", tab.text());
     }
 }

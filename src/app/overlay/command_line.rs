@@ -1,18 +1,31 @@
-//! The command line, which accepts any action in the action language.
+//! The command line, which accepts actions, and the other prompts for one line of text.
 
+use crate::app::InputError;
+use crate::app::command::{Command, Move};
 use crate::app::injection::{Injection, NodeOperation};
 use crate::app::key::Key;
-use crate::app::{AppEvent, CloseReason, InputError, ScreenEvent, UpdateResult};
+use crate::app::keymap::KeyHint;
 use crate::sim::World;
 use crate::syntax::parse_actions;
 
 use super::text_input::TextInput;
 
-/// The command line for entering actions, with input history.
+/// What a line is typed for.
+pub(in crate::app) enum LinePurpose {
+    /// Any actions of the action language.
+    Actions,
+    /// A client's command. Enter submits this suggestion if nothing is typed.
+    Submit(String),
+    /// The caption of the current step.
+    Caption,
+    /// The name to save the run under.
+    Save,
+}
+
+/// A prompt for one line of text. It recalls earlier lines of actions.
 pub struct CommandLine {
+    purpose: LinePurpose,
     input: TextInput,
-    /// The default text, which Enter submits if the input is empty.
-    suggested_input: Option<String>,
     world: World,
     /// Previously entered lines, oldest first.
     history: Vec<String>,
@@ -21,14 +34,10 @@ pub struct CommandLine {
 }
 
 impl CommandLine {
-    pub(in crate::app) fn new(
-        world: &World,
-        history: &[String],
-        suggestion: Option<String>,
-    ) -> Self {
+    pub(in crate::app) fn new(purpose: LinePurpose, world: &World, history: &[String]) -> Self {
         Self {
+            purpose,
             input: TextInput::default(),
-            suggested_input: suggestion,
             world: world.clone(),
             history: history.to_vec(),
             history_index: history.len(),
@@ -42,21 +51,51 @@ impl CommandLine {
 
     /// Returns the default text, which Enter submits if the input is empty.
     pub fn default_input(&self) -> Option<&str> {
-        self.suggested_input.as_deref()
+        match &self.purpose {
+            LinePurpose::Submit(suggestion) => Some(suggestion),
+            LinePurpose::Actions | LinePurpose::Caption | LinePurpose::Save => None,
+        }
     }
 
     pub(super) const fn usage_hint(&self) -> &'static str {
-        match self.suggested_input {
-            Some(_) => {
+        match self.purpose {
+            LinePurpose::Actions => {
+                "Type actions, separated by semicolons: put k1 v1; crash A2; elect L1; deliver all."
+            }
+            LinePurpose::Submit(_) => {
                 "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press Enter to take the suggestion."
             }
-            None => {
-                "Type actions, separated by semicolons: put k1 v1; crash A2; elect L1; deliver all. To keep the run: save run.ron"
+            LinePurpose::Caption => {
+                "Type a caption for this step. It replaces any earlier one, and an empty line removes it."
+            }
+            LinePurpose::Save => {
+                "Type a name for this run. It is listed under that name in Saved runs, and written to NAME.ron."
             }
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        let confirm = |label| KeyHint::labeled(Move::Confirm, label);
+        match self.purpose {
+            LinePurpose::Actions | LinePurpose::Submit(_) => {
+                vec![confirm("run"), KeyHint::labeled(Move::Up, "history")]
+            }
+            LinePurpose::Caption => vec![confirm("caption")],
+            LinePurpose::Save => vec![confirm("save")],
+        }
+    }
+
+    /// Makes the line the newest entry of `history`, if it is a line of actions.
+    pub(in crate::app) fn add_to_history(&self, history: &mut Vec<String>) {
+        let line = self.input.text();
+        let has_actions = matches!(self.purpose, LinePurpose::Actions | LinePurpose::Submit(_));
+        if has_actions && !line.trim().is_empty() {
+            history.retain(|earlier| earlier != line);
+            history.push(line.to_owned());
+        }
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         match key {
             Key::Enter => return self.parse_submitted_line().map(Some),
             Key::Up => self.recall_history_entry(self.history_index.saturating_sub(1)),
@@ -77,27 +116,34 @@ impl CommandLine {
         self.input.set_text(line);
     }
 
-    fn parse_submitted_line(&self) -> Result<AppEvent, InputError> {
-        let line = match (self.input.text().trim(), &self.suggested_input) {
-            ("", Some(suggestion)) => suggestion,
-            ("", None) => return Ok(AppEvent::CloseOverlay(CloseReason::Closed)),
-            (typed, _) => typed,
-        };
+    fn parse_submitted_line(&self) -> Result<Command, InputError> {
+        match (&self.purpose, self.input.text().trim()) {
+            (LinePurpose::Caption, text) => Ok(Command::Caption(text.to_owned())),
+            (LinePurpose::Actions | LinePurpose::Save, "") => Ok(Command::Cancel),
+            (LinePurpose::Save, name) => Ok(Command::SaveAs(name.to_owned())),
+            (LinePurpose::Submit(suggestion), "") => self.parse_actions(suggestion),
+            (LinePurpose::Actions | LinePurpose::Submit(_), line) => self.parse_actions(line),
+        }
+    }
+
+    fn parse_actions(&self, line: &str) -> Result<Command, InputError> {
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
-        let argument = argument.trim().to_owned();
+        let argument = argument.trim();
         match verb.to_lowercase().as_str() {
-            "save" | "name" if argument.is_empty() => Err(InputError::ExpectedName),
-            "save" => Ok(AppEvent::SaveRunAs(argument)),
-            "name" => Ok(ScreenEvent::RenameRun(argument).into()),
+            "save" if argument.is_empty() => Err(InputError::ExpectedName),
+            "save" => Ok(Command::SaveAs(argument.to_owned())),
             "preempt" => {
                 let leader = argument.to_uppercase().parse();
                 let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
-                Ok(ScreenEvent::Inject(Injection::OnNode(NodeOperation::Preempt, leader)).into())
+                Ok(Command::Inject(Injection::OnNode(
+                    NodeOperation::Preempt,
+                    leader,
+                )))
             }
-            _ => {
-                let actions = parse_actions(line, &self.world)?;
-                Ok(ScreenEvent::Inject(Injection::Actions(actions)).into())
-            }
+            _ => Ok(Command::Inject(Injection::Actions(parse_actions(
+                line,
+                &self.world,
+            )?))),
         }
     }
 }

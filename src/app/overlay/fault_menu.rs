@@ -1,11 +1,13 @@
 //! The fault menu: the bindings that change a run, with an explanation of each.
 
+use crate::app::InputError;
+use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
 use crate::app::injection::{MessageOperation, NodeOperation};
 use crate::app::key::Key;
-use crate::app::keymap::{BINDINGS, Intent, KeyBinding, KeyGroup};
+use crate::app::keymap::{BINDINGS, KeyBinding, KeyGroup};
 use crate::app::view_model::RunViewModel;
-use crate::app::{AppEvent, InputError, UpdateResult};
+use crate::sim::next_client_request;
 
 /// The state of the fault menu: its rows and the current selection.
 pub struct FaultMenu {
@@ -21,7 +23,7 @@ impl FaultMenu {
             .iter()
             .filter(|binding| KeyGroup::FAULTS.contains(&binding.group));
         let rows = bindings.map(|binding| {
-            let obstacle = check_intent_available(binding.intent, model).err();
+            let obstacle = check_command_available(&binding.command, model).err();
             (binding, obstacle.map(|error| error.to_string()))
         });
         Self {
@@ -30,20 +32,25 @@ impl FaultMenu {
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         let len = self.rows.len();
-        match Intent::from_key(key) {
-            Some(Intent::Up) => {
+        match Command::from_key(key) {
+            Some(Command::Move(Move::Up)) => {
                 self.selected = CycleDirection::Previous.neighbor_index(self.selected, len);
             }
-            Some(Intent::Down) => {
+            Some(Command::Move(Move::Down)) => {
                 self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
             }
-            Some(Intent::Confirm | Intent::Step) => {
-                return Ok(Some(AppEvent::Intent(self.rows[self.selected].0.intent)));
+            Some(Command::Move(Move::Confirm | Move::Step)) => {
+                return Ok(Some(self.rows[self.selected].0.command.clone()));
             }
-            Some(intent) if KeyGroup::FAULTS.contains(&intent.binding().group) => {
-                return Ok(Some(AppEvent::Intent(intent)));
+            Some(command)
+                if self
+                    .rows
+                    .iter()
+                    .any(|(binding, _)| binding.command == command) =>
+            {
+                return Ok(Some(command));
             }
             _ => return Err(InputError::OverlayIsOpen),
         }
@@ -56,71 +63,90 @@ impl FaultMenu {
             .as_deref()
             .unwrap_or("Type its key, then the target. The keys also work without this menu.");
         vec![
-            fault_explanation(binding.intent).to_owned(),
+            fault_explanation(&binding.command).to_owned(),
             second.to_owned(),
         ]
     }
 }
 
-/// Checks that `intent` has something to act on in the current state.
-pub(in crate::app) fn check_intent_available(
-    intent: Intent,
+/// Checks that `command` has something to act on in the current state.
+pub(in crate::app) fn check_command_available(
+    command: &Command,
     model: &RunViewModel<'_>,
 ) -> Result<(), InputError> {
     let world = model.world();
-    match intent {
-        Intent::OnNode(operation) if operation.eligible_targets(world).is_empty() => {
-            Err(InputError::NoTarget(operation))
+    match command {
+        Command::Open(Menu::OnNode(operation)) if operation.eligible_targets(world).is_empty() => {
+            Err(InputError::NoTarget(*operation))
         }
-        Intent::OnMessage(_) if model.messages_in_flight().next().is_none() => {
+        Command::Open(Menu::OnMessage(_)) if model.messages_in_flight().next().is_none() => {
             Err(InputError::NoMessageInFlight)
         }
-        Intent::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
-        Intent::Submit if world.cluster().clients == 0 => Err(InputError::NoClient),
-        Intent::ReplayWithoutBug if model.view.conceals_bug(world.context()) => {
+        Command::Move(Move::Digit(_) | Move::Up)
+            if model.is_interactive()
+                && model
+                    .messages_in_flight()
+                    .all(|message| message.digit.is_none()) =>
+        {
+            Err(InputError::NoMessageInFlight)
+        }
+        Command::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
+        Command::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),
+        Command::Open(Menu::Submit) if next_client_request(world).is_none() => {
+            Err(InputError::NoClientIsUp)
+        }
+        Command::ReplayWithoutBug if model.view.conceals_bug(world.context()) => {
             Err(InputError::BugIsConcealed)
         }
-        Intent::ReplayWithoutBug if !model.state().monitor.has_deviated() => {
+        Command::ReplayWithoutBug if !model.state().monitor.has_deviated() => {
             Err(InputError::NoFaultyStep)
         }
         _ => Ok(()),
     }
 }
 
-const fn fault_explanation(intent: Intent) -> &'static str {
-    match intent {
-        Intent::OnNode(NodeOperation::Crash) => {
+const fn fault_explanation(command: &Command) -> &'static str {
+    match command {
+        Command::Open(Menu::OnNode(NodeOperation::Crash)) => {
             "A crash stops a node. It keeps what is on disk and loses the rest."
         }
-        Intent::OnNode(NodeOperation::Restart) => "A restarted node recovers its state from disk.",
-        Intent::OnNode(NodeOperation::WipeDisk) => {
+        Command::Open(Menu::OnNode(NodeOperation::Restart)) => {
+            "A restarted node recovers its state from disk."
+        }
+        Command::Open(Menu::OnNode(NodeOperation::WipeDisk)) => {
             "The acceptor restarts with an empty disk. Paxos does not tolerate this."
         }
-        Intent::OnNode(NodeOperation::Slow) => {
+        Command::Open(Menu::OnNode(NodeOperation::Slow)) => {
             "The node's messages arrive last. In timed mode they take ten times as long."
         }
-        Intent::OnNode(NodeOperation::Resend) => "The node sends its unanswered requests again.",
-        Intent::OnNode(NodeOperation::Preempt) => {
+        Command::Open(Menu::OnNode(NodeOperation::Resend)) => {
+            "The node sends its unanswered requests again."
+        }
+        Command::Open(Menu::OnNode(NodeOperation::Preempt)) => {
             "A rival gets a higher ballot adopted. Space delivers each message."
         }
-        Intent::OnNode(NodeOperation::Elect) => "The leader starts phase 1 with a new ballot.",
-        Intent::OnMessage(MessageOperation::Drop) => "The network loses a message.",
-        Intent::OnMessage(MessageOperation::Duplicate) => {
+        Command::Open(Menu::OnNode(NodeOperation::Elect)) => {
+            "The leader starts phase 1 with a new ballot."
+        }
+        Command::Open(Menu::OnMessage(MessageOperation::Drop)) => "The network loses a message.",
+        Command::Open(Menu::OnMessage(MessageOperation::Duplicate)) => {
             "The network makes a second copy of a message."
         }
-        Intent::OnMessage(MessageOperation::CutLink) => {
+        Command::Open(Menu::OnMessage(MessageOperation::CutLink)) => {
             "Cuts the link that a message travels on, or restores it."
         }
-        Intent::OnMessage(MessageOperation::CutOneWay) => {
+        Command::Open(Menu::OnMessage(MessageOperation::CutOneWay)) => {
             "Cuts a link only in the direction of a message, or restores that direction."
         }
-        Intent::Partition => {
+        Command::Open(Menu::Partition) => {
             "Separates some nodes from the rest. Messages between the two sides are held."
         }
-        Intent::Heal => "Restores all links, and makes slow nodes fast again.",
-        Intent::Submit => "A client sends a command to every replica.",
-        Intent::BugMenu => "Turns off one rule of Paxos, so that you can see what it is for.",
-        Intent::ReplayWithoutBug => "Replays the first faulty step without the bug.",
+        Command::Heal => "Restores all links, and makes slow nodes fast again.",
+        Command::Open(Menu::Submit) => "A client sends a command to every replica.",
+        Command::Open(Menu::Bugs) => {
+            "Turns off one rule of Paxos, so that you can see what it is for."
+        }
+        Command::ReplayWithoutBug => "Replays the first faulty step without the bug.",
         _ => "",
     }
 }

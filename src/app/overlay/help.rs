@@ -4,7 +4,7 @@ use strum::VariantArray;
 
 use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
-use crate::app::{InputError, UpdateResult};
+use crate::app::{Command, InputError};
 
 /// A help page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
@@ -20,7 +20,7 @@ pub enum HelpPage {
 }
 
 impl HelpPage {
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         let direction = match key {
             Key::Tab | Key::Right | Key::SPACE => CycleDirection::Next,
             Key::BackTab | Key::Left => CycleDirection::Previous,

@@ -11,20 +11,21 @@ mod search_summary;
 mod target_prompt;
 mod text_input;
 
+use super::InputError;
 use super::click::ClickTarget;
+use super::command::{Command, Move};
 use super::key::Key;
-use super::keymap::{Intent, KeyHint};
-use super::{AppEvent, CloseReason, InputError, UpdateResult};
+use super::keymap::KeyHint;
 
 pub use command_line::CommandLine;
+pub(super) use command_line::LinePurpose;
 pub use fault_menu::FaultMenu;
-pub(super) use fault_menu::check_intent_available;
+pub(super) use fault_menu::check_command_available;
 pub use help::HelpPage;
 pub use options::OptionsMenu;
-pub(super) use options::{DisplayPreferences, OptionsMenuValues};
 pub use picker::{Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
-pub(super) use reachability_search::{DescribedGoal, STEPS_PER_SLICE, WitnessRun, suggested_goals};
+pub(super) use reachability_search::{STEPS_PER_SLICE, suggested_goals};
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
@@ -68,14 +69,12 @@ impl Overlay {
         }
     }
 
-    /// Handles a key press. Returning an event closes the overlay.
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+    /// Handles a key press. Returning a command closes the overlay.
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         match (self, key) {
             // A presenter with only a clicker must be able to get out of anything.
-            (_, Key::PageUp) => Ok(Some(AppEvent::CloseOverlay(CloseReason::WentBack))),
-            (_, Key::PageDown | Key::Esc) | (Self::Search(_), Key::SPACE | Key::Enter) => {
-                Ok(Some(AppEvent::CloseOverlay(CloseReason::Closed)))
-            }
+            (_, Key::PageUp | Key::PageDown | Key::Esc)
+            | (Self::Search(_), Key::SPACE | Key::Enter) => Ok(Some(Command::Cancel)),
             (Self::Search(_), _) => Err(InputError::OverlayIsOpen),
             (Self::Help(page), _) => page.handle_key(key),
             (Self::FaultMenu(menu), _) => menu.handle_key(key),
@@ -86,14 +85,14 @@ impl Overlay {
         }
     }
 
-    /// Handles a click. Returning an event closes the overlay.
-    pub(super) fn handle_click(&mut self, target: &ClickTarget) -> Option<AppEvent> {
+    /// Handles a click. Returning a command closes the overlay.
+    pub(super) fn handle_click(&mut self, target: &ClickTarget) -> Option<Command> {
         match (self, target) {
             (Self::Prompt(prompt), ClickTarget::Node(process)) => {
                 prompt.pick_node((*process).into())
             }
             (Self::Prompt(prompt), ClickTarget::Message(envelope)) => {
-                prompt.event_for_picked_message(envelope)
+                prompt.command_for_message(envelope)
             }
             (Self::Picker(picker), ClickTarget::Row(row)) => picker.activate_row(*row),
             (Self::Options(menu), ClickTarget::Row(row)) => {
@@ -104,17 +103,9 @@ impl Overlay {
         }
     }
 
-    /// Returns `true` if the overlay has work for [`Self::tick`] to do.
+    /// Returns `true` if the overlay is searching.
     pub(super) fn is_busy(&self) -> bool {
         matches!(self, Self::Search(search) if search.is_running())
-    }
-
-    /// Runs the overlay's search, if it has one, for one time slice.
-    pub(super) fn tick(&mut self) -> Option<AppEvent> {
-        match self {
-            Self::Search(search) => Some(AppEvent::ShowWitness(Box::new(search.run_time_slice()?))),
-            _ => None,
-        }
     }
 
     /// Applies `edit` to the line that is being typed, if there is one.
@@ -127,29 +118,23 @@ impl Overlay {
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let select = KeyHint::new(Intent::Up);
-        let confirm = |label| KeyHint::labeled(Intent::Confirm, label);
+        let select = KeyHint::new(Move::Up);
+        let confirm = |label| KeyHint::labeled(Move::Confirm, label);
         let (mut hints, close) = match self {
             Self::Help(_) => (
-                vec![KeyHint::labeled(Intent::NextPanel, "next page")],
+                vec![KeyHint::labeled(Command::NextPanel, "next page")],
                 "close",
             ),
             Self::Search(_) => (Vec::new(), "close"),
             Self::FaultMenu(_) | Self::Picker(_) => (vec![select, confirm("open")], "close"),
             Self::Prompt(prompt) => (prompt.key_hints(), "cancel"),
-            Self::CommandLine(_) => (
-                vec![confirm("run"), KeyHint::labeled(Intent::Up, "history")],
-                "cancel",
-            ),
+            Self::CommandLine(line) => (line.key_hints(), "cancel"),
             Self::Options(_) => {
-                let change = KeyHint {
-                    keys: "←→".to_owned(),
-                    ..KeyHint::labeled(Intent::Forward, "change")
-                };
+                let change = KeyHint::labeled(Move::Forward, "change").with_keys("←→");
                 (vec![select, change, confirm("apply")], "cancel")
             }
         };
-        hints.push(KeyHint::labeled(Intent::Cancel, close));
+        hints.push(KeyHint::labeled(Command::Cancel, close));
         hints
     }
 

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use strum::VariantArray;
 
+use crate::app::InputError;
+use crate::app::command::{Command, Move};
 use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
-use crate::app::keymap::Intent;
-use crate::app::{AppEvent, InputError, UpdateResult};
+use crate::app::option_values::{DisplayPreferences, OptionsMenuValues};
 use crate::protocol::{
     Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,
 };
@@ -27,32 +28,6 @@ const SERVICE_PRESETS_MS: &[u64] = &[0, 1, 2, 5, 10, 20, 50];
 const DISK_PRESETS_MS: &[u64] = &[0, 10, 20, 50, 100, 200, 500];
 const TIMEOUT_PRESETS_MS: &[u64] = &[100, 200, 500, 1000, 2000, 5000, 10_000];
 const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 500, 1000, 2000];
-
-/// Display settings that apply to every screen.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(in crate::app) struct DisplayPreferences {
-    /// Whether the Next line reveals the outcome of the step.
-    pub shows_outcome: bool,
-    /// Whether messages that can no longer have an effect are drawn.
-    pub shows_stale_messages: bool,
-}
-
-/// Everything that the options menu can change.
-#[derive(Clone, PartialEq, Debug)]
-pub(in crate::app) struct OptionsMenuValues {
-    /// The size of the cluster.
-    pub cluster: Cluster,
-    /// The protocol variants.
-    pub protocol: ProtocolOptions,
-    /// Whether timed mode is on, so that the virtual clock schedules the steps.
-    pub is_timed: bool,
-    /// The settings of timed mode, which are remembered while it is off.
-    pub timing: TimingSettings,
-    /// Whether a client submits a command that replaces an acceptor with a standby.
-    pub requests_reconfiguration: bool,
-    /// The display settings.
-    pub preferences: DisplayPreferences,
-}
 
 impl OptionsMenuValues {
     /// Brings the options that depend on others back into range.
@@ -132,18 +107,18 @@ impl OptionsMenu {
             .collect()
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
-        match Intent::from_key(key) {
-            Some(Intent::Up) => self.move_selection(CycleDirection::Previous),
-            Some(Intent::Down) => self.move_selection(CycleDirection::Next),
-            Some(Intent::Forward | Intent::Step | Intent::Faster) => {
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
+        match Command::from_key(key) {
+            Some(Command::Move(Move::Up)) => self.move_selection(CycleDirection::Previous),
+            Some(Command::Move(Move::Down)) => self.move_selection(CycleDirection::Next),
+            Some(Command::Move(Move::Forward | Move::Step) | Command::Faster) => {
                 self.step_selected_option(CycleDirection::Next);
             }
-            Some(Intent::Back | Intent::Slower) => {
+            Some(Command::Move(Move::Back) | Command::Slower) => {
                 self.step_selected_option(CycleDirection::Previous);
             }
-            Some(Intent::Confirm) => {
-                return Ok(Some(AppEvent::ApplyOptions(Box::new(self.draft.clone()))));
+            Some(Command::Move(Move::Confirm)) => {
+                return Ok(Some(Command::ApplyOptions(Box::new(self.draft.clone()))));
             }
             _ => return Err(InputError::OverlayIsOpen),
         }

@@ -1,9 +1,9 @@
 //! A list to pick from, optionally filtered as the user types.
 
+use crate::app::InputError;
+use crate::app::command::{Command, Move};
 use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
-use crate::app::keymap::Intent;
-use crate::app::{AppEvent, InputError, UpdateResult};
 
 use super::ranking::{Document, rank};
 use super::text_input::TextInput;
@@ -40,13 +40,13 @@ pub struct PickerEntry {
     /// The label of the folder that contains the entry.
     pub folder: Option<String>,
     /// The result of picking the entry, or `None` if it is a folder.
-    event: Option<AppEvent>,
+    command: Option<Command>,
 }
 
 impl PickerEntry {
-    pub(in crate::app) fn new(label: impl Into<String>, event: AppEvent) -> Self {
+    pub(in crate::app) fn new(label: impl Into<String>, command: Command) -> Self {
         Self {
-            event: Some(event),
+            command: Some(command),
             ..Self::new_folder(label)
         }
     }
@@ -60,13 +60,13 @@ impl PickerEntry {
             detail: String::new(),
             keywords: String::new(),
             folder: None,
-            event: None,
+            command: None,
         }
     }
 
     /// Returns `true` if the entry is an expandable folder.
     pub const fn is_folder(&self) -> bool {
-        self.event.is_none()
+        self.command.is_none()
     }
 
     pub(in crate::app) fn in_folder(mut self, label: impl Into<String>) -> Self {
@@ -191,7 +191,7 @@ impl Picker {
         self.visible_entries().get(self.selected).copied()
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         if self
             .filter
             .as_mut()
@@ -201,25 +201,31 @@ impl Picker {
             return Ok(None);
         }
         let len = self.visible_indices().len();
-        self.selected = match Intent::from_key(key) {
-            Some(Intent::Up) => CycleDirection::Previous.neighbor_index(self.selected, len),
-            Some(Intent::Down) => CycleDirection::Next.neighbor_index(self.selected, len),
-            Some(Intent::First) => 0,
-            Some(Intent::Last) => len.saturating_sub(1),
-            Some(Intent::Confirm | Intent::Step) => return Ok(self.activate_row(self.selected)),
+        self.selected = match Command::from_key(key) {
+            Some(Command::Move(Move::Up)) => {
+                CycleDirection::Previous.neighbor_index(self.selected, len)
+            }
+            Some(Command::Move(Move::Down)) => {
+                CycleDirection::Next.neighbor_index(self.selected, len)
+            }
+            Some(Command::Move(Move::First)) => 0,
+            Some(Command::Move(Move::Last)) => len.saturating_sub(1),
+            Some(Command::Move(Move::Confirm | Move::Step)) => {
+                return Ok(self.activate_row(self.selected));
+            }
             _ => return Err(InputError::OverlayIsOpen),
         };
         Ok(None)
     }
 
-    /// Toggles the folder in `row`, or hands over the event of the entry, which closes the picker.
-    pub(super) fn activate_row(&mut self, row: usize) -> Option<AppEvent> {
+    /// Toggles the folder in `row`, or hands over the command of the entry, which closes the picker.
+    pub(super) fn activate_row(&mut self, row: usize) -> Option<Command> {
         let index = *self.visible_indices().get(row)?;
         if self.entries[index].is_folder() {
             self.toggle_folder(index);
             return None;
         }
-        self.entries[index].event.take()
+        self.entries[index].command.take()
     }
 
     /// Expands or collapses the folder at `index`, and selects it. At most one folder is expanded.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::app::command::DescribedGoal;
 use crate::checker::{
     BreadthFirstSearch, Budget, Goal, Query, RandomWalk, SearchLimits, SearchOutcome,
 };
@@ -39,13 +40,6 @@ const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
     MessageKind::P2b,
 ];
 
-/// A goal that the user can search for.
-pub(in crate::app) struct DescribedGoal {
-    /// The goal as a clause, such as "L1 becomes active".
-    pub(in crate::app) text: String,
-    goal: Goal,
-}
-
 /// A search from the current state for a run that reaches a goal.
 pub struct ReachabilitySearch {
     /// The goal as a clause, such as "L1 becomes active".
@@ -77,12 +71,11 @@ enum ReachabilityBeforeSearch {
     },
 }
 
-/// A run that reaches the goal. Its steps are recorded ahead of its current state.
+/// A run that reaches the goal. Its steps are recorded ahead, and the last one has a caption.
 pub(in crate::app) struct WitnessRun {
     pub(in crate::app) title: String,
     pub(in crate::app) run: RunTree,
     pub(in crate::app) view: ViewOptions,
-    pub(in crate::app) conclusion: String,
 }
 
 impl ReachabilitySearch {
@@ -134,7 +127,7 @@ impl ReachabilitySearch {
     }
 
     /// Runs the search for one time slice. Returns a witness as soon as one is found.
-    pub(super) fn run_time_slice(&mut self) -> Option<WitnessRun> {
+    pub(in crate::app) fn run_time_slice(&mut self) -> Option<WitnessRun> {
         let actions = match &mut self.stage {
             SearchStage::ElectionsOnly(search) => {
                 let SearchOutcome::Found { actions } = search.advance(STEPS_PER_SLICE)? else {
@@ -181,7 +174,8 @@ impl ReachabilitySearch {
         }
         let steps = format_count(actions.len(), "step", "steps");
         let mut run = self.run.clone();
-        if let Err(error) = run.queue_actions(actions) {
+        let conclusion = format!("So it can happen that {}.", self.goal_text);
+        if let Err(error) = run.queue_actions(actions, &conclusion) {
             self.stage = SearchStage::Answered(error.to_string());
             return None;
         }
@@ -189,7 +183,6 @@ impl ReachabilitySearch {
             title: format!("Yes, in {steps}: {}", self.goal_text),
             run,
             view: self.view.clone(),
-            conclusion: format!("So it can happen that {}.", self.goal_text),
         })
     }
 

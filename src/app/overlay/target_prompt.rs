@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use crate::app::InputError;
+use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
-use crate::app::keymap::{Intent, KeyHint};
+use crate::app::keymap::KeyHint;
 use crate::app::view_model::{PromptTargets, RunViewModel};
-use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
 use crate::narration::{ViewOptions, describe_action, join_with_and, preview_action_narration};
 use crate::sim::{Action, Envelope, Machine, State};
 
@@ -116,7 +117,7 @@ impl TargetPrompt {
         }
     }
 
-    pub(super) fn handle_key(&mut self, key: Key) -> UpdateResult {
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         match key {
             Key::Up => {
                 self.selected =
@@ -127,7 +128,7 @@ impl TargetPrompt {
                     CycleDirection::Next.neighbor_index(self.selected, self.target_count());
             }
             Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.pick_typed_node(),
-            Key::Enter => return Ok(self.event_for_injection(self.selected_injection())),
+            Key::Enter => return Ok(self.command_for_injection(self.selected_injection())),
             Key::SPACE => {}
             Key::Char(',') if matches!(self.request, PendingOperation::Side(_)) => {}
             Key::Backspace => _ = self.typed.pop(),
@@ -137,11 +138,11 @@ impl TargetPrompt {
         Ok(None)
     }
 
-    pub(super) fn event_for_picked_message(&self, envelope: &Envelope) -> Option<AppEvent> {
+    pub(super) fn command_for_message(&self, envelope: &Envelope) -> Option<Command> {
         let PendingOperation::Message(operation, _) = self.request else {
             return None;
         };
-        self.event_for_injection(Injection::OnMessage(operation, envelope.clone()))
+        self.command_for_injection(Injection::OnMessage(operation, envelope.clone()))
     }
 
     fn target_count(&self) -> usize {
@@ -152,14 +153,14 @@ impl TargetPrompt {
         }
     }
 
-    fn handle_typed_char(&mut self, symbol: char) -> UpdateResult {
+    fn handle_typed_char(&mut self, symbol: char) -> Result<Option<Command>, InputError> {
         if let PendingOperation::Message(_, targets) = &self.request {
             let digit = symbol.to_digit(10).map(|digit| digit as u8);
             return match targets
                 .iter()
                 .find(|(_, target)| digit.is_some() && *target == digit)
             {
-                Some((envelope, _)) => Ok(self.event_for_picked_message(envelope)),
+                Some((envelope, _)) => Ok(self.command_for_message(envelope)),
                 None => Err(InputError::NoSuchDigit(symbol)),
             };
         }
@@ -193,7 +194,7 @@ impl TargetPrompt {
         }
     }
 
-    fn pick_typed_node(&mut self) -> UpdateResult {
+    fn pick_typed_node(&mut self) -> Result<Option<Command>, InputError> {
         let name = std::mem::take(&mut self.typed);
         match name.parse::<Machine>() {
             Ok(machine) if machine.exists_in(self.state.world.cluster()) => {
@@ -204,7 +205,7 @@ impl TargetPrompt {
     }
 
     /// Picks `named`, or the server that hosts it, as the target.
-    pub(super) fn pick_node(&mut self, named: Machine) -> Option<AppEvent> {
+    pub(super) fn pick_node(&mut self, named: Machine) -> Option<Command> {
         let host = match named {
             Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
             Machine::Server(_) => named,
@@ -216,7 +217,7 @@ impl TargetPrompt {
                 } else {
                     named
                 };
-                self.event_for_injection(Injection::OnNode(operation, target))
+                self.command_for_injection(Injection::OnNode(operation, target))
             }
             PendingOperation::Side(ref mut side) => {
                 if !side.members.remove(&host) {
@@ -242,33 +243,33 @@ impl TargetPrompt {
         }
     }
 
-    fn event_for_injection(&self, injection: Injection) -> Option<AppEvent> {
+    fn command_for_injection(&self, injection: Injection) -> Option<Command> {
         let Injection::OnNode(NodeOperation::Inspect, machine) = injection else {
-            return Some(ScreenEvent::Inject(injection).into());
+            return Some(Command::Inject(injection));
         };
         let mut processes = machine.processes();
         let process = processes.find(|process| self.state.world.cluster().contains(*process));
-        process.map(AppEvent::Inspect)
+        process.map(Command::Inspect)
     }
 
-    const fn originating_intent(&self) -> Intent {
+    const fn menu(&self) -> Menu {
         match self.request {
-            PendingOperation::Node(operation, _) => Intent::OnNode(operation),
-            PendingOperation::Message(operation, _) => Intent::OnMessage(operation),
-            PendingOperation::Side(_) => Intent::Partition,
+            PendingOperation::Node(operation, _) => Menu::OnNode(operation),
+            PendingOperation::Message(operation, _) => Menu::OnMessage(operation),
+            PendingOperation::Side(_) => Menu::Partition,
         }
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let verb = self.originating_intent().binding().label;
+        let verb = KeyHint::new(self.menu()).label;
         let label = match self.selected_injection() {
             Injection::OnNode(_, machine) => format!("{verb} {machine}"),
             Injection::Isolate(side) => format!("isolate {}", join_with_and(side)),
             _ => format!("{verb} the selected message"),
         };
         vec![
-            KeyHint::labeled(Intent::Confirm, label),
-            KeyHint::new(Intent::Up),
+            KeyHint::labeled(Move::Confirm, label),
+            KeyHint::new(Move::Up),
         ]
     }
 

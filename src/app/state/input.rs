@@ -1,13 +1,12 @@
-//! Input handling: routes keys, clicks and pasted text to the overlay, the panel or the screen.
+//! Turns keys and clicks into commands, by way of the overlay if one is open.
 
+use crate::app::InputError;
 use crate::app::click::ClickTarget;
-use crate::app::direction::CycleDirection;
-use crate::app::faq::faq_picker;
+use crate::app::command::Command;
 use crate::app::key::Key;
-use crate::app::keymap::Intent;
-use crate::app::overlay::{HelpPage, Overlay};
-use crate::app::panel::{PanelSize, PanelTab};
-use crate::app::{AppEvent, InputError, ScreenEvent, UpdateResult};
+use crate::app::overlay::Overlay;
+use crate::app::panel::PanelTab;
+use crate::app::session::Session;
 
 use super::{App, Effect};
 
@@ -38,17 +37,23 @@ impl App {
             Key::Ctrl('z') => self.save_then_emit(Effect::Suspend),
             Key::Ctrl('l') => vec![Effect::RepaintAll],
             _ if self.consume_ignored_key(key) => Vec::new(),
-            _ => self.run_input_handler(|app| app.route_key(key)),
+            _ => self.handle_input(|app| match app.command_for_key(key)? {
+                Some(command) => app.update(command),
+                None => Ok(()),
+            }),
         }
     }
 
     /// Handles a mouse click or a tap.
     #[must_use]
     pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
-        match target {
-            ClickTarget::Key(key) => self.handle_key(*key),
-            _ => self.run_input_handler(|app| Ok(app.route_click(target))),
+        if let ClickTarget::Key(key) = target {
+            return self.handle_key(*key);
         }
+        self.handle_input(|app| match app.command_for_click(target) {
+            Some(command) => app.update(command),
+            None => Ok(()),
+        })
     }
 
     /// Inserts pasted text into the active input field, if there is one.
@@ -65,36 +70,43 @@ impl App {
         }
     }
 
-    /// Runs `handler` for one input, applies its event, and saves what has changed.
-    pub(super) fn run_input_handler(
+    /// Runs `handler` for one input, shows its error, and saves what has changed.
+    pub(super) fn handle_input(
         &mut self,
-        handler: impl FnOnce(&mut Self) -> UpdateResult,
+        handler: impl FnOnce(&mut Self) -> Result<(), InputError>,
     ) -> Vec<Effect> {
         self.notice = None;
         self.trailing_key = None;
-        let step_before = self.interactive_step_number();
-        let was_timed = self.top_screen().is_in_timed_mode();
+        let step_number = |app: &Self| Some(app.session()?.run().step_number());
+        let is_timed = |app: &Self| app.session().is_some_and(Session::is_timed_free_play);
+        let (step_before, was_timed) = (step_number(self), is_timed(self));
         let (_, panel_size) = self.effective_panel_tab_and_size();
+
         let result = handler(self);
-        self.apply_event_chain(result);
-        if !was_timed && self.top_screen().is_in_timed_mode() {
+        self.was_input_rejected = result.is_err();
+        self.show_error(result);
+
+        if is_timed(self) && !was_timed {
             self.panel.tab = PanelTab::Costs;
             // A panel that a lesson page opened stays open in the timed run on top of it.
             self.panel.size = panel_size;
         }
-        let has_stepped =
-            step_before.is_some_and(|step| self.interactive_step_number() == Some(step + 1));
+        let has_stepped = step_before.is_some_and(|step| step_number(self) == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
-        self.save_unless_large();
+        self.save_unless_long();
         self.take_effects()
     }
 
-    fn interactive_step_number(&self) -> Option<u32> {
-        let screen = self.top_screen();
-        if !screen.has_interactive_run() {
-            return None;
+    pub(super) fn show_error(&mut self, result: Result<(), InputError>) {
+        if let Err(error) = result {
+            self.notice = Some(error.to_string());
         }
-        Some(screen.run_scene()?.run.step_number())
+    }
+
+    fn save_then_emit(&mut self, effect: Effect) -> Vec<Effect> {
+        self.save_if_changed();
+        self.effects.push(effect);
+        self.take_effects()
     }
 
     /// Returns `true` if `key` only ends the blanking, or belongs to the previous input.
@@ -106,105 +118,48 @@ impl App {
                 .is_some_and(|trailing| trailing.matches(key))
     }
 
-    fn route_key(&mut self, key: Key) -> UpdateResult {
+    /// Returns the command that `key` stands for or completes. That closes the overlay.
+    fn command_for_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         let Some(overlay) = &mut self.overlay else {
-            let intent = Intent::from_key(key).ok_or_else(|| self.reject_unbound_key(key))?;
-            return self.handle_intent(intent);
+            let command = Command::from_key(key).ok_or_else(|| self.reject_unbound_key(key))?;
+            return Ok(Some(command));
         };
-        let Some(event) = overlay.handle_key(key)? else {
+        let Some(command) = overlay.handle_key(key)? else {
             return Ok(None);
         };
         match (self.overlay.take(), key) {
             (Some(Overlay::Prompt(_)), Key::Char(_)) => {
-                self.trailing_key = Some(KeyToIgnore::Enter);
+                self.trailing_key = Some(KeyToIgnore::Enter)
             }
             (Some(Overlay::CommandLine(line)), Key::Enter) => {
-                self.add_to_command_history(line.input().text());
+                line.add_to_history(&mut self.command_history)
             }
             _ => {}
         }
-        Ok(Some(event))
+        // Closing the overlay is all that there is to cancel.
+        Ok(Some(command).filter(|command| *command != Command::Cancel))
     }
 
-    fn route_click(&mut self, target: &ClickTarget) -> Option<AppEvent> {
+    fn command_for_click(&mut self, target: &ClickTarget) -> Option<Command> {
         if let Some(overlay) = &mut self.overlay {
-            let event = overlay.handle_click(target);
-            if event.is_some() {
-                self.overlay = None;
-            }
-            return event;
+            let command = overlay.handle_click(target)?;
+            self.overlay = None;
+            return Some(command);
         }
         match target {
-            ClickTarget::Message(envelope) => Some(ScreenEvent::Deliver(envelope.clone()).into()),
-            ClickTarget::Node(process) if self.top_screen().has_interactive_run() => {
-                Some(AppEvent::Inspect(*process))
-            }
-            ClickTarget::Tab(tab) => {
-                self.panel.open_tab(*tab);
-                None
-            }
-            _ => None,
+            ClickTarget::Message(envelope) => Some(Command::Deliver(envelope.clone())),
+            ClickTarget::Node(process) => Some(Command::Inspect(*process)),
+            ClickTarget::Tab(tab) => Some(Command::ShowPanel(*tab)),
+            ClickTarget::Key(_) | ClickTarget::Row(_) => None,
         }
     }
 
     fn reject_unbound_key(&mut self, key: Key) -> InputError {
-        let starts_node_name = matches!(key, Key::Char('A' | 'a' | 'L' | 'l' | 'R' | 'C' | 'S'));
-        if starts_node_name && self.top_screen().has_interactive_run() {
+        let starts_node_name = matches!(key, Key::Char('A' | 'a' | 'L' | 'R'));
+        if starts_node_name && self.session().is_some() {
             self.trailing_key = Some(KeyToIgnore::Digit);
             return InputError::NodeWithoutAction;
         }
         InputError::UnboundKey(key)
-    }
-
-    fn add_to_command_history(&mut self, line: &str) {
-        if !line.trim().is_empty() {
-            self.command_history.retain(|earlier| earlier != line);
-            self.command_history.push(line.to_owned());
-        }
-    }
-
-    /// Handles the intents that don't concern the screen's contents, and passes on the rest.
-    pub(super) fn handle_intent(&mut self, intent: Intent) -> UpdateResult {
-        let has_panel = self.top_screen().has_interactive_run();
-        let is_panel_maximized = has_panel && self.panel.size == PanelSize::Maximized;
-        match intent {
-            Intent::Help => self.overlay = Some(Overlay::Help(HelpPage::Keys)),
-            Intent::Faq => self.overlay = Some(self.faq_overlay()),
-            Intent::Blank => self.is_screen_blanked = true,
-            Intent::Cancel => self.panel.reset_size_and_scroll(),
-            Intent::NextPanel if has_panel => self.show_or_cycle_panel(CycleDirection::Next),
-            Intent::PreviousPanel if has_panel => {
-                self.show_or_cycle_panel(CycleDirection::Previous);
-            }
-            Intent::Maximize if has_panel => self.panel.toggle_maximized(),
-            Intent::Up if is_panel_maximized => self.panel.scroll -= 1,
-            Intent::Down if is_panel_maximized => self.panel.scroll += 1,
-            _ => {
-                return match self.resolve_run_intent(intent)? {
-                    Some(event) => Ok(Some(event)),
-                    None => self.screens.top_mut().handle_intent(intent, &self.library),
-                };
-            }
-        }
-        Ok(None)
-    }
-
-    fn show_or_cycle_panel(&mut self, direction: CycleDirection) {
-        let is_hidden_by_text =
-            self.panel.size == PanelSize::Automatic && self.top_screen().text_panel().is_some();
-        if is_hidden_by_text {
-            self.panel.open_tab(self.panel.tab);
-        } else {
-            self.panel.cycle_tab(direction);
-        }
-    }
-
-    fn faq_overlay(&self) -> Overlay {
-        let screen = self.top_screen();
-        // The questions about the current run inject faults into it.
-        let accepts_injections = screen.has_interactive_run();
-        let model = self.view_model().filter(|_| accepts_injections);
-        let suggested = screen.related_questions();
-        Overlay::Picker(faq_picker(&self.library, model.as_ref(), suggested))
     }
 }

@@ -1,25 +1,25 @@
 //! The application state, and the accessors that the widgets use.
 
 mod input;
-mod run_intents;
-mod saving;
-mod screen_stack;
+mod menus;
+mod sessions;
 mod update;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
+use super::InputError;
+use super::guide::{Guide, TextPanel};
+use super::home::{Home, HomeItem};
 use super::keymap::KeyHint;
 use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
-use super::overlay::{DisplayPreferences, Overlay};
+use super::option_values::DisplayPreferences;
+use super::overlay::Overlay;
 use super::panel::{PanelSize, PanelState, PanelTab};
-use super::save_data::Document;
-use super::screen::Screen;
+use super::save_data::SaveData;
+use super::session::{Heading, Session};
 use super::view_model::{RunViewModel, UserViewState};
-use screen_stack::ScreenStack;
-
-pub use saving::ResumedLesson;
 
 /// Duration of the animation that draws the next message's wire after a step.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
@@ -29,8 +29,10 @@ const FILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// Merge this into the user's saved work.
-    Save(Box<Document>),
+    /// Replace the file of this work.
+    Save(Box<SaveData>),
+    /// Read the saved run with this file stem, and pass it to [`App::open_saved_run`].
+    OpenSavedRun(String),
     /// Write a file, and report the result in [`App::notice`].
     WriteFile {
         /// The path as the user typed it.
@@ -75,13 +77,16 @@ pub struct App {
     pub notice: Option<String>,
     /// The error message, if saving is currently failing.
     pub save_error: Option<String>,
-    screens: ScreenStack,
+    home: Home,
+    /// The open sessions. Only the last one can change; the others were saved when it opened.
+    sessions: Vec<Session>,
     overlay: Option<Overlay>,
     panel: PanelState,
     preferences: DisplayPreferences,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
     is_screen_blanked: bool,
+    was_input_rejected: bool,
     trailing_key: Option<input::KeyToIgnore>,
     /// The time since the app was created.
     uptime: Duration,
@@ -101,12 +106,14 @@ impl App {
             settings,
             notice: None,
             save_error: None,
-            screens: ScreenStack::new(),
+            home: Home::new(HomeItem::Sandbox),
+            sessions: Vec::new(),
             overlay: None,
             panel: PanelState::default(),
             preferences: DisplayPreferences::default(),
             command_history: Vec::new(),
             is_screen_blanked: false,
+            was_input_rejected: false,
             trailing_key: None,
             uptime: Duration::ZERO,
             animation_start: None,
@@ -116,35 +123,54 @@ impl App {
         }
     }
 
-    /// Creates an app that shows `screen` exactly as it is, for drawing a figure.
-    pub fn with_screen(screen: impl Into<Screen>) -> Self {
+    /// Creates an app that shows `session`, for drawing the whole screen.
+    pub fn showing(session: Session) -> Self {
         let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
-        _ = app.run_input_handler(|app| {
-            app.screens.push(screen.into(), None);
-            Ok(None)
-        });
+        _ = app.open(session);
         app
     }
 
-    /// Returns the screen on top.
-    pub fn top_screen(&self) -> &Screen {
-        self.screens.top()
+    /// Returns the home menu, which is on screen while no session is open.
+    pub const fn home(&self) -> &Home {
+        &self.home
     }
 
-    /// Returns the screen on top.
-    pub fn top_screen_mut(&mut self) -> &mut Screen {
-        self.screens.top_mut()
+    /// Returns the open sessions. The last one is on screen.
+    pub fn sessions(&self) -> &[Session] {
+        &self.sessions
     }
 
-    /// Returns all open screens, the home screen first.
-    pub fn screens(&self) -> impl DoubleEndedIterator<Item = &Screen> {
-        self.screens.iter()
+    /// Returns the session on screen.
+    pub fn session(&self) -> Option<&Session> {
+        self.sessions.last()
     }
 
-    /// Returns the screen of the current activity, such as the lesson below a task, or `None` on
-    /// the home screen.
-    pub fn activity_screen(&self) -> Option<&Screen> {
-        Some(&self.screens.top_activity()?.owner)
+    /// Moves the session on screen to a frame or step, as [`Session::seek`] does.
+    pub fn seek(&mut self, position: usize) {
+        if let Some(session) = self.sessions.last_mut() {
+            session.seek(position);
+        }
+    }
+
+    /// Returns the text of the header line.
+    pub fn heading(&self) -> Heading {
+        self.session().map_or_else(
+            || Heading {
+                title: "Paxoscope".to_owned(),
+                ..Heading::default()
+            },
+            Session::heading,
+        )
+    }
+
+    /// Returns the text of the lesson on screen.
+    pub fn text_panel(&self) -> Option<TextPanel> {
+        self.session()?.guide().map(Guide::text_panel)
+    }
+
+    /// Returns `true` if the last key or click was refused. [`Self::notice`] then says why.
+    pub const fn was_input_rejected(&self) -> bool {
+        self.was_input_rejected
     }
 
     /// Returns the open menu or prompt.
@@ -171,16 +197,29 @@ impl App {
     /// Returns the panel's effective tab and size. Unless the user has opened the panel, the screen
     /// may open a tab of its own.
     pub fn effective_panel_tab_and_size(&self) -> (PanelTab, PanelSize) {
-        match (self.panel.size, self.top_screen().featured_panel_tab()) {
-            (PanelSize::Automatic, Some(tab)) => (tab, PanelSize::Open),
-            _ => (self.panel.tab, self.panel.size),
+        let frame = self.session().and_then(Session::frame);
+        let shows_costs = frame.is_some_and(|frame| frame.page_spec().shows_costs);
+        if shows_costs && self.panel.size == PanelSize::Automatic {
+            return (PanelTab::Costs, PanelSize::Open);
+        }
+        (self.panel.tab, self.panel.size)
+    }
+
+    /// Returns the user's preferences, except in a lesson, whose text may refer to any message.
+    fn effective_preferences(&self) -> DisplayPreferences {
+        match self.session().and_then(Session::guide) {
+            Some(_) => DisplayPreferences {
+                shows_stale_messages: true,
+                shows_outcome: true,
+            },
+            None => self.preferences,
         }
     }
 
     /// Returns the view model for the current run, with the user's preferences and any open prompt
     /// applied.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
-        let preferences = self.top_screen().effective_preferences(self.preferences);
+        let preferences = self.effective_preferences();
         let user = UserViewState {
             hides_stale_messages: !preferences.shows_stale_messages,
             prompt: match &self.overlay {
@@ -193,7 +232,7 @@ impl App {
                     .div_duration_f32(STEP_ANIMATION)
             }),
         };
-        Some(RunViewModel::new(self.top_screen().run_scene()?, user))
+        Some(RunViewModel::new(self.session()?.run_scene(), user))
     }
 
     /// Returns the status lines below the cluster, in order. `model` is [`Self::view_model`].
@@ -203,16 +242,12 @@ impl App {
             .as_ref()
             .map(Overlay::explanation_lines)
             .unwrap_or_default();
-        let screen = self.top_screen();
         let mut lines = match model {
             _ if !explanation.is_empty() => explanation
                 .into_iter()
                 .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
                 .collect(),
-            Some(model) => {
-                let preferences = screen.effective_preferences(self.preferences);
-                narration_lines(model, preferences.shows_outcome)
-            }
+            Some(model) => narration_lines(model, self.effective_preferences().shows_outcome),
             None => Vec::new(),
         };
         lines.extend(
@@ -225,13 +260,19 @@ impl App {
 
     /// Returns the rows of the key bar, each with its most important keys first.
     pub fn key_hints(&self) -> Vec<Vec<KeyHint>> {
-        match &self.overlay {
-            Some(overlay) => vec![overlay.key_hints()],
-            None => {
-                let below = self.screens().nth_back(1);
-                self.top_screen().key_hints(below, &self.library)
-            }
+        if let Some(overlay) = &self.overlay {
+            return vec![overlay.key_hints()];
         }
+        let Some((session, model)) = self.session().zip(self.view_model()) else {
+            return vec![self.home.key_hints(&self.library)];
+        };
+        let quit_label = match self.sessions.iter().nth_back(1) {
+            Some(below) if below.guide().is_some() => "back to lesson",
+            Some(_) => "return",
+            None if session.guide().is_some() => "home",
+            None => "quit",
+        };
+        session.key_hints(&model, quit_label)
     }
 
     /// Returns `true` if the screen is updating without input, so that [`Self::tick`] must be
@@ -239,7 +280,7 @@ impl App {
     pub fn needs_frequent_ticks(&self) -> bool {
         let is_busy = match &self.overlay {
             Some(overlay) => overlay.is_busy(),
-            None => self.top_screen().is_busy(),
+            None => self.session().is_some_and(Session::is_busy),
         };
         is_busy || self.animation_start.is_some()
     }
@@ -251,18 +292,36 @@ impl App {
         let uptime = self.uptime;
         self.animation_start
             .take_if(|start| uptime.saturating_sub(*start) >= STEP_ANIMATION);
-        // An open overlay pauses the screen.
-        let result = match &mut self.overlay {
-            Some(overlay) => Ok(overlay.tick()),
-            None => self.top_screen_mut().tick(elapsed),
-        };
-        self.apply_event_chain(result);
+        let result = self.advance_search_or_session(elapsed);
+        self.show_error(result);
         if uptime.saturating_sub(self.last_file_poll) >= FILE_POLL_INTERVAL {
             self.last_file_poll = uptime;
-            self.save_activity_if_changed();
+            self.save_if_changed();
             self.effects.push(Effect::PollFiles);
         }
         self.take_effects()
+    }
+
+    /// An open overlay pauses the session.
+    fn advance_search_or_session(&mut self, elapsed: Duration) -> Result<(), InputError> {
+        match (&mut self.overlay, self.sessions.last_mut()) {
+            (Some(Overlay::Search(search)), _) => {
+                if let Some(found) = search.run_time_slice() {
+                    self.push(Session::experiment(
+                        "search",
+                        &found.title,
+                        found.run,
+                        found.view,
+                    ));
+                }
+            }
+            (None, Some(session)) => {
+                session.advance_task_search();
+                session.tick_autoplay(elapsed)?;
+            }
+            (Some(_), _) | (None, None) => {}
+        }
+        Ok(())
     }
 
     fn take_effects(&mut self) -> Vec<Effect> {

@@ -1,260 +1,212 @@
-//! Applies [`AppEvent`]s, which open and close screens and pass menu choices on to them.
+//! Runs a [`Command`]. Each subject has a module of its own.
 
-use std::sync::Arc;
+use crate::app::InputError;
+use crate::app::command::{Command, Menu, Move};
+use crate::app::direction::CycleDirection;
+use crate::app::home::{Home, HomeItem};
+use crate::app::injection::Injection;
+use crate::app::option_values::OptionsMenuValues;
+use crate::app::overlay::Overlay;
+use crate::app::panel::{PanelSize, PanelTab};
+use crate::app::pickers::{lesson_picker, saved_run_picker};
+use crate::app::session::Session;
+use crate::sim::Action;
 
-use crate::app::library::SavedRun;
-use crate::app::overlay::{OptionsMenuValues, Overlay, ReachabilitySearch};
-use crate::app::panel::PanelTab;
-use crate::app::save_data::{Document, SaveData, SaveFileKey};
-use crate::app::screen::{
-    DemoScreen, FaqAnswerScreen, HomeItem, HomeScreen, LessonScreen, SandboxScreen, Screen,
-};
-use crate::app::{AppEvent, CloseReason, InputError, UpdateResult};
-use crate::syntax::{Lesson, is_lesson_source};
-
-use super::{App, Effect, ResumedLesson};
+use super::{App, Effect};
 
 impl App {
-    /// Opens `screen` on top of the current one. A sandbox is saved to a new file. A lesson is not
-    /// saved: see [`Self::open_resumed_lesson`].
-    #[must_use]
-    pub fn open_screen_with_effects(&mut self, screen: impl Into<Screen>) -> Vec<Effect> {
-        self.run_input_handler(|app| app.open_screen(screen.into()))
-    }
+    /// Runs `command`, whether it came from a key, a click or an overlay.
+    pub(super) fn update(&mut self, command: Command) -> Result<(), InputError> {
+        self.check_available(&command)?;
+        match command {
+            Command::Move(movement) => self.handle_move(movement)?,
+            Command::GoToStep(step) => self.session_mut()?.go_to_step(step)?,
+            Command::GoToNode(node) => self.session_mut()?.go_to_node(node),
+            Command::GoToPage(page) => _ = self.session_mut()?.go_to_page(page),
 
-    /// Resumes `lesson` where the user left off.
-    #[must_use]
-    pub fn open_lesson(&mut self, lesson: Arc<Lesson>) -> Vec<Effect> {
-        self.run_input_handler(|app| app.apply_event(AppEvent::OpenLesson(lesson)))
-    }
+            Command::Deliver(envelope) if self.session_mut()?.is_interactive() => {
+                self.session_mut()?.deliver(envelope)?;
+            }
+            Command::Deliver(envelope) => self.inject(&Action::Deliver(envelope).into())?,
+            Command::Inject(injection) => self.inject(&injection)?,
+            Command::Heal => self.inject(&Action::Heal.into())?,
+            Command::ApplyOptions(values) => self.apply_options(&values)?,
+            Command::Caption(text) => self.free_play()?.set_caption(&text),
+            Command::SaveAs(name) => self.save_as(&name)?,
 
-    /// Opens `lesson`, and saves the user's progress in it.
-    #[must_use]
-    pub fn open_resumed_lesson(&mut self, lesson: ResumedLesson) -> Vec<Effect> {
-        self.run_input_handler(|app| app.start_lesson(lesson))
-    }
+            Command::Autoplay => self.free_play()?.autoplay_mut().toggle(),
+            Command::Faster => self.notice = self.session_mut()?.autoplay_mut().speed_up(),
+            Command::Slower => self.notice = self.session_mut()?.autoplay_mut().slow_down(),
+            Command::Timed => self.free_play()?.toggle_timed_mode()?,
+            Command::BackOff => {
+                let policy = self.free_play()?.cycle_back_off_policy()?;
+                self.notice = Some(format!("Back-off policy: {policy}."));
+            }
 
-    /// Resumes a saved run.
-    #[must_use]
-    pub fn open_saved_run(&mut self, run: SavedRun) -> Vec<Effect> {
-        self.run_input_handler(|app| app.apply_event(AppEvent::OpenSavedRun(run)))
-    }
+            Command::Open(menu) => self.overlay = Some(self.overlay_for(menu)?),
+            Command::OpenLesson(lesson) => {
+                self.push(Session::resume_lesson(&lesson, &self.library)?)
+            }
+            Command::OpenAnswer(lesson, page) => self.push(Session::answer(&lesson, page)?),
+            Command::OpenSavedRun(stem) => self.effects.push(Effect::OpenSavedRun(stem)),
+            Command::Search(goal) => self.overlay = Some(self.search_overlay(goal)?),
+            Command::ReplayWithoutBug => {
+                let replay = self.session_mut()?.replay_without_bug()?;
+                self.push(replay);
+            }
 
-    /// Opens `text`, the contents of the lesson or scenario file `name`, from the home screen.
-    #[must_use]
-    pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
-        self.save_and_close_screens();
-        self.run_input_handler(|app| {
-            if !is_lesson_source(text) {
-                return app.load_run(name, text, None);
-            }
-            let lesson = app.library.add_custom_lesson(Lesson::parse(name, text)?);
-            Ok(Some(AppEvent::OpenLesson(lesson)))
-        })
-    }
-
-    /// Closes everything but the home screen.
-    #[must_use]
-    pub fn go_home(&mut self) -> Vec<Effect> {
-        self.save_and_close_screens();
-        self.take_effects()
-    }
-
-    /// Replaces the open lesson with a new version of its file, and stays on the same page.
-    ///
-    /// Any saves stay queued, and are returned with the effects of the next input or tick.
-    pub fn reload_lesson(&mut self, mut lesson: Lesson) {
-        self.save_activity_if_changed();
-        let Some(document) = self.document() else {
-            return;
-        };
-        let SaveData::LessonProgress(progress) = document.current() else {
-            return;
-        };
-        // The library may have assigned an id that differs from the one in the file.
-        lesson.id.clone_from(&progress.lesson);
-        let file = lesson.file.clone();
-        match LessonScreen::from_saved_progress(&Arc::new(lesson), Some(progress)) {
-            Ok(screen) => {
-                let base = document.base_progress().cloned();
-                self.save_and_close_screens();
-                let opened = self.start_lesson(ResumedLesson { screen, base });
-                self.apply_event_chain(opened);
-                self.notice.get_or_insert(format!("Reloaded {file}."));
-            }
-            Err(error) => self.notice = Some(error.to_string()),
-        }
-    }
-
-    /// Applies the event in `result` and those that follow from it. An error becomes the notice.
-    pub(super) fn apply_event_chain(&mut self, mut result: UpdateResult) {
-        while let Ok(Some(event)) = result {
-            result = self.apply_event(event);
-        }
-        if let Err(error) = result {
-            self.notice = Some(error.to_string());
-        }
-    }
-
-    fn apply_event(&mut self, event: AppEvent) -> UpdateResult {
-        match event {
-            AppEvent::Intent(intent) => self.handle_intent(intent),
-            AppEvent::Notify(notice) => {
-                self.notice = Some(notice);
-                Ok(None)
-            }
-            AppEvent::OpenScreen(screen) => self.open_screen(screen),
-            AppEvent::CloseScreen(exit) => self.close_screen(exit),
-            AppEvent::OpenOverlay(overlay) => {
-                self.overlay = Some(overlay);
-                Ok(None)
-            }
-            AppEvent::CloseOverlay(exit) => {
-                self.overlay = None;
-                self.top_screen_mut().on_child_closed(exit, None)
-            }
-            AppEvent::OpenLesson(lesson) => {
-                self.start_lesson(ResumedLesson::new(&lesson, &self.library)?)
-            }
-            AppEvent::RestartLesson(lesson) => {
-                self.start_lesson(ResumedLesson::new(&lesson, &self.library)?.showing_first_page())
-            }
-            AppEvent::OpenFaqAnswer(lesson, page) => {
-                let answer = FaqAnswerScreen::new(&lesson, page)?;
-                self.open_screen(Screen::FaqAnswer(Box::new(answer)))
-            }
-            AppEvent::OpenSavedRun(saved) => {
-                self.save_and_close_screens();
-                self.load_run(&saved.file_stem, &saved.contents, Some(&saved.file_stem))
-            }
-            AppEvent::OpenSandboxJumpPicker => self.sandbox_jump_picker_event(),
-            AppEvent::ToScreen(event) => self.top_screen_mut().handle_event(event),
-            AppEvent::Inspect(process) => {
+            Command::NextPanel => self.show_or_cycle_panel(CycleDirection::Next),
+            Command::PreviousPanel => self.show_or_cycle_panel(CycleDirection::Previous),
+            Command::ShowPanel(tab) => self.panel.open_tab(tab),
+            Command::Inspect(process) => {
                 self.panel.inspected = Some(process);
                 self.panel.open_tab(PanelTab::State);
-                Ok(None)
             }
-            AppEvent::Search(goal) => Ok(self.view_model().map(|model| {
-                let search = ReachabilitySearch::new(goal, model.run.clone(), model.view);
-                AppEvent::OpenOverlay(Overlay::Search(Box::new(search)))
-            })),
-            AppEvent::ShowWitness(found) => {
-                let demo = DemoScreen::new(&found.title, found.run, found.view, found.conclusion);
-                Ok(Some(AppEvent::OpenScreen(demo.into())))
+            Command::Maximize => self.panel.toggle_maximized(),
+            Command::Notify(text) => self.notice = Some(text),
+            Command::Blank => self.is_screen_blanked = true,
+            Command::Cancel => self.panel.reset_size_and_scroll(),
+            Command::Quit if self.sessions.is_empty() => self.effects.push(Effect::RequestQuit),
+            Command::Quit => self.pop(),
+        }
+        Ok(())
+    }
+
+    fn handle_move(&mut self, movement: Move) -> Result<(), InputError> {
+        let Some(session) = self.sessions.last_mut() else {
+            return self.move_in_home_menu(movement);
+        };
+        let is_panel_maximized = self.panel.size == PanelSize::Maximized;
+        let lists_pseudocode = session
+            .frame()
+            .is_some_and(|frame| frame.page_spec().lists_pseudocode);
+        let next_lesson = session
+            .guide()
+            .and_then(|guide| guide.next_lesson())
+            .cloned();
+        match (movement, next_lesson) {
+            (Move::Up, _) if is_panel_maximized => self.panel.scroll -= 1,
+            (Move::Down, _) if is_panel_maximized => self.panel.scroll += 1,
+            (Move::Confirm, _) if lists_pseudocode => {
+                self.overlay = Some(self.overlay_for(Menu::Pseudocode)?)
             }
-            AppEvent::ApplyOptions(options) => self.apply_options_menu(&options),
-            AppEvent::SaveRunAs(path) => {
-                if let Some(scenario) = self.top_screen().to_scenario() {
-                    let contents = scenario.to_ron();
-                    self.effects.push(Effect::WriteFile { path, contents });
-                }
-                Ok(None)
+            (Move::Step | Move::Confirm, Some(lesson)) => {
+                self.replace(Session::resume_lesson(&lesson, &self.library)?);
             }
+            _ if session.is_left_by(movement) => self.pop(),
+            _ if session.guide().is_some() => session.handle_move(movement)?,
+            (Move::Reset, _) => self.reset_run()?,
+            (Move::NextMilestone | Move::PreviousMilestone, _) => {
+                session.handle_move(movement)?;
+                self.notice = session
+                    .describe_milestone()
+                    .map(|text| format!("Milestone: {text}."));
+            }
+            _ => session.handle_move(movement)?,
+        }
+        Ok(())
+    }
+
+    /// Starts the run over with the same settings. A run with little room left makes way for a new one.
+    fn reset_run(&mut self) -> Result<(), InputError> {
+        let session = self.session_mut()?;
+        let place = if session.run().is_half_full() {
+            let fresh = session.fresh_sandbox(session.run().world().cluster())?;
+            self.replace(fresh);
+            "among the saved runs"
+        } else {
+            session.handle_move(Move::Reset)?;
+            "in the jump list (j)"
+        };
+        self.notice = Some(format!(
+            "Started over with the same settings. The earlier run is {place}."
+        ));
+        Ok(())
+    }
+
+    /// Applies `injection` to the run, or to an experiment if it would leave a lesson's script.
+    fn inject(&mut self, injection: &Injection) -> Result<(), InputError> {
+        let session = self.session_mut()?;
+        let experiment = (!session.accepts(injection)).then(|| session.experiment_on_page());
+        let Some(mut experiment) = experiment.flatten() else {
+            return session.inject(injection);
+        };
+        experiment.inject(injection)?;
+        experiment.start_experiment_here();
+        self.push(experiment);
+        Ok(())
+    }
+
+    /// Applies the options to the run. A different cluster replaces the session.
+    fn apply_options(&mut self, values: &OptionsMenuValues) -> Result<(), InputError> {
+        self.preferences = values.preferences;
+        let session = self.session_mut()?;
+        if session.run().world().cluster() == values.cluster {
+            return session.apply_options(values);
+        }
+        let mut sandbox = session.fresh_sandbox(values.cluster)?;
+        sandbox.apply_options(values)?;
+        self.replace(sandbox);
+        Ok(())
+    }
+
+    fn show_or_cycle_panel(&mut self, direction: CycleDirection) {
+        let is_hidden_by_text =
+            self.panel.size == PanelSize::Automatic && self.text_panel().is_some();
+        if is_hidden_by_text {
+            self.panel.open_tab(self.panel.tab);
+        } else {
+            self.panel.cycle_tab(direction);
         }
     }
+}
 
-    fn open_screen(&mut self, screen: Screen) -> UpdateResult {
-        let document = match &screen {
-            Screen::Sandbox(sandbox) => self.new_run_document(sandbox.to_scenario()),
-            _ => return self.show_screen(screen, None),
-        };
-        self.start_activity(screen, document)
-    }
-
-    fn start_lesson(&mut self, lesson: ResumedLesson) -> UpdateResult {
-        self.notice = lesson.outdated_work_notice();
-        let document = lesson.document();
-        self.start_activity(lesson.screen.into(), document)
-    }
-
-    /// Leaves the current activity for `screen`, whose work is saved to `document`.
-    fn start_activity(&mut self, screen: Screen, document: Document) -> UpdateResult {
-        self.save_activity_if_changed();
-        self.show_screen(screen, Some(document))
-    }
-
-    fn show_screen(&mut self, screen: Screen, document: Option<Document>) -> UpdateResult {
-        self.overlay = None;
-        if self.activity_screen().is_none() {
-            self.select_home_item_for(&screen);
-        }
-        self.screens.push(screen, document);
-        self.top_screen_mut().on_opened()
-    }
-
-    fn close_screen(&mut self, exit: CloseReason) -> UpdateResult {
-        self.save_activity_if_changed();
-        let Some(closed) = self.screens.pop() else {
-            self.effects.push(Effect::RequestQuit);
-            return Ok(None);
-        };
-        self.panel.reset_size_and_scroll();
-        self.top_screen_mut()
-            .on_child_closed(exit, closed.attempt_in_progress())
-    }
-
-    /// Replaces the run on top with `sandbox`. Both are then among the saved runs.
-    fn replace_run(&mut self, sandbox: SandboxScreen) -> UpdateResult {
-        self.save_activity_if_changed();
-        if let Some(Screen::Scratch(scratch)) = self.screens.pop() {
-            self.save_as_new_run(scratch.to_scenario());
-        }
-        let document = self.save_as_new_run(sandbox.to_scenario());
-        self.start_activity(sandbox.into(), document)
-    }
-
-    fn sandbox_jump_picker_event(&self) -> UpdateResult {
-        let (Screen::Sandbox(sandbox), Some(SaveFileKey::Run(stem))) =
-            (self.top_screen(), self.current_save_file_key())
-        else {
-            return Err(InputError::UnsupportedEvent);
-        };
-        let saved_runs = self.library.saved_runs.iter();
-        let other_runs: Vec<_> = saved_runs.filter(|run| run.file_stem != stem).collect();
-        Ok(Some(sandbox.jump_picker_event(&other_runs)))
-    }
-
-    fn save_and_close_screens(&mut self) {
-        self.save_activity_if_changed();
-        self.screens.return_home();
-        self.overlay = None;
-        self.notice = None;
-    }
-
-    /// Selects the menu item that reopens `screen`, so that Space undoes an accidental `q`.
-    fn select_home_item_for(&mut self, screen: &Screen) {
-        let item = match screen {
-            Screen::Lesson(lesson) => HomeItem::for_lesson(&lesson.current_frame().lesson),
-            Screen::Sandbox(_) => HomeItem::Sandbox,
-            _ => return,
-        };
-        self.screens.home = Screen::Home(Box::new(HomeScreen::new(item)));
-    }
-
-    /// Opens a scenario. Changes are saved to `file_stem`, unless the scenario loaded only
-    /// partially.
-    fn load_run(&mut self, name: &str, text: &str, file_stem: Option<&str>) -> UpdateResult {
-        let (run, error) = SandboxScreen::from_scenario_text(name, text)?;
-        let document = match (file_stem, &error) {
-            (Some(stem), None) => {
-                Document::new(None, SaveData::Run(stem.to_owned(), run.to_scenario()))
+/// The home menu.
+impl App {
+    fn move_in_home_menu(&mut self, movement: Move) -> Result<(), InputError> {
+        let unsupported = InputError::Unsupported(movement.into());
+        match (movement, self.home.selected_item()) {
+            (Move::Confirm | Move::Step | Move::Advance, item) => self.open_home_item(item)?,
+            (Move::Digit(digit), _) => {
+                self.open_home_item(HomeItem::with_digit(digit).ok_or(unsupported)?)?
             }
-            _ => self.new_run_document(run.to_scenario()),
-        };
-        self.notice = error.map(|error| error.to_string());
-        self.start_activity(run.into(), document)
+            (Move::Up | Move::Back, item) => {
+                self.home = Home::new(item.neighbor(CycleDirection::Previous))
+            }
+            (Move::Down | Move::Forward, item) => {
+                self.home = Home::new(item.neighbor(CycleDirection::Next))
+            }
+            (Move::Reset, HomeItem::Sandbox) => self.push(Session::default_sandbox()),
+            (Move::Reset, HomeItem::Slides) => {
+                self.open_home_item(HomeItem::Slides)?;
+                self.session_mut()?.seek(0);
+            }
+            _ => return Err(unsupported),
+        }
+        Ok(())
     }
 
-    /// Applies `options` to the free play on top. A different cluster starts a new sandbox.
-    fn apply_options_menu(&mut self, options: &OptionsMenuValues) -> UpdateResult {
-        self.preferences = options.preferences;
-        let play = self.top_screen_mut().free_play_mut();
-        let play = play.ok_or(InputError::UnsupportedEvent)?;
-        let world = play.run_tree().world();
-        if world.cluster() != options.cluster {
-            let sandbox = SandboxScreen::with_options(world.context().options.clone(), options)?;
-            return self.replace_run(sandbox);
+    fn open_home_item(&mut self, item: HomeItem) -> Result<(), InputError> {
+        self.home = Home::new(item);
+        match item {
+            HomeItem::Sandbox => match self.library.latest_resumable_run() {
+                Some(run) => self
+                    .effects
+                    .push(Effect::OpenSavedRun(run.file_stem.clone())),
+                None => self.push(Session::default_sandbox()),
+            },
+            HomeItem::Slides => self.push(Session::resume_lesson(
+                self.library.slides(),
+                &self.library,
+            )?),
+            HomeItem::Lessons => self.overlay = Some(Overlay::Picker(lesson_picker(&self.library))),
+            HomeItem::SavedRuns if self.library.saved_runs.is_empty() => {
+                return Err(InputError::NoSavedRuns);
+            }
+            HomeItem::SavedRuns => {
+                self.overlay = Some(Overlay::Picker(saved_run_picker(&self.library)))
+            }
         }
-        play.apply_options(options)
+        Ok(())
     }
 }

@@ -4,7 +4,7 @@ use crate::narration::{
     HideableConcept, VoteTable, describe_violation, join_with_and, narrate_step,
 };
 use crate::protocol::{CommandId, MessageKind, Slot};
-use crate::sim::{Action, ProcessField, Violation};
+use crate::sim::{Action, ProcessField, Step, Violation};
 
 use super::RunViewModel;
 
@@ -25,13 +25,20 @@ impl RunViewModel<'_> {
 
     /// Describes the invariant that the last step violated, if the view may mention it.
     pub fn describe_new_violation(&self) -> Option<String> {
-        self.highlighted_step()?;
-        let violations = self.state().monitor.new_violations();
-        let violation = violations.iter().find(|violation| {
-            self.view.shows_concept(HideableConcept::Invariants)
-                || matches!(violation, Violation::Conflict(_))
-        })?;
-        Some(describe_violation(&self.view, self.world(), violation))
+        self.describe_violations_of(self.highlighted_step()?)
+            .into_iter()
+            .next()
+    }
+
+    /// Describes each invariant that `step` violated and that the view may mention.
+    pub fn describe_violations_of(&self, step: &Step) -> Vec<String> {
+        let shows_all = self.view.shows_concept(HideableConcept::Invariants);
+        let violations = step.after.monitor.new_violations();
+        violations
+            .iter()
+            .filter(move |violation| shows_all || matches!(violation, Violation::Conflict(_)))
+            .map(|violation| describe_violation(&self.view, &step.after.world, violation))
+            .collect()
     }
 
     /// Returns the command that became chosen in the last step, if the view may reveal it.

@@ -62,7 +62,7 @@ pub enum NotEnabled {
     #[error("a run can have at most {0} commands")]
     TooManyCommands(usize),
     /// The run has reached the size limit of a [`RunTree`](crate::timeline::RunTree).
-    #[error("this run has reached its size limit: its branches have {0} steps; start a new run")]
+    #[error("this run is full: its branches have {0} steps")]
     RunIsFull(usize),
     /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]

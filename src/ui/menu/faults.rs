@@ -4,7 +4,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect};
 use ratatui::widgets::Widget;
 
-use crate::app::{ClickTarget, FaultMenu, Intent, KeyAvailability, KeyHint};
+use crate::app::{ClickTarget, Command, FaultMenu, KeyAvailability, KeyHint};
 use crate::ui::ClickAreas;
 use crate::ui::key_bar::single_hint_line;
 use crate::ui::text::{heading_line, nth_row};
@@ -44,9 +44,9 @@ pub(in crate::ui) fn draw_compact_fault_menu(
         } else {
             KeyAvailability::Available
         },
-        ..KeyHint::new(binding.intent)
+        ..KeyHint::new(binding.command.clone())
     });
-    let hints: Vec<_> = hints.chain([KeyHint::new(Intent::Cancel)]).collect();
+    let hints: Vec<_> = hints.chain([KeyHint::new(Command::Cancel)]).collect();
     let widths = (0..GRID_COLUMNS).map(|column| {
         let cells = hints.iter().skip(column).step_by(GRID_COLUMNS);
         let widest = cells.map(|hint| single_hint_line(hint).width()).max();

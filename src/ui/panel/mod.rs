@@ -57,20 +57,25 @@ impl<'a> TabbedPanel<'a> {
 
     /// Draws the selected tab, and clamps `scroll` to its contents.
     fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
-        let (model, Rect { width, height, .. }) = (self.model, area);
-        let lines = match self.tab {
+        match LiveMetrics::new(self.model).filter(|_| self.tab == PanelTab::Costs) {
+            Some(metrics) => metrics.render(area, buf),
+            None => draw_with_overflow_count(&self.tab_lines(area.as_size(), scroll), area, buf),
+        }
+    }
+
+    /// Returns the lines of the selected tab from `scroll` on, and clamps `scroll` to them.
+    pub(super) fn tab_lines(&self, size: Size, scroll: &mut isize) -> Vec<Line<'static>> {
+        let (model, Size { width, height }) = (self.model, size);
+        let mut lines = match self.tab {
             PanelTab::Events => {
                 let steps = clamp_scroll_and_select_steps(model, height, scroll);
-                return draw_lines(events::step_summary_lines(model, steps, width), area, buf);
+                return events::step_summary_lines(model, steps, width);
             }
             PanelTab::Sequence => {
                 let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
-                return draw_lines(sequence_diagram_lines(model, steps, width), area, buf);
+                return sequence_diagram_lines(model, steps, width);
             }
-            PanelTab::Costs => match LiveMetrics::new(model) {
-                Some(metrics) => return metrics.render(area, buf),
-                None => costs::cost_table_lines(model, height),
-            },
+            PanelTab::Costs => costs::cost_table_lines(model, height),
             PanelTab::Code if self.size == PanelSize::Maximized => {
                 code::executed_then_full_code_lines(model, width)
             }
@@ -79,7 +84,7 @@ impl<'a> TabbedPanel<'a> {
             PanelTab::Log => log_tab_lines(model, width),
         };
         *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
-        draw_with_overflow_count(&lines[*scroll as usize..], area, buf);
+        lines.split_off(*scroll as usize)
     }
 }
 

@@ -3,15 +3,12 @@
 use std::fmt;
 use std::time::Duration;
 
-use crate::app::AppEvent;
-use crate::app::keymap::{Intent, KeyHint};
-
 /// The time between two steps at normal speed, outside timed mode.
 pub(super) const STEP_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The timer that paces a run while it plays.
 #[derive(Default)]
-pub(super) struct Autoplay {
+pub(in crate::app) struct Autoplay {
     pub(super) is_playing: bool,
     /// The time spent playing in the current state, multiplied by the speed.
     pub(super) waited: Duration,
@@ -23,18 +20,23 @@ impl Autoplay {
         self.waited += elapsed.mul_f64(self.speed.factor());
     }
 
-    pub(super) fn speed_up(&mut self) -> Option<AppEvent> {
+    pub(in crate::app) const fn toggle(&mut self) {
+        self.is_playing = !self.is_playing;
+    }
+
+    /// Doubles the speed. Returns a notice unless the header shows the speed.
+    pub(in crate::app) fn speed_up(&mut self) -> Option<String> {
         self.set_speed(self.speed.doubled())
     }
 
-    pub(super) fn slow_down(&mut self) -> Option<AppEvent> {
+    pub(in crate::app) fn slow_down(&mut self) -> Option<String> {
         self.set_speed(self.speed.halved())
     }
 
-    fn set_speed(&mut self, speed: AutoplaySpeed) -> Option<AppEvent> {
+    fn set_speed(&mut self, speed: AutoplaySpeed) -> Option<String> {
         self.speed = speed;
         let notice = format!("Autoplay speed: {speed}. Press g to play.");
-        (!self.is_playing).then_some(AppEvent::Notify(notice))
+        (!self.is_playing).then_some(notice)
     }
 
     /// Returns `title`, followed by the speed while the run plays.
@@ -43,14 +45,6 @@ impl Autoplay {
             format!("{title} ▸ {}", self.speed)
         } else {
             title.to_owned()
-        }
-    }
-
-    pub(super) fn key_hint(&self) -> KeyHint {
-        if self.is_playing {
-            KeyHint::labeled(Intent::Autoplay, "pause")
-        } else {
-            KeyHint::new(Intent::Autoplay)
         }
     }
 }

@@ -3,13 +3,12 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use crate::sim::{Action, CommandSubmissionMode, Envelope};
+use crate::sim::{Action, CommandSubmissionMode};
 use crate::timeline::{NodeId, RunTree, next_timed_action, suggested_action};
 
-/// The owner of the next step: the delivery that the user has selected, or else the planned action.
+/// Plans the steps that Space and autoplay take.
 pub(super) struct Scheduler {
     workload: CommandSubmissionMode,
-    selected: Option<Action>,
     plan: Plan,
     /// The first node of the undo group that was undone last.
     undone_group: Option<NodeId>,
@@ -48,19 +47,16 @@ impl Plan {
 
 impl Scheduler {
     pub(super) fn new(workload: CommandSubmissionMode, run: &RunTree) -> Self {
-        let mut scheduler = Self {
+        Self {
             workload,
-            selected: None,
             plan: Plan::new(run, None, []),
             undone_group: None,
-        };
-        scheduler.replan(run);
-        scheduler
+        }
     }
 
     /// Returns the action that Space or autoplay takes next.
     pub(super) fn next_action(&self) -> Option<&Action> {
-        self.selected.as_ref().or_else(|| self.plan.actions.front())
+        self.plan.actions.front()
     }
 
     /// Returns the virtual time of the planned action.
@@ -68,24 +64,21 @@ impl Scheduler {
         self.plan.due
     }
 
-    pub(super) fn is_next_in_plan(&self, action: &Action) -> bool {
-        self.plan.actions.front() == Some(action)
-    }
-
-    pub(super) fn select_message(&mut self, envelope: Envelope) {
-        self.selected = Some(Action::Deliver(envelope));
+    /// Returns `true` if `action` repeats the recorded step after the current state of `run`.
+    pub(super) fn is_recorded_step(&self, run: &RunTree, action: &Action) -> bool {
+        self.next_recorded_node(run)
+            .and_then(|node| run.action_at_node(node))
+            == Some(action)
     }
 
     /// Makes `actions` the next steps, starting at the virtual time `due`. Any other change to the
     /// run cancels those that are left.
     pub(super) fn set_plan(&mut self, run: &RunTree, due: Option<Duration>, actions: Vec<Action>) {
-        self.selected = None;
         self.plan = Plan::new(run, due, actions);
     }
 
-    /// Clears the selection, and plans the step after the current state of `run`.
+    /// Plans the step after the current state of `run`.
     pub(super) fn replan(&mut self, run: &RunTree) {
-        self.selected = None;
         let remainder = self.plan.remainder_after_first_step(run);
         self.plan = remainder.unwrap_or_else(|| self.plan_one_step(run));
     }

@@ -1,0 +1,149 @@
+//! A lesson's frames, and the runs that the learner has made from them.
+//!
+//! Runs are replayed from action lines once, when the lesson opens, and are turned back into lines
+//! only to be saved.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use crate::lesson::{LessonFrame, LessonProgress, OutdatedAttempt, frames_after_task};
+use crate::timeline::RunTree;
+
+/// The learner's attempts and solutions in one lesson. Frames are identified by index.
+pub(super) struct LearnerWork {
+    /// The frames as the author wrote them.
+    frames: Vec<LessonFrame>,
+    /// The learner's run in each task, keyed by the task's frame.
+    attempts: BTreeMap<usize, RunTree>,
+    /// The frames that show the learner's solution to each task, keyed by the task's frame.
+    solutions: BTreeMap<usize, Vec<LessonFrame>>,
+    outdated: BTreeSet<OutdatedAttempt>,
+    /// The titles of the pages whose work was set aside when the lesson was opened.
+    pub(super) newly_outdated_pages: BTreeSet<String>,
+}
+
+impl LearnerWork {
+    pub(super) const fn new(frames: Vec<LessonFrame>) -> Self {
+        Self {
+            frames,
+            attempts: BTreeMap::new(),
+            solutions: BTreeMap::new(),
+            outdated: BTreeSet::new(),
+            newly_outdated_pages: BTreeSet::new(),
+        }
+    }
+
+    /// Replays the solutions and attempts in `saved`, and sets aside those that no longer fit.
+    pub(super) fn restore(&mut self, saved: &LessonProgress) {
+        self.outdated.clone_from(&saved.outdated);
+        for (page, lines) in &saved.solutions {
+            match self.replay(page, lines) {
+                Some((index, run)) if self.is_solved(index, &run) => self.set_solution(index, run),
+                Some(_) | None => self.set_aside(page, lines),
+            }
+        }
+        for (page, lines) in &saved.attempts {
+            match self.replay(page, lines) {
+                Some((index, run)) if !self.is_solved(index, &run) => self.set_attempt(index, run),
+                Some(_) | None => self.set_aside(page, lines),
+            }
+        }
+    }
+
+    /// Returns the frame of the task on the page titled `page`, and its run after the action `lines`.
+    fn replay(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
+        let is_task = |frame: &LessonFrame| {
+            frame.task().is_some() && frame.page_spec().title.as_str() == page
+        };
+        let index = self.frames.iter().position(is_task)?;
+        let mut run = self.frames[index].run.clone();
+        for line in lines {
+            run.apply_line(line).ok()?;
+        }
+        Some((index, run))
+    }
+
+    fn is_solved(&self, index: usize, run: &RunTree) -> bool {
+        self.frames[index]
+            .task()
+            .is_some_and(|task| task.is_solved(run))
+    }
+
+    fn set_aside(&mut self, page: &str, lines: &[String]) {
+        self.outdated.insert(OutdatedAttempt::new(page, lines));
+        self.newly_outdated_pages.insert(page.to_owned());
+    }
+
+    /// Returns the work in the form in which it is saved, with frame `index` as the position.
+    pub(super) fn to_progress(&self, index: usize) -> LessonProgress {
+        let frame = &self.frames[index];
+        let solutions = self.solutions.iter();
+        let attempts = self.attempts.iter();
+        LessonProgress {
+            lesson: frame.lesson.id.clone(),
+            page: frame.page_spec().title.to_string(),
+            page_number: frame.page,
+            frame: index - self.page_frame_range(index).start,
+            solutions: solutions
+                .filter_map(|(task, frames)| self.saved_steps(*task, &frames[0].run))
+                .collect(),
+            attempts: attempts
+                .filter_map(|(task, run)| self.saved_steps(*task, run))
+                .collect(),
+            outdated: self.outdated.clone(),
+            ..LessonProgress::default()
+        }
+    }
+
+    /// Returns the title of the task on frame `index` and the learner's steps in `run`, if any.
+    fn saved_steps(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
+        let frame = &self.frames[index];
+        let lines = run.action_lines_after_step(frame.run.step_number());
+        (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))
+    }
+
+    /// Returns all frames as the author wrote them.
+    pub(super) fn authored_frames(&self) -> &[LessonFrame] {
+        &self.frames
+    }
+
+    /// Returns frame `index`. If it follows a solved task, it shows the learner's solution.
+    pub(super) fn frame(&self, index: usize) -> &LessonFrame {
+        let solved_before = self.solutions.range(..index).next_back();
+        solved_before
+            .and_then(|(task, frames)| frames.get(index - task - 1))
+            .unwrap_or(&self.frames[index])
+    }
+
+    /// Returns the run to show on frame `index`. That of a task includes the learner's steps.
+    pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
+        self.attempts.get(&index).unwrap_or(&self.frame(index).run)
+    }
+
+    /// Keeps `run` as the attempt at the task on frame `index`.
+    pub(super) fn set_attempt(&mut self, index: usize, run: RunTree) {
+        self.attempts.insert(index, run);
+    }
+
+    /// Keeps `run` as the solution of the task on frame `index`. The task starts over, with the
+    /// solution's steps ahead to be redone.
+    pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
+        let following = &self.frames[index + 1..self.page_frame_range(index).end];
+        self.solutions
+            .insert(index, frames_after_task(following, run.clone()));
+        run.jump_to_step(self.frames[index].run.step_number());
+        self.set_attempt(index, run);
+    }
+
+    /// Returns the learner's solution of the task on frame `index`.
+    pub(super) fn solution(&self, index: usize) -> Option<&RunTree> {
+        Some(&self.solutions.get(&index)?[0].run)
+    }
+
+    /// Returns the frames of the page that frame `index` is on.
+    pub(super) fn page_frame_range(&self, index: usize) -> Range<usize> {
+        let page = self.frames[index].page;
+        self.frames.partition_point(|frame| frame.page < page)
+            ..self.frames.partition_point(|frame| frame.page <= page)
+    }
+}

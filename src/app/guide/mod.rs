@@ -1,0 +1,318 @@
+//! The guide of a lesson: its frames, the learner's place among them, and the learner's work.
+
+mod learner_work;
+mod question;
+mod task;
+
+use std::sync::Arc;
+
+use crate::lesson::{FrameKind, LessonFrame, LessonProgress};
+use crate::sim::Action;
+use crate::syntax::Lesson;
+use crate::timeline::RunTree;
+
+use super::InputError;
+use super::command::{Command, Menu, Move};
+use super::injection::NodeOperation;
+use super::keymap::KeyHint;
+use super::overlay::{Picker, PickerEntry};
+use super::view_model::{PresentationMode, RunViewModel};
+use learner_work::LearnerWork;
+use question::QuizSelection;
+use task::TaskStatus;
+
+pub use question::ChoiceRow;
+
+/// The lesson and frame that supply a session's text and decide its next step.
+pub struct Guide {
+    work: LearnerWork,
+    frame_index: usize,
+    /// Whether the learner has ever reached the last frame.
+    is_finished: bool,
+    ending: Ending,
+    choice: Option<QuizSelection>,
+    /// Present on a frame that poses a task.
+    task_status: Option<TaskStatus>,
+}
+
+/// What follows the last frame.
+pub(super) enum Ending {
+    /// Nothing.
+    Stop,
+    /// Space opens this lesson.
+    NextLesson(Arc<Lesson>),
+    /// The session closes, as it does before the first frame.
+    Close,
+}
+
+/// The text of a frame, and the answers to pick from.
+#[derive(Default)]
+pub struct TextPanel {
+    /// The text, in the Markdown subset of lessons.
+    pub markdown: String,
+    /// The numbered choices.
+    pub choices: Vec<ChoiceRow>,
+}
+
+/// What a guide shows.
+impl Guide {
+    /// Creates a guide at the first of `frames`, of which there is at least one.
+    pub(super) fn new(frames: Vec<LessonFrame>, ending: Ending) -> Self {
+        let mut guide = Self {
+            work: LearnerWork::new(frames),
+            frame_index: 0,
+            is_finished: false,
+            ending,
+            choice: None,
+            task_status: None,
+        };
+        guide.go_to_frame(0);
+        guide
+    }
+
+    /// Returns all frames as the author wrote them.
+    pub fn frames(&self) -> &[LessonFrame] {
+        self.work.authored_frames()
+    }
+
+    /// Returns the current frame, which shows the learner's solution if it follows a solved task.
+    pub fn frame(&self) -> &LessonFrame {
+        self.work.frame(self.frame_index)
+    }
+
+    /// Returns the index of the current frame.
+    pub const fn frame_index(&self) -> usize {
+        self.frame_index
+    }
+
+    /// Returns the text of the current frame, with its choices.
+    pub fn text_panel(&self) -> TextPanel {
+        let markdown = self.task_text().or_else(|| self.feedback());
+        TextPanel {
+            markdown: markdown.unwrap_or_else(|| self.frame().text.clone()),
+            choices: self.choice_rows(),
+        }
+    }
+
+    /// Returns the run to show. That of a task includes the learner's steps.
+    pub(super) fn run(&self) -> &RunTree {
+        self.work.run_for_frame(self.frame_index)
+    }
+
+    pub(super) fn presentation(&self) -> PresentationMode<'_> {
+        match &self.task_status {
+            Some(status) => PresentationMode::Interactive {
+                shows_digits: true,
+                spoiler_level: status.spoiler_level(),
+                now: None,
+            },
+            None => PresentationMode::Lesson(self.frame()),
+        }
+    }
+
+    /// Returns the page number, or the deliveries that a task has left.
+    pub(super) fn position_label(&self) -> String {
+        let frame = self.frame();
+        let allowance = frame
+            .task()
+            .and_then(|task| task.deliveries_left_and_limit(self.run()));
+        match (allowance, &self.ending) {
+            (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
+            (None, Ending::Close) => String::new(),
+            (None, Ending::Stop | Ending::NextLesson(_)) => {
+                format!("{} of {}", frame.page, frame.lesson.pages.len())
+            }
+        }
+    }
+
+    /// Returns the action that leads to the next frame, unless the learner is to find it.
+    pub(super) fn action_toward_next_frame(&self) -> Option<&Action> {
+        if self.task_status.is_some() || self.is_at_last_frame() {
+            return None;
+        }
+        self.frame()
+            .first_action_toward(self.work.frame(self.frame_index + 1))
+    }
+
+    pub(super) fn key_hints(&self, model: &RunViewModel<'_>) -> Vec<KeyHint> {
+        let frame = self.frame();
+        let mut hints = match &frame.kind {
+            FrameKind::Task(_) => return self.task_key_hints(model),
+            FrameKind::Question(choices) => self.question_key_hints(choices.len()),
+            FrameKind::Answer(choices) => vec![
+                self.step_key_hint(),
+                KeyHint::for_digit_range(choices.len(), "other answers"),
+            ],
+            FrameKind::Read | FrameKind::TaskSolved => vec![self.step_key_hint()],
+        };
+        if frame.page_spec().lists_pseudocode {
+            hints.insert(0, KeyHint::labeled(Move::Confirm, "pseudocode"));
+        }
+        hints.push(self.back_key_hint());
+        hints.extend([Menu::Faults, Menu::Faq, Menu::Jump].map(KeyHint::new));
+        hints.push(KeyHint::new(Command::NextPanel));
+        let faults = [NodeOperation::Crash, NodeOperation::Preempt];
+        hints.extend(faults.map(Menu::OnNode).map(KeyHint::new));
+        hints
+    }
+
+    fn step_key_hint(&self) -> KeyHint {
+        let step = |label: &str| KeyHint::labeled(Move::Step, label);
+        match (&self.frame().next_label, self.action_toward_next_frame()) {
+            _ if self.is_at_last_frame() => match self.ending {
+                Ending::Stop => step("next").available_if(false),
+                Ending::NextLesson(_) => step("next lesson"),
+                Ending::Close => step("done"),
+            },
+            (Some(label), _) => step(label),
+            (None, Some(Action::Deliver(_))) => step("deliver"),
+            (None, _) => step("next"),
+        }
+    }
+
+    fn back_key_hint(&self) -> KeyHint {
+        KeyHint::new(Move::Back).available_if(!self.is_at_start() || self.is_left_by(Move::Back))
+    }
+
+    pub(super) fn page_picker(&self) -> Picker {
+        let pages = self
+            .frames()
+            .chunk_by(|frame, next| frame.page == next.page);
+        let entries = pages.map(|frames| {
+            let (number, title) = (frames[0].page, &frames[0].page_spec().title);
+            PickerEntry::new(format!("{number} {title}"), Command::GoToPage(number))
+        });
+        Picker::new("Jump to a page", entries.collect())
+            .with_filtering_enabled()
+            .with_selected(self.frame().page - self.frames()[0].page)
+    }
+
+    fn is_at_start(&self) -> bool {
+        self.frame_index == 0 && !self.has_steps_in_task()
+    }
+
+    fn is_at_last_frame(&self) -> bool {
+        self.frame_index + 1 == self.frames().len()
+    }
+}
+
+/// Moving from frame to frame.
+impl Guide {
+    /// Returns `true` if `movement` leads past either end of an answer.
+    pub(super) fn is_left_by(&self, movement: Move) -> bool {
+        let is_forward = matches!(
+            movement,
+            Move::Step | Move::Confirm | Move::Advance | Move::Forward
+        );
+        let is_backward = matches!(movement, Move::Back | Move::Retreat);
+        let is_past_end =
+            is_forward && self.is_at_last_frame() || is_backward && self.is_at_start();
+        is_past_end && matches!(self.ending, Ending::Close)
+    }
+
+    /// Returns the lesson that Space opens, if this one is over.
+    pub(super) fn next_lesson(&self) -> Option<&Arc<Lesson>> {
+        match &self.ending {
+            Ending::NextLesson(lesson) if self.is_at_last_frame() => Some(lesson),
+            Ending::NextLesson(_) | Ending::Stop | Ending::Close => None,
+        }
+    }
+
+    pub(super) fn handle_move(&mut self, movement: Move) -> Result<(), InputError> {
+        let page = self.work.page_frame_range(self.frame_index);
+        let is_task = self.task_status.is_some();
+        match movement {
+            Move::Step | Move::Confirm if is_task => self.undo_mistake(),
+            Move::Advance if is_task => self.take_solution_step(),
+            Move::Hint if is_task => self.give_hint(),
+            Move::Forward if is_task => self.redo_in_task(),
+            Move::Reset if is_task => self.restart_task(),
+            Move::Back | Move::Retreat if self.has_steps_in_task() => self.undo_in_task(),
+            Move::Step | Move::Confirm if self.frame().is_awaiting_answer() => {
+                self.confirm_answer()
+            }
+            Move::Step | Move::Confirm | Move::Advance | Move::Forward => {
+                self.advance_to(self.frame_index + 1)
+            }
+            Move::Back | Move::Retreat => self.go_to_previous_frame(),
+            Move::NextMilestone => self.advance_to(page.end),
+            Move::PreviousMilestone => self.go_to_start_of_page(self.previous_frame_index()?),
+            Move::Reset => self.go_to_start_of_page(self.frame_index),
+            Move::First => self.go_to_start_of_page(0),
+            Move::Last => self.go_to_start_of_page(self.frames().len() - 1),
+            Move::Digit(_) | Move::Up | Move::Down => self.choose(movement),
+            Move::Hint => Err(InputError::Unsupported(movement.into())),
+        }
+    }
+
+    /// Moves to frame `index`, clamped to the last frame.
+    pub(super) fn go_to_frame(&mut self, index: usize) {
+        self.frame_index = index.min(self.frames().len() - 1);
+        self.is_finished |= self.is_at_last_frame();
+        self.choice = None;
+        self.task_status = self
+            .frame()
+            .task()
+            .map(|task| TaskStatus::new(task, self.run()));
+    }
+
+    /// Returns the index of the first frame of `page` (from 1), if there is such a page.
+    pub(super) fn first_frame_of_page(&self, page: usize) -> Option<usize> {
+        self.frames().iter().position(|frame| frame.page == page)
+    }
+
+    fn advance_to(&mut self, index: usize) -> Result<(), InputError> {
+        if index >= self.frames().len() {
+            return Err(InputError::AtLastPage);
+        }
+        self.go_to_frame(index);
+        Ok(())
+    }
+
+    fn go_to_start_of_page(&mut self, frame_index: usize) -> Result<(), InputError> {
+        self.advance_to(self.work.page_frame_range(frame_index).start)
+    }
+
+    fn previous_frame_index(&self) -> Result<usize, InputError> {
+        self.frame_index
+            .checked_sub(1)
+            .ok_or(InputError::AtFirstPage)
+    }
+
+    fn go_to_previous_frame(&mut self) -> Result<(), InputError> {
+        let previous = self.previous_frame_index()?;
+        // A solved task is undone move by move.
+        if let Some(mut run) = self.work.solution(previous).cloned() {
+            run.undo();
+            self.work.set_attempt(previous, run);
+        }
+        self.go_to_frame(previous);
+        Ok(())
+    }
+}
+
+/// Saving.
+impl Guide {
+    /// Resumes from `progress`. Work that no longer fits the lesson is set aside.
+    pub(super) fn restore(&mut self, progress: &LessonProgress) {
+        self.work.restore(progress);
+        self.is_finished |= progress.is_finished;
+        let page = progress.page_index_in(&self.frame().lesson) + 1;
+        let frames = self
+            .work
+            .page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
+        self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
+    }
+
+    /// Returns the titles of the pages whose work [`Self::restore`] has set aside.
+    pub(super) fn newly_outdated_pages(&self) -> impl Iterator<Item = &String> {
+        self.work.newly_outdated_pages.iter()
+    }
+
+    pub(super) fn progress(&self) -> LessonProgress {
+        LessonProgress {
+            is_finished: self.is_finished,
+            ..self.work.to_progress(self.frame_index)
+        }
+    }
+}

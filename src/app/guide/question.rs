@@ -1,0 +1,128 @@
+//! A frame that asks a multiple-choice question, or shows its answer.
+
+use crate::app::InputError;
+use crate::app::command::Move;
+use crate::app::direction::CycleDirection;
+use crate::app::keymap::KeyHint;
+use crate::lesson::{FrameKind, QuizChoice};
+
+use super::Guide;
+
+/// An answer to pick from.
+pub struct ChoiceRow {
+    /// The text, in Markdown.
+    pub text: String,
+    /// Whether it is highlighted.
+    pub is_selected: bool,
+    /// Whether it is marked as the correct answer.
+    pub is_checked: bool,
+}
+
+/// The learner's choice in a quiz, by index.
+#[derive(Clone, Copy)]
+pub(super) enum QuizSelection {
+    /// Selected, but not given as the answer.
+    Highlighted(usize),
+    /// Given as the answer.
+    Picked(usize),
+}
+
+impl Guide {
+    pub(super) fn choice_rows(&self) -> Vec<ChoiceRow> {
+        let row = |(index, choice): (usize, &QuizChoice)| ChoiceRow {
+            text: choice.text.clone(),
+            is_selected: self.selected_choice() == Some(index),
+            is_checked: self.revealed_choice() == Some(index),
+        };
+        self.choices().iter().enumerate().map(row).collect()
+    }
+
+    /// Returns the explanation of the selected choice, once it has been picked or the answer is out.
+    pub(super) fn feedback(&self) -> Option<String> {
+        let index = self.selected_choice()?;
+        let was_picked = matches!(self.choice, Some(QuizSelection::Picked(_)));
+        let reason = &self.choices()[index].feedback;
+        match self.revealed_choice() {
+            Some(correct) if correct == index && was_picked => Some(format!("Correct. {reason}")),
+            Some(correct) if correct == index => {
+                Some(format!("The answer is choice {}. {reason}", index + 1))
+            }
+            Some(_) => Some(reason.clone()),
+            None => was_picked.then(|| reason.clone()),
+        }
+    }
+
+    pub(super) fn question_key_hints(&self, choice_count: usize) -> Vec<KeyHint> {
+        match self.choice {
+            Some(QuizSelection::Picked(_)) => vec![
+                KeyHint::labeled(Move::Step, "show the answer"),
+                KeyHint::for_digit_range(choice_count, "try again"),
+            ],
+            Some(QuizSelection::Highlighted(_)) => {
+                vec![
+                    KeyHint::labeled(Move::Step, "answer"),
+                    KeyHint::new(Move::Up),
+                ]
+            }
+            None => vec![
+                KeyHint::for_digit_range(choice_count, "answer"),
+                KeyHint::labeled(Move::Advance, "show the answer"),
+            ],
+        }
+    }
+
+    /// Gives the highlighted choice as the answer, or goes on after a wrong one.
+    pub(super) fn confirm_answer(&mut self) -> Result<(), InputError> {
+        match self.choice.ok_or(InputError::NoAnswerSelected)? {
+            QuizSelection::Highlighted(index) => self.pick(index),
+            QuizSelection::Picked(_) => self.go_to_frame(self.frame_index + 1),
+        }
+        Ok(())
+    }
+
+    /// Picks a choice with a digit, or highlights one with an arrow key.
+    pub(super) fn choose(&mut self, movement: Move) -> Result<(), InputError> {
+        let count = self.choices().len();
+        let neighbor =
+            |direction: CycleDirection| direction.next_selection(self.selected_choice(), count);
+        let index = match movement {
+            Move::Digit(digit) => Some(usize::from(digit) - 1).filter(|index| *index < count),
+            Move::Up => neighbor(CycleDirection::Previous),
+            _ => neighbor(CycleDirection::Next),
+        };
+        let index = index.ok_or(InputError::Unsupported(movement.into()))?;
+        if matches!(movement, Move::Digit(_)) && self.frame().is_awaiting_answer() {
+            self.pick(index);
+        } else {
+            self.choice = Some(QuizSelection::Highlighted(index));
+        }
+        Ok(())
+    }
+
+    fn pick(&mut self, index: usize) {
+        if self.choices()[index].is_correct {
+            self.go_to_frame(self.frame_index + 1);
+        }
+        self.choice = Some(QuizSelection::Picked(index));
+    }
+
+    fn choices(&self) -> &[QuizChoice] {
+        match &self.frame().kind {
+            FrameKind::Question(choices) | FrameKind::Answer(choices) => choices,
+            FrameKind::Read | FrameKind::Task(_) | FrameKind::TaskSolved => &[],
+        }
+    }
+
+    fn selected_choice(&self) -> Option<usize> {
+        match self.choice {
+            Some(QuizSelection::Highlighted(index) | QuizSelection::Picked(index)) => Some(index),
+            None => self.revealed_choice(),
+        }
+    }
+
+    /// Returns the correct choice, unless the question is still open.
+    fn revealed_choice(&self) -> Option<usize> {
+        let correct = self.choices().iter().position(|choice| choice.is_correct);
+        correct.filter(|_| !self.frame().is_awaiting_answer())
+    }
+}

@@ -1,0 +1,264 @@
+//! A frame that poses a task. The learner picks every step, while the guide searches for dead ends.
+
+use crate::app::InputError;
+use crate::app::command::{Menu, Move};
+use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation};
+use crate::app::keymap::KeyHint;
+use crate::app::overlay::STEPS_PER_SLICE;
+use crate::app::view_model::RunViewModel;
+use crate::checker::BreadthFirstSearch;
+use crate::lesson::Task;
+use crate::narration::SpoilerLevel;
+use crate::sim::Action;
+use crate::timeline::RunTree;
+
+use super::Guide;
+
+/// Bounds the search after each undone step to a fraction of a second.
+const MAX_SLICES_PER_UNDO: usize = 50;
+
+/// The help that the learner has had with the open task.
+pub(super) struct TaskStatus {
+    hints_given: usize,
+    solvability: Solvability,
+}
+
+/// Whether the goal can be reached from the current state.
+enum Solvability {
+    Searching(Box<BreadthFirstSearch>),
+    /// The search found a solution, or gave up.
+    NotRuledOut,
+    DeadEnd {
+        reason: String,
+    },
+}
+
+impl TaskStatus {
+    pub(super) fn new(task: &Task, run: &RunTree) -> Self {
+        Self {
+            hints_given: 0,
+            solvability: Solvability::Searching(Box::new(task.new_solution_search(run))),
+        }
+    }
+
+    pub(super) const fn spoiler_level(&self) -> SpoilerLevel {
+        if self.hints_given > 0 || matches!(self.solvability, Solvability::DeadEnd { .. }) {
+            SpoilerLevel::All
+        } else {
+            SpoilerLevel::Nothing
+        }
+    }
+}
+
+/// What a task shows.
+impl Guide {
+    /// Returns the latest hint, followed by the instructions or the reason for the dead end.
+    pub(super) fn task_text(&self) -> Option<String> {
+        let (task, status) = (self.frame().task()?, self.task_status.as_ref()?);
+        let text = match &status.solvability {
+            Solvability::DeadEnd { reason } => reason,
+            Solvability::Searching(_) | Solvability::NotRuledOut => &self.frame().text,
+        };
+        Some(match task.hints[..status.hints_given].last() {
+            Some(hint) => format!("**Hint:** {hint}\n\n{text}"),
+            None => text.clone(),
+        })
+    }
+
+    pub(super) fn task_key_hints(&self, model: &RunViewModel<'_>) -> Vec<KeyHint> {
+        let mut hints = vec![match model.selected_message() {
+            Some(_) => KeyHint::labeled(Move::Step, "deliver"),
+            None if self.is_at_dead_end() => KeyHint::labeled(Move::Step, "undo the mistake"),
+            None => KeyHint::new(Move::Digit(1)),
+        }];
+        hints.extend(self.allowed_faults(model).into_iter().map(KeyHint::new));
+        hints.extend([KeyHint::new(Move::Hint), self.back_key_hint()]);
+        let is_last_page = self.work.page_frame_range(self.frame_index).end == self.frames().len();
+        hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(!is_last_page));
+        hints.push(KeyHint::new(Move::Reset).available_if(self.has_steps_in_task()));
+        hints.push(KeyHint::labeled(Move::Advance, "show next step"));
+        hints.push(KeyHint::new(Move::Up));
+        hints
+    }
+
+    /// Returns the prompts for the operations other than delivery that the task currently allows.
+    fn allowed_faults(&self, model: &RunViewModel<'_>) -> Vec<Menu> {
+        use NodeOperation::{Crash, Elect, Resend, Restart};
+        let is_allowed = |injection| self.task_move(&injection).is_some();
+        let mut prompts = Vec::new();
+        for operation in [Elect, Crash, Restart, Resend] {
+            let mut targets = operation.eligible_targets(model.world()).into_iter();
+            if targets.any(|target| is_allowed(Injection::OnNode(operation, target))) {
+                prompts.push(Menu::OnNode(operation));
+            }
+        }
+        for operation in [MessageOperation::Drop, MessageOperation::Duplicate] {
+            let mut targets = model
+                .messages_in_flight()
+                .map(|message| message.envelope.clone());
+            if targets.any(|target| is_allowed(Injection::OnMessage(operation, target))) {
+                prompts.push(Menu::OnMessage(operation));
+            }
+        }
+        prompts
+    }
+
+    /// Returns `true` if the learner has taken steps in the open task.
+    pub fn has_steps_in_task(&self) -> bool {
+        self.run().step_number() > self.frame().run.step_number()
+    }
+
+    /// Returns the actions of `injection` if they are a single move in the open task: a group of
+    /// allowed actions that involve at most one message.
+    pub(in crate::app) fn task_move(&self, injection: &Injection) -> Option<Vec<Action>> {
+        let task = self.frame().task()?;
+        let Ok(InjectionPlan::Group(actions)) = injection.plan_actions(self.run().world()) else {
+            return None;
+        };
+        let message = actions.first().and_then(Action::envelope);
+        let is_one_move = actions.iter().all(|action| action.envelope() == message);
+        (is_one_move && task.check_allowed(self.run(), &actions).is_ok()).then_some(actions)
+    }
+}
+
+/// The learner's moves.
+impl Guide {
+    /// Applies `actions` as one move, if the task allows them.
+    pub(in crate::app) fn play_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
+        if let Some(task) = self.frame().task() {
+            task.check_allowed(self.run(), &actions)?;
+        }
+        self.change_attempt(|run| {
+            let before = run.step_number();
+            for action in actions {
+                run.apply(action)?;
+            }
+            run.group_steps_since(before);
+            Ok(())
+        })
+    }
+
+    pub(super) fn undo_in_task(&mut self) -> Result<(), InputError> {
+        self.change_attempt(|run| run.undo().then_some(()).ok_or(InputError::AtFirstStep))
+    }
+
+    pub(super) fn redo_in_task(&mut self) -> Result<(), InputError> {
+        self.change_attempt(|run| {
+            run.redo()
+                .then_some(())
+                .ok_or(InputError::NoMessageSelected)
+        })
+    }
+
+    pub(super) fn restart_task(&mut self) -> Result<(), InputError> {
+        let start = self.frame().run.step_number();
+        self.change_attempt(|run| {
+            run.jump_to_step(start);
+            Ok(())
+        })
+    }
+
+    /// Shows the next hint, or takes a step of a solution once all hints have been shown.
+    pub(super) fn give_hint(&mut self) -> Result<(), InputError> {
+        let hint_count = self.frame().task().map_or(0, |task| task.hints.len());
+        match &mut self.task_status {
+            Some(status) if status.hints_given < hint_count => status.hints_given += 1,
+            Some(_) | None => self.take_solution_step()?,
+        }
+        Ok(())
+    }
+
+    /// Takes the next step of a solution. If the task can't be solved from this state, restarts it.
+    pub(super) fn take_solution_step(&mut self) -> Result<(), InputError> {
+        self.undo_to_solvable_state()?;
+        let mut recorded = self.run().clone();
+        recorded.jump_to_end();
+        let task = self.frame().task();
+        if task.is_some_and(|task| task.is_solved(&recorded)) {
+            return self.redo_in_task();
+        }
+        match task.and_then(|task| task.suggest_action(self.run())) {
+            Some(action) => self.play_in_task(vec![action]),
+            None => self.restart_task(),
+        }
+    }
+
+    pub(super) fn undo_mistake(&mut self) -> Result<(), InputError> {
+        if !self.is_at_dead_end() {
+            return Err(InputError::NoMessageSelected);
+        }
+        self.undo_to_solvable_state()
+    }
+
+    fn undo_to_solvable_state(&mut self) -> Result<(), InputError> {
+        while self.is_at_dead_end() && self.has_steps_in_task() {
+            self.change_attempt(|run| {
+                run.back();
+                // Forward must not repeat the mistake.
+                run.clear_redo();
+                Ok(())
+            })?;
+            for _ in 0..MAX_SLICES_PER_UNDO {
+                self.advance_search();
+            }
+        }
+        Ok(())
+    }
+
+    /// Applies `change` to the learner's attempt, and goes to the next frame if that solves the task.
+    fn change_attempt(
+        &mut self,
+        change: impl FnOnce(&mut RunTree) -> Result<(), InputError>,
+    ) -> Result<(), InputError> {
+        let Some(task) = self.frame().task() else {
+            return Ok(());
+        };
+        let mut run = self.run().clone();
+        change(&mut run)?;
+        if task.is_solved(&run) {
+            self.work.set_solution(self.frame_index, run);
+            self.go_to_frame(self.frame_index + 1);
+            return Ok(());
+        }
+        let hints_given = self
+            .task_status
+            .as_ref()
+            .map_or(0, |status| status.hints_given);
+        self.task_status = Some(TaskStatus {
+            hints_given,
+            ..TaskStatus::new(task, &run)
+        });
+        self.work.set_attempt(self.frame_index, run);
+        Ok(())
+    }
+}
+
+/// The search for dead ends.
+impl Guide {
+    pub(in crate::app) fn is_searching(&self) -> bool {
+        matches!(self.solvability(), Some(Solvability::Searching(_)))
+    }
+
+    fn is_at_dead_end(&self) -> bool {
+        matches!(self.solvability(), Some(Solvability::DeadEnd { .. }))
+    }
+
+    /// Runs the search for a solution for one time slice.
+    pub(in crate::app) fn advance_search(&mut self) {
+        if let Some(status) = &mut self.task_status
+            && let Some(task) = self.work.frame(self.frame_index).task()
+            && let Solvability::Searching(search) = &mut status.solvability
+            && let Some(outcome) = search.advance(STEPS_PER_SLICE)
+        {
+            let run = self.work.run_for_frame(self.frame_index);
+            status.solvability = match task.dead_end_reason(run, outcome) {
+                Some(reason) => Solvability::DeadEnd { reason },
+                None => Solvability::NotRuledOut,
+            };
+        }
+    }
+
+    fn solvability(&self) -> Option<&Solvability> {
+        self.task_status.as_ref().map(|status| &status.solvability)
+    }
+}

@@ -1,0 +1,82 @@
+//! The jump list: the pages of a lesson, or the events and branches of a run.
+
+use crate::app::command::Command;
+use crate::app::library::ContentLibrary;
+use crate::app::overlay::{Picker, PickerEntry};
+use crate::app::save_data::SaveFileKey;
+use crate::timeline::{MarkKind, TimelineMark};
+
+use super::Session;
+
+/// Maximum number of events, and of other runs, in the list.
+const MAX_ENTRIES: usize = 200;
+
+impl Session {
+    pub(in crate::app) fn jump_picker(&self, library: &ContentLibrary) -> Picker {
+        if let Some(guide) = self.guide() {
+            return guide.page_picker();
+        }
+        let mut entries = self.event_entries();
+        entries.extend(self.branch_entries());
+        if !self.is_experiment() {
+            entries.extend(self.other_run_entries(library));
+        }
+        let step_entry = |step| PickerEntry::new(format!("Step {step}"), Command::GoToStep(step));
+        Picker::new("Jump to a step number or event", entries)
+            .with_entry_for_typed_number(step_entry)
+    }
+
+    /// Returns the start, and then the marks and captions of the current branch.
+    fn event_entries(&self) -> Vec<PickerEntry> {
+        let marks = self.run.marks();
+        let newest = &marks[marks.len().saturating_sub(MAX_ENTRIES)..];
+        let mut events: Vec<_> = newest
+            .iter()
+            .map(|mark| (mark.step, self.describe_mark(mark)))
+            .collect();
+        events.extend(
+            self.run
+                .captions()
+                .map(|(step, text)| (step, format!("\"{text}\""))),
+        );
+        events.retain(|(step, _)| *step > self.first_step());
+        events.push((self.first_step(), "Start".to_owned()));
+        events.sort_by_key(|(step, _)| *step);
+        let entry = |(step, label)| {
+            PickerEntry::new(label, Command::GoToStep(step))
+                .with_group("This branch")
+                .with_status(format!("step {step}"))
+        };
+        events.into_iter().map(entry).collect()
+    }
+
+    fn branch_entries(&self) -> impl Iterator<Item = PickerEntry> {
+        self.run.branches().into_iter().map(|branch| {
+            let name = self.run.branch_name(branch.start).unwrap_or("First branch");
+            let marker = if branch.is_current { " (current)" } else { "" };
+            PickerEntry::new(format!("{name}{marker}"), Command::GoToNode(branch.end))
+                .with_group("Ends of branches")
+                .with_status(format!("step {}", branch.length))
+        })
+    }
+
+    fn other_run_entries(&self, library: &ContentLibrary) -> impl Iterator<Item = PickerEntry> {
+        let runs = library.saved_runs.iter();
+        runs.filter(|run| self.file != Some(SaveFileKey::Run(run.file_stem.clone())))
+            .take(MAX_ENTRIES)
+            .map(|run| run.picker_entry().with_group("Other runs"))
+    }
+
+    fn describe_mark(&self, mark: &TimelineMark) -> String {
+        match &mark.kind {
+            MarkKind::Election(ballot) => format!("Election for {ballot}"),
+            MarkKind::Chosen(vote) => {
+                let command = self.view.command_name(vote.command);
+                format!("Slot {}: {command} is chosen", vote.slot)
+            }
+            MarkKind::Crash(machine) => format!("{machine} crashes"),
+            MarkKind::NetworkFault => "Network fault".to_owned(),
+            MarkKind::Violation => "Invariant violation".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,521 @@
+//! A session: a run on screen, and whatever decides its next step.
+
+mod autoplay;
+mod free_play;
+mod jump_list;
+mod key_hints;
+mod scheduler;
+mod settings;
+
+use std::sync::Arc;
+
+use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
+use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::protocol::{Cluster, LeaderStart, OnDuplicateRequest, ProtocolOptions};
+use crate::sim::{Action, CommandSubmissionMode, Envelope, Setup, SetupError, TimingSettings};
+use crate::syntax::{FieldError, FileError, Lesson, Scenario};
+use crate::timeline::{
+    BugFreeReplayPlan, RunTree, run_from_scenario, run_from_scenario_until_error, scenario_from_run,
+};
+
+use super::InputError;
+use super::command::Move;
+use super::digit_keys::DigitKeyCache;
+use super::direction::CycleDirection;
+use super::guide::{Ending, Guide};
+use super::injection::Injection;
+use super::library::ContentLibrary;
+use super::save_data::{DEFAULT_RUN_TITLE, EXPERIMENT_PREFIX, SaveData, SaveFileKey};
+use super::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
+use autoplay::Autoplay;
+use scheduler::Scheduler;
+
+/// A run on screen.
+///
+/// With a [`Guide`], it is a lesson, the slides or an FAQ answer. Without one, it is a sandbox, or
+/// an *experiment*: a sandbox with a copy of the run of the session below it.
+pub struct Session {
+    title: String,
+    run: RunTree,
+    view: ViewOptions,
+    /// Supplies the text and decides the next step. `run` and `view` then follow its frame.
+    guide: Option<Box<Guide>>,
+    /// The step at which an experiment first appeared. Stepping back from there closes it.
+    experiment_start: Option<u32>,
+    /// The delivery that the user has selected with the arrow keys.
+    selected: Option<Action>,
+    scheduler: Scheduler,
+    autoplay: Autoplay,
+    /// The settings to use when timed mode is turned on.
+    timing: TimingSettings,
+    digit_keys: DigitKeyCache,
+    /// The file that the session is saved to.
+    pub(super) file: Option<SaveFileKey>,
+    /// The work as it was opened or last saved.
+    pub(super) last_saved: Option<SaveData>,
+}
+
+/// The left and right parts of the header line.
+#[derive(Default)]
+pub struct Heading {
+    /// The title, at the left.
+    pub title: String,
+    /// The title of the lesson that the page belongs to, if any.
+    pub lesson: String,
+    /// The position within the lesson, at the right.
+    pub position: String,
+}
+
+/// Creating a session.
+impl Session {
+    /// Creates a sandbox in its initial state.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
+    pub fn sandbox(cluster: Cluster) -> Result<Self, SetupError> {
+        // Otherwise a client whose responses were all dropped would never get one.
+        let options = ProtocolOptions {
+            duplicate_request: OnDuplicateRequest::Answer,
+            ..ProtocolOptions::default()
+        };
+        Self::from_setup(Setup {
+            cluster,
+            options,
+            ..Setup::default()
+        })
+    }
+
+    /// Creates the sandbox that the home screen opens.
+    #[expect(clippy::missing_panics_doc, reason = "the cluster is a constant")]
+    pub fn default_sandbox() -> Self {
+        let cluster = Cluster {
+            clients: 2,
+            ..Cluster::default()
+        };
+        Self::sandbox(cluster).expect("the default cluster is valid")
+    }
+
+    fn from_setup(setup: Setup) -> Result<Self, SetupError> {
+        let run = RunTree::new(setup)?;
+        Ok(Self::from_run(
+            DEFAULT_RUN_TITLE,
+            run,
+            ViewOptions::default(),
+        ))
+    }
+
+    /// Creates a sandbox that continues `run` from its current step.
+    pub fn from_run(title: &str, run: RunTree, view: ViewOptions) -> Self {
+        let mut session = Self::new(title, run, view, CommandSubmissionMode::Continuous);
+        session.plan_next_step();
+        session
+    }
+
+    /// Loads the scenario `text` into a sandbox, at its saved step.
+    ///
+    /// If one of its actions fails, the run is truncated before that action and returned along with
+    /// the error.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] that names `file` if no part of the scenario can be run.
+    pub fn from_scenario_text(
+        file: &str,
+        text: &str,
+    ) -> Result<(Self, Option<FileError>), FileError> {
+        let scenario = Scenario::parse(file, text)?;
+        let locate = |error: FieldError| error.to_file_error(file, text);
+        let (run, error) = run_from_scenario_until_error(&scenario).map_err(locate)?;
+        let title = match scenario.title.as_str() {
+            "" => DEFAULT_RUN_TITLE,
+            title => title,
+        };
+        let session = Self::from_run(title, run, scenario.view_options());
+        Ok((session, error.map(locate)))
+    }
+
+    /// Opens `lesson` at its start. The session knows nothing of the user's progress, and is
+    /// therefore never saved.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn lesson(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
+        Ok(Self::guided(Guide::new(
+            lesson_frames(lesson)?,
+            Ending::Stop,
+        )))
+    }
+
+    /// Resumes `lesson` where the user left off, or at its start if they finished it.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn resume_lesson(
+        lesson: &Arc<Lesson>,
+        library: &ContentLibrary,
+    ) -> Result<Self, FileError> {
+        let mut session =
+            Self::lesson_with_progress(lesson, library, library.lesson_progress(lesson))?;
+        if library.resume_page_number(lesson).is_none() {
+            session.seek(0);
+        }
+        Ok(session)
+    }
+
+    pub(super) fn lesson_with_progress(
+        lesson: &Arc<Lesson>,
+        library: &ContentLibrary,
+        progress: Option<&LessonProgress>,
+    ) -> Result<Self, FileError> {
+        let next = library.lesson_after(lesson).cloned();
+        let mut guide = Guide::new(
+            lesson_frames(lesson)?,
+            next.map_or(Ending::Stop, Ending::NextLesson),
+        );
+        if let Some(progress) = progress {
+            guide.restore(progress);
+        }
+        let mut session = Self::guided(guide);
+        session.file = Some(SaveFileKey::LessonProgress(lesson.id.clone()));
+        Ok(session)
+    }
+
+    /// Opens `page` (from 1) of `lesson` as the answer to a question. It closes at either end.
+    pub(super) fn answer(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
+        Ok(Self::guided(Guide::new(
+            frames_for_page(lesson, page)?,
+            Ending::Close,
+        )))
+    }
+
+    fn guided(guide: Guide) -> Self {
+        let (run, view) = (guide.run().clone(), guide.frame().view.clone());
+        let mut session = Self::new("", run, view, CommandSubmissionMode::Manual);
+        session.guide = Some(Box::new(guide));
+        session
+    }
+
+    /// Creates an experiment that replaces the saved run of the last one with the same `name`.
+    pub(super) fn experiment(name: &str, title: &str, run: RunTree, view: ViewOptions) -> Self {
+        let mut session = Self::new(title, run, view, CommandSubmissionMode::Manual);
+        session.file = Some(SaveFileKey::Run(format!("{EXPERIMENT_PREFIX}{name}")));
+        session.start_experiment_here();
+        session.plan_next_step();
+        session
+    }
+
+    /// Returns an experiment on the lesson's current frame, or `None` in free play.
+    ///
+    /// It shows the fields that the page hides, unless they would give away a task. A lone leader
+    /// gets a rival, to take over after a crash or preemption.
+    pub(super) fn experiment_on_page(&self) -> Option<Self> {
+        let frame = self.frame()?;
+        let mut view = self.view.clone();
+        if frame.task().is_none() {
+            view.reveal_everything();
+        }
+        let run = replay_with_second_leader(&self.run).unwrap_or_else(|| self.run.clone());
+        let (id, page) = (&frame.lesson.id, frame.page);
+        let title = format!("Experiment on {id}/{page}");
+        Some(Self::experiment(&format!("{id}-{page}"), &title, run, view))
+    }
+
+    /// Returns an experiment that has the run's first faulty step ahead, in correct Paxos.
+    pub(super) fn replay_without_bug(&self) -> Result<Self, InputError> {
+        let mut plan = BugFreeReplayPlan::new(&self.run).ok_or(InputError::NoFaultyStep)?;
+        let caption = format!(
+            "The rule that prevents this failure: {}.",
+            plan.restored_rule
+        );
+        plan.run.queue_actions(plan.actions, &caption)?;
+        let mut view = self.view.clone();
+        view.reveal_everything();
+        Ok(Self::experiment(
+            "replay",
+            "Replay without the bug",
+            plan.run,
+            view,
+        ))
+    }
+
+    fn new(title: &str, run: RunTree, view: ViewOptions, workload: CommandSubmissionMode) -> Self {
+        let timing = run.clock().map(|clock| clock.settings().clone());
+        Self {
+            title: title.to_owned(),
+            scheduler: Scheduler::new(workload, &run),
+            run,
+            view,
+            guide: None,
+            experiment_start: None,
+            selected: None,
+            autoplay: Autoplay::default(),
+            timing: timing.unwrap_or_default(),
+            digit_keys: DigitKeyCache::default(),
+            file: None,
+            last_saved: None,
+        }
+    }
+
+    pub(super) fn start_experiment_here(&mut self) {
+        self.experiment_start = Some(self.run.step_number());
+    }
+}
+
+/// What a session shows.
+impl Session {
+    /// Returns the run that is on screen.
+    pub const fn run(&self) -> &RunTree {
+        &self.run
+    }
+
+    /// Returns the guide, or `None` in free play.
+    pub fn guide(&self) -> Option<&Guide> {
+        self.guide.as_deref()
+    }
+
+    /// Returns the lesson's current frame, or `None` in free play.
+    pub fn frame(&self) -> Option<&LessonFrame> {
+        self.guide().map(Guide::frame)
+    }
+
+    /// Returns `true` if the session plays with a copy of the run of the session below it.
+    pub const fn is_experiment(&self) -> bool {
+        self.experiment_start.is_some()
+    }
+
+    /// Returns `true` if the user picks the steps, as in free play and in a task.
+    pub fn is_interactive(&self) -> bool {
+        self.frame().is_none_or(|frame| frame.task().is_some())
+    }
+
+    /// Returns `true` if the session changes without input.
+    pub(super) fn is_busy(&self) -> bool {
+        self.autoplay.is_playing || self.guide().is_some_and(Guide::is_searching)
+    }
+
+    /// Returns the text of the header line.
+    pub fn heading(&self) -> Heading {
+        if let Some(guide) = self.guide() {
+            let (frame, position) = (guide.frame(), guide.position_label());
+            let (title, lesson) = (
+                frame.page_spec().title.to_string(),
+                frame.lesson.title.to_string(),
+            );
+            return Heading {
+                title,
+                lesson,
+                position,
+            };
+        }
+        let mode = if self.is_timed() { " (timed mode)" } else { "" };
+        Heading {
+            title: self
+                .autoplay
+                .title_with_speed(&format!("{}{mode}", self.title)),
+            ..Heading::default()
+        }
+    }
+
+    /// Returns the run with all its branches and captions as a scenario file.
+    pub fn to_scenario(&self) -> Scenario {
+        let title = self
+            .frame()
+            .map_or(self.title.as_str(), |frame| &frame.page_spec().title);
+        scenario_from_run(&self.run, title, &self.view.command_labels)
+    }
+
+    /// Returns the contents of the session's file, or `None` if it has no file.
+    pub(super) fn save_data(&self) -> Option<SaveData> {
+        Some(match self.file.as_ref()? {
+            SaveFileKey::Run(stem) => SaveData::Run(stem.clone(), self.to_scenario()),
+            SaveFileKey::LessonProgress(_) => SaveData::LessonProgress(self.guide()?.progress()),
+        })
+    }
+
+    /// Returns the view model, without the user's preferences.
+    pub fn view_model(&self) -> RunViewModel<'_> {
+        self.run_scene().into()
+    }
+
+    /// Returns the view model for printing the lesson's current frame.
+    pub fn handout_view_model(&self) -> RunViewModel<'_> {
+        let mut scene = self.run_scene();
+        if let Some(frame) = self.frame() {
+            scene.presentation = PresentationMode::Handout(frame);
+        }
+        scene.into()
+    }
+
+    pub(super) fn run_scene(&self) -> RunScene<'_> {
+        let presentation = match self.guide() {
+            Some(guide) => guide.presentation(),
+            None => PresentationMode::Interactive {
+                shows_digits: !self.autoplay.is_playing,
+                spoiler_level: SpoilerLevel::All,
+                now: self.virtual_time(),
+            },
+        };
+        RunScene {
+            run: &self.run,
+            view: self.view.clone(),
+            digit_keys: self.digit_keys.get_or_assign(&self.run, &self.view),
+            next_action: self.next_action().cloned(),
+            presentation,
+        }
+    }
+
+    /// Returns the action that Space applies.
+    fn next_action(&self) -> Option<&Action> {
+        self.selected.as_ref().or_else(|| match self.guide() {
+            Some(guide) => guide.action_toward_next_frame(),
+            None => self.scheduler.next_action(),
+        })
+    }
+}
+
+/// Input. What only free play understands is in `free_play.rs` and `settings.rs`.
+impl Session {
+    /// Returns `true` if `movement` leads out of the session, to the one below it.
+    pub(super) fn is_left_by(&self, movement: Move) -> bool {
+        if let Some(guide) = self.guide() {
+            return guide.is_left_by(movement);
+        }
+        let is_backward = matches!(movement, Move::Back | Move::Retreat);
+        is_backward
+            && self
+                .experiment_start
+                .is_some_and(|start| self.run.step_number() <= start)
+    }
+
+    pub(super) fn handle_move(&mut self, movement: Move) -> Result<(), InputError> {
+        self.autoplay.is_playing = false;
+        let selected = self.selected.clone();
+        match (movement, selected) {
+            (Move::Digit(digit), _) if self.is_interactive() => {
+                self.deliver(self.message_with_digit(digit)?)
+            }
+            (Move::Up, _) if self.is_interactive() => self.select_message(CycleDirection::Previous),
+            (Move::Down, _) if self.is_interactive() => self.select_message(CycleDirection::Next),
+            (Move::Step | Move::Confirm, Some(Action::Deliver(envelope))) => self.deliver(envelope),
+            _ if self.guide.is_some() => self.update_guide(|guide| guide.handle_move(movement)),
+            _ => self.move_in_free_play(movement),
+        }
+    }
+
+    /// Delivers a message in free play or in a task.
+    pub(super) fn deliver(&mut self, envelope: Envelope) -> Result<(), InputError> {
+        let action = Action::Deliver(envelope);
+        if self.guide.is_some() {
+            return self.update_guide(|guide| guide.play_in_task(vec![action]));
+        }
+        self.autoplay.is_playing = false;
+        self.take_step(&action)
+    }
+
+    /// Returns `true` if `injection` applies to this session's own run, rather than to an experiment.
+    pub(super) fn accepts(&self, injection: &Injection) -> bool {
+        self.guide()
+            .is_none_or(|guide| guide.task_move(injection).is_some())
+    }
+
+    /// Applies an injection that the session [accepts](Self::accepts).
+    pub(super) fn inject(&mut self, injection: &Injection) -> Result<(), InputError> {
+        match self.guide().and_then(|guide| guide.task_move(injection)) {
+            Some(actions) => self.update_guide(|guide| guide.play_in_task(actions)),
+            None => self.inject_in_free_play(injection),
+        }
+    }
+
+    /// Moves to `page` (from 1) of the lesson. Returns `false` if there is no such page.
+    pub fn go_to_page(&mut self, page: usize) -> bool {
+        let index = self
+            .guide()
+            .and_then(|guide| guide.first_frame_of_page(page));
+        if let Some(index) = index {
+            self.seek(index);
+        }
+        index.is_some()
+    }
+
+    /// Moves to this frame of the lesson, or this step of the run, or else to the last one.
+    pub fn seek(&mut self, position: usize) {
+        match &mut self.guide {
+            Some(guide) => guide.go_to_frame(position),
+            None => self.run.jump_to_step(position as u32),
+        }
+        self.refresh();
+    }
+
+    /// Lets a task's search for dead ends run for one time slice.
+    pub(super) fn advance_task_search(&mut self) {
+        if let Some(guide) = &mut self.guide {
+            guide.advance_search();
+        }
+    }
+
+    fn update_guide(
+        &mut self,
+        update: impl FnOnce(&mut Guide) -> Result<(), InputError>,
+    ) -> Result<(), InputError> {
+        let result = self.guide.as_deref_mut().map_or(Ok(()), update);
+        self.refresh();
+        result
+    }
+
+    /// Brings everything that depends on the current state up to date.
+    fn refresh(&mut self) {
+        self.selected = None;
+        let Some(guide) = &self.guide else {
+            return self.plan_next_step();
+        };
+        self.run = guide.run().clone();
+        self.view = guide.frame().view.clone();
+        self.digit_keys = DigitKeyCache::default();
+    }
+
+    fn message_with_digit(&self, digit: u8) -> Result<Envelope, InputError> {
+        let model = self.view_model();
+        let mut messages = model.messages().iter();
+        match messages.find(|message| message.digit == Some(digit)) {
+            Some(message) => Ok(message.envelope.clone()),
+            None => Err(InputError::NoSuchDigit((b'0' + digit).into())),
+        }
+    }
+
+    /// Selects the message before or after the one that Space would deliver.
+    fn select_message(&mut self, direction: CycleDirection) -> Result<(), InputError> {
+        let model = self.view_model();
+        let mut messages: Vec<_> = model.messages_in_flight().collect();
+        messages.sort_by_key(|message| {
+            let is_deliverable = message.state == MessageState::Deliverable;
+            (!is_deliverable, message.digit.is_none(), message.digit)
+        });
+        let selected = messages
+            .iter()
+            .position(|message| model.is_selected(message));
+        let index = direction
+            .next_selection(selected, messages.len())
+            .ok_or(InputError::NoMessageInFlight)?;
+        self.selected = Some(Action::Deliver(messages[index].envelope.clone()));
+        Ok(())
+    }
+}
+
+/// Replays `run` with a passive second leader. Returns `None` if it already has one, or if adding
+/// one would change the scenario.
+fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
+    let setup = run.setup();
+    let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
+    let would_be_passive = setup.options.start == LeaderStart::Idle;
+    // The new leader would be in no group of a partition, and so could reach both sides.
+    if !has_lone_leader || !would_be_passive || run.world().partition().is_some() {
+        return None;
+    }
+    let mut scenario = scenario_from_run(run, "", &[]);
+    scenario.setup.cluster.leaders += 1;
+    let replayed = run_from_scenario(&scenario).ok()?;
+    (replayed.step_number() == run.step_number()).then_some(replayed)
+}

@@ -1,0 +1,221 @@
+//! Opening, closing and saving sessions.
+//!
+//! Sessions don't track their changes. [`App::save_if_changed`] compares the top one with what was
+//! saved last: after each input, once a second, and before it is covered or closed.
+
+use std::path::Path;
+
+use crate::app::InputError;
+use crate::app::home::{Home, HomeItem};
+use crate::app::save_data::{EXPERIMENT_PREFIX, SaveData, SaveFileKey};
+use crate::app::session::Session;
+use crate::narration::join_with_and;
+use crate::syntax::{Lesson, is_lesson_source};
+
+use super::{App, Effect};
+
+impl App {
+    /// Opens `session` in place of any that are open.
+    #[must_use]
+    pub fn open(&mut self, session: Session) -> Vec<Effect> {
+        self.handle_input(|app| {
+            app.close_all();
+            app.push(session);
+            Ok(())
+        })
+    }
+
+    /// Opens `text`, the saved run `file_stem`, in answer to [`Effect::OpenSavedRun`].
+    ///
+    /// Changes are saved to the same file only if `is_ours`: no other window can write it. They go
+    /// to a copy otherwise, and also if the run is an experiment or can be loaded only in part.
+    #[must_use]
+    pub fn open_saved_run(&mut self, file_stem: &str, text: &str, is_ours: bool) -> Vec<Effect> {
+        self.handle_input(|app| {
+            let (mut session, error) = Session::from_scenario_text(file_stem, text)?;
+            if is_ours && error.is_none() && !file_stem.starts_with(EXPERIMENT_PREFIX) {
+                session.file = Some(SaveFileKey::Run(file_stem.to_owned()));
+            }
+            app.close_all();
+            app.push(session);
+            app.notice = error.map(|error| error.to_string());
+            Ok(())
+        })
+    }
+
+    /// Opens `text`, the contents of the lesson or scenario file `name`, which is never changed.
+    #[must_use]
+    pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
+        if !is_lesson_source(text) {
+            return self.open_saved_run(name, text, false);
+        }
+        self.handle_input(|app| {
+            app.close_all();
+            let lesson = app.library.add_custom_lesson(Lesson::parse(name, text)?);
+            app.push(Session::resume_lesson(&lesson, &app.library)?);
+            Ok(())
+        })
+    }
+
+    /// Closes every session.
+    #[must_use]
+    pub fn go_home(&mut self) -> Vec<Effect> {
+        self.handle_input(|app| {
+            app.close_all();
+            Ok(())
+        })
+    }
+
+    /// Replaces the open lesson with a new version of its file, and stays on the same page.
+    ///
+    /// Any saves stay queued, and are returned with the effects of the next input or tick.
+    pub fn reload_lesson(&mut self, lesson: Lesson) {
+        self.save_if_changed();
+        let Some(old) = self.sessions.first().and_then(Session::guide) else {
+            return;
+        };
+        let progress = old.progress();
+        let lesson = self.library.add_custom_lesson(lesson);
+        let reloaded = Session::lesson_with_progress(&lesson, &self.library, Some(&progress));
+        self.notice = Some(match reloaded {
+            Ok(session) => {
+                let notice = outdated_work_notice(&session);
+                self.sessions[0] = session;
+                self.sessions[0].last_saved = self.sessions[0].save_data();
+                notice.unwrap_or_else(|| format!("Reloaded {}.", lesson.file))
+            }
+            Err(error) => error.to_string(),
+        });
+    }
+
+    /// Returns the effects that save all unsaved work. Call it before the program ends.
+    #[must_use]
+    pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
+        self.save_if_changed();
+        self.take_effects()
+    }
+
+    /// Returns the file of the open run or lesson, not counting an experiment on top of it.
+    pub fn current_save_file_key(&self) -> Option<&SaveFileKey> {
+        let sessions = self
+            .sessions
+            .iter()
+            .filter(|session| !session.is_experiment());
+        sessions.rev().find_map(|session| session.file.as_ref())
+    }
+
+    pub(super) fn session_mut(&mut self) -> Result<&mut Session, InputError> {
+        self.sessions.last_mut().ok_or(InputError::NoRun)
+    }
+
+    /// Returns the session on top. On a lesson's page, first opens an experiment.
+    pub(super) fn free_play(&mut self) -> Result<&mut Session, InputError> {
+        if let Some(experiment) = self.session().and_then(Session::experiment_on_page) {
+            self.push(experiment);
+        }
+        self.session_mut()
+    }
+
+    /// Opens `session` on top. It is saved once it changes, or at once if it is an experiment.
+    pub(super) fn push(&mut self, mut session: Session) {
+        self.save_if_changed();
+        if session.guide().is_none() && session.file.is_none() {
+            session.file = Some(self.new_run_file());
+        }
+        if !session.is_experiment() {
+            session.last_saved = session.save_data();
+        }
+        // Space on the home screen then undoes an accidental `q`.
+        if self.sessions.is_empty() && !matches!(self.home.selected_item(), HomeItem::SavedRuns) {
+            self.home = Home::new(HomeItem::for_lesson(
+                session.frame().map(|frame| &*frame.lesson),
+            ));
+        }
+        self.overlay = None;
+        self.notice = outdated_work_notice(&session);
+        self.sessions.push(session);
+    }
+
+    pub(super) fn pop(&mut self) {
+        self.save_if_changed();
+        self.sessions.pop();
+        self.panel.reset_size_and_scroll();
+    }
+
+    pub(super) fn replace(&mut self, session: Session) {
+        self.save_if_changed();
+        self.sessions.pop();
+        self.push(session);
+    }
+
+    fn close_all(&mut self) {
+        self.save_if_changed();
+        self.sessions.clear();
+        self.overlay = None;
+    }
+
+    /// Gives the run the title `name`, and writes a copy to the file `name.ron`. An experiment also
+    /// moves to a file of its own, where the next experiment won't replace it.
+    pub(super) fn save_as(&mut self, name: &str) -> Result<(), InputError> {
+        let title = name.strip_suffix(".ron").unwrap_or(name);
+        let new_file = self.new_run_file();
+        let session = self.free_play()?;
+        session.rename(
+            Path::new(title)
+                .file_name()
+                .and_then(|it| it.to_str())
+                .unwrap_or(title),
+        );
+        if matches!(&session.file, Some(SaveFileKey::Run(stem)) if stem.starts_with(EXPERIMENT_PREFIX))
+        {
+            session.file = Some(new_file);
+        }
+        let (path, contents) = (format!("{title}.ron"), session.to_scenario().to_ron());
+        self.save_if_changed();
+        self.effects.push(Effect::WriteFile { path, contents });
+        Ok(())
+    }
+
+    pub(super) fn save_if_changed(&mut self) {
+        let Some(session) = self.sessions.last_mut() else {
+            return;
+        };
+        let current = session.save_data();
+        let Some(data) = current.filter(|data| session.last_saved.as_ref() != Some(data)) else {
+            return;
+        };
+        session.last_saved = Some(data.clone());
+        self.library.record_save(&data);
+        self.effects.push(Effect::Save(Box::new(data)));
+    }
+
+    /// Saves unless that would delay the next key press. The periodic save covers a long run.
+    pub(super) fn save_unless_long(&mut self) {
+        let is_long = |session: &Session| {
+            session.guide().is_none() && session.run().step_count() > SaveData::MAX_IMMEDIATE_STEPS
+        };
+        if !self.session().is_some_and(is_long) {
+            self.save_if_changed();
+        }
+    }
+
+    fn new_run_file(&mut self) -> SaveFileKey {
+        self.run_file_count += 1;
+        SaveFileKey::Run(format!(
+            "{}-{}",
+            self.settings.window_id, self.run_file_count
+        ))
+    }
+}
+
+/// Returns what to tell the learner if some of their work was set aside when `session` was opened.
+fn outdated_work_notice(session: &Session) -> Option<String> {
+    let pages = session.guide()?.newly_outdated_pages();
+    let titles: Vec<_> = pages.map(|title| format!("\"{title}\"")).collect();
+    (!titles.is_empty()).then(|| {
+        let titles = join_with_and(titles);
+        format!(
+            "The lesson has changed. Your steps on {titles} were set aside in the progress file."
+        )
+    })
+}

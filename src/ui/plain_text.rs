@@ -1,0 +1,53 @@
+//! The open menu, the panel or the lesson's text as plain lines, for line mode.
+
+use ratatui::layout::Size;
+use ratatui::text::Line;
+
+use crate::app::{App, ChoiceRow, Overlay, PanelSize};
+use crate::syntax::strip_markdown;
+
+use super::panel::TabbedPanel;
+use super::{help, home, menu};
+
+/// The room that a panel gets. A list of steps ends near the current one.
+const PANEL_SIZE: Size = Size::new(100, 24);
+
+/// Returns what the screen shows besides the cluster, the narration and the keys.
+pub fn body_lines(app: &App) -> Vec<String> {
+    let to_strings = |lines: Vec<Line<'_>>| {
+        lines
+            .iter()
+            .map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned())
+            .collect()
+    };
+    match (app.overlay(), app.view_model()) {
+        (Some(Overlay::Help(page)), _) => to_strings(help::lines(*page)),
+        (Some(overlay), _) => menu::menu_as_plain_text(overlay).into_iter().collect(),
+        (None, None) => to_strings(home::menu_lines(app.home())),
+        (None, Some(model)) => {
+            let mut lines = lesson_text_lines(app);
+            if app.effective_panel_tab_and_size().1 != PanelSize::Automatic {
+                let panel = TabbedPanel::new(app, &model);
+                lines.extend(to_strings(panel.tab_lines(PANEL_SIZE, &mut 0)));
+            }
+            lines
+        }
+    }
+}
+
+fn lesson_text_lines(app: &App) -> Vec<String> {
+    let Some(text) = app.text_panel() else {
+        return Vec::new();
+    };
+    let choice_line = |(choice, digit): (&ChoiceRow, u8)| {
+        let marker = if choice.is_selected { '>' } else { ' ' };
+        let verdict = if choice.is_checked { " (correct)" } else { "" };
+        format!(
+            "{marker} [{digit}] {}{verdict}",
+            strip_markdown(&choice.text)
+        )
+    };
+    let mut lines = vec![strip_markdown(&text.markdown)];
+    lines.extend(text.choices.iter().zip(1..).map(choice_line));
+    lines
+}
