@@ -2,7 +2,7 @@
 
 use crate::narration::{
     HideableConcept, SpoilerLevel, describe_action, preview_action_narration, stale_leader_remark,
-    stuck_cluster_hint,
+    stuck_cluster_hint, timed_stall_hint,
 };
 use crate::protocol::CommandId;
 
@@ -103,7 +103,11 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
 }
 
 fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    if let Some(hint) = stuck_cluster_hint(model.world()) {
+    let hint = match model.run.clock().zip(model.virtual_time()) {
+        Some((clock, now)) => timed_stall_hint(model.world(), clock, now),
+        None => stuck_cluster_hint(model.world()),
+    };
+    if let Some(hint) = hint {
         return Some(StatusLine::new(StatusLineTopic::Note, hint));
     }
     let remark = stale_leader_remark(model.world())?;

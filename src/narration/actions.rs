@@ -1,7 +1,7 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
 use crate::protocol::StableField;
-use crate::sim::{Action, Envelope, OptionChange, Partition, SetChange, World};
+use crate::sim::{Action, ElectionReason, Envelope, OptionChange, Partition, SetChange, World};
 
 use super::phrases::{
     PhraseFormatter, join_with_and, machines_with_is_or_are, monitored_leader_names,
@@ -13,10 +13,20 @@ use super::view_options::ViewOptions;
 ///
 /// `world` is the world before the action, which need not be enabled.
 pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> String {
-    action_label(view, world, action) + "."
+    let reason = match *action {
+        Action::StartElection(leader) => ElectionReason::find(world, leader),
+        _ => None,
+    };
+    let because = match reason {
+        Some(ElectionReason::First) => " because there has been none yet",
+        Some(ElectionReason::OnlyLeader) => " because there is no other leader",
+        Some(ElectionReason::MissedP1a) => " because an acceptor it needs missed its p1a",
+        None => "",
+    };
+    format!("{}{because}.", action_label(view, world, action))
 }
 
-/// Like [`describe_action`], but without the final period.
+/// Like [`describe_action`], but without a reason or the final period.
 pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -> String {
     let phrases = PhraseFormatter { view };
     match action {

@@ -1,10 +1,13 @@
 //! Remarks about the state of the cluster as a whole.
 
-use crate::protocol::{Ballot, Leader, Phase, ProcessId};
-use crate::sim::World;
+use std::time::Duration;
 
-/// Returns the reason why new commands cannot complete until a node restarts or the partition
-/// heals: `There is no majority: only 1 of 3 acceptors is up.`
+use crate::protocol::{Ballot, Leader, Phase, ProcessId};
+use crate::sim::format::format_count;
+use crate::sim::{Clock, Stall, World};
+
+/// Returns the reason why new commands cannot complete until the user intervenes:
+/// `There is no majority: only 1 of 3 acceptors is up.`
 ///
 /// Messages that are already in flight may still be delivered. `None` does not promise progress.
 pub fn stuck_cluster_hint(world: &World) -> Option<String> {
@@ -19,7 +22,7 @@ pub fn stuck_cluster_hint(world: &World) -> Option<String> {
     }
     let mut running = world.leaders().iter().filter(|leader| leader.up);
     if running.any(|leader| can_reach_quorum(world, &leader.state)) {
-        return None;
+        return Stall::find_lasting(world).map(describe_stall);
     }
     let quorum = match [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase).noun()) {
         [first, second] if first == second => first,
@@ -28,6 +31,38 @@ pub fn stuck_cluster_hint(world: &World) -> Option<String> {
     Some(format!(
         "No running leader can reach a {quorum} of the acceptors."
     ))
+}
+
+/// Returns the reason why a timed run completes no commands at `now`, lasting or not.
+pub fn timed_stall_hint(world: &World, clock: &Clock, now: Duration) -> Option<String> {
+    stuck_cluster_hint(world).or_else(|| Stall::find_passing(world, clock, now).map(describe_stall))
+}
+
+fn describe_stall(stall: Stall) -> String {
+    match stall {
+        Stall::UnsuspectedWithoutQuorum(leader) => {
+            format!("{leader} can't reach a quorum, but it answers pings, so nobody replaces it.")
+        }
+        Stall::UnsuspectedWithoutClients(leader) => {
+            format!("No command can reach {leader}, but it answers pings, so nobody replaces it.")
+        }
+        Stall::AbandonedSlot(leader, slot) => {
+            format!(
+                "{leader}'s commander gave up on slot {slot}. Only an election can decide it now."
+            )
+        }
+        Stall::Duel { elections, span } => format!(
+            "The leaders are dueling: {elections} elections in {:.0} s, and no command completed.",
+            span.as_secs_f64()
+        ),
+        Stall::Reproposing(leader, slots) => {
+            let slots = format_count(slots, "old slot", "old slots");
+            format!("{leader} has taken over and is re-proposing {slots}. New commands must wait.")
+        }
+        Stall::AwaitingTimeout(leader) => {
+            format!("No leader is in charge until {leader}'s timeout expires.")
+        }
+    }
 }
 
 /// Returns a hint if too few acceptors are up to choose any command.

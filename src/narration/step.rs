@@ -12,7 +12,7 @@ mod replica;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::protocol::ProcessId;
+use crate::protocol::{CommandId, ProcessId, Slot};
 use crate::sim::{Action, NotEnabled, State, Step};
 
 use super::actions::action_label;
@@ -124,6 +124,26 @@ fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
             environment::describe_with_action_label(phrases, step, summary)
         }
         Action::SetOption(change) => environment::describe_option_change(phrases, step, *change),
+    }
+}
+
+/// Describes how a replica or a leader answers `learn`, given the decision that it has.
+fn describe_reply_to_learn(
+    phrases: PhraseFormatter<'_>,
+    id: ProcessId,
+    slot: Slot,
+    known: Option<CommandId>,
+) -> StepDescription {
+    let Some(command) = known else {
+        return StepDescription {
+            text: format!("{id} has no decision for slot {slot} and does not reply."),
+            summary: format!("{id} has no decision to send"),
+        };
+    };
+    let name = phrases.command_name(command);
+    StepDescription {
+        text: format!("{id} replies with decision({slot}, {name})."),
+        summary: format!("{id} sends decision({slot}, {name})"),
     }
 }
 

@@ -35,14 +35,14 @@ pub enum Message {
         /// The configuration that decides the slot. In the paper, the recipient implies it.
         configuration: Configuration,
     },
-    /// From a commander, or a replica answering `learn`, to a replica: a slot has been decided.
+    /// From a commander, or a process answering `learn`, to a replica: a slot has been decided.
     Decision {
         /// The decided slot.
         slot: Slot,
         /// The decided command.
         command: CommandId,
     },
-    /// From a replica to another replica: resend a decision. Not in the paper.
+    /// From a replica to another replica or a leader: resend a decision. Not in the paper.
     Learn {
         /// The slot whose decision the sender is missing.
         slot: Slot,

@@ -95,6 +95,7 @@ choices! {
         /// It proposes the command again, as in Figure 1, but neither performs nor answers it twice.
         Propose,
         /// It replies with the saved result, so that a client can recover from a lost response.
+        /// It also ignores a repeated request while it is proposing the command.
         Answer,
     }
 }

@@ -51,6 +51,7 @@ pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
 pub use predicate::{MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature};
 pub use process::{Process, ProcessRef};
+pub use schedule::diagnosis::{ElectionReason, Stall};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery_timers::recovery_action;
 pub use schedule::workload::{CommandSubmissionMode, next_client_request};

@@ -22,7 +22,7 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// command. A failed leader is replaced only after a ping and a timeout.
 ///
 /// The schedule never restarts a node or heals the network, so it returns `None` while no
-/// leader can reach a quorum.
+/// leader can reach a quorum, or while one that can't keeps answering pings.
 pub fn suggested_action(run: &RunTree, workload: CommandSubmissionMode) -> Option<Action> {
     match newest_live_message(run) {
         Some(envelope) => Some(Action::Deliver(envelope.clone())),

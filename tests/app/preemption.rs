@@ -38,6 +38,25 @@ fn preempt_works_at_each_of_the_first_200_steps() {
 }
 
 #[test]
+fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
+    let mut run = sandbox().run_tree().clone();
+    let mut preemptions = 0;
+    for _ in 0..=60 {
+        if run.world().leaders()[0].state.active {
+            let mut session = Session::run(&run);
+            session
+                .press("p 0")
+                .press_until("space", 12, |it| it.text().contains(" rejects "));
+            assert!(!session.press("space").is_active(0));
+            preemptions += 1;
+        }
+        let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
+        run.apply(action).unwrap();
+    }
+    assert!(preemptions > 45, "{preemptions}");
+}
+
+#[test]
 fn each_space_takes_one_step_of_the_preemption() {
     let mut session = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k v");
     let plan = plan_preemption(session.world(), LeaderId(0)).unwrap();

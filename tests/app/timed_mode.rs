@@ -200,3 +200,34 @@ fn saved_timed_run_reopens_with_its_clock() {
     assert_eq!(clock(&reopened).now(), clock(&session).now());
     assert_eq!(reopened.world(), session.world());
 }
+
+/// Plays until the screen shows `text`, for at most `seconds`.
+fn play_until_shown(session: &mut Session, seconds: u64, text: &str) {
+    for _ in 0..seconds * 5 {
+        session.wait(200);
+        if session.text().contains(text) {
+            break;
+        }
+    }
+    session.shows(text);
+}
+
+#[test]
+fn screen_says_why_there_is_no_progress() {
+    for (fault, reason) in [
+        ("crash A0; crash A1", "There is no majority"),
+        (
+            "partition leader | A0 A1 A2",
+            "can't reach a quorum, but it answers pings",
+        ),
+        ("partition R0 R1 > leader", "No command can reach L1"),
+        ("crash leader", "L0 has taken over and is re-proposing"),
+    ] {
+        let mut session = sandbox();
+        play(session.press("t"), 8).enter(":", fault);
+        play_until_shown(&mut session, 4, reason);
+    }
+    let mut duel = Session::sandbox(cluster(3, 3, 2));
+    play(duel.press("t"), 5).press("k k g g");
+    play_until_shown(&mut duel, 4, "The leaders are dueling");
+}

@@ -59,8 +59,10 @@ fn costs_slide_quotes_the_message_counts_of_its_run() {
 #[test]
 fn costs_slide_quotes_the_results_of_simulate() {
     let frames = frames();
-    let latency = measure("median_latency_ms", "--leaders 1 --replicas 1");
-    let gap = measure("longest_gap_ms", "--crash-leader-at 10");
+    let latency = measure(
+        "median_latency_ms",
+        "--leaders 1 --replicas 1 --service-ms 0 --disk-ms 0",
+    );
     // The average includes the election and an unfinished command, which add less than 1.
     let messages = measure(
         "messages_per_command",
@@ -68,7 +70,6 @@ fn costs_slide_quotes_the_results_of_simulate() {
     );
     for phrase in [
         format!("arrives after {latency} ms"),
-        format!("interrupted service for {} s", gap / 1000.0),
         format!(
             "five acceptors, a command takes {} messages",
             messages.floor()

@@ -1,8 +1,9 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
-use paxoscope::protocol::{Cluster, OnDuplicateRequest, ProcessId};
+use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, ProcessId};
 use paxoscope::sim::{
-    AcceptorStatus, Action, ActionKind, CommandSubmissionMode, Machine, Setup, World,
+    AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine, Setup,
+    Stall, World,
 };
 use paxoscope::syntax::format_action;
 use paxoscope::timeline::{RunTree, suggested_action};
@@ -42,6 +43,12 @@ fn follow(
             action.kind(),
             ActionKind::Restart | ActionKind::Heal
         ));
+        if let Action::StartElection(leader) = action {
+            assert!(
+                ElectionReason::find(run.world(), leader).is_some(),
+                "{lines:#?}"
+            );
+        }
         lines.push(format_action(&action, run.world()));
         // Leaders that retry at once can duel for thousands of steps.
         assert!(lines.len() < 15_000, "no end: {:#?}", &lines[14_950..]);
@@ -109,6 +116,36 @@ fn stale_leader_is_rejected_by_the_next_command() {
 }
 
 #[test]
+fn lost_decision_is_repaired_without_an_election() {
+    let mut run = sandbox(2);
+    let chosen =
+        "put k v; deliver C0>R0; deliver R0>L0; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
+    run.apply_line(chosen).unwrap();
+    run.apply_line("drop L0>R0; drop L0>R1; drop C0>R1")
+        .unwrap();
+    let steps = complete(&mut run, 1);
+    assert!(
+        !steps.iter().any(|line| line.starts_with("elect")),
+        "{steps:?}"
+    );
+}
+
+#[test]
+fn leader_that_answers_pings_is_not_replaced() {
+    let mut run = sandbox(2);
+    complete(&mut run, 1);
+    run.apply_line("partition L0 | A0 A1 A2").unwrap();
+    assert_eq!(
+        suggested_action(&run, CommandSubmissionMode::Continuous),
+        None
+    );
+    let stall = Stall::UnsuspectedWithoutQuorum(LeaderId(0));
+    assert_eq!(Stall::find_lasting(run.world()), Some(stall));
+    run.apply_line("elect L1").unwrap();
+    complete(&mut run, 1);
+}
+
+#[test]
 fn no_action_is_suggested_without_a_quorum() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
@@ -137,6 +174,30 @@ fn is_available(world: &World) -> bool {
     })
 }
 
+/// Like [`complete`], but whenever the schedule is stuck for a reason that it can name, restarts the
+/// leader that nobody suspects.
+fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
+    let goal = responses(run.world()) + count;
+    for _ in run.world().cluster().leaders() {
+        follow(run, CommandSubmissionMode::Continuous, |world| {
+            responses(world) >= goal
+        });
+        if responses(run.world()) >= goal {
+            return;
+        }
+        let Some(
+            Stall::UnsuspectedWithoutQuorum(leader) | Stall::UnsuspectedWithoutClients(leader),
+        ) = Stall::find_lasting(run.world())
+        else {
+            panic!("stuck without a reason");
+        };
+        // After a restart it is idle, so it no longer answers pings.
+        let machine = Machine::hosting(leader.into(), run.world().cluster());
+        run.apply(Action::Restart(machine)).unwrap();
+    }
+    panic!("still stuck");
+}
+
 #[test]
 fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available() {
     use ActionKind::{Crash, Drop, Duplicate, Partition, Resend};
@@ -158,7 +219,7 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
         follow(&mut run, CommandSubmissionMode::Manual, |_| false);
         if is_available(run.world()) {
             available += 1;
-            complete(&mut run, 2);
+            complete_despite_unsuspected_leaders(&mut run, 2);
         } else {
             assert_eq!(
                 suggested_action(&run, CommandSubmissionMode::Continuous),

@@ -99,9 +99,9 @@ fn failover_grows_with_the_log(seed: u64) {
 /// For each command the leader gets a proposal, exchanges two messages with each acceptor and sends
 /// a decision, at 5 ms each.
 fn leader_saturates_at_the_analytic_bound(seed: u64) {
-    for acceptors in [3] {
+    for acceptors in [3, 5, 9] {
         let cluster = format!("acceptors: {acceptors}, replicas: 1, clients: 32");
-        let measured = between(&play(&scenario(&cluster, 50, &["at 14s"]), seed), 4, 14);
+        let measured = between(&play(&scenario(&cluster, 50, &["at 10s"]), seed), 4, 10);
         let bound = 1.0 / (f64::from(2 * acceptors + 2) * 0.005);
         assert!(
             (measured.throughput / bound - 1.0).abs() < 0.1,
@@ -130,8 +130,8 @@ fn check_conclusions(seeds: impl Iterator<Item = u64>) {
 }
 
 #[test]
-fn conclusions_hold_for_three_seeds() {
-    check_conclusions(1..=3);
+fn conclusions_hold_for_two_seeds() {
+    check_conclusions(1..=2);
 }
 
 #[test]

@@ -66,9 +66,7 @@ fn preemption_succeeds_at_every_step_of_the_default_run() {
         }
         attempts += 1;
         let after = assert_takeover(world, L0, &plan_preemption(world, L0).unwrap());
-        let before = &world.leaders()[0].state;
-        let is_waiting = !before.scouts.is_empty() || !before.commanders.is_empty();
-        assert_eq!(leading_ballot(&after, L0).is_none(), is_waiting);
+        assert_eq!(leading_ballot(&after, L0), None);
     }
     assert!(attempts > 190, "{attempts}");
 }

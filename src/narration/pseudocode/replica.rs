@@ -18,7 +18,7 @@ listing!(
     ),
     QUEUE_REQUEST = line("  propose()").with_variant_text(
         caches_results,
-        "  if c not in requests: requests += c; propose()",
+        "  if not queued or proposed: requests += c; propose()",
     ),
     ON_DECISION = header("on decision(s, c):"),
     DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
@@ -60,7 +60,8 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
             trace_unanswered_request(trace, command, true);
             trace.record_lines(&[&PROPOSE, &WINDOW_CHECK]);
         }
-        ReplicaBranch::RequestAlreadyQueued { command } => {
+        ReplicaBranch::RequestAlreadyQueued { command }
+        | ReplicaBranch::RequestAlreadyProposed { command } => {
             trace_unanswered_request(trace, command, false);
         }
         ReplicaBranch::RequestAlreadyPerformed { command } => {

@@ -72,7 +72,10 @@ impl<'a> ReplicaStepNarrator<'a> {
     fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
         Some(match branch {
             ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {
-                self.describe_already_queued(command)
+                self.describe_repeated_request(command, "queued")
+            }
+            ReplicaBranch::RequestAlreadyProposed { command } => {
+                self.describe_repeated_request(command, "proposed")
             }
             ReplicaBranch::RequestAlreadyPerformed { command } => {
                 self.describe_already_performed(command)
@@ -89,7 +92,9 @@ impl<'a> ReplicaStepNarrator<'a> {
             ReplicaBranch::Reconfigure { configuration } => {
                 self.describe_installed_configuration(configuration)?
             }
-            ReplicaBranch::Learn { slot, known } => self.describe_reply_to_learn(slot, known),
+            ReplicaBranch::Learn { slot, known } => {
+                super::describe_reply_to_learn(self.phrases, self.id.into(), slot, known)
+            }
             ReplicaBranch::RequestQueued { .. }
             | ReplicaBranch::RequestAlreadyQueued { .. }
             | ReplicaBranch::ProposalDisplaced { .. }
@@ -98,12 +103,12 @@ impl<'a> ReplicaStepNarrator<'a> {
         })
     }
 
-    fn describe_already_queued(&self, command: CommandId) -> StepDescription {
+    fn describe_repeated_request(&self, command: CommandId, state: &str) -> StepDescription {
         let id = self.id;
         let name = self.phrases.command_name(command);
         StepDescription {
-            text: format!("{id} ignores the request because {name} is already queued."),
-            summary: format!("{id} has already queued {name}"),
+            text: format!("{id} ignores the request because {name} is already {state}."),
+            summary: format!("{id} has already {state} {name}"),
         }
     }
 
@@ -234,21 +239,6 @@ impl<'a> ReplicaStepNarrator<'a> {
             text: sentence,
             summary: format!("{id} gets a second decision"),
         })
-    }
-
-    fn describe_reply_to_learn(&self, slot: Slot, known: Option<CommandId>) -> StepDescription {
-        let id = self.id;
-        let Some(command) = known else {
-            return StepDescription {
-                text: format!("{id} has no decision for slot {slot} and does not reply."),
-                summary: format!("{id} has no decision to send"),
-            };
-        };
-        let name = self.phrases.command_name(command);
-        StepDescription {
-            text: format!("{id} replies with decision({slot}, {name})."),
-            summary: format!("{id} sends decision({slot}, {name})"),
-        }
     }
 
     /// Returns `A` or `A, then B`.

@@ -1,6 +1,8 @@
 //! Recovery from lost messages and crashes. Figure 7 assumes reliable channels and no restarts.
 
-use crate::protocol::{Effects, Message, ProtocolContext, StableField};
+use crate::protocol::{
+    Effects, LeaderBranch, Message, ProcessId, ProtocolContext, Slot, StableField,
+};
 
 use super::Leader;
 
@@ -13,6 +15,18 @@ impl Leader {
         }
         for (&pvalue, commander) in &self.commanders {
             effects.broadcast(commander.waitfor.iter(), &Message::P2a { pvalue });
+        }
+    }
+
+    /// Sends the decision of `slot` to the replica that asked for it, if a commander reached one.
+    ///
+    /// A leader ignores a second proposal for a slot. If no replica had received the decision, only
+    /// a new election could bring it back otherwise.
+    pub(super) fn on_learn(&self, from: ProcessId, slot: Slot, effects: &mut Effects) {
+        let known = self.decisions.get(&slot).copied();
+        effects.record_branch(LeaderBranch::Learn { slot, known });
+        if let Some(command) = known {
+            effects.send(from, Message::Decision { slot, command });
         }
     }
 

@@ -48,6 +48,7 @@ impl Role for Leader {
                     self.route_p2b(ctx, to, from, ballot_num, effects);
                 }
             }
+            Message::Learn { slot } => self.on_learn(from, slot, effects),
             Message::Ping { ballot } => self.on_ping(from, ballot, effects),
             Message::Pong { ballot } => self.on_pong(ballot, effects),
             _ => {}
@@ -98,6 +99,9 @@ impl Leader {
         };
         let status = commander.on_p2b(ctx, (self.id, pvalue), from, ballot_num, effects);
         if status == ThreadStatus::Exited {
+            if commander.quorum(ctx).is_reached() {
+                self.decisions.insert(pvalue.slot, pvalue.command);
+            }
             self.commanders.remove(&pvalue);
         }
     }

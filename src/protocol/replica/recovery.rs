@@ -8,7 +8,7 @@ use crate::protocol::{
 use super::{Replica, respond};
 
 impl Replica {
-    /// Retransmits every undecided proposal, and asks the other replicas for missing decisions.
+    /// Retransmits every undecided proposal, and asks replicas and leaders for missing decisions.
     pub fn resend(&self, ctx: &ProtocolContext, effects: &mut Effects) {
         for (&slot, &command) in &self.proposals {
             if !self.decisions.contains_key(&slot) {
@@ -21,6 +21,7 @@ impl Replica {
             if !self.decisions.contains_key(&slot) {
                 let others = ctx.cluster.replicas().filter(|&other| other != self.id);
                 effects.broadcast(others, &Message::Learn { slot });
+                effects.broadcast(ctx.cluster.leaders(), &Message::Learn { slot });
             }
         }
     }
@@ -45,6 +46,14 @@ impl Replica {
             OnDuplicateRequest::Answer => self.results.get(&command).cloned(),
             OnDuplicateRequest::Propose => None,
         }
+    }
+
+    /// Returns `true` if a repeated request for `command` is ignored because it is being proposed.
+    ///
+    /// Figure 1 gives every retry a slot of its own, which adds load just when the leader is slow.
+    pub(super) fn is_already_proposing(&self, ctx: &ProtocolContext, command: CommandId) -> bool {
+        ctx.options.duplicate_request == OnDuplicateRequest::Answer
+            && self.proposals.values().any(|&proposed| proposed == command)
     }
 
     /// Returns what is left of the replica after a crash (section 4.3).

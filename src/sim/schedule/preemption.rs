@@ -3,11 +3,12 @@
 //! The plan is built by running the real protocol on a copy of the world, so every step is an
 //! ordinary action and is enabled when its turn comes.
 
-use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase};
+use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
 use crate::sim::world::MAX_ROUND;
-use crate::sim::{Action, World};
+use crate::sim::{Action, Envelope, Event, World};
 
 use super::retry::highest_leading;
+use super::workload::next_client_request;
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
 const MAX_PLAN_STEPS: usize = 1_000;
@@ -32,10 +33,10 @@ pub enum CannotPreempt {
 
 /// Returns the actions by which a rival gets a ballot above that of `target` adopted by a quorum.
 ///
-/// A rival that is already scouting with a higher ballot continues that election. If `target` has
-/// a scout or commander that waits for a reachable acceptor with a higher ballot, the plan
-/// continues until `target` is preempted. Otherwise `target` still believes that it is active, and
-/// the plan is empty if a rival had already taken over.
+/// A rival that is already scouting with a higher ballot continues that election. The plan then
+/// takes the shortest way to the rejection of `target`, for which a client submits a command if
+/// there is none to propose. If no acceptor can reject it, `target` still believes that it is
+/// active, and the plan is empty if a rival had already taken over.
 ///
 /// # Errors
 ///
@@ -166,10 +167,45 @@ impl TakeoverGoal {
                 ))
             });
         // A reply comes before a request, and a request in flight before a retransmission.
-        steps.min_by_key(|step| match step {
+        let step = steps.min_by_key(|step| match step {
             Action::Deliver(envelope) if envelope.to == self.target.into() => 0,
             Action::Deliver(_) => 1,
             _ => 2,
+        });
+        step.or_else(|| self.next_action_giving_target_work(world))
+    }
+
+    /// Returns the first step on the shortest way to a p2a of the target that will be rejected.
+    fn next_action_giving_target_work(&self, world: &World) -> Option<Action> {
+        let messages = world.deliverable_messages();
+        let mut feeding: Vec<&Envelope> = messages.filter(|it| self.may_feed_target(it)).collect();
+        feeding.sort_by_key(|envelope| envelope.to != self.target.into());
+        let deliveries = feeding.into_iter().cloned().map(Action::Deliver);
+        let request = next_client_request(world).map(|it| Action::Request(it.client, it.op));
+        let mut candidates = deliveries.chain(request);
+        candidates.find(|action| self.leads_to_rejected_p2a(world, action))
+    }
+
+    fn may_feed_target(&self, envelope: &Envelope) -> bool {
+        let is_request = matches!(envelope.message, Message::Request { .. });
+        let is_proposal = matches!(envelope.message, Message::Propose { .. });
+        is_request || is_proposal && envelope.to == self.target.into()
+    }
+
+    /// Follows the requests and proposals that `action` sends, on a copy of `world`.
+    fn leads_to_rejected_p2a(&self, world: &World, action: &Action) -> bool {
+        let mut world = world.clone();
+        let events = world.apply(action).unwrap_or_default();
+        let mut sent = events.iter().filter_map(Event::sent_message);
+        sent.any(|envelope| match (envelope.to, &envelope.message) {
+            (ProcessId::Acceptor(acceptor), Message::P2a { .. }) => {
+                world.can_reach(self.target, acceptor)
+                    && world.promised_ballot(acceptor) > Some(self.ballot)
+            }
+            _ => {
+                self.may_feed_target(envelope)
+                    && self.leads_to_rejected_p2a(&world, &Action::Deliver(envelope.clone()))
+            }
         })
     }
 

@@ -6,15 +6,15 @@ use crate::protocol::{ClientId, CommandId, LeaderId, Message, ReplicaId};
 use crate::sim::{Action, World};
 
 use super::retry::{
-    action_to_unblock_replica, awaits_decision, highest_leading, leader_retry_action,
-    reachable_peer_knows_next_decision, viable_leaders,
+    action_to_unblock_replica, awaits_decision, can_learn_next_decision, highest_leading,
+    leader_retry_action, viable_leaders,
 };
 use super::workload::{CommandSubmissionMode, clients_in_turn_order, command_to_retry, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
 ///
-/// `pinger` is the leader that has just sent a ping, if any. The result is `None` if no leader can
-/// reach a quorum, or if there is nothing left to do.
+/// `pinger` is the leader that has just sent a ping, if any. The result is `None` if there is
+/// nothing left to do, or if the cluster is stuck as it would be in timed mode.
 pub(crate) fn recovery_action(
     world: &World,
     workload: CommandSubmissionMode,
@@ -22,9 +22,9 @@ pub(crate) fn recovery_action(
 ) -> Option<Action> {
     let mut leaders: Vec<LeaderId> = viable_leaders(world).collect();
     let is_served = |client| {
-        leaders
-            .iter()
-            .any(|&leader| can_leader_serve_client(world, leader, client))
+        let mut servers = leaders.clone();
+        servers.retain(|&leader| can_leader_serve_client(world, leader, client));
+        servers.into_iter().any(|leader| will_lead(world, leader))
     };
     let mut clients = clients_in_turn_order(world)
         .filter(|&client| is_served(client))
@@ -57,7 +57,22 @@ pub(crate) fn recovery_action(
         })
 }
 
-fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
+/// Returns `true` if `leader` leads, or will start an election because nobody answers its pings.
+pub(super) fn will_lead(world: &World, leader: LeaderId) -> bool {
+    world.leader_state(leader).is_active_or_campaigning()
+        || answering_rival(world, leader).is_none()
+}
+
+/// Returns a leader that `leader` monitors, and that answers its pings.
+pub(super) fn answering_rival(world: &World, leader: LeaderId) -> Option<LeaderId> {
+    let monitored = world
+        .leader_state(leader)
+        .monitored_ballots(world.context());
+    let mut rivals = monitored.into_iter().map(|ballot| ballot.leader);
+    rivals.find(|&rival| world.can_reach(leader, rival) && !world.leader_state(rival).is_idle())
+}
+
+pub(super) fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
     replicas_linking_client_to_leader(world, client, leader)
         .next()
         .is_some()
@@ -80,18 +95,17 @@ pub(crate) fn is_before_first_election(world: &World) -> bool {
 /// Returns the next step toward an election by one of `candidates`: a ping, its delivery to the
 /// idle leaders that ignore it, and then the timeout.
 ///
-/// The first election needs no failure detector. Nor does one that the failure detector would
-/// never start, because the monitored leader answers pings although it is cut off from a quorum.
+/// The first election needs no failure detector, and a lone leader has none.
 fn next_action_toward_election(
     world: &World,
     candidates: &[LeaderId],
     pinger: Option<LeaderId>,
 ) -> Option<Action> {
-    let mut suspicious = candidates.iter().copied();
-    let candidate = suspicious.find(|&leader| pings_go_unanswered(world, leader));
-    let Some(candidate) = candidate.filter(|_| !is_before_first_election(world)) else {
-        return candidates.first().copied().map(Action::StartElection);
-    };
+    let mut candidates = candidates.iter().copied();
+    let candidate = candidates.find(|&leader| will_lead(world, leader))?;
+    if is_before_first_election(world) || world.cluster().leaders == 1 {
+        return Some(Action::StartElection(candidate));
+    }
     if pinger != Some(candidate) {
         return Some(Action::Ping(candidate));
     }
@@ -104,14 +118,6 @@ fn next_action_toward_election(
         ping.cloned()
             .map_or(Action::Timeout(candidate), Action::Deliver),
     )
-}
-
-fn pings_go_unanswered(world: &World, leader: LeaderId) -> bool {
-    let monitored = world
-        .leader_state(leader)
-        .monitored_ballots(world.context());
-    let answers = |peer| world.can_reach(leader, peer) && !world.leader_state(peer).is_idle();
-    !monitored.is_empty() && !monitored.iter().any(|ballot| answers(ballot.leader))
 }
 
 /// Returns the retry that moves `command` forward while `leader` has nothing to do.
@@ -136,8 +142,6 @@ fn replica_catch_up_action(world: &World) -> Option<Action> {
     let replicas = world.cluster().replicas();
     replicas
         .map(|replica| world.replica_state(replica))
-        .find(|replica| {
-            awaits_decision(replica) && reachable_peer_knows_next_decision(world, replica)
-        })
+        .find(|replica| awaits_decision(replica) && can_learn_next_decision(world, replica))
         .map(|replica| Action::Resend(replica.id.into()))
 }

@@ -1,9 +1,10 @@
-//! What a leader or replica does when its retransmission timer fires, with or without a clock.
+//! Picks a retransmission timer to fire in a run without a clock.
 //!
-//! Some losses can be repaired only by a new election. A real system would find that out by trying;
-//! these rules inspect the whole cluster instead. They return `None` if no retry can help.
+//! The timers are those of timed mode, and they do the same things. But a run without a clock has
+//! no "later", and each futile retry would cost the user key presses. So these rules look at the
+//! whole cluster, only to skip the retries that can't help. They return `None` if none can.
 
-use crate::protocol::{Leader, LeaderId, Message, P2aRule, Phase, Replica, Slot};
+use crate::protocol::{Leader, LeaderId, P2aRule, Phase, ProcessId, Replica, Slot};
 use crate::sim::{Action, World};
 
 /// Returns the leaders that can reach a quorum in both phases.
@@ -29,7 +30,7 @@ pub(super) fn highest_leading(
 
 /// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
 /// Those of a retired configuration may never do so.
-pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
+pub(super) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
     if !can_reach_both_quorums(world, leader.id) {
         return None;
     }
@@ -64,14 +65,14 @@ fn can_complete_phase2(world: &World, leader: &Leader, slot: Slot) -> bool {
 }
 
 /// Returns the retry by which `replica` can learn the decision of its `slot_out`.
-pub(crate) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Option<Action> {
-    if reachable_peer_knows_next_decision(world, replica) {
+pub(super) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Option<Action> {
+    if can_learn_next_decision(world, replica) {
         return Some(Action::Resend(replica.id.into()));
     }
     let reachable = viable_leaders(world).filter(|&leader| world.can_reach(replica.id, leader));
     let leader = highest_leading(world, reachable)?;
-    if is_decision_lost(world, leader, replica) {
-        return Some(Action::StartElection(leader.id));
+    if has_abandoned_slot(world, leader, replica.slot_out) {
+        return None;
     }
     // A replica that lags behind a reconfiguration may be waiting for acceptors that are gone.
     let configuration = replica.configuration_of(world.context(), replica.slot_out)?;
@@ -79,33 +80,25 @@ pub(crate) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Opt
     can_decide.then_some(Action::Resend(replica.id.into()))
 }
 
-/// Returns `true` if `leader` is done with the slot that `replica` waits for, and its decision is
-/// not on its way. A leader ignores a second proposal for a slot, so only a new election makes it
-/// send the decision again.
-fn is_decision_lost(world: &World, leader: &Leader, replica: &Replica) -> bool {
-    let slot = replica.slot_out;
-    let is_decision = |message: &Message| {
-        matches!(message, Message::Decision { .. }) && message.slot() == Some(slot)
-    };
-    let in_flight = world
-        .network()
-        .find_on_link(leader.id, replica.id, is_decision);
+/// Returns `true` if the commander of `leader` for `slot` has exited without a decision, although
+/// the leader is still active. That takes a bug, or the option `lower_p2b: exit`.
+pub(super) fn has_abandoned_slot(world: &World, leader: &Leader, slot: Slot) -> bool {
     let mut pvalues = leader.commanders.keys();
     leader.active
         && leader.proposals.contains_key(&slot)
+        && !leader.decisions.contains_key(&slot)
         && can_complete_phase2(world, leader, slot)
         && !pvalues.any(|pvalue| pvalue.slot == slot && pvalue.ballot == leader.ballot_num)
-        && in_flight.is_none()
 }
 
-/// Returns `true` if a peer within reach knows the decision that `replica` waits for.
-pub(super) fn reachable_peer_knows_next_decision(world: &World, replica: &Replica) -> bool {
-    let mut peers = world.cluster().replicas();
-    peers.any(|peer| {
-        let decisions = &world.replica_state(peer).decisions;
-        peer != replica.id
-            && world.can_reach(replica.id, peer)
-            && decisions.contains_key(&replica.slot_out)
+/// Returns `true` if a replica or a leader within reach knows the decision that `replica` waits for.
+pub(super) fn can_learn_next_decision(world: &World, replica: &Replica) -> bool {
+    let replicas = world.replicas().iter().map(|node| &node.state);
+    let replicas = replicas.map(|peer| (ProcessId::from(peer.id), &peer.decisions));
+    let leaders = world.leaders().iter().map(|node| &node.state);
+    let leaders = leaders.map(|leader| (leader.id.into(), &leader.decisions));
+    replicas.chain(leaders).any(|(peer, decisions)| {
+        decisions.contains_key(&replica.slot_out) && world.can_reach(replica.id, peer)
     })
 }
 

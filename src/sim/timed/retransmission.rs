@@ -9,7 +9,7 @@ use std::time::Duration;
 use imbl::OrdMap;
 
 use crate::protocol::{Ballot, ClientId, CommandId, OnDuplicateRequest, PValue, ProcessId, Slot};
-use crate::sim::schedule::retry::{action_to_unblock_replica, awaits_decision};
+use crate::sim::schedule::retry::awaits_decision;
 use crate::sim::schedule::workload::next_op;
 use crate::sim::{Action, World};
 
@@ -47,10 +47,6 @@ impl Timer {
             // An acceptor that missed the p1a never accepts the p2a, however often it is sent.
             (ProcessId::Leader(leader), AwaitedReply::Votes(_)) if gives_up => {
                 Action::StartElection(leader)
-            }
-            (ProcessId::Replica(id), _) => {
-                action_to_unblock_replica(world, world.replica_state(id))
-                    .unwrap_or(Action::Resend(process))
             }
             _ => Action::Resend(process),
         }

@@ -11,7 +11,7 @@ use super::World;
 pub enum MessageRelevance {
     /// It would have an effect now.
     Live,
-    /// It may have an effect later: the acceptor has not adopted its ballot yet, or the replica
+    /// It may have an effect later: the acceptor has not adopted its ballot yet, or the receiver
     /// does not know the slot's decision yet.
     Early,
     /// It has no effect, and normally never will unless a crash makes a process forget something.
@@ -37,6 +37,9 @@ impl World {
             }
             (Some(ProcessRef::Replica(found)), Message::Learn { slot }) => {
                 !found.state.decisions.contains_key(slot)
+            }
+            (Some(ProcessRef::Leader(found)), Message::Learn { slot }) => {
+                found.state.active && !found.state.decisions.contains_key(slot)
             }
             _ => false,
         }

@@ -54,6 +54,7 @@ impl NarrationPrecedence {
             LeaderBranch::ProposeNew { .. }
             | LeaderBranch::ProposeSlotTaken { .. }
             | LeaderBranch::PingSent { .. }
+            | LeaderBranch::Learn { .. }
             | LeaderBranch::PingIgnored
             | LeaderBranch::PingAnswered
             | LeaderBranch::PongReceived { .. } => Self::Response,
