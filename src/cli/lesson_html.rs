@@ -16,8 +16,8 @@ pub(super) enum Audience {
     Student,
 }
 
-/// Columns and rows of a diagram: as wide as a printed page, and tall enough for every message.
-const DIAGRAM_SIZE: (u16, u16) = (80, 40);
+/// The width of a printed page, in columns of a diagram.
+const PAGE_WIDTH: u16 = 80;
 
 const STYLE: &str = "\
 body { max-width: 42em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
@@ -154,25 +154,13 @@ fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
         return pseudocode_text_with_lesson_titles(frame.run.world());
     }
     let model = session.handout_view_model();
-    let cluster = ui::render_cluster(&model, DisplayOptions::default(), DIAGRAM_SIZE);
-    let mut text = remove_filler_rows(&ui::buffer_to_string(&cluster));
+    let cluster = ui::render_cluster_to_fit(&model, DisplayOptions::default(), PAGE_WIDTH);
+    let mut text = ui::buffer_to_string(&cluster);
     if let Some(votes) = ui::render_vote_table(&model, DisplayOptions::default()) {
         text.push('\n');
         text.push_str(&ui::buffer_to_string(&votes));
     }
     text
-}
-
-/// Removes rows that only lengthen boxes and connectors, and collapses runs of blank rows.
-fn remove_filler_rows(diagram: &str) -> String {
-    let mut rows: Vec<&str> = diagram.lines().collect();
-    rows.retain(|row| row.is_empty() || !has_only_vertical_lines(row));
-    rows.dedup_by(|row, above| row.is_empty() && above.is_empty());
-    rows.join("\n")
-}
-
-fn has_only_vertical_lines(row: &str) -> bool {
-    row.chars().all(|char| " │┃╎╏┊┋".contains(char))
 }
 
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.
@@ -286,37 +274,6 @@ mod tests {
         ] {
             assert!(text.contains(part), "{part:?} isn't in:\n{text}");
         }
-    }
-
-    #[test]
-    fn filler_rows_are_removed_from_diagrams() {
-        let on_screen = "\
-╭ L0 ────────────╮
-│ ballot_num: 0.0│
-│                │
-╰─┬──────────────╯
-  │
-  └───┐
-      │
-      ▼ L0→A0 p1a(0.0)
-╭ A0 ────────────╮
-╰────────────────╯
-
-
-╭ A1 ────────────╮
-╰────────────────╯";
-        let on_paper = "\
-╭ L0 ────────────╮
-│ ballot_num: 0.0│
-╰─┬──────────────╯
-  └───┐
-      ▼ L0→A0 p1a(0.0)
-╭ A0 ────────────╮
-╰────────────────╯
-
-╭ A1 ────────────╮
-╰────────────────╯";
-        assert_eq!(remove_filler_rows(on_screen), on_paper);
     }
 
     #[test]

@@ -129,11 +129,12 @@ impl LeaderStatus<'_> {
         let [tally, short_tally] =
             self.replies_needed_labels(Phase::Two, commander.configuration, commander.waitfor);
         let [long, short] = [&tally, &short_tally].map(|tally| format!("slot {slot} {tally}"));
-        if ballot == self.leader.ballot_num {
+        let mut in_slot = self.leader.commanders.range(PValue::range_for_slot(slot));
+        if in_slot.all(|(other, _)| other.ballot == self.leader.ballot_num) {
             let in_full = format!("commander for {long}");
             return first_that_fits(self.width, [in_full, long, short, tally, short_tally]);
         }
-        // Without its ballot, the line would contradict that of a later commander for the slot.
+        // Without its ballot, the line would contradict that of another commander for the slot.
         let in_full = format!("{long} in ballot {ballot}");
         let shorter = [long, short, short_tally].map(|text| format!("{text} in {ballot}"));
         first_that_fits(self.width, [in_full].into_iter().chain(shorter))

@@ -6,7 +6,7 @@ use ratatui::widgets::{StatefulWidget, Widget};
 
 use crate::app::{App, RunViewModel};
 
-use super::cluster::ClusterDiagram;
+use super::cluster::{self, ClusterDiagram};
 use super::display_options::DisplayOptions;
 use super::grids::VoteGrid;
 
@@ -28,6 +28,23 @@ pub fn render_cluster(
     })
 }
 
+/// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
+/// whose boxes don't fit in that width is drawn as tables.
+pub fn render_cluster_to_fit(
+    model: &RunViewModel<'_>,
+    display: DisplayOptions,
+    max_width: u16,
+) -> Buffer {
+    match cluster::render_to_fit(model, max_width) {
+        Some(buf) => crop(display, buf),
+        // No process takes more than one row of a table, and each table has a border and a title.
+        None => {
+            let rows = model.world().cluster().processes().count() as u16 + 12;
+            render_cluster(model, display, (max_width, rows))
+        }
+    }
+}
+
 /// Returns the vote grid, or `None` if [`RunViewModel::focused_slot_vote_table`] has none.
 pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
     let grid = VoteGrid::for_focused_slot(model)?;
@@ -45,6 +62,10 @@ fn render_cropped(
 ) -> Buffer {
     let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
     draw(buf.area, &mut buf);
+    crop(display, buf)
+}
+
+fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
     display.apply_to_buffer(&mut buf);
     let drawn = buf
         .area

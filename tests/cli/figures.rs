@@ -1,5 +1,9 @@
 //! The figures that `export` draws.
 
+use paxoscope::sim::Envelope;
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::run_from_scenario;
+
 use crate::common::binary::with_stdin;
 
 /// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
@@ -74,4 +78,48 @@ fn sequence_diagram_of_a_timed_run_shows_times() {
         times.len() == 30 && times.is_sorted() && times[29] > 0,
         "{text}"
     );
+}
+
+/// Five acceptors, with pvalues and messages of four ballots.
+const HOMEWORK: &str = r#"(format: 1, labels: ["x", "y"], cluster: (acceptors: 5), actions: [
+    "propose L0 1 put k x; elect L0 18.0; phase1 L0 A0 A3 A4; phase2 L0 A4",
+    "propose L1 1 put k y; elect L1 19.1; phase1 L1 A0 A1 A2; phase2 L1 A2",
+    "elect L0 20.0; phase1 L0 A0 A3 A4; phase2 L0 A0 A3",
+    "elect L1 22.1; phase1 L1 A1 A2 A4; phase2 L1 A2",
+])"#;
+
+#[test]
+fn cluster_figure_has_no_digits_or_selection() {
+    insta::assert_snapshot!(export(HOMEWORK, &["--format=text"]));
+    let svg = export(HOMEWORK, &["--light"]);
+    assert!(!svg.contains("fill=\"#1e1e1e\"/>"), "a cell is reversed");
+}
+
+#[test]
+fn cluster_figure_shows_every_message_and_pvalue_in_full() {
+    let proposals: String = (1..=12)
+        .map(|slot| format!("propose L0 {slot} noop; "))
+        .collect();
+    for (cluster, fault) in [
+        ("acceptors: 3", "crash A0"),
+        (
+            "acceptors: 9, leaders: 5, replicas: 5",
+            "partition L1 A0 A1",
+        ),
+        ("servers: 3", "crash S1"),
+    ] {
+        let actions = format!("elect L0; deliver all; {proposals} deliver all; elect L1; {fault}");
+        let scenario = format!("(format: 1, cluster: ({cluster}), actions: [{actions:?}])");
+        let text = export(&scenario, &["--format=text"]);
+        let setup = Scenario::parse("", &scenario).unwrap();
+        let mut run = run_from_scenario(&setup).unwrap();
+        run.jump_to_end();
+        for Envelope { from, to, message } in run.world().network().all_copies() {
+            let label = format!("{from}→{to} {message}");
+            assert!(text.contains(&label), "{label} is not in:\n{text}");
+        }
+        let pvalues = text.replace(", ", ",").matches("⟨0.0,").count();
+        assert_eq!(pvalues, 12 * run.world().acceptors().len(), "{text}");
+        assert!(!text.contains(['…', '+']), "{text}");
+    }
 }

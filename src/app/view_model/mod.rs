@@ -11,6 +11,7 @@ mod scene;
 
 use std::time::Duration;
 
+use crate::app::digit_keys::DigitKeys;
 use crate::lesson::FrameKind;
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::sim::{Action, Clock, State, Step, World};
@@ -50,6 +51,23 @@ impl<'a> RunViewModel<'a> {
             messages,
             user,
         }
+    }
+
+    /// Returns the model of the same state for a figure: it has no digits, no selection and no
+    /// highlights, and includes the stale messages.
+    #[must_use]
+    pub fn into_figure(self) -> Self {
+        let presentation = PresentationMode::Figure {
+            spoiler_level: self.spoiler_level(),
+            shows_votes: self.shows_votes(),
+        };
+        Self::from(RunScene {
+            run: self.run,
+            view: self.view,
+            digit_keys: DigitKeys::default(),
+            next_action: None,
+            presentation,
+        })
     }
 
     /// Returns the current state of the run.
@@ -114,6 +132,7 @@ impl<'a> RunViewModel<'a> {
             PresentationMode::Lesson(frame) | PresentationMode::Handout(frame) => {
                 frame.shows_vote_table
             }
+            PresentationMode::Figure { shows_votes, .. } => shows_votes,
             _ => true,
         }
     }

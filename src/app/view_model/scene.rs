@@ -32,6 +32,11 @@ pub(in crate::app) enum PresentationMode<'a> {
     Lesson(&'a LessonFrame),
     /// A frame of a lesson on paper.
     Handout(&'a LessonFrame),
+    /// A state on its own, without any sign of the steps before and after it.
+    Figure {
+        spoiler_level: SpoilerLevel,
+        shows_votes: bool,
+    },
     /// An illustration of a menu item, with only the messages that the last step sent.
     Preview,
 }
@@ -68,6 +73,7 @@ impl PresentationMode<'_> {
     pub(super) fn shows_last_step(&self, run: &RunTree, view: &ViewOptions) -> bool {
         match self {
             Self::Lesson(frame) | Self::Handout(frame) => frame.narrates_last_step,
+            Self::Figure { .. } => false,
             Self::Interactive { .. } | Self::Preview => {
                 let message = run.last_action().and_then(Action::envelope);
                 message.is_none_or(|message| view.shows_message(message))
@@ -77,7 +83,9 @@ impl PresentationMode<'_> {
 
     pub(super) const fn spoiler_level(&self) -> SpoilerLevel {
         match self {
-            Self::Interactive { spoiler_level, .. } => *spoiler_level,
+            Self::Interactive { spoiler_level, .. } | Self::Figure { spoiler_level, .. } => {
+                *spoiler_level
+            }
             Self::Lesson(frame) | Self::Handout(frame) => frame.spoiler_level,
             Self::Preview => SpoilerLevel::Page,
         }

@@ -76,6 +76,12 @@ pub(super) fn draw_message_lanes(
     (lanes.wires, overflow)
 }
 
+/// Returns the height of a lane that holds `count` messages.
+pub(super) fn rows_for_messages(count: usize) -> u16 {
+    let rows = count as u16;
+    rows + u16::from(rows >= MIN_ROWS_FOR_WIRE_ROW)
+}
+
 /// The labels and wires drawn so far.
 struct MessageLanePainter<'a> {
     model: &'a RunViewModel<'a>,
@@ -140,7 +146,7 @@ impl MessageLanePainter<'_> {
 }
 
 /// Returns the process above whose box a message is drawn.
-fn lower_endpoint(layout: &ClusterLayout, envelope: &Envelope) -> Option<ProcessId> {
+pub(super) fn lower_endpoint(layout: &ClusterLayout, envelope: &Envelope) -> Option<ProcessId> {
     let ends = [envelope.from, envelope.to].into_iter();
     // Of two boxes in one row, `max_by_key` returns the last: the receiver.
     let lower = ends

@@ -20,10 +20,10 @@ use super::fields::{FieldText, field_text};
 use super::status_lines::process_status_lines;
 
 /// Minimum box width for padding inside the border.
-const MIN_PADDED_WIDTH: u16 = 22;
+pub(super) const MIN_PADDED_WIDTH: u16 = 22;
 /// Minimum box width for tagging the fields in stable storage.
 pub(super) const MIN_TAGGED_WIDTH: u16 = 33;
-/// No box has room for more entries of a list.
+/// No box on screen has room for more entries of a list, and on paper they would fill a page.
 const MAX_LIST_ENTRIES: usize = 32;
 const DISK_TAG: &str = " disk";
 
@@ -60,16 +60,12 @@ impl Widget for NodeBox<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
         let badge = self.model.status_badge(self.process);
         let (border_set, border_style) = self.border_set_and_style(badge);
-        let padding = Padding::horizontal(u16::from(area.width >= MIN_PADDED_WIDTH));
         let mut block = Block::bordered()
             .border_set(border_set)
             .border_style(border_style)
-            .padding(padding);
+            .padding(padding_for_width(area.width));
         let inner = block.inner(area);
-        let contents = match badge {
-            Some(NodeBadge::Crashed) => self.crashed_contents(inner),
-            _ => self.running_contents(inner),
-        };
+        let contents = self.contents(inner);
         let [name, state] = self.border_titles(badge, &contents, area.width - 2);
         // Where the titles overlap, the last one is on top.
         block = block.title(state.right_aligned()).title(name);
@@ -87,7 +83,36 @@ impl Widget for NodeBox<'_> {
     }
 }
 
+fn padding_for_width(width: u16) -> Padding {
+    Padding::horizontal(u16::from(width >= MIN_PADDED_WIDTH))
+}
+
 impl NodeBox<'_> {
+    /// Returns the rows that the text of `process` takes in a box of `width` columns.
+    pub(super) fn rows_for_all_text(
+        model: &RunViewModel<'_>,
+        process: ProcessId,
+        width: u16,
+    ) -> u16 {
+        let node = NodeBox {
+            model,
+            process,
+            overflow: 0,
+            shows_disk_tags: false,
+        };
+        let block = Block::bordered().padding(padding_for_width(width));
+        let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
+        node.contents(inner).lines.len() as u16
+    }
+
+    fn contents(&self, area: Rect) -> NodeBoxText {
+        if self.model.world().is_up(self.process) {
+            self.running_contents(area)
+        } else {
+            self.crashed_contents(area)
+        }
+    }
+
     fn border_set_and_style(&self, badge: Option<NodeBadge>) -> (border::Set<'static>, Style) {
         match badge {
             Some(NodeBadge::Crashed) => (DASHED, FAULT),
