@@ -120,13 +120,14 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
         Message::P1b {
             ballot_num,
             accepted,
+            gc_slot,
             to,
         } if *ballot_num == Some(*to) => LogEvent::Promise {
             node,
             ballot: log_ballot(*to),
             accepted: accepted.iter().map(log_pvalue).collect(),
             chosen: Vec::new(),
-            from_slot: None,
+            from_slot: Some(gc_slot.0.into()).filter(|slot| *slot > 0),
         },
         Message::P2a { pvalue } => {
             let LogPValue(ballot, slot, command) = log_pvalue(pvalue);

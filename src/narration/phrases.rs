@@ -94,20 +94,28 @@ impl PhraseFormatter<'_> {
         self.view.notation(Detail::Full).message(message)
     }
 
-    /// Returns the pvalues that `message` reports, as `⟨0.0, 1, A⟩` or, if there are more than
-    /// `max_listed`, as `12 pvalues`. Returns `None` unless it is a `p1b` that reports some.
-    pub(super) fn reported_pvalues(self, message: &Message, max_listed: usize) -> Option<String> {
-        let Message::P1b { accepted, .. } = message else {
+    /// Returns what `message` reports: `⟨0.0, 1, A⟩`, `12 pvalues` if there are more than
+    /// `max_listed` items, or `⟨0.0, 2, B⟩ and gc_slot 2`. Returns `None` unless it is a `p1b` that
+    /// reports something.
+    pub(super) fn p1b_report(self, message: &Message, max_listed: usize) -> Option<String> {
+        let Message::P1b {
+            accepted, gc_slot, ..
+        } = message
+        else {
             return None;
         };
-        let pvalues = accepted.iter();
-        match pvalues.len() {
-            0 => None,
-            count if count > max_listed => Some(format_count(count, "pvalue", "pvalues")),
-            _ => Some(join_with_and(
-                pvalues.map(|pvalue| self.pvalue_notation(*pvalue)),
-            )),
-        }
+        let collected = (*gc_slot > Slot(0)).then(|| format!("gc_slot {gc_slot}"));
+        let room = max_listed.saturating_sub(collected.iter().len());
+        let mut items = if accepted.len() > room {
+            vec![format_count(accepted.len(), "pvalue", "pvalues")]
+        } else {
+            accepted
+                .iter()
+                .map(|&it| self.pvalue_notation(it))
+                .collect()
+        };
+        items.extend(collected);
+        (!items.is_empty()).then(|| join_with_and(items))
     }
 
     /// Returns `B for slot 2`, `A and B for slots 1 and 2` or `12 commands`.

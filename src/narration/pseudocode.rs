@@ -5,6 +5,7 @@ mod acceptor;
 mod client;
 mod commander;
 mod executed_lines;
+mod garbage_collection;
 mod leader;
 mod listing;
 mod listings;

@@ -7,6 +7,7 @@
 mod acceptor;
 mod client;
 mod environment;
+mod garbage_collection;
 mod leader;
 mod replica;
 
@@ -91,6 +92,11 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
     let phrases = PhraseFormatter { view };
+    let description = describe_action(phrases, step);
+    garbage_collection::revise_description(phrases, step, description)
+}
+
+fn describe_action(phrases: PhraseFormatter<'_>, step: &Step) -> StepDescription {
     match &step.action {
         Action::Request(id, _) | Action::RetryRequest(id, _) => {
             client::describe_client_step(phrases, step, *id)
@@ -120,7 +126,7 @@ fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
         Action::Resend(process) => environment::describe_resend(phrases, step, *process),
         Action::Partition(partition) => environment::describe_partition(phrases, step, partition),
         Action::Slow(_) | Action::Heal | Action::Wait => {
-            let summary = action_label(view, &step.before.world, &step.action);
+            let summary = action_label(phrases.view, &step.before.world, &step.action);
             environment::describe_with_action_label(phrases, step, summary)
         }
         Action::SetOption(change) => environment::describe_option_change(phrases, step, *change),

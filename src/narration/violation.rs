@@ -229,6 +229,9 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             let (leader, [lower, higher]) = (higher.ballot.leader, [lower, higher].map(triple));
             format!("{leader} proposes {higher}, but {lower} is chosen or still can be.")
         }
+        Violation::CollectedTooEarly { process, slot } => {
+            format!("{process} collects slot {slot}, which no majority of replicas has performed.")
+        }
         Violation::TwoConfigurations {
             slot,
             configurations,

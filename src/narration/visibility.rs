@@ -91,12 +91,12 @@ impl ProcessGroup {
     /// Returns the protocol variables of this role that can be displayed.
     pub const fn fields(self) -> &'static [ProcessField] {
         use ProcessField::{
-            Accepted, Active, App, BallotNum, Commanders, Decisions, Log, Proposals, Scouts,
+            Accepted, Active, App, BallotNum, Commanders, Decisions, GcSlot, Log, Proposals, Scouts,
         };
         match self {
             Self::Replicas => &[Proposals, Decisions, Log, App],
-            Self::Leaders => &[Active, BallotNum, Proposals, Scouts, Commanders],
-            Self::Acceptors => &[BallotNum, Accepted],
+            Self::Leaders => &[Active, BallotNum, Proposals, Scouts, Commanders, GcSlot],
+            Self::Acceptors => &[BallotNum, Accepted, GcSlot],
         }
     }
 

@@ -34,7 +34,8 @@ pub fn visible_fields(
     let [old_fields, new_fields] = [before.unwrap_or(after), after]
         .map(|world| recent_process_fields(world, process, max_entries));
     let mut fields = Vec::new();
-    for ((field, new), (_, old)) in new_fields.iter().zip(&old_fields) {
+    for (index, (field, new)) in new_fields.iter().enumerate() {
+        let old = old_fields.get(index).map_or(new, |(_, old)| old);
         if !view.shows_in_box(process, *field) {
             continue;
         }

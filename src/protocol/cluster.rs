@@ -1,5 +1,6 @@
 //! The processes of a cluster.
 
+use super::ballot::Slot;
 use super::process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 
 /// The number of processes of each role.
@@ -75,6 +76,17 @@ impl Cluster {
     /// Returns `true` if there are standby acceptors that a reconfiguration could bring in.
     pub const fn is_reconfigurable(&self) -> bool {
         self.standby > 0
+    }
+
+    /// Returns the highest slot that a majority of the replicas has reached, given the `slot_outs`
+    /// of some of them, or slot 0 if those are too few.
+    ///
+    /// Section 4.2 waits for `f + 1` replicas. That is a majority of `2f + 1`, and both of two.
+    pub fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
+        let mut slot_outs: Vec<Slot> = slot_outs.collect();
+        slot_outs.sort_unstable();
+        let slowest_of_majority = slot_outs.iter().nth_back(usize::from(self.replicas) / 2);
+        slowest_of_majority.copied().unwrap_or_default()
     }
 
     /// Returns the ids of all servers, in order. There are none unless the cluster is colocated.

@@ -48,7 +48,7 @@ invariants! {
     AcceptsOnlyPromised "A2" "accepts_only_promised"
         "an acceptor accepts only in its current ballot_num",
     AcceptedIsKept "A3" "accepted_is_kept"
-        "an acceptor keeps each vote, unless state reduction supersedes it",
+        "an acceptor keeps each vote, unless it is superseded or collected",
     OneCommandPerBallot "A4" "one_command_per_ballot"
         "in one ballot all acceptors accept the same command for a slot",
     ChosenStaysChosen "A5" "chosen_stays_chosen"
@@ -64,7 +64,7 @@ invariants! {
     DecidedWasRequested "D3" "decided_was_requested"
         "only requested commands are decided",
     PromiseReportsVotes "D4" "promise_reports_votes"
-        "a p1b reports everything its acceptor accepted, and the promise is kept",
+        "a p1b reports every vote from its gc_slot on, and the promise is kept",
     ReportedVotesAreReal "D5" "reported_votes_are_real"
         "a p2b reports a vote only if its acceptor accepted the pvalue",
     LeaderHasMajority "D6" "leader_has_majority"
@@ -77,6 +77,8 @@ invariants! {
         "no leader proposes a command while a lower ballot can choose another",
     OneConfiguration "D10" "one_configuration"
         "all replicas assign a slot to the same configuration",
+    CollectedIsPerformed "D11" "collected_is_performed"
+        "a slot is collected only after a majority of replicas has performed it",
 }
 
 /// Formats the name with spaces: `one command chosen`.

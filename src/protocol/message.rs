@@ -1,4 +1,4 @@
-//! The messages that processes exchange (sections 2 and 3).
+//! The messages that processes exchange (sections 2 to 4).
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
@@ -68,6 +68,8 @@ pub enum Message {
         ballot_num: Option<Ballot>,
         /// The pvalues that the acceptor has accepted.
         accepted: SharedSet<PValue>,
+        /// The acceptor has discarded the pvalues of all earlier slots (section 4.2).
+        gc_slot: Slot,
         /// The ballot of the `p1a`.
         to: Ballot,
     },
@@ -97,6 +99,16 @@ pub enum Message {
     Preempted {
         /// The acceptor's ballot. It can be `None` only under [`super::OnLowerP2b::Exit`].
         ballot: Option<Ballot>,
+    },
+    /// From a replica to a leader: all earlier slots have been performed (section 4.2).
+    Progress {
+        /// The replica's `slot_out`.
+        slot_out: Slot,
+    },
+    /// From a leader to an acceptor: discard the pvalues of all earlier slots (section 4.2).
+    Collect {
+        /// The slot that a majority of the replicas has reached.
+        gc_slot: Slot,
     },
 }
 
@@ -146,6 +158,10 @@ pub enum MessageKind {
     Adopted,
     /// [`Message::Preempted`]
     Preempted,
+    /// [`Message::Progress`]
+    Progress,
+    /// [`Message::Collect`]
+    Collect,
 }
 
 impl MessageKind {
@@ -175,6 +191,8 @@ impl Message {
             Self::P2b { .. } => MessageKind::P2b,
             Self::Adopted { .. } => MessageKind::Adopted,
             Self::Preempted { .. } => MessageKind::Preempted,
+            Self::Progress { .. } => MessageKind::Progress,
+            Self::Collect { .. } => MessageKind::Collect,
         }
     }
 

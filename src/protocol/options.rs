@@ -39,6 +39,9 @@ options! {
     phase2_quorum: Option<u32> = None, is_fixed: true;
     /// Whether an acceptor keeps only its last accepted pvalue in each slot (section 4.1).
     state_reduction: bool = false;
+    /// Whether leaders and acceptors discard the slots that a majority of the replicas has performed
+    /// (section 4.2).
+    garbage_collection: bool = false;
     /// The fields in stable storage, which survive a crash.
     stable: BTreeSet<StableField> = StableField::REQUIRED.into();
     /// The injected bugs. The default is none.

@@ -26,7 +26,7 @@ pub enum StableField {
     /// An acceptor's `ballot_num`. Losing it violates invariant A1.
     #[strum(serialize = "acceptor.ballot_num")]
     AcceptorBallotNum,
-    /// An acceptor's `accepted`. Losing it violates invariant A3.
+    /// An acceptor's `accepted`, together with its `gc_slot`. Losing it violates invariant A3.
     #[strum(serialize = "acceptor.accepted")]
     AcceptorAccepted,
     /// A leader's `ballot_num`. Losing it lets the leader reuse a ballot, violating invariant C1.

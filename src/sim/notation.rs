@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::protocol::{CommandId, Configuration, Message, PValue, SharedSet};
+use crate::protocol::{CommandId, Configuration, Message, PValue, SharedSet, Slot};
 
 use super::BallotNum;
 use super::format::format_count;
@@ -95,12 +95,23 @@ impl Notation<'_> {
             Message::Propose { slot, command, .. } | Message::Decision { slot, command } => {
                 vec![slot.to_string(), self.command(*command)]
             }
-            Message::Learn { slot } => vec![slot.to_string()],
+            Message::Learn { slot }
+            | Message::Progress { slot_out: slot }
+            | Message::Collect { gc_slot: slot } => vec![slot.to_string()],
             Message::P1a { .. }
             | Message::Ping { .. }
             | Message::Pong { .. }
             | Message::Preempted { .. } => vec![ballot()],
             Message::P1b { .. } | Message::Adopted { .. } if is_minimal => vec![ballot()],
+            Message::P1b {
+                accepted, gc_slot, ..
+            } if *gc_slot > Slot(0) => {
+                vec![
+                    ballot(),
+                    self.pvalue_list(accepted),
+                    format!("gc {gc_slot}"),
+                ]
+            }
             Message::P1b {
                 accepted: pvalues, ..
             }

@@ -45,6 +45,7 @@ fn configurations() -> Vec<String> {
         "window: 1",
         "duplicate_request: answer",
         "state_reduction: true",
+        "garbage_collection: true",
         "stable: []",
     ];
     let lost_fields = StableField::REQUIRED.iter().map(|lost| {

@@ -16,6 +16,10 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         Bug::HideAccepted | Bug::PromiseForgets => {
             ("send p1b", "0.1, 0 pvalues; without the bug, 0.1, 1 pvalue")
         }
+        Bug::HideGcSlot => (
+            "send p1b",
+            "0.1, 0 pvalues; without the bug, 0.1, 0 pvalues, gc_slot 2",
+        ),
         Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 > 0.1"),
         Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 = 0.1"),
         Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 = 0.0"),

@@ -4,6 +4,7 @@ mod bug_pseudocode;
 mod bugs;
 mod colocation;
 mod engine;
+mod garbage_collection;
 mod reconfiguration;
 mod run;
 mod stable_storage;

@@ -29,16 +29,8 @@ fn after_reconfiguration(standby: u8, command: &str) -> Run {
     let mut run = Run::new(&format!(
         "cluster: (standby: {standby}), rules: (window: 2)"
     ));
-    complete(&mut run, &format!("elect L0; {command}"));
+    run.complete(&format!("elect L0; {command}"));
     run
-}
-
-/// Applies each action and delivers all the messages that it causes.
-fn complete(run: &mut Run, actions: &str) {
-    for action in actions.split(';') {
-        run.apply(action);
-        run.deliver_all();
-    }
 }
 
 fn statuses(run: &Run) -> Vec<AcceptorStatus> {
@@ -84,9 +76,9 @@ fn new_configuration_takes_effect_window_slots_later() {
     assert_eq!(run.state.world.new_configuration_start_slots(), [Slot(3)]);
     assert_eq!(statuses(&run), [Member, Member, Member, Standby]);
 
-    complete(&mut run, "put k B");
+    run.complete("put k B");
     assert_eq!(statuses(&run), [Member, Member, Retired, Member]);
-    complete(&mut run, "put k C");
+    run.complete("put k C");
     assert_eq!(voters(&run, 2), [0, 1, 2]);
     assert_eq!(voters(&run, 3), [0, 1, 3]);
     assert_eq!(run.value_at(1), Some("C"));
@@ -97,9 +89,9 @@ fn new_configuration_takes_effect_window_slots_later() {
 fn commands_complete_after_the_retired_acceptor_crashes() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
     // With A0 down as well, only the new configuration has a quorum.
-    complete(&mut run, "noop; crash A2; crash A0; put k C");
+    run.complete("noop; crash A2; crash A0; put k C");
     assert!(run.is_answered("C"));
-    complete(&mut run, "crash L0; elect L1; put k D");
+    run.complete("crash L0; elect L1; put k D");
     assert!(run.is_answered("D"));
     assert_eq!(run.violated(), []);
 }
@@ -107,8 +99,8 @@ fn commands_complete_after_the_retired_acceptor_crashes() {
 #[test]
 fn restarted_leader_works_with_a_disjoint_configuration_alone() {
     let mut run = after_reconfiguration(3, "reconfigure A3 A4 A5");
-    complete(&mut run, "noop; crash A0; crash A1; crash A2");
-    complete(&mut run, "restart L0; restart R0; elect L0; put k C");
+    run.complete("noop; crash A0; crash A1; crash A2");
+    run.complete("restart L0; restart R0; elect L0; put k C");
     assert!(run.is_answered("C"));
     assert_eq!(run.violated(), []);
 }
@@ -116,7 +108,7 @@ fn restarted_leader_works_with_a_disjoint_configuration_alone() {
 #[test]
 fn new_leader_finishes_the_slots_of_both_configurations() {
     let mut run = after_reconfiguration(3, "reconfigure A3 A4 A5");
-    complete(&mut run, "crash L0; append k B; append k C; elect L1");
+    run.complete("crash L0; append k B; append k C; elect L1");
     assert_eq!(run.value_at(0), Some("BC"));
     assert_eq!(voters(&run, 2), [0, 1, 2]);
     assert_eq!(voters(&run, 3), [3, 4, 5]);
@@ -126,7 +118,7 @@ fn new_leader_finishes_the_slots_of_both_configurations() {
 #[test]
 fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
-    complete(&mut run, "reconfigure A1 A2 A3; request C0 A; noop; noop");
+    run.complete("reconfigure A1 A2 A3; request C0 A; noop; noop");
     assert_eq!(
         run.state.world.new_configuration_start_slots(),
         [Slot(3), Slot(4)]
@@ -257,6 +249,7 @@ fn random_setup(rng: &mut Rng) -> Setup {
         acceptors: *rng.pick(&[1, 2, 3, 3]).unwrap(),
         standby: *rng.pick(&[1, 2, 3]).unwrap(),
         leaders: *rng.pick(&[2, 3]).unwrap(),
+        replicas: *rng.pick(&[2, 3]).unwrap(),
         ..Cluster::default()
     };
     let options = ProtocolOptions {
@@ -265,6 +258,7 @@ fn random_setup(rng: &mut Rng) -> Setup {
         local: *rng.pick(LocalDelivery::VARIANTS).unwrap(),
         on_preempted: *rng.pick(OnPreempted::VARIANTS).unwrap(),
         state_reduction: rng.next_below(2) == 0,
+        garbage_collection: rng.next_below(2) == 0,
         duplicate_request: OnDuplicateRequest::Answer,
         ..ProtocolOptions::default()
     };

@@ -69,6 +69,14 @@ impl Run {
         }
     }
 
+    /// Applies each of `actions`, and delivers all the messages that it causes.
+    pub(super) fn complete(&mut self, actions: &str) {
+        for action in actions.split(';') {
+            self.apply(action);
+            self.deliver_all();
+        }
+    }
+
     /// Returns the invariants that have been violated at any point.
     pub(super) fn violated(&self) -> Vec<Invariant> {
         self.violated.iter().copied().collect()

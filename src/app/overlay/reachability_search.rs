@@ -28,7 +28,7 @@ const RANDOM_WALKS_PER_SLICE: usize = 40;
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
 /// Message kinds that play no part in an election.
-const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
+const NON_ELECTION_MESSAGES: [MessageKind; 11] = [
     MessageKind::Request,
     MessageKind::Response,
     MessageKind::Propose,
@@ -38,6 +38,8 @@ const NON_ELECTION_MESSAGES: [MessageKind; 9] = [
     MessageKind::Pong,
     MessageKind::P2a,
     MessageKind::P2b,
+    MessageKind::Progress,
+    MessageKind::Collect,
 ];
 
 /// A search from the current state for a run that reaches a goal.

@@ -4,10 +4,10 @@ use crate::protocol::OnLowerP2b;
 
 use super::listing::{Listing, header, line};
 use super::replica::caches_results;
-use super::{acceptor, client, commander, leader, replica, scout};
+use super::{acceptor, client, commander, garbage_collection, leader, replica, scout};
 
 /// All listings, in display order.
-pub static LISTINGS: [&Listing; 16] = [
+pub static LISTINGS: [&Listing; 17] = [
     &acceptor::LISTING,
     &leader::LISTING,
     &scout::LISTING,
@@ -24,6 +24,7 @@ pub static LISTINGS: [&Listing; 16] = [
     &acceptor::STATE_REDUCTION,
     &replica::RECONFIGURATION,
     &leader::RECONFIGURATION,
+    &garbage_collection::LISTING,
 ];
 
 /// Initial values, and the notation that the other listings use.

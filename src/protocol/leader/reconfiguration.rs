@@ -50,7 +50,7 @@ impl Leader {
             return None;
         }
         self.membership.record_adoption(configuration);
-        Some(self.membership.possible_slots(configuration))
+        Some(self.uncollected(self.membership.possible_slots(configuration)))
     }
 
     /// Learns from a proposal that `slot` belongs to `configuration`.
@@ -91,6 +91,10 @@ impl Leader {
         let Some(configuration) = self.membership.next_to_scout() else {
             return;
         };
+        let slots = self.membership.possible_slots(configuration);
+        if self.uncollected(slots).is_empty() {
+            return;
+        }
         let ballot = self.ballot_num;
         let running = self.scouts.get(&ballot);
         if running.is_some_and(|scout| scout.configuration == configuration) {

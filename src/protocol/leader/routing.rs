@@ -5,8 +5,8 @@
 
 use crate::protocol::role::ThreadStatus;
 use crate::protocol::{
-    AcceptorId, Ballot, CommanderBranch, Effects, Message, PValue, ProcessId, ProtocolContext,
-    Role, ScoutBranch, SharedSet,
+    AcceptorId, Ballot, CollectionBranch, CommanderBranch, Effects, Message, PValue, ProcessId,
+    ProtocolContext, Role, ScoutBranch, SharedSet,
 };
 
 use super::Leader;
@@ -26,7 +26,12 @@ impl Role for Leader {
                 configuration,
             } => {
                 self.learn_configuration(ctx, configuration, slot, effects);
-                self.on_propose(ctx, slot, command, effects);
+                // Invariant C1: a collected slot is missing from `proposals`, but it is not free.
+                if slot < self.gc_slot {
+                    effects.record_branch(CollectionBranch::ProposalIgnored { slot, command });
+                } else {
+                    self.on_propose(ctx, slot, command, effects);
+                }
             }
             Message::Adopted {
                 ballot,
@@ -37,8 +42,11 @@ impl Role for Leader {
             Message::P1b {
                 ballot_num,
                 ref accepted,
+                gc_slot,
                 to,
             } => {
+                // Invariant C2: the pvalues that a `p1b` leaves out may have been chosen.
+                self.collect_garbage(gc_slot, effects);
                 if let ProcessId::Acceptor(from) = from {
                     self.route_p1b(ctx, to, from, ballot_num, accepted, effects);
                 }
@@ -49,6 +57,11 @@ impl Role for Leader {
                 }
             }
             Message::Learn { slot } => self.on_learn(from, slot, effects),
+            Message::Progress { slot_out } => {
+                if let ProcessId::Replica(from) = from {
+                    self.on_progress(ctx, from, slot_out, effects);
+                }
+            }
             Message::Ping { ballot } => self.on_ping(from, ballot, effects),
             Message::Pong { ballot } => self.on_pong(ballot, effects),
             _ => {}

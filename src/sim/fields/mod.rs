@@ -26,7 +26,10 @@ pub fn recent_process_fields(
     process: ProcessId,
     max_entries: usize,
 ) -> Vec<(ProcessField, FieldValue)> {
-    let reader = FieldReader { max_entries };
+    let reader = FieldReader {
+        max_entries,
+        collects_garbage: world.context().options.garbage_collection,
+    };
     let role_fields = match world.process(process) {
         None => return Vec::new(),
         Some(ProcessRef::Client(process)) => reader.client_fields(&process.state),
@@ -42,18 +45,23 @@ pub fn recent_process_fields(
 #[derive(Clone, Copy)]
 struct FieldReader {
     max_entries: usize,
+    collects_garbage: bool,
 }
 
 impl FieldReader {
     fn acceptor_fields(self, state: &Acceptor) -> Vec<(ProcessField, FieldValue)> {
         let accepted = state.accepted.iter().copied().map(FieldValue::PValue);
-        vec![
+        let mut fields = vec![
             (
                 ProcessField::BallotNum,
                 FieldValue::Ballot(state.ballot_num),
             ),
             (ProcessField::Accepted, self.list(accepted)),
-        ]
+        ];
+        if self.has_gc_fields(state.gc_slot) {
+            fields.push((ProcessField::GcSlot, text(&state.gc_slot)));
+        }
+        fields
     }
 
     fn leader_fields(self, state: &Leader) -> Vec<(ProcessField, FieldValue)> {
@@ -72,7 +80,7 @@ impl FieldReader {
                 waitfor: commander.waitfor.iter().collect(),
             });
         let rival = state.preempted_by.map_or(text(&"none"), |by| text(&by));
-        vec![
+        let mut fields = vec![
             (ProcessField::Active, text(&state.active)),
             (
                 ProcessField::BallotNum,
@@ -83,7 +91,19 @@ impl FieldReader {
             (ProcessField::Proposals, self.slots(&state.proposals)),
             (ProcessField::Scouts, self.list(scouts)),
             (ProcessField::Commanders, self.list(commanders)),
-        ]
+        ];
+        if self.has_gc_fields(state.gc_slot) {
+            let slot_outs = state.slot_outs.iter();
+            let slot_outs = slot_outs.map(|(id, slot)| FieldValue::Text(format!("{id}: {slot}")));
+            fields.push((ProcessField::GcSlot, text(&state.gc_slot)));
+            fields.push((ProcessField::SlotOuts, self.list(slot_outs)));
+        }
+        fields
+    }
+
+    /// The variables of garbage collection exist only once it is in use. They come last.
+    fn has_gc_fields(self, gc_slot: Slot) -> bool {
+        self.collects_garbage || gc_slot > Slot(0)
     }
 
     fn replica_fields(self, state: &Replica) -> Vec<(ProcessField, FieldValue)> {

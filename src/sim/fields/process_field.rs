@@ -43,6 +43,10 @@ pub enum ProcessField {
     Commanders,
     /// An acceptor's accepted pvalues.
     Accepted,
+    /// The slot below which a leader or an acceptor has collected garbage.
+    GcSlot,
+    /// The `slot_out` that each replica has reported to a leader.
+    SlotOuts,
 }
 
 impl ProcessField {
@@ -56,7 +60,7 @@ impl ProcessField {
         use ProcessId::{Acceptor, Leader, Replica};
         Some(match (process, self) {
             (Acceptor(_), Self::BallotNum) => StableField::AcceptorBallotNum,
-            (Acceptor(_), Self::Accepted) => StableField::AcceptorAccepted,
+            (Acceptor(_), Self::Accepted | Self::GcSlot) => StableField::AcceptorAccepted,
             (Leader(_), Self::BallotNum) => StableField::LeaderBallotNum,
             (Replica(_), Self::Decisions) => StableField::ReplicaDecisions,
             (Replica(_), Self::App | Self::Log) => StableField::ReplicaApp,

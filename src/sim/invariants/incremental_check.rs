@@ -90,6 +90,6 @@ impl Transition<'_> {
         let votes = cast.chain(old.accepted.difference(&new.accepted));
         let sent = self.events.iter().filter_map(Event::sent_message);
         let replies = sent.filter(|envelope| envelope.from == id.into());
-        self.after.check_acceptor(id, votes, replies).is_empty()
+        new.gc_slot >= old.gc_slot && self.after.check_acceptor(id, votes, replies).is_empty()
     }
 }

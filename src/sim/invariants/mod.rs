@@ -8,7 +8,8 @@ mod step_check;
 mod tests;
 
 use crate::protocol::{
-    AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, ReplicaId, Slot,
+    AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, ProcessId,
+    ReplicaId, Slot,
 };
 
 pub use crate::protocol::Invariant;
@@ -123,6 +124,8 @@ pub enum Violation {
         slot: Slot,
         configurations: [Configuration; 2],
     },
+    /// A process has collected a slot that no majority of the replicas has performed.
+    CollectedTooEarly { process: ProcessId, slot: Slot },
 }
 
 impl Violation {
@@ -154,6 +157,7 @@ impl Violation {
             Self::BallotAhead { .. } => Invariant::NoBallotAhead,
             Self::UnsafeProposal { .. } => Invariant::ProposalsAreSafe,
             Self::TwoConfigurations { .. } => Invariant::OneConfiguration,
+            Self::CollectedTooEarly { .. } => Invariant::CollectedIsPerformed,
         }
     }
 }

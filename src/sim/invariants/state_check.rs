@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, Leader, LeaderId, Message, PValue, Phase, Replica, ReplicaId,
-    SharedMap, SharedSet, Slot,
+    Acceptor, AcceptorId, Ballot, CommandId, Leader, LeaderId, Message, PValue, Phase, Replica,
+    ReplicaId, SharedMap, SharedSet, Slot,
 };
 use crate::sim::{Envelope, History, World};
 
@@ -233,15 +233,19 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    /// State reduction weakens A3: a pvalue with a higher ballot may take the place of a vote.
+    /// Section 4 weakens A3: a vote may be garbage collected, and with state reduction a pvalue with
+    /// a higher ballot may take its place.
     fn check_accepted_is_kept<'b>(
         &self,
         acceptor: AcceptorId,
         mut votes: impl Iterator<Item = &'b PValue>,
     ) -> Option<Violation> {
-        let accepted = &self.world.acceptor(acceptor)?.state.accepted;
+        let Acceptor {
+            accepted, gc_slot, ..
+        } = &*self.world.acceptor(acceptor)?.state;
         let is_kept = |vote: &PValue| {
             accepted.contains(vote)
+                || vote.slot < *gc_slot
                 || (self.history.has_discarded_pvalues()
                     && contains_or_supersedes_vote(accepted, vote))
         };
@@ -348,6 +352,7 @@ impl<'a> InvariantCheck<'a> {
         let Message::P1b {
             ballot_num: promised,
             accepted: reported,
+            gc_slot,
             ..
         } = message
         else {
@@ -366,7 +371,10 @@ impl<'a> InvariantCheck<'a> {
         if let Some(&pvalue) = reported.iter().find(is_invented) {
             return Some(Violation::InventedReport { acceptor, pvalue });
         }
-        let mut votes = self.history.votes_of(id);
+        let mut votes = self
+            .history
+            .votes_of(id)
+            .filter(|vote| vote.slot >= *gc_slot);
         let vote = *votes.find(|vote| {
             Some(vote.ballot) < promised && !contains_or_supersedes_vote(reported, vote)
         })?;

@@ -80,6 +80,7 @@ impl FaultyStep {
                 let promise = Message::P1b {
                     ballot_num: Some(higher),
                     accepted: SharedSet::new(),
+                    gc_slot: Slot(0),
                     to: higher,
                 };
                 self.send(A0, L0, promise);
@@ -98,6 +99,7 @@ impl FaultyStep {
                 ahead.start_phase1(&self.after.context, higher, &mut Effects::default());
                 leader.scouts = ahead.scouts;
             }
+            Invariant::CollectedIsPerformed => acceptor.gc_slot = Slot(3),
             Invariant::OneConfiguration => {
                 let configuration = Configuration::Installed {
                     first_slot: SLOT,

@@ -71,7 +71,8 @@ pub(super) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Opt
     }
     let reachable = viable_leaders(world).filter(|&leader| world.can_reach(replica.id, leader));
     let leader = highest_leading(world, reachable)?;
-    if has_abandoned_slot(world, leader, replica.slot_out) {
+    // Only other replicas remember a collected slot, and none of them is within reach.
+    if replica.slot_out < leader.gc_slot || has_abandoned_slot(world, leader, replica.slot_out) {
         return None;
     }
     // A replica that lags behind a reconfiguration may be waiting for acceptors that are gone.

@@ -37,7 +37,8 @@ impl NarrationPrecedence {
     fn of_branch(branch: HandlerBranch, before: &Leader) -> Self {
         match branch {
             HandlerBranch::Leader(branch) => Self::of_leader_branch(branch, before),
-            HandlerBranch::Scout(ScoutBranch::P1bQuorum)
+            HandlerBranch::Collection(_)
+            | HandlerBranch::Scout(ScoutBranch::P1bQuorum)
             | HandlerBranch::Commander(
                 CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. },
             ) => Self::Detail,
