@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
-use crate::protocol::{Ballot, Leader, Phase, ProcessId};
+use crate::protocol::{Ballot, CommandId, Configuration, Leader, Phase, ProcessId, Slot};
 use crate::sim::format::format_count;
 use crate::sim::{Clock, Stall, World};
+
+use super::view_options::ViewOptions;
 
 /// Returns the reason why new commands cannot complete until the user intervenes:
 /// `There is no majority: only 1 of 3 acceptors is up.`
@@ -93,6 +95,34 @@ fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
         |phase| world.can_reach_quorum_of(leader.id, world.current_configuration(), phase);
     // A running scout may already hold promises from acceptors that are now out of reach.
     can_complete(Phase::Two) && (leader.is_active_or_campaigning() || can_complete(Phase::One))
+}
+
+/// Returns the slot at which the next reconfiguration will take effect, from when a replica proposes
+/// it until it does: `Reconfiguration B takes effect at slot 7; the log is at slot 3.`
+pub fn pending_configuration_remark(view: &ViewOptions, world: &World) -> Option<String> {
+    let (context, replica) = (world.context(), world.most_advanced_replica());
+    if let Some(&Configuration::Installed {
+        first_slot,
+        command,
+    }) = world.configurations_in_use().get(1)
+    {
+        let (name, slot_out) = (view.command_name(command), replica.slot_out);
+        return Some(format!(
+            "Reconfiguration {name} takes effect at slot {first_slot}; the log is at slot {slot_out}."
+        ));
+    }
+    let is_new_reconfiguration = |(_, command): &(&Slot, &CommandId)| {
+        context.reconfiguration_acceptors(**command).is_some()
+            && !replica.results.contains_key(*command)
+    };
+    let (&slot, &command) = replica.proposals.iter().find(is_new_reconfiguration)?;
+    let (name, first_slot) = (
+        view.command_name(command),
+        slot.plus(context.reconfiguration_delay()),
+    );
+    Some(format!(
+        "If reconfiguration {name} gets slot {slot}, it takes effect at slot {first_slot}."
+    ))
 }
 
 /// Returns a remark if a leader is active although a quorum has adopted a higher ballot:

@@ -21,7 +21,9 @@ mod visible_fields;
 mod vote_table;
 
 pub use actions::describe_action;
-pub use cluster_remarks::{stale_leader_remark, stuck_cluster_hint, timed_stall_hint};
+pub use cluster_remarks::{
+    pending_configuration_remark, stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
+};
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use milestone::Milestone;
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and};

@@ -139,6 +139,16 @@ impl PhraseFormatter<'_> {
         join_with_and(commands.map(|command| self.command_name(command)))
     }
 
+    /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
+    pub(super) fn acceptor_list<P: Into<ProcessId>>(
+        self,
+        acceptors: impl IntoIterator<Item = P>,
+    ) -> String {
+        let acceptors: Vec<P> = acceptors.into_iter().collect();
+        let count = format_count(acceptors.len(), "acceptor", "acceptors");
+        self.process_list(acceptors, &count)
+    }
+
     /// Returns the visible `processes` by name, or `group` if there are none or too many.
     pub(super) fn process_list<P: Into<ProcessId>>(
         self,

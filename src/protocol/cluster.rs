@@ -9,7 +9,7 @@ use super::process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, Se
 /// default has `f = 1` and one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Cluster {
-    /// The number of acceptors in a configuration, which determines the size of a majority.
+    /// The number of acceptors in the initial configuration.
     pub acceptors: u8,
     /// The number of further acceptors, which take part only after a reconfiguration names them.
     pub standby: u8,
@@ -71,11 +71,6 @@ impl Cluster {
     /// Returns the ids of all acceptors, in order: the initial configuration, then the standbys.
     pub fn acceptors(&self) -> impl Iterator<Item = AcceptorId> + use<> {
         (0..self.acceptors.saturating_add(self.standby)).map(AcceptorId)
-    }
-
-    /// Returns `true` if there are standby acceptors that a reconfiguration could bring in.
-    pub const fn is_reconfigurable(&self) -> bool {
-        self.standby > 0
     }
 
     /// Returns the highest slot that a majority of the replicas has reached, given the `slot_outs`

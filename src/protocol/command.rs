@@ -54,8 +54,8 @@ pub enum Op {
     },
     /// Does nothing, but occupies a slot.
     Noop,
-    /// If decided in slot `s`, replaces the acceptors from slot `s + WINDOW` on. Their number must
-    /// stay the same. The application state is unchanged.
+    /// If decided in slot `s`, replaces the acceptors from slot `s + WINDOW` on. Their number may
+    /// change. The application state is unchanged.
     Reconfigure(BTreeSet<AcceptorId>),
 }
 

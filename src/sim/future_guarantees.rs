@@ -114,7 +114,7 @@ impl State {
                 || (world.is_up(id.into()) && world.are_connected(leader.into(), id.into()))
         };
         // A reconfiguration can make a quorum out of any acceptors.
-        if world.cluster().is_reconfigurable() {
+        if world.context().has_reconfiguration() {
             return world.cluster().acceptors().any(may_reply);
         }
         let quorum = world.context().quorum(phase, Configuration::Initial);

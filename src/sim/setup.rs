@@ -115,23 +115,33 @@ pub enum SetupError {
 /// The reason why a reconfiguration command can't be submitted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum InvalidReconfiguration {
-    /// The cluster has no acceptors beyond its initial configuration.
+    /// The acceptors share their servers with leaders and replicas.
+    #[error("can't reconfigure a cluster of servers; use separate roles, as in `acceptors: 3`")]
+    Colocated,
+    /// The command names no acceptor.
+    #[error("can't reconfigure: name at least one acceptor, as in `reconfigure A0`")]
+    NoAcceptors,
+    /// The new configuration could take over a slot that the old one may already be deciding.
     #[error(
-        "can't reconfigure: this cluster has no standby acceptor; start a run with one, as in \
-         `cluster: (standby: 1)`"
+        "can't reconfigure yet: slot {0} may already be in use, but is beyond the window; complete \
+         more commands first, or raise the window"
     )]
-    NoStandby,
+    SlotInUse(Slot),
     /// The command names an acceptor that doesn't exist.
-    #[error("can't reconfigure: there is no {acceptor}; this cluster has A0 to {last}")]
+    #[error(
+        "can't reconfigure: there is no {acceptor}; this cluster has A0 to {last}. To add \
+         acceptors, start a run with standbys, as in `cluster: (standby: 2)`"
+    )]
     UnknownAcceptor {
         /// The acceptor that was named.
         acceptor: AcceptorId,
         /// The last acceptor of the cluster.
         last: AcceptorId,
     },
-    /// The command would change the size of a quorum.
+    /// The command would change the number of acceptors, but the quorum sizes are fixed.
     #[error(
-        "can't reconfigure: name all {expected} acceptors of the new configuration, not {actual}"
+        "can't reconfigure to {actual} acceptors: phase1_quorum and phase2_quorum are set for \
+         {expected}; name that many, or leave the quorums at a majority"
     )]
     WrongSize {
         /// The size of every configuration in this cluster.
@@ -166,7 +176,7 @@ impl fmt::Display for RoleMembersDisplay {
 
 /// Checks the number of processes in each role.
 pub(super) fn check_cluster(cluster: Cluster) -> Result<(), SetupError> {
-    if cluster.is_colocated && cluster.is_reconfigurable() {
+    if cluster.is_colocated && cluster.standby > 0 {
         return Err(SetupError::StandbyOnServers);
     }
     let required = if cluster.is_colocated {

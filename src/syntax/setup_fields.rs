@@ -18,7 +18,7 @@ use super::ron_file::ron_options;
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(rename = "Cluster", deny_unknown_fields, default)]
 pub struct ClusterSpec {
-    /// The number of acceptors in a configuration.
+    /// The number of acceptors in the initial configuration.
     pub acceptors: Option<u8>,
     /// The number of standby acceptors.
     pub standby: Option<u8>,

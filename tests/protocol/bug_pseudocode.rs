@@ -25,6 +25,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 = 0.0"),
         Bug::KeepFirstAccepted => ("on p2a", "the bug skips this line"),
         Bug::ScoutQuorum1 | Bug::CommanderQuorum1 => ("if |waitfor|", "no: 2 < 1.5"),
+        Bug::OldQuorumSize => ("if |waitfor|", "no: 3 < 2.5"),
         Bug::HalfQuorum => ("if |waitfor|", "no: 2 < 2"),
         Bug::CountDuplicates => ("if |waitfor|", "yes: 1 < 1.5; without the bug, no: 2 < 1.5"),
         Bug::RejectionIsVote => ("if b' = b", "no: 0 = 0.0"),

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use paxoscope::log_check::{UnsupportedReconfiguration, export_log};
-use paxoscope::narration::{NARRATION_WIDTH, ViewOptions, narrate_step};
+use paxoscope::narration::{
+    NARRATION_WIDTH, ViewOptions, narrate_step, pending_configuration_remark,
+};
 use paxoscope::protocol::{
     AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,
     P2aRule, ProtocolOptions, Slot,
@@ -13,8 +15,8 @@ use paxoscope::protocol::{
 use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, Setup, Simulation, State,
-    TimingSettings,
+    AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, NotEnabled, Setup,
+    Simulation, State, TimingSettings,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::{RunTree, run_from_scenario, suggested_action};
@@ -83,6 +85,48 @@ fn new_configuration_takes_effect_window_slots_later() {
     assert_eq!(voters(&run, 3), [0, 1, 3]);
     assert_eq!(run.value_at(1), Some("C"));
     assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn five_acceptors_need_three_votes_and_tolerate_two_crashes() {
+    let mut run = after_reconfiguration(2, "reconfigure A0 A1 A2 A3 A4");
+    run.complete("noop; crash A0; crash A1; put k C");
+    assert_eq!(voters(&run, 3), [2, 3, 4]);
+    assert!(run.is_answered("C"));
+    run.complete("crash A2; put k D");
+    assert_eq!(voters(&run, 4), [3, 4]);
+    assert_eq!(
+        run.state.history().chosen_commands_in_slot(Slot(4)).count(),
+        0
+    );
+    assert!(!run.is_answered("D"));
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn running_cluster_shrinks_without_a_standby() {
+    let mut run = Run::new("cluster: (acceptors: 5), rules: (window: 2)");
+    run.complete("elect L0; noop; noop; noop; reconfigure A0 A1 A2; noop");
+    assert_eq!(statuses(&run), [Member, Member, Member, Retired, Retired]);
+    run.complete("crash A2; crash A3; crash A4; put k F; crash L0; elect L1; put k G");
+    assert_eq!(voters(&run, 6), [0, 1]);
+    assert_eq!(run.value_at(0), Some("G"));
+    assert_eq!(run.violated(), []);
+}
+
+#[test]
+fn remark_names_the_slot_until_the_configuration_takes_effect() {
+    let mut run = Run::new("cluster: (standby: 2, replicas: 1), rules: (window: 2)");
+    let remark =
+        |run: &Run| pending_configuration_remark(&ViewOptions::default(), &run.state.world);
+    run.complete("reconfigure A0 A1 A2 A3 A4");
+    let expected = "If reconfiguration A gets slot 1, it takes effect at slot 3.";
+    assert_eq!(remark(&run).unwrap(), expected);
+    run.complete("elect L0");
+    let expected = "Reconfiguration A takes effect at slot 3; the log is at slot 2.";
+    assert_eq!(remark(&run).unwrap(), expected);
+    run.complete("noop");
+    assert_eq!(remark(&run), None);
 }
 
 #[test]
@@ -190,28 +234,71 @@ fn reconfiguring_immediately_violates_agreement() {
 
 #[test]
 fn invalid_reconfigurations_are_rejected_with_a_reason() {
-    let error = Run::new("").try_apply("reconfigure A0 A1 A2").unwrap_err();
-    assert!(error.contains("no standby acceptor"), "{error}");
-
-    let mut run = Run::new("cluster: (standby: 1)");
-    run.apply("rule window 3; put k A");
-    for (action, reason) in [
-        ("reconfigure", "as in `reconfigure A0 A1 A3`"),
-        ("reconfigure A0 L1 A3", "as in `reconfigure A0 A1 A3`"),
-        ("reconfigure A0 A1 A4", "there is no A4"),
-        ("reconfigure A0 A3 A3", "name all 3 acceptors"),
-        ("rule window 4", "the window can't change"),
+    for (fields, given, action, reason) in [
+        ("", "noop", "reconfigure", "as in `reconfigure A0 A1 A3`"),
+        (
+            "",
+            "noop",
+            "reconfigure A0 L1",
+            "as in `reconfigure A0 A1 A3`",
+        ),
+        ("", "noop", "reconfigure A0 A1 A3", "there is no A3"),
+        ("cluster: (servers: 3)", "noop", "reconfigure A0", "servers"),
+        (
+            "rules: (phase1_quorum: 3)",
+            "noop",
+            "reconfigure A0",
+            "set for 3",
+        ),
+        (
+            "",
+            "reconfigure A0",
+            "rule window 4",
+            "the window can't change",
+        ),
+        (
+            "",
+            "reconfigure A0",
+            "propose L0 1 noop",
+            "come from a replica",
+        ),
+        (
+            "",
+            "noop",
+            "propose L0 1 reconfigure A0",
+            "come from a replica",
+        ),
+        (
+            "",
+            "propose L0 6 noop",
+            "reconfigure A0",
+            "slot 6 may already be in use",
+        ),
+        (
+            "",
+            "noop; rule window 1",
+            "reconfigure A0",
+            "slot 5 may already be in use",
+        ),
     ] {
+        let mut run = Run::new(fields);
+        run.apply(given);
+        let before = run.state.clone();
         let error = run.try_apply(action).unwrap_err();
         assert!(error.contains(reason), "{action}: {error}");
+        assert_eq!(run.state, before);
     }
+    let empty = Action::Request(ClientId(0), Op::Reconfigure(BTreeSet::new()));
+    let error = Run::new("").state.apply(&empty).unwrap_err();
+    assert!(error.to_string().contains("at least one acceptor"));
+
     for (fields, reason) in [
         (
             "cluster: (servers: 3, standby: 1)",
             "only clients can be added",
         ),
         ("cluster: (standby: 255)", "too many"),
-        (r#"workload: ["C0 reconfigure A0"]"#, "no standby acceptor"),
+        (r#"workload: ["C0 reconfigure A3"]"#, "there is no A3"),
     ] {
         let error = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap_err();
         assert!(error.to_string().contains(reason), "{fields}: {error}");
@@ -247,7 +334,7 @@ fn narration_follows_the_handover() {
 fn random_setup(rng: &mut Rng) -> Setup {
     let cluster = Cluster {
         acceptors: *rng.pick(&[1, 2, 3, 3]).unwrap(),
-        standby: *rng.pick(&[1, 2, 3]).unwrap(),
+        standby: *rng.pick(&[0, 1, 2, 3]).unwrap(),
         leaders: *rng.pick(&[2, 3]).unwrap(),
         replicas: *rng.pick(&[2, 3]).unwrap(),
         ..Cluster::default()
@@ -271,18 +358,18 @@ fn random_setup(rng: &mut Rng) -> Setup {
 
 fn random_reconfiguration(rng: &mut Rng, cluster: Cluster) -> Op {
     let mut acceptors: Vec<AcceptorId> = cluster.acceptors().collect();
-    for _ in 0..cluster.standby {
+    for _ in 0..rng.next_below(acceptors.len()) {
         acceptors.remove(rng.next_below(acceptors.len()));
     }
     Op::Reconfigure(acceptors.into_iter().collect())
 }
 
-/// Runs with all faults, turning every other request into a reconfiguration. Stops at the first
-/// invariant violation.
+/// Runs with all faults, turning every other request into a reconfiguration to any size. Stops at
+/// the first invariant violation.
 fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
     let mut rng = Rng::new(seed);
     let mut state = State::new(setup).unwrap();
-    let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+    let mut schedule = Schedule::new(seed, Schedule::tolerated_kinds());
     let mut actions = Vec::new();
     while actions.len() < 1_000 && state.monitor.violations().is_empty() {
         let action = match schedule.next(&state.world).unwrap() {
@@ -293,8 +380,10 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
         };
         let text = format_action(&action, &state.world);
         assert_eq!(parse_action(&text, &state.world).as_ref(), Ok(&action));
-        state.apply(&action).unwrap();
-        actions.push(action);
+        match state.apply(&action) {
+            Ok(_) => actions.push(action),
+            Err(error) => assert!(matches!(error, NotEnabled::InvalidReconfiguration(_))),
+        }
     }
     (state, actions)
 }
@@ -317,8 +406,9 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
             tree.apply(Action::Restart(machine)).unwrap();
         }
     }
-    // Leaders that retry at once may duel forever.
-    apply_and_settle(&mut tree, "rule on_preempted wait; put k last");
+    // The other values of these options give up liveness.
+    let options = "rule on_preempted wait; rule lower_p2b ignore; rule duplicate_request answer";
+    apply_and_settle(&mut tree, &format!("{options}; put k last"));
     tree
 }
 
@@ -339,12 +429,14 @@ fn random_runs_with_faults_keep_all_invariants_and_recover() {
 }
 
 #[test]
-fn random_runs_find_the_reconfigure_at_once_bug() {
-    let is_caught = (0..50).any(|seed| {
-        let mut setup = random_setup(&mut Rng::new(seed));
-        setup.options.bugs.insert(Bug::ReconfigureAtOnce);
-        let (state, _) = random_run(&setup, seed);
-        !state.monitor.violations().is_empty()
-    });
-    assert!(is_caught);
+fn random_runs_find_the_bugs_of_reconfiguration() {
+    for bug in [Bug::ReconfigureAtOnce, Bug::OldQuorumSize] {
+        let is_caught = (0..50).any(|seed| {
+            let mut setup = random_setup(&mut Rng::new(seed));
+            setup.options.bugs.insert(bug);
+            let (state, _) = random_run(&setup, seed);
+            !state.monitor.violations().is_empty()
+        });
+        assert!(is_caught, "{bug}");
+    }
 }

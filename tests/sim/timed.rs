@@ -318,7 +318,7 @@ fn malformed_timestamp_is_rejected_and_changes_nothing() {
 fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
     let machine = *rng.pick(&machines)?;
-    if world.cluster().is_reconfigurable() && rng.next_below(3) == 0 {
+    if world.cluster().standby > 0 && rng.next_below(3) == 0 {
         return reconfiguration(world);
     }
     Some(match rng.next_below(5) {

@@ -135,10 +135,13 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let name = self.phrases.command_name(command);
         let members = self.step.after.world.context().acceptors_of(configuration);
-        let members = self
-            .phrases
-            .process_list(members.iter(), "the new acceptors");
-        let handover = format!("{members} take over at slot {first_slot}");
+        let take = if members.count() == 1 {
+            "takes"
+        } else {
+            "take"
+        };
+        let members = self.phrases.acceptor_list(members.iter());
+        let handover = format!("{members} {take} over at slot {first_slot}");
         Some(StepDescription {
             text: format!("{id} performs reconfiguration {name}: {handover}."),
             summary: format!("{id} reconfigures at slot {first_slot}"),

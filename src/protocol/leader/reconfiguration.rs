@@ -10,6 +10,21 @@ use crate::protocol::{Configuration, Effects, LeaderBranch, ProtocolContext, Sco
 use super::Leader;
 
 impl Leader {
+    /// Starts to keep track of configurations, when the first reconfiguration of a run is requested.
+    ///
+    /// All proposals so far must be for slots that this reconfiguration can't affect.
+    pub fn track_configurations(&mut self) {
+        let Membership::Fixed = self.membership else {
+            return;
+        };
+        let last_proposal = self.proposals.last_key_value();
+        let end = last_proposal.map(|(slot, _)| (Configuration::Initial, slot.next()));
+        self.membership = Membership::Reconfigurable(Box::new(KnownConfigurations {
+            ends: end.into_iter().collect(),
+            adopted: self.adopted_configurations().collect(),
+        }));
+    }
+
     /// Returns the latest configuration that the leader knows of.
     pub fn latest_configuration(&self) -> Configuration {
         self.membership.latest()
@@ -112,7 +127,7 @@ impl Leader {
 /// A leader's knowledge of which acceptors decide each slot, and which have adopted its ballot.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum Membership {
-    /// [`Configuration::Initial`] decides every slot.
+    /// [`Configuration::Initial`] decides every slot, because no reconfiguration has been requested.
     ///
     /// It adopts a ballot at most once, so the leader's `active` is the only record needed. Any
     /// other would make the model checker tell equivalent states apart.
@@ -123,7 +138,7 @@ pub(super) enum Membership {
 
 impl Membership {
     pub(super) fn new(ctx: &ProtocolContext) -> Self {
-        if ctx.cluster.is_reconfigurable() {
+        if ctx.has_reconfiguration() {
             Self::Reconfigurable(Box::default())
         } else {
             Self::Fixed

@@ -10,7 +10,7 @@ use super::Replica;
 impl Replica {
     /// Returns the configurations that the performed commands have installed, in order.
     pub fn installed_configurations(&self, ctx: &ProtocolContext) -> Vec<Configuration> {
-        if !ctx.cluster.is_reconfigurable() {
+        if !ctx.has_reconfiguration() {
             return Vec::new();
         }
         let installed = |(&slot, &command): (&Slot, &CommandId)| {
@@ -26,7 +26,7 @@ impl Replica {
     /// Returns the configuration that decides `slot`, or `None` if a command that the replica has
     /// yet to perform could change it.
     pub fn configuration_of(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
-        if ctx.cluster.is_reconfigurable() && slot >= self.slot_out.plus(ctx.options.window) {
+        if ctx.has_reconfiguration() && slot >= self.slot_out.plus(ctx.options.window) {
             return None;
         }
         let mut installed = self.installed_configurations(ctx).into_iter();

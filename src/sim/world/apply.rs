@@ -246,10 +246,8 @@ impl World {
         let mut options = self.context.options.clone();
         change.apply_to(&mut options);
         check_options(self.cluster(), &options)?;
-        let has_fixed_window =
-            self.cluster().is_reconfigurable() && !self.context.commands.is_empty();
-        if has_fixed_window && options.window != self.context.options.window {
-            return Err(NotEnabled::WindowIsFixed);
+        if options.window != self.context.options.window {
+            self.prepare_window_change()?;
         }
         Arc::make_mut(&mut self.context).options = options;
         Ok(Vec::new())

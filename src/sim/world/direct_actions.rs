@@ -3,7 +3,7 @@
 //! They stand in for steps that the protocol could take on its own, such as failed elections or a
 //! replica's `propose`, so they preserve the invariants. Searches never use them.
 
-use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, ReplicaId, Slot};
+use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, Op, ReplicaId, Slot};
 use crate::sim::process::ProcessInput;
 use crate::sim::{DirectProposal, NewOrExistingCommand};
 
@@ -34,7 +34,11 @@ impl World {
 
     pub(super) fn propose_directly(&mut self, proposal: &DirectProposal) -> ApplyResult {
         self.require_up(proposal.leader.into())?;
-        if self.cluster().is_reconfigurable() {
+        let is_reconfiguration = matches!(
+            proposal.command,
+            NewOrExistingCommand::New(Op::Reconfigure(_))
+        );
+        if is_reconfiguration || self.context.has_reconfiguration() {
             return Err(NotEnabled::ProposalNeedsReplica);
         }
         self.require_slot_in_range(proposal.slot)?;
@@ -43,6 +47,7 @@ impl World {
             command: self.find_or_add_command(&proposal.command)?,
             configuration: Configuration::Initial,
         };
+        self.note_unchecked_proposal(proposal.slot);
         let input = ProcessInput::Receive {
             // A leader ignores which replica a proposal comes from.
             from: ReplicaId(0).into(),

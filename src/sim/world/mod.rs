@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use crate::protocol::{
     Acceptor, AcceptorId, Client, ClientId, Cluster, Command, CommandId, Leader, LeaderId,
-    LeaderStart, ProcessId, ProtocolContext, Replica, ReplicaId,
+    LeaderStart, ProcessId, ProtocolContext, Replica, ReplicaId, Slot,
 };
 
 use super::process::ProcessInput;
@@ -46,6 +46,9 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) requests_issued: usize,
+    /// The last slot that may have been proposed without regard to the current window: directly to
+    /// a leader, or before the window was changed. A new configuration must start after it.
+    last_unchecked_slot: Option<Slot>,
 }
 
 impl World {
@@ -86,6 +89,7 @@ impl World {
             slow: BTreeSet::new(),
             workload: Arc::new(setup.workload.clone()),
             requests_issued: 0,
+            last_unchecked_slot: None,
         };
         for request in &setup.workload {
             world.check_exists(request.client)?;
@@ -128,6 +132,7 @@ impl World {
             NewOrExistingCommand::Existing(id) if self.context.command(*id).is_some() => *id,
             NewOrExistingCommand::Existing(id) => return Err(SetupError::UnknownCommand(*id)),
         };
+        self.note_unchecked_proposal(*slot);
         let proposals = &mut self.leaders[usize::from(*leader)].state_mut().proposals;
         if proposals.insert(*slot, command).is_some() {
             return Err(SetupError::DuplicateProposal(*leader, *slot));
@@ -146,9 +151,13 @@ impl World {
 
     /// Registers `command` and returns its id.
     pub(crate) fn add_command(&mut self, command: Command) -> CommandId {
-        let commands = &mut Arc::make_mut(&mut self.context).commands;
-        commands.push_back(command);
-        CommandId((commands.len() - 1) as u16)
+        let id = Arc::make_mut(&mut self.context).add_command(command);
+        if self.context.reconfiguration_acceptors(id).is_some() {
+            for leader in &mut self.leaders {
+                leader.state_mut().track_configurations();
+            }
+        }
+        id
     }
 
     /// Returns the requests of the workload that have not been submitted.

@@ -75,8 +75,8 @@ pub enum NotEnabled {
     InvalidReconfiguration(#[from] InvalidReconfiguration),
     /// Replicas that used different windows could disagree on the configuration of a slot.
     #[error(
-        "the window can't change after the first command in a cluster with standby acceptors: it \
-         determines where a new configuration takes effect"
+        "the window can't change once a reconfiguration has been requested: it determines \
+         where a new configuration takes effect"
     )]
     WindowIsFixed,
     /// Acceptors have nothing to retransmit.
@@ -107,6 +107,8 @@ pub enum NotEnabled {
         last: Slot,
     },
     /// Only a replica knows which configuration decides a slot.
-    #[error("with standby acceptors, proposals must come from a replica; use `request` instead")]
+    #[error(
+        "in a run with a reconfiguration, proposals must come from a replica; use `request` instead"
+    )]
     ProposalNeedsReplica,
 }

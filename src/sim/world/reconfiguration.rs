@@ -7,7 +7,7 @@ use strum::Display;
 use crate::protocol::{AcceptorId, AcceptorSet, Configuration, Op, Phase, Quorum, Replica, Slot};
 use crate::sim::InvalidReconfiguration;
 
-use super::World;
+use super::{NotEnabled, World};
 
 /// An acceptor's part in the current configuration. It displays in lowercase.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]
@@ -85,7 +85,7 @@ impl World {
     }
 
     /// Returns the current configuration, followed by those that have yet to take effect.
-    pub(super) fn configurations_in_use(&self) -> Vec<Configuration> {
+    pub(crate) fn configurations_in_use(&self) -> Vec<Configuration> {
         let slot_out = self.most_advanced_replica().slot_out;
         let mut in_use = vec![Configuration::Initial];
         for configuration in self.installed_configurations() {
@@ -103,21 +103,54 @@ impl World {
             return Ok(());
         };
         let cluster = self.cluster();
-        if !cluster.is_reconfigurable() {
-            return Err(InvalidReconfiguration::NoStandby);
+        if cluster.is_colocated {
+            return Err(InvalidReconfiguration::Colocated);
+        }
+        if acceptors.is_empty() {
+            return Err(InvalidReconfiguration::NoAcceptors);
         }
         let last = cluster.acceptors().last().unwrap_or_default();
         if let Some(&acceptor) = acceptors.iter().find(|&&id| id > last) {
             return Err(InvalidReconfiguration::UnknownAcceptor { acceptor, last });
         }
         let (expected, actual) = (cluster.acceptors.into(), acceptors.len());
-        if actual != expected {
+        let options = &self.context.options;
+        if actual != expected && options.phase1_quorum.or(options.phase2_quorum).is_some() {
             return Err(InvalidReconfiguration::WrongSize { expected, actual });
+        }
+        match self.last_unchecked_slot {
+            Some(slot) if slot >= self.end_of_window() => {
+                Err(InvalidReconfiguration::SlotInUse(slot))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Notes that a leader gets a proposal for `slot` that no replica's window has limited.
+    pub(super) fn note_unchecked_proposal(&mut self, slot: Slot) {
+        self.last_unchecked_slot = self.last_unchecked_slot.max(Some(slot));
+    }
+
+    /// Checks that the window may change, and notes how far the old one has let replicas propose.
+    pub(super) fn prepare_window_change(&mut self) -> Result<(), NotEnabled> {
+        if self.context.has_reconfiguration() {
+            return Err(NotEnabled::WindowIsFixed);
+        }
+        if !self.context.commands.is_empty() {
+            self.note_unchecked_proposal(Slot(self.end_of_window().0 - 1));
         }
         Ok(())
     }
 
-    fn most_advanced_replica(&self) -> &Replica {
+    /// Returns the first slot that no replica may propose for. A reconfiguration that is requested
+    /// now takes effect there at the earliest.
+    fn end_of_window(&self) -> Slot {
+        let slot_out = self.most_advanced_replica().slot_out;
+        slot_out.plus(self.context.options.window)
+    }
+
+    /// Returns a replica that has performed the most slots.
+    pub(crate) fn most_advanced_replica(&self) -> &Replica {
         let replicas = self.replicas().iter().map(|process| &process.state);
         let replica = replicas.max_by_key(|replica| replica.slot_out);
         replica.expect("a cluster has at least one replica")

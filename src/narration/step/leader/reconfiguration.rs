@@ -17,10 +17,10 @@ impl LeaderStepNarrator<'_> {
         })
     }
 
-    /// Returns `A0, A1 and A3`, or `group` if there are too many to list.
-    fn acceptor_names(self, configuration: Configuration, group: &str) -> String {
+    /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
+    fn acceptor_names(self, configuration: Configuration) -> String {
         let members = self.step.after.world.context().acceptors_of(configuration);
-        self.phrases.process_list(members.iter(), group)
+        self.phrases.acceptor_list(members.iter())
     }
 
     pub(super) fn describe_new_configuration_scout(
@@ -29,7 +29,7 @@ impl LeaderStepNarrator<'_> {
         configuration: Configuration,
     ) -> StepDescription {
         let id = self.id;
-        let members = self.acceptor_names(configuration, "its acceptors");
+        let members = self.acceptor_names(configuration);
         StepDescription {
             text: format!(
                 "{id} learns of a new configuration and sends p1a({ballot}) to {members}."
@@ -44,7 +44,7 @@ impl LeaderStepNarrator<'_> {
         configuration: Configuration,
     ) -> StepDescription {
         let id = self.id;
-        let members = self.acceptor_names(configuration, "their acceptors");
+        let members = self.acceptor_names(configuration);
         StepDescription {
             text: format!(
                 "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
