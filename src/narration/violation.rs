@@ -229,6 +229,17 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             let (leader, [lower, higher]) = (higher.ballot.leader, [lower, higher].map(triple));
             format!("{leader} proposes {higher}, but {lower} is chosen or still can be.")
         }
+        Violation::StaleRead {
+            client,
+            read,
+            ref result,
+            write,
+        } => {
+            let [read, write] = [read, write].map(name);
+            format!(
+                "{client} reads the old value {result}, although {write} completed before {read} began."
+            )
+        }
         Violation::CollectedTooEarly { process, slot } => {
             format!("{process} collects slot {slot}, which no majority of replicas has performed.")
         }

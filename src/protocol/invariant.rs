@@ -79,6 +79,8 @@ invariants! {
         "all replicas assign a slot to the same configuration",
     CollectedIsPerformed "D11" "collected_is_performed"
         "a slot is collected only after a majority of replicas has performed it",
+    ReadsAreFresh "D12" "reads_are_fresh"
+        "a get reflects every write that had completed when it was submitted",
 }
 
 /// Formats the name with spaces: `one command chosen`.

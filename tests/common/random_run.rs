@@ -255,7 +255,11 @@ impl Schedule {
         self.generated_requests += 1;
         let key = format!("k{}", self.rng.next_below(3) + 1);
         let value = format!("v{}", self.generated_requests);
-        Some(Action::Request(client, Op::Put { key, value }))
+        let op = match self.generated_requests % 4 {
+            0 => Op::Get { key },
+            _ => Op::Put { key, value },
+        };
+        Some(Action::Request(client, op))
     }
 
     /// Assigns each machine to one of two groups, or leaves it connected to both.

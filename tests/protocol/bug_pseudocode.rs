@@ -55,6 +55,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
             "ballot_num = 0.0 (initial); without the bug, ballot_num := 1.0",
         ),
         Bug::OverwriteProposal => ("if s not in proposals", "no: slot 1: A"),
+        Bug::LocalReads => ("if c not in requests", "the bug skips this line"),
         Bug::NoDedup => ("if an earlier slot has c", "yes: in slot 1"),
         Bug::NoRepropose => ("requests += that command", "the bug skips this line"),
         Bug::ReconfigureAtOnce => (

@@ -5,6 +5,7 @@ mod bugs;
 mod colocation;
 mod engine;
 mod garbage_collection;
+mod reads;
 mod reconfiguration;
 mod run;
 mod stable_storage;

@@ -7,7 +7,7 @@ use super::replica::caches_results;
 use super::{acceptor, client, commander, garbage_collection, leader, replica, scout};
 
 /// All listings, in display order.
-pub static LISTINGS: [&Listing; 17] = [
+pub static LISTINGS: [&Listing; 18] = [
     &acceptor::LISTING,
     &leader::LISTING,
     &scout::LISTING,
@@ -22,6 +22,7 @@ pub static LISTINGS: [&Listing; 17] = [
     &ELECTION_TIMEOUT,
     &client::LISTING,
     &acceptor::STATE_REDUCTION,
+    &replica::LOCAL_READS,
     &replica::RECONFIGURATION,
     &leader::RECONFIGURATION,
     &garbage_collection::LISTING,

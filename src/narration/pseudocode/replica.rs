@@ -47,6 +47,13 @@ listing!(
     NEW_CONFIGURATION = line("  from slot s + WINDOW: acceptors := c's acceptors"),
 );
 
+// No correct replica runs this line.
+listing!(
+    LOCAL_READS,
+    None,
+    ANSWER_READ = header("if c is a get: send apply(c) to its client; return"),
+);
+
 pub(super) fn caches_results(options: &ProtocolOptions) -> bool {
     options.duplicate_request == OnDuplicateRequest::Answer
 }
@@ -68,6 +75,10 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
             let values = format!("{} was performed", name(command));
             trace.record_lines(&[&ON_REQUEST]);
             trace.record_condition(&REQUEST_CHECK, true, values);
+        }
+        ReplicaBranch::LocalRead { command } => {
+            let values = format!("{} at slot_out {}", name(command), before.slot_out);
+            trace.record_condition(&ANSWER_READ, true, values);
         }
         ReplicaBranch::Propose { slot, command } => {
             trace.record_lines(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);

@@ -80,6 +80,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             ReplicaBranch::RequestAlreadyPerformed { command } => {
                 self.describe_already_performed(command)
             }
+            ReplicaBranch::LocalRead { command } => self.describe_local_read(command)?,
             ReplicaBranch::Propose { .. } => self.describe_proposals(),
             ReplicaBranch::WindowFull { command } => self.describe_queued_request(command),
             ReplicaBranch::DecisionNew { slot, command } => {
@@ -119,6 +120,17 @@ impl<'a> ReplicaStepNarrator<'a> {
             text: format!("{id} has already performed {name} and resends the response."),
             summary: format!("{id} resends its response to {name}"),
         }
+    }
+
+    fn describe_local_read(&self, command: CommandId) -> Option<StepDescription> {
+        let id = self.id;
+        let name = self.phrases.command_name(command);
+        let response = &self.step.sent_messages().next()?.message;
+        let response = self.phrases.message_notation(response);
+        Some(StepDescription {
+            text: format!("{id} answers {name} from its own state with {response}."),
+            summary: format!("{id} answers {name} locally"),
+        })
     }
 
     fn describe_installed_configuration(

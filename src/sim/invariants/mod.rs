@@ -2,14 +2,15 @@
 
 mod incremental_check;
 mod monitor;
+mod read_check;
 mod state_check;
 mod step_check;
 #[cfg(test)]
 mod tests;
 
 use crate::protocol::{
-    AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, ProcessId,
-    ReplicaId, Slot,
+    AcceptorId, AcceptorSet, Ballot, ClientId, CommandId, Configuration, LeaderId, OpResult,
+    PValue, ProcessId, ReplicaId, Slot,
 };
 
 pub use crate::protocol::Invariant;
@@ -126,6 +127,13 @@ pub enum Violation {
     },
     /// A process has collected a slot that no majority of the replicas has performed.
     CollectedTooEarly { process: ProcessId, slot: Slot },
+    /// A client's `read` returned a value from before `write`, which had already completed.
+    StaleRead {
+        client: ClientId,
+        read: CommandId,
+        result: OpResult,
+        write: CommandId,
+    },
 }
 
 impl Violation {
@@ -158,6 +166,7 @@ impl Violation {
             Self::UnsafeProposal { .. } => Invariant::ProposalsAreSafe,
             Self::TwoConfigurations { .. } => Invariant::OneConfiguration,
             Self::CollectedTooEarly { .. } => Invariant::CollectedIsPerformed,
+            Self::StaleRead { .. } => Invariant::ReadsAreFresh,
         }
     }
 }

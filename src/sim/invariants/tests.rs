@@ -2,9 +2,9 @@
 //! faulty steps here are made by hand.
 
 use crate::protocol::{
-    AcceptorBranch, AcceptorId, Ballot, ClientId, CommandId, CommanderBranch, Configuration,
-    Effects, HandlerBranch, Invariant, LeaderId, Message, Op, PValue, ProcessId, ReplicaId,
-    SharedSet, Slot,
+    AcceptorBranch, AcceptorId, Ballot, ClientBranch, ClientId, CommandId, CommanderBranch,
+    Configuration, Effects, HandlerBranch, Invariant, LeaderId, Message, Op, OpResult, PValue,
+    ProcessId, ReplicaId, SharedSet, Slot,
 };
 use crate::sim::{Action, Envelope, Event, Setup, State, World};
 
@@ -18,15 +18,18 @@ const SLOT: Slot = Slot(1);
 const B: CommandId = CommandId(1);
 
 /// Returns a state in which A is decided for slot 1 in ballot 0.0, and B has been requested.
+/// A writes a key, and B reads it.
 fn correct_state() -> State {
     let mut state = State::new(&Setup::default()).unwrap();
-    let request = Action::Request(ClientId(0), Op::Noop);
-    state.apply(&request).unwrap();
+    let (key, value) = ("k".to_owned(), "v".to_owned());
+    let get = Action::Request(ClientId(0), Op::Get { key: key.clone() });
+    let put = Action::Request(ClientId(0), Op::Put { key, value });
+    state.apply(&put).unwrap();
     state.apply(&Action::StartElection(LeaderId(0))).unwrap();
     while let Some(envelope) = { state.world.deliverable_messages().next().cloned() } {
         state.apply(&Action::Deliver(envelope)).unwrap();
     }
-    state.apply(&request).unwrap();
+    state.apply(&get).unwrap();
     state
 }
 
@@ -100,6 +103,7 @@ impl FaultyStep {
                 leader.scouts = ahead.scouts;
             }
             Invariant::CollectedIsPerformed => acceptor.gc_slot = Slot(3),
+            Invariant::ReadsAreFresh => self.receive_response(OpResult::Absent),
             Invariant::OneConfiguration => {
                 let configuration = Configuration::Installed {
                     first_slot: SLOT,
@@ -113,6 +117,19 @@ impl FaultyStep {
                 self.send(R0, L0, proposal);
             }
         }
+    }
+
+    fn receive_response(&mut self, result: OpResult) {
+        let client = self.after.clients[0].state_mut();
+        client.responses.insert(B, result);
+        let branch = ClientBranch::Response {
+            command: B,
+            first: true,
+        };
+        self.events.push(Event::Executed {
+            process: ClientId(0).into(),
+            branch: branch.into(),
+        });
     }
 
     fn vote(&mut self, process: ProcessId, pvalue: PValue) {
