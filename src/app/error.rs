@@ -66,7 +66,9 @@ pub(super) enum InputError {
     NoFaultyStep,
     #[error("Back-off applies only in timed mode. Press t to turn it on.")]
     NotTimed,
-    #[error("A reconfiguration needs a standby acceptor and a client that is up.")]
+    #[error(
+        "A reconfiguration needs a running client, and a standby to add or an acceptor to spare."
+    )]
     CannotReconfigure,
     #[error("{}", .remark.as_deref().unwrap_or("A rival has already taken over."))]
     AlreadyPreempted { remark: Option<String> },

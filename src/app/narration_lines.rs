@@ -1,8 +1,8 @@
 //! The lines of narration below the cluster.
 
 use crate::narration::{
-    HideableConcept, SpoilerLevel, describe_action, preview_action_narration, stale_leader_remark,
-    stuck_cluster_hint, timed_stall_hint,
+    HideableConcept, SpoilerLevel, describe_action, pending_configuration_remark,
+    preview_action_narration, stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
 };
 use crate::protocol::CommandId;
 
@@ -97,17 +97,18 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
         lines.push(StatusLine::new(StatusLineTopic::Next, text));
     }
     if model.spoiler_level() == SpoilerLevel::All && view.shows_concept(HideableConcept::Remarks) {
-        lines.extend(stuck_or_stale_leader_note(model));
+        lines.extend(note_on_the_cluster(model));
     }
     lines
 }
 
-fn stuck_or_stale_leader_note(model: &RunViewModel<'_>) -> Option<StatusLine> {
+fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
     let hint = match model.run.clock().zip(model.virtual_time()) {
         Some((clock, now)) => timed_stall_hint(model.world(), clock, now),
         None => stuck_cluster_hint(model.world()),
     };
-    if let Some(hint) = hint {
+    let pending = || pending_configuration_remark(&model.view, model.world());
+    if let Some(hint) = hint.or_else(pending) {
         return Some(StatusLine::new(StatusLineTopic::Note, hint));
     }
     let remark = stale_leader_remark(model.world())?;

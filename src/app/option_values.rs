@@ -1,7 +1,7 @@
 //! The values that the options menu edits.
 
 use crate::protocol::{Cluster, ProtocolOptions};
-use crate::sim::TimingSettings;
+use crate::sim::{MembershipChange, TimingSettings};
 
 /// Display settings that apply to every screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -23,8 +23,8 @@ pub struct OptionsMenuValues {
     pub is_timed: bool,
     /// The settings of timed mode, which are remembered while it is off.
     pub timing: TimingSettings,
-    /// Whether a client submits a command that replaces an acceptor with a standby.
-    pub requests_reconfiguration: bool,
+    /// The reconfiguration that a client submits, if any.
+    pub reconfiguration: Option<MembershipChange>,
     /// The display settings.
     pub preferences: DisplayPreferences,
 }

@@ -63,4 +63,4 @@ pub use timed::{
     BackOff, Clock, FailureDetector, InvalidTiming, Measurements, Metrics, ParseTimingError,
     Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
-pub use world::{AcceptorStatus, MessageRelevance, NotEnabled, World};
+pub use world::{AcceptorStatus, MembershipChange, MessageRelevance, NotEnabled, World};

@@ -90,7 +90,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("partition L0 A0 | L1 A1", "Cut the links between groups. `heal` restores them."),
     ("resend L0", "Send unanswered requests again."),
     ("ping L1", "Ping the rival. `timeout L1` gives up on it."),
-    ("reconfigure A0 A1 A3", "Change the acceptors. Add a standby with [o]."),
+    ("reconfigure A0 A1 A3", "Change the acceptors. Add standbys with [o]."),
     ("save next-year", "Name the run, and write it to next-year.ron."),
 ];
 const ACTIONS_FOOTER: &str =

@@ -323,7 +323,7 @@ fn options_change_the_protocol() {
 fn colocating_roles_withdraws_the_request_to_replace_an_acceptor() {
     let mut session = sandbox();
     session.resize(120, 36).press("o");
-    session.click_on("Replace an acceptor").press("right");
+    session.click_on("Reconfigure").press("right");
     session.click_on("Co-located roles").press("right enter");
     assert!(session.world().cluster().is_colocated);
 }
@@ -343,9 +343,23 @@ fn options_state_flexible_quorum_sizes() {
 fn reconfiguration_retires_an_acceptor() {
     let mut session = sandbox();
     session.resize(120, 36).press("o");
-    session.click_on("Replace an acceptor").press("right enter");
+    session.click_on("Reconfigure").press("right enter");
     session.shows("standby").press("g + + + +").wait(12_000);
     session.shows("old config").does_not_show("standby");
+}
+
+#[test]
+fn growing_says_when_it_takes_effect_and_then_needs_three_votes() {
+    let mut session = sandbox();
+    session.resize(120, 36).press("o");
+    session.click_on("Reconfigure").press("right right enter");
+    session.shows("standby").repeat("space", 12);
+    session.shows("takes effect at slot 6");
+    session.press("g + + + +").wait(12_000);
+    session
+        .does_not_show("standby")
+        .does_not_show("takes effect");
+    assert_eq!(session.world().current_quorum(Phase::Two).size(), 3);
 }
 
 #[test]

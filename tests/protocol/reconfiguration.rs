@@ -15,8 +15,8 @@ use paxoscope::protocol::{
 use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, NotEnabled, Setup,
-    Simulation, State, TimingSettings,
+    AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, MembershipChange,
+    NotEnabled, Setup, Simulation, State, TimingSettings,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::{RunTree, run_from_scenario, suggested_action};
@@ -171,12 +171,21 @@ fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
 }
 
 #[test]
-fn suggested_reconfiguration_replaces_a_crashed_acceptor() {
-    let mut run = Run::new("cluster: (standby: 1)");
-    run.apply("crash A1");
-    let suggestion = run.state.world.suggested_reconfiguration().unwrap();
-    assert_eq!(suggestion.to_string(), "reconfigure A0 A2 A3");
-    assert_eq!(Run::new("").state.world.suggested_reconfiguration(), None);
+fn suggested_reconfigurations_drop_crashed_acceptors_first() {
+    let suggestions = |cluster: &str, actions: &str| {
+        let mut run = Run::new(&format!("cluster: ({cluster})"));
+        run.apply(actions);
+        let changes = MembershipChange::VARIANTS.iter();
+        let ops = changes.filter_map(|&it| run.state.world.suggested_reconfiguration(it));
+        ops.map(|op| op.to_string()).collect::<Vec<_>>()
+    };
+    let expected = [
+        "reconfigure A0 A2 A3",
+        "reconfigure A0 A1 A2 A3 A4",
+        "reconfigure A2",
+    ];
+    assert_eq!(suggestions("standby: 2", "crash A1"), expected);
+    assert_eq!(suggestions("acceptors: 1", "noop"), [""; 0]);
 }
 
 #[test]

@@ -6,7 +6,9 @@ use paxoscope::protocol::{
     Bug, ClientId, Cluster, Op, ProtocolOption, ProtocolOptions, StableField,
 };
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Invariant, Machine, Monitor, OptionChange, SetChange, Setup, State};
+use paxoscope::sim::{
+    Action, Invariant, Machine, MembershipChange, Monitor, OptionChange, SetChange, Setup, State,
+};
 
 use crate::common::random_run::Schedule;
 use crate::rounds;
@@ -28,7 +30,9 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
         4 => OptionChange::Stable(SetChange::Add(field)),
         5..=7 => OptionChange::Select(*rng.pick(&values).unwrap()),
         8 | 9 => {
-            let op = state.world.suggested_reconfiguration();
+            let op = state
+                .world
+                .suggested_reconfiguration(MembershipChange::Grow);
             return Action::Request(ClientId(0), op.unwrap_or(Op::Noop));
         }
         10 => return Action::Wipe(*rng.pick(&machines).unwrap()),

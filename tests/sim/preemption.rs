@@ -4,8 +4,8 @@ use paxoscope::protocol::{
     Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolOptions,
 };
 use paxoscope::sim::{
-    Action, ActionKind, CannotPreempt, CommandSubmissionMode, Setup, World, next_client_request,
-    plan_preemption,
+    Action, ActionKind, CannotPreempt, CommandSubmissionMode, MembershipChange, Setup, World,
+    next_client_request, plan_preemption,
 };
 use paxoscope::timeline::{RunTree, suggested_action};
 
@@ -113,7 +113,8 @@ pub(super) fn reconfigurable_setup(seed: u64) -> Setup {
 /// Returns a request to replace an acceptor, if one can be replaced and a client is up.
 pub(super) fn reconfiguration(world: &World) -> Option<Action> {
     let client = next_client_request(world)?.client;
-    Some(Action::Request(client, world.suggested_reconfiguration()?))
+    let op = world.suggested_reconfiguration(MembershipChange::Replace)?;
+    Some(Action::Request(client, op))
 }
 
 pub(super) fn random_setup(seed: u64) -> Setup {

@@ -15,7 +15,7 @@ use crate::protocol::{
     Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,
 };
 use crate::sim::format::format_count;
-use crate::sim::{BackOff, TimingSettings};
+use crate::sim::{BackOff, MembershipChange, TimingSettings};
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;
@@ -34,7 +34,9 @@ impl OptionsMenuValues {
     fn clamp_dependent_options(&mut self) {
         let timing = &mut self.timing;
         timing.jitter = timing.jitter.min(timing.delay);
-        self.requests_reconfiguration &= self.cluster.standby > 0;
+        if self.cluster.is_colocated {
+            self.reconfiguration = None;
+        }
     }
 }
 
@@ -198,7 +200,7 @@ fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> 
 }
 
 fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
-    let is_requested = options.requests_reconfiguration;
+    let change = options.reconfiguration;
     let mut rows = vec![
         OptionRow::new(
             "Standby acceptors",
@@ -207,14 +209,11 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
             |draft, direction| adjust_count(&mut draft.cluster.standby, 0, MAX_STANDBY, direction),
         ),
         OptionRow::new(
-            "Replace an acceptor",
-            if is_requested { "yes" } else { "no" },
-            "Submits a command that swaps in a standby. Decided in slot s, it takes effect at \
-             slot s + window.",
-            |draft, _| {
-                draft.requests_reconfiguration ^= true;
-                draft.cluster.standby = draft.cluster.standby.max(1);
-            },
+            "Reconfigure",
+            change.map_or_else(|| "no".to_owned(), |change| change.to_string()),
+            "Replaces one acceptor, adds all standbys, or removes two. Decided in slot s, the \
+             change takes effect at slot s + window.",
+            step_reconfiguration,
         ),
     ];
     if options.cluster.is_colocated {
@@ -223,6 +222,19 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         }
     }
     rows
+}
+
+/// Selects the next kind of reconfiguration, and adds the standbys that it needs.
+fn step_reconfiguration(draft: &mut OptionsMenuValues, direction: CycleDirection) {
+    let changes = MembershipChange::VARIANTS.iter().copied().map(Some);
+    let choices: Vec<_> = iter::once(None).chain(changes).collect();
+    draft.reconfiguration = wrapping_neighbor(&choices, draft.reconfiguration, direction);
+    let standby = match draft.reconfiguration {
+        Some(MembershipChange::Replace) => 1,
+        Some(MembershipChange::Grow) => 2,
+        Some(MembershipChange::Shrink) | None => 0,
+    };
+    draft.cluster.standby = draft.cluster.standby.max(standby);
 }
 
 fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {

@@ -47,7 +47,7 @@ impl Session {
             protocol: self.protocol_options().clone(),
             is_timed: self.is_timed(),
             timing: self.active_timing().unwrap_or_else(|| self.timing.clone()),
-            requests_reconfiguration: false,
+            reconfiguration: None,
             preferences,
         }
     }
@@ -63,9 +63,10 @@ impl Session {
             self.set_timing(timing)?;
         }
         let mut actions = self.actions_to_set(&values.protocol);
-        if values.requests_reconfiguration {
+        if let Some(change) = values.reconfiguration {
             let world = self.run.world();
-            let reconfiguration = next_client_request(world).zip(world.suggested_reconfiguration());
+            let reconfiguration =
+                next_client_request(world).zip(world.suggested_reconfiguration(change));
             let (request, op) = reconfiguration.ok_or(InputError::CannotReconfigure)?;
             actions.push(Action::Request(request.client, op));
         }

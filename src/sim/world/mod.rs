@@ -27,7 +27,7 @@ use super::{Machine, Network, Partition, Process, ProcessRef};
 pub(super) use direct_actions::MAX_ROUND;
 pub use message_relevance::MessageRelevance;
 pub use not_enabled::NotEnabled;
-pub use reconfiguration::AcceptorStatus;
+pub use reconfiguration::{AcceptorStatus, MembershipChange};
 
 /// The state of every process and of the network. Cloning is cheap.
 ///

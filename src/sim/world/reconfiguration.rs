@@ -2,7 +2,9 @@
 //!
 //! The queries follow the replica that has performed the most slots.
 
-use strum::Display;
+use std::collections::BTreeSet;
+
+use strum::{Display, VariantArray};
 
 use crate::protocol::{AcceptorId, AcceptorSet, Configuration, Op, Phase, Quorum, Replica, Slot};
 use crate::sim::InvalidReconfiguration;
@@ -19,6 +21,18 @@ pub enum AcceptorStatus {
     Standby,
     /// All slots of its configurations are decided, so it can be shut down.
     Retired,
+}
+
+/// A way to change the set of acceptors. It displays in lowercase.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Display, VariantArray)]
+#[strum(serialize_all = "lowercase")]
+pub enum MembershipChange {
+    /// Swaps one member, preferably a crashed one, for a running acceptor outside.
+    Replace,
+    /// Adds every running acceptor outside.
+    Grow,
+    /// Removes two members, preferably crashed ones, but never the last.
+    Shrink,
 }
 
 impl World {
@@ -69,19 +83,27 @@ impl World {
         }
     }
 
-    /// Returns a command that replaces one acceptor of the latest configuration, preferably a
-    /// crashed one, with the next running acceptor outside it. Returns `None` if there is none.
-    pub fn suggested_reconfiguration(&self) -> Option<Op> {
+    /// Returns the command that makes `change` to the latest configuration, or `None` if there is
+    /// no acceptor to add or to remove.
+    pub fn suggested_reconfiguration(&self, change: MembershipChange) -> Option<Op> {
         let latest = self.installed_configurations().pop().unwrap_or_default();
-        let mut members = self.context().acceptors_of(latest);
-        let outsiders = self.cluster().acceptors();
-        let incoming = outsiders
-            .filter(|&id| !members.contains(id) && self.is_up(id.into()))
-            .min_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired)?;
-        let outgoing = members.iter().min_by_key(|&id| self.is_up(id.into()))?;
-        members.remove(outgoing);
-        members.insert(incoming);
-        Some(Op::Reconfigure(members.iter().collect()))
+        let old = self.context().acceptors_of(latest);
+        let mut outsiders: Vec<AcceptorId> = self.cluster().acceptors().collect();
+        outsiders.retain(|&id| !old.contains(id) && self.is_up(id.into()));
+        outsiders.sort_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired);
+        // The members that are first to go come first.
+        let mut members: Vec<AcceptorId> = old.iter().collect();
+        members.sort_by_key(|&id| self.is_up(id.into()));
+        match change {
+            MembershipChange::Replace => members[0] = *outsiders.first()?,
+            MembershipChange::Grow => members.extend(outsiders),
+            MembershipChange::Shrink => members = members.split_off((members.len() - 1).min(2)),
+        }
+        let new: BTreeSet<AcceptorId> = members.into_iter().collect();
+        new.iter()
+            .copied()
+            .ne(old.iter())
+            .then_some(Op::Reconfigure(new))
     }
 
     /// Returns the current configuration, followed by those that have yet to take effect.
