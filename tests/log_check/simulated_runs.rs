@@ -39,19 +39,24 @@ fn random_run(setup: Setup, seed: u64) -> RunTree {
 }
 
 /// Returns the first letter of the names of the role that has the bug, or `None` if the bug only
-/// affects liveness or needs a reconfiguration.
+/// affects liveness, or needs what a log doesn't record: a reconfiguration or a read.
 fn faulty_role(bug: Bug) -> Option<char> {
     match bug {
         Bug::Amnesia
         | Bug::ForgetAccepted
         | Bug::ForgetBallot
         | Bug::HideAccepted
+        | Bug::HideGcSlot
         | Bug::PromiseForgets
         | Bug::AdoptLower
         | Bug::AcceptNoRaise
         | Bug::AcceptLower => Some('A'),
         Bug::NoDedup => Some('R'),
-        Bug::KeepFirstAccepted | Bug::NoRepropose | Bug::ReconfigureAtOnce => None,
+        Bug::KeepFirstAccepted
+        | Bug::NoRepropose
+        | Bug::ReconfigureAtOnce
+        | Bug::OldQuorumSize
+        | Bug::LocalReads => None,
         _ => Some('L'),
     }
 }
