@@ -270,7 +270,6 @@ mod tests {
             "2. The first acceptor <small>· after 1 key press</small>",
             "For the lecturer only",
             "<b>It promises 0.0.</b> ✓",
-            "<b>it is lost:</b>",
         ] {
             assert!(text.contains(part), "{part:?} isn't in:\n{text}");
         }

@@ -16,13 +16,12 @@ const TITLE: &str = "Help";
 const KEY_COLUMNS: [&[KeyGroup]; 3] = [
     &[KeyGroup::Step, KeyGroup::View],
     &[
+        KeyGroup::Play,
         KeyGroup::Nodes,
         KeyGroup::Leaders,
         KeyGroup::Messages,
-        KeyGroup::Network,
-        KeyGroup::Protocol,
     ],
-    &[KeyGroup::Play, KeyGroup::General],
+    &[KeyGroup::Network, KeyGroup::Protocol, KeyGroup::General],
 ];
 /// Minimum width for the three-column key list.
 pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;

@@ -96,15 +96,15 @@ fn saving_to_a_named_pipe_is_rejected() {
     let dir = populated_dir();
     assert!(
         Command::new("mkfifo")
-            .arg(dir.path().join("pipe"))
+            .arg(dir.path().join("pipe.ron"))
             .status()
             .unwrap()
             .success()
     );
     assert!(
-        run_plain(dir.path(), &["sandbox"], "\nsave pipe\n")
+        run_plain(dir.path(), &["sandbox"], "\nsave pipe.ron\n")
             .out
-            .contains("pipe: the file already exists")
+            .contains("pipe.ron: the file already exists")
     );
 }
 

@@ -389,7 +389,7 @@ fn save_is_retried_after_a_full_disk() {
 #[test]
 fn named_runs_remain_listed_among_many_unnamed_runs() {
     let (data, mut terminal) = start_sandbox();
-    terminal.type_keys(":name Two leaders\r\x03");
+    terminal.type_keys(":save Two leaders\r\x03");
     terminal.ends(0);
     let (named, run) = saved_runs(data.path()).pop().unwrap();
     let runs_dir = Path::new(&named).parent().unwrap();
@@ -406,7 +406,7 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     fs::write(runs_dir.join("broken.ron"), &unnamed[..50]).unwrap();
     let mut terminal = Terminal::start(data.path(), &[]);
     terminal.wait_for("Saved runs");
-    terminal.type_keys("7");
+    terminal.type_keys("4");
     // The broken file is the newest, and the named run the oldest.
     terminal.wait_for("broken");
     terminal.type_keys("\x1b[F");

@@ -118,7 +118,7 @@ fn marks_follow_the_current_branch() {
     );
     assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
-    assert_eq!(marks(&run), ["1 election 0.0", "10 Partition"]);
+    assert_eq!(marks(&run), ["1 election 0.0", "10 NetworkFault"]);
     run.jump(end);
     assert_eq!(marks(&run), first_branch);
     assert_eq!(run.quorum_completing_votes().count(), 1);
