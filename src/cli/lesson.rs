@@ -18,10 +18,10 @@ pub(crate) struct LessonArgs {
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct SlidesArgs {
-    /// Slide to start at
-    #[arg(default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=39))]
-    slide: u8,
-    /// Show speaker notes for the slides that are open in another window
+    /// Slide to start at, or your own deck, such as mine.ron or mine.ron/5
+    #[arg(value_name = "SLIDE|FILE", default_value = "1")]
+    start: String,
+    /// Show speaker notes for the slides or the lesson in another window
     #[arg(long)]
     notes: bool,
 }
@@ -37,14 +37,15 @@ pub(crate) fn run_lesson_command(
     open_lesson(id, page, options)
 }
 
-pub(crate) fn open_built_in_slides(
-    args: &SlidesArgs,
-    options: &DisplayFlags,
-) -> Result<ExitCode, CliError> {
+pub(crate) fn open_slides(args: &SlidesArgs, options: &DisplayFlags) -> Result<ExitCode, CliError> {
     if args.notes {
         return speaker_notes::run();
     }
-    open_lesson("slides", Some(args.slide.into()), options)
+    if let Ok(slide) = args.start.parse() {
+        return open_lesson("slides", Some(slide), options);
+    }
+    let (deck, slide) = split_page_suffix(&args.start);
+    open_lesson(deck, slide.or(Some(1)), options)
 }
 
 /// Opens a lesson at `page`, or at its saved position if `page` is `None`.

@@ -1,27 +1,117 @@
-//! `paxoscope new-lesson`: creates a lesson file from a commented template.
+//! `paxoscope new-lesson`: creates a lesson file from a template, a built-in lesson or a run.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use crate::app::DEFAULT_RUN_TITLE;
+use crate::lesson::{Recording, built_in_sources};
+use crate::syntax::{Scenario, is_lesson_source, is_valid_lesson_id};
+use crate::timeline::run_from_scenario;
+
+use super::check::{TEMPLATE, check_and_summarize_lesson};
 use super::input;
 use super::output::{CliError, print_to_stderr, write_new_file};
 
-pub(crate) const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
+/// The id in the template, and of a lesson whose file name can't serve as one.
+const DEFAULT_ID: &str = "my-lesson";
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// File to create, or `-` for standard output (never overwrites)
     file: PathBuf,
+    /// Saved run to make a lesson of, with a page per caption or else per milestone;
+    /// or a built-in lesson to copy, such as `slides` [default: a commented template]
+    #[arg(long, value_name = "RUN.ron|LESSON", verbatim_doc_comment)]
+    from: Option<PathBuf>,
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    write_new_file(&args.file, TEMPLATE)?;
+    let id = id_for_file(&args.file);
+    let text = match &args.from {
+        None => with_id(TEMPLATE, DEFAULT_ID, &id),
+        Some(from) => match built_in_sources()
+            .iter()
+            .find(|source| from == Path::new(source.id))
+        {
+            Some(source) => with_id(source.text, source.id, &id),
+            None => lesson_from_run(from, &id)?,
+        },
+    };
+    write_new_file(&args.file, &text)?;
     if !input::is_stdio(&args.file) {
         let name = input::display_path(&args.file);
         let argument = input::quote_path_for_shell(&args.file);
         print_to_stderr(&format!(
-            "Created {name}. Open it with `paxoscope lesson {argument}`."
+            "Created {name}. Present it with `paxoscope slides {argument}`."
         ));
     }
     Ok(ExitCode::SUCCESS)
+}
+
+/// Returns an id made from the name of `file`, so that each lesson has its own progress.
+fn id_for_file(file: &Path) -> String {
+    let stem = file
+        .file_stem()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_lowercase();
+    let words = stem.split(|char: char| !char.is_ascii_alphanumeric());
+    let id = words
+        .filter(|word| !word.is_empty())
+        .collect::<Vec<_>>()
+        .join("-");
+    if is_valid_lesson_id(&id) {
+        id
+    } else {
+        DEFAULT_ID.to_owned()
+    }
+}
+
+fn with_id(source: &str, old: &str, new: &str) -> String {
+    source.replacen(&format!("id: {old:?}"), &format!("id: {new:?}"), 1)
+}
+
+/// Returns a lesson that passes `check`, made from the saved run at `path`.
+fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
+    let name = input::display_path(path);
+    let refuse =
+        |reason: &str| CliError::Usage(format!("can't make a lesson from {name}: {reason}"));
+    if !path.exists() && !input::is_stdio(path) {
+        return Err(refuse(
+            "expected a saved run, such as run.ron, or a built-in lesson, such as `slides`",
+        ));
+    }
+    let text = input::read_text(path)?;
+    if is_lesson_source(&text) {
+        return Err(refuse(
+            "it is a lesson already, so you can simply copy the file",
+        ));
+    }
+    let scenario = Scenario::parse(&name, &text)?;
+    if !scenario.setup.proposals.is_empty() {
+        return Err(refuse(
+            "a lesson has no `proposals`; use actions such as `propose L0 1 Put k v`",
+        ));
+    }
+    let run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(&name, &text))?;
+    let title = match scenario.title.as_str() {
+        "" | DEFAULT_RUN_TITLE => id,
+        title => title,
+    };
+    let view = scenario.view_options();
+    let source = Recording {
+        id,
+        title,
+        run: &run,
+        view: &view,
+    }
+    .to_lesson_source();
+    match check_and_summarize_lesson("the lesson", &source) {
+        Ok(_) => Ok(source),
+        Err(errors) => Err(refuse(&format!(
+            "{}\nOpen the run with `paxoscope sandbox {}`, and give a few early steps short captions with C.",
+            errors[0].message,
+            input::quote_path_for_shell(path),
+        ))),
+    }
 }

@@ -13,6 +13,7 @@ mod frames;
 mod progress;
 mod pseudocode_page;
 mod quiz;
+mod recording;
 mod solver;
 mod task;
 mod task_rules;
@@ -23,6 +24,7 @@ pub use frames::{FrameKind, LessonFrame, frames_after_task, frames_for_page, les
 pub use progress::{LessonProgress, OutdatedAttempt};
 pub use pseudocode_page::{LinkedCodeLine, pseudocode_with_lesson_links};
 pub use quiz::QuizChoice;
+pub use recording::Recording;
 pub use task::Task;
 pub use task_rules::ActionNotAllowed;
 pub use validate::{LessonSummary, parse_and_validate, validate_lesson};

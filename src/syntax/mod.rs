@@ -25,6 +25,7 @@ mod predicate;
 mod ron_file;
 mod scenario;
 mod setup_fields;
+mod short_actions;
 mod timed_line;
 
 pub use action::{format_action, parse_action};
@@ -45,5 +46,6 @@ pub use position::Position;
 pub use predicate::format_predicate;
 pub use ron_file::{FormatVersion, parse_ron};
 pub use scenario::{Branch, Caption, RunPosition, Scenario};
-pub use setup_fields::{ClusterSpec, ClusterSpecError};
+pub use setup_fields::{ClusterSpec, ClusterSpecError, format_cluster_and_rules};
+pub use short_actions::format_steps;
 pub use timed_line::{TimedLine, TimedLineError};

@@ -11,6 +11,7 @@ use serde::ser::{self, SerializeStruct};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::protocol::{Cluster, ProtocolOptions};
+use crate::sim::Setup;
 
 use super::ron_file::ron_options;
 
@@ -92,6 +93,21 @@ impl Serialize for Cluster {
         }
         output.end()
     }
+}
+
+/// Returns the `cluster` and `rules` fields of a file that describes `setup`, on one line.
+#[expect(
+    clippy::expect_used,
+    clippy::missing_panics_doc,
+    reason = "serialization cannot fail"
+)]
+pub fn format_cluster_and_rules(setup: &Setup) -> String {
+    let one_line = PrettyConfig::new().depth_limit(0);
+    let cluster = ron_options().to_string_pretty(&setup.cluster, one_line);
+    let cluster = cluster.expect("a cluster has only numbers");
+    let rules =
+        format_changed_options(&setup.options).expect("options have only names and numbers");
+    format!("cluster: {cluster}, rules: {rules}")
 }
 
 /// Serializes the options that differ from their defaults, on one line.

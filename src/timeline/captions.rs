@@ -23,6 +23,11 @@ impl RunTree {
         }
     }
 
+    /// Returns the nodes that have a caption, on all branches. A node follows its ancestors.
+    pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.captions.keys().copied()
+    }
+
     /// Returns the captions of the current branch in order, each with its step number.
     pub fn captions(&self) -> impl Iterator<Item = (u32, &str)> {
         // A node is created after its parent, so the ids of one branch are in order.

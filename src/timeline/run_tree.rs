@@ -277,6 +277,13 @@ impl RunTree {
         is_reached.then(|| self.steps_after_step_number(step).collect())
     }
 
+    /// Returns the steps from the initial state to `node`, which must be from this tree.
+    pub fn steps_to_node(&self, node: NodeId) -> Vec<&Step> {
+        let path = self.nodes.path_below_depth(0, node).into_iter();
+        path.filter_map(|node| self.nodes[node].step.as_deref())
+            .collect()
+    }
+
     fn steps_after_step_number(&self, step: u32) -> impl Iterator<Item = (NodeId, &Step)> {
         let path = self.path_after_step(step).into_iter();
         path.filter_map(|node| Some((node, self.nodes[node].step.as_deref()?)))

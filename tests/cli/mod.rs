@@ -6,5 +6,6 @@ mod file_io;
 mod help;
 #[cfg(unix)]
 mod malicious_input;
+mod new_lesson;
 mod plain;
 mod simulate;

@@ -1,0 +1,186 @@
+//! `new-lesson --from`: from a recorded run or a built-in deck to a lesson of one's own.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+use paxoscope::lesson::lesson_frames;
+use paxoscope::protocol::Cluster;
+use paxoscope::sim::Setup;
+use paxoscope::sim::rng::Rng;
+use paxoscope::syntax::Lesson;
+use paxoscope::timeline::{RunTree, scenario_from_run};
+use tempfile::tempdir;
+
+use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
+use crate::common::random_run::Schedule;
+use crate::common::screen::Session;
+use crate::rounds;
+
+fn make_lesson(dir: &Path, run: &str) -> ProcessOutput {
+    fs::write(dir.join("run.ron"), run).unwrap();
+    paxoscope(dir, &["new-lesson", "-", "--from", "run.ron"])
+}
+
+fn parse(output: &ProcessOutput) -> Arc<Lesson> {
+    assert_eq!(output.code, Some(0), "{}", output.err);
+    Arc::new(Lesson::parse("made.ron", &output.out).unwrap())
+}
+
+#[test]
+fn each_caption_becomes_a_page_with_short_actions() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press(">").enter("C", "L0 is in charge.");
+    session
+        .press("> c L 0")
+        .enter("C", "Now it \"crashes\" with a ` in its hand.");
+    session
+        .press("left c A 0")
+        .enter("C", "Or an acceptor does.");
+    let output = make_lesson(tempdir().unwrap().path(), &session.saved());
+    assert!(output.out.contains("\"phase1 L0 A0 A1\""), "{}", output.out);
+    assert!(output.out.contains("\"phase2 L0 A0 A1\""), "{}", output.out);
+
+    let mut lesson = Session::lesson(&parse(&output));
+    assert!(
+        lesson
+            .shows("L0 is in charge.")
+            .shows("1 of 3")
+            .is_active(0)
+    );
+    lesson.press("space").shows("Or an acceptor does.");
+    assert!(lesson.is_up("L0") && !lesson.is_up("A0"));
+    lesson.press("space").shows("Now it \"crashes\"");
+    assert!(!lesson.is_up("L0") && lesson.is_up("A0"));
+}
+
+#[test]
+fn run_without_captions_gets_a_page_per_milestone() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("> > space");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let titles: Vec<_> = lesson
+        .pages
+        .iter()
+        .map(|page| page.title.as_str())
+        .collect();
+    assert_eq!(
+        titles[..2],
+        ["L0 is elected with ballot 0.0", "A is decided for slot 1"]
+    );
+    assert_eq!(titles.len(), 3);
+}
+
+/// Returns a run with faults and branches. Every second one has captions.
+fn random_run(seed: u64) -> RunTree {
+    let mut run = RunTree::new(Setup::default()).unwrap();
+    let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+    let mut rng = Rng::new(seed);
+    for number in 0..90 {
+        if rng.next_below(30) == 0 {
+            run.jump_to_step(run.step_number().saturating_sub(5));
+        }
+        let Some(action) = schedule.next(run.world()) else {
+            break;
+        };
+        run.apply(action).unwrap();
+        if seed.is_multiple_of(2) && rng.next_below(15) == 0 {
+            run.set_caption(run.current_node_id(), &format!("Caption {number}"));
+        }
+    }
+    run
+}
+
+/// `new-lesson` runs the checks of `check` on what it writes, and fails if they do.
+fn assert_random_runs_make_valid_lessons(count: u64) {
+    let dir = tempdir().unwrap();
+    for seed in 0..count {
+        let mut run = random_run(seed);
+        let output = make_lesson(dir.path(), &scenario_from_run(&run, "Random", &[]).to_ron());
+        let frames = lesson_frames(&parse(&output)).unwrap();
+        let captioned: Vec<_> = run.captioned_nodes().collect();
+        if captioned.is_empty() {
+            run.jump_to_end();
+            assert_eq!(
+                frames.last().unwrap().run.world(),
+                run.world(),
+                "seed {seed}"
+            );
+        }
+        for node in captioned {
+            run.jump(node);
+            let frame = frames
+                .iter()
+                .find(|frame| Some(frame.text.as_str()) == run.caption());
+            assert_eq!(frame.unwrap().run.world(), run.world(), "seed {seed}");
+        }
+        let checked = with_stdin(dir.path(), &["check", "-"], output.out.as_bytes());
+        assert_eq!(checked.code, Some(0), "seed {seed}: {}", checked.err);
+    }
+}
+
+#[test]
+fn random_runs_make_lessons_that_show_the_same_states() {
+    assert_random_runs_make_valid_lessons(rounds(4));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_hundred_random_runs_make_lessons_that_show_the_same_states() {
+    assert_random_runs_make_valid_lessons(100);
+}
+
+#[test]
+fn timed_run_gives_a_lesson_or_says_what_to_do() {
+    let dir = tempdir().unwrap();
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("t").wait(1_000);
+    session.enter("C", "One second in.");
+    parse(&make_lesson(dir.path(), &session.saved()));
+
+    session.press("g");
+    for _ in 0..30 {
+        session.wait(1_000);
+    }
+    session.enter("C", "Much later.").press("ctrl-c");
+    let output = make_lesson(dir.path(), &session.saved());
+    assert_eq!(output.code, Some(2));
+    assert!(output.err.contains("a few early steps"), "{}", output.err);
+}
+
+#[test]
+fn copy_of_the_slides_can_be_changed_and_presented_but_not_overwritten() {
+    let dir = tempdir().unwrap();
+    let copy = || {
+        paxoscope(
+            dir.path(),
+            &["new-lesson", "My Deck.ron", "--from", "slides"],
+        )
+    };
+    assert_eq!(copy().code, Some(0));
+    let file = dir.path().join("My Deck.ron");
+    let changed = fs::read_to_string(&file)
+        .unwrap()
+        .replace("Arvind Krishnamurthy", "Someone Else");
+    assert!(changed.contains("id: \"my-deck\""));
+    fs::write(&file, &changed).unwrap();
+
+    assert!(copy().err.contains("already exists"));
+    assert_eq!(fs::read_to_string(&file).unwrap(), changed);
+    let shown = with_stdin(dir.path(), &["--plain", "slides", "My Deck.ron"], b"");
+    assert!(
+        shown.out.contains("Someone Else"),
+        "{}{}",
+        shown.out,
+        shown.err
+    );
+}
+
+#[test]
+fn unknown_source_is_an_error_with_examples() {
+    let output = paxoscope(
+        tempdir().unwrap().path(),
+        &["new-lesson", "-", "--from", "slidez"],
+    );
+    assert!(output.err.contains("such as `slides`"), "{}", output.err);
+}
