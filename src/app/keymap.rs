@@ -98,7 +98,7 @@ pub const BINDINGS: &[KeyBinding] = {
         bind(Char('u'),     Open(OnMessage(Duplicate)),  Messages, "duplicate",      "duplicate a message"),
         bind(Char('x'),     Open(OnMessage(CutLink)),    Messages, "cut link",       "cut its link"),
         bind(Char('X'),     Open(OnMessage(CutOneWay)),  Messages, "one way",        "cut it one way"),
-        bind(Char('n'),     Open(Menu::Partition),       Network,  "partition",      "partition the network"),
+        bind(Char('n'),     Open(Menu::Partition),       Network,  "partition",      "make a partition"),
         bind(Char('h'),     Command::Heal,               Network,  "heal",           "heal all links"),
         bind(Char('s'),     Open(Menu::Submit),          Protocol, "submit",         "submit a command"),
         bind(Char('!'),     Open(Menu::Bugs),            Protocol, "bug",            "toggle a bug"),

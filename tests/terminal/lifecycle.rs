@@ -389,7 +389,7 @@ fn save_is_retried_after_a_full_disk() {
 #[test]
 fn named_runs_remain_listed_among_many_unnamed_runs() {
     let (data, mut terminal) = start_sandbox();
-    terminal.type_keys(":save Two leaders\r\x03");
+    terminal.type_keys(&format!("S{}/Two leaders\r\x03", data.path().display()));
     terminal.ends(0);
     let (named, run) = saved_runs(data.path()).pop().unwrap();
     let runs_dir = Path::new(&named).parent().unwrap();
