@@ -49,8 +49,8 @@ pub(super) enum InputError {
     AtLastStep,
     #[error("There is no step {step}: this branch ends at step {last}.")]
     NoSuchStep { step: u32, last: u32 },
-    #[error("{}", .hint.as_deref().unwrap_or("Nothing is left to do."))]
-    NoNextAction { hint: Option<String> },
+    #[error("{0}")]
+    NoNextAction(String),
 
     #[error("No milestone came within {0} steps.")]
     NoMilestone(usize),

@@ -6,6 +6,7 @@ use crate::protocol::{Ballot, CommandId, Configuration, Leader, Phase, ProcessId
 use crate::sim::format::format_count;
 use crate::sim::{Clock, Stall, World};
 
+use super::status::is_waiting_for_decision;
 use super::view_options::ViewOptions;
 
 /// Returns the reason why new commands cannot complete until the user intervenes:
@@ -65,6 +66,32 @@ fn describe_stall(stall: Stall) -> String {
             format!("No leader is in charge until {leader}'s timeout expires.")
         }
     }
+}
+
+/// Explains why a schedule has no next step.
+pub fn no_next_step_reason(world: &World) -> String {
+    stuck_cluster_hint(world)
+        .or_else(|| waiting_replica_hint(world))
+        .unwrap_or_else(|| "Nothing is left to do.".to_owned())
+}
+
+/// Names a replica that waits for a decision, whose slot may belong to a retired configuration.
+fn waiting_replica_hint(world: &World) -> Option<String> {
+    let running = world.replicas().iter().filter(|replica| replica.up);
+    let mut states = running.map(|replica| &replica.state);
+    let replica = states.find(|replica| is_waiting_for_decision(replica))?;
+    let (context, slot) = (world.context(), replica.slot_out);
+    let quorum = context.effective_quorum(Phase::Two, replica.configuration_of(context, slot)?);
+    let up = quorum.with_replies_where(|id| world.is_up(id.into()));
+    let obstacle = if up.is_reached() {
+        "no scheduled step would help"
+    } else {
+        "too few of that slot's acceptors are up"
+    };
+    Some(format!(
+        "{} is waiting for slot {slot}, but {obstacle}.",
+        replica.id
+    ))
 }
 
 /// Returns a hint if too few acceptors are up to choose any command.

@@ -22,7 +22,8 @@ mod vote_table;
 
 pub use actions::describe_action;
 pub use cluster_remarks::{
-    pending_configuration_remark, stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
+    no_next_step_reason, pending_configuration_remark, stale_leader_remark, stuck_cluster_hint,
+    timed_stall_hint,
 };
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use milestone::Milestone;

@@ -43,7 +43,7 @@ pub fn process_status_lines(
 }
 
 /// A replica waits for `slot_out` if it has an open proposal or knows a later decision.
-fn is_waiting_for_decision(replica: &Replica) -> bool {
+pub(super) fn is_waiting_for_decision(replica: &Replica) -> bool {
     let knows_later_slot = replica.decisions.range(replica.slot_out..).next().is_some();
     knows_later_slot || !replica.proposals.is_empty()
 }

@@ -7,7 +7,7 @@ mod steps;
 
 use paxoscope::narration::{ViewOptions, narrate_step};
 use paxoscope::sim::{Action, Envelope, State, Step};
-use paxoscope::syntax::{Scenario, parse_action};
+use paxoscope::syntax::{Scenario, parse_action, parse_actions};
 
 /// Scenario fields in which L0 wants A and L1 wants B in slot 1.
 const RIVALS: &str = r#"cluster: (clients: 2), proposals: ["L0 1 put k a", "L1 1 put k b"]"#;
@@ -46,6 +46,15 @@ impl Run {
         let state = State::new(&scenario.setup).unwrap();
         let mut run = Self { state };
         run.play(script);
+        run
+    }
+
+    /// Like [`Self::new`], but doesn't check the steps of `script`, which may use `deliver all`.
+    fn after_unchecked(fields: &str, script: &str) -> Self {
+        let mut run = Self::new(fields, "");
+        for action in parse_actions(script, &run.state.world).unwrap() {
+            run.state = run.state.step(action).unwrap().after;
+        }
         run
     }
 

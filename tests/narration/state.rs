@@ -2,7 +2,8 @@
 
 use paxoscope::narration::{
     LogCell, LogGrid, SafetyStatus, ViewOptions, VoteTable, describe_violation,
-    process_status_lines, stale_leader_remark, stuck_cluster_hint, visible_fields,
+    no_next_step_reason, process_status_lines, stale_leader_remark, stuck_cluster_hint,
+    visible_fields,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::format::comma_separated;
@@ -118,6 +119,23 @@ fn stuck_hint_explains_why_there_is_no_progress() {
     ] {
         assert_eq!(hint(script).as_deref(), Some(expected));
     }
+}
+
+#[test]
+fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
+    let reason = |script: &str| {
+        let script = format!("elect L0; deliver all; reconfigure A3 A4 A5; deliver all; {script}");
+        let run = Run::after_unchecked("cluster: (standby: 3), rules: (window: 2)", &script);
+        no_next_step_reason(&run.state.world)
+    };
+    assert_eq!(reason("crash R1"), "Nothing is left to do.");
+    assert_eq!(
+        reason(
+            "crash R1; put k a; deliver all; drop L0>R1; \
+             crash R0; crash A0; crash A1; restart L0; restart R1; deliver C0>R1"
+        ),
+        "R1 is waiting for slot 2, but too few of that slot's acceptors are up."
+    );
 }
 
 #[test]

@@ -292,6 +292,52 @@ fn replica_announces_a_reconfiguration() {
 }
 
 #[test]
+fn restarted_leader_is_not_said_never_to_have_run() {
+    let mut run = Run::after_unchecked("", "elect L0; deliver all; restart L0; ping L1");
+    assert_eq!(
+        run.narrate(&notation(), "deliver L1>L0"),
+        "L0 ignores the ping: it has run no election since it last started up."
+    );
+}
+
+#[test]
+fn request_for_a_missing_decision_is_not_called_a_retransmission() {
+    let mut run = Run::new("", "put k a; deliver C0>R0");
+    let narration = run.narrate(&notation(), "resend R0");
+    assert!(
+        narration.starts_with("R0 times out and sends "),
+        "{narration}"
+    );
+}
+
+#[test]
+fn new_leader_names_every_slot_that_it_must_propose_again() {
+    let mut run = Run::after_unchecked(
+        "",
+        "propose L0 1 put k a; propose L1 1 A; propose L0 2 put k b; elect L0; deliver all; \
+         elect L1; phase1 L1 A0; deliver L1>A1",
+    );
+    assert_eq!(
+        run.narrate(&notation(), "deliver A1>L1"),
+        "Ballot 0.1 has a majority. L1 must re-propose A and B for slots 1 and 2."
+    );
+}
+
+#[test]
+fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
+    let run = Run::after_unchecked(
+        "cluster: (standby: 1, replicas: 1), rules: (window: 1)",
+        "elect L0; deliver all; reconfigure A0 A1 A3; deliver all; \
+         put k a; deliver all; put k b; deliver all; restart L0; put k c; deliver all; \
+         elect L0; phase1 L0 A0 A1; phase1 L0 A0; deliver L0>A1 p1a",
+    );
+    assert_eq!(
+        preview_action_narration(&notation(), &run.state, &run.action("deliver A1>L0")),
+        "Ballot 1.0 has a majority. L0 must propose A for slot 1."
+    );
+}
+
+#[test]
 fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
     let requests = "request C0 put k v; deliver C0>R0; ".repeat(4);
     let decide = |slot| format!("deliver R0>L0 propose({slot}); deliver L0>A0; deliver A0>L0");

@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::app::InputError;
 use crate::app::command::Move;
 use crate::app::injection::{Injection, InjectionPlan};
-use crate::narration::{Milestone, stale_leader_remark, stuck_cluster_hint, summarize_step};
+use crate::narration::{Milestone, no_next_step_reason, stale_leader_remark, summarize_step};
 use crate::sim::Action;
 use crate::timeline::NodeId;
 
@@ -145,8 +145,8 @@ impl Session {
 
     fn take_next_step(&mut self) -> Result<(), InputError> {
         let Some(action) = self.next_action().cloned() else {
-            let hint = stuck_cluster_hint(self.run.world());
-            return Err(InputError::NoNextAction { hint });
+            let reason = no_next_step_reason(self.run.world());
+            return Err(InputError::NoNextAction(reason));
         };
         self.take_step(&action)
     }

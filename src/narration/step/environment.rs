@@ -6,7 +6,7 @@ use crate::narration::actions::action_label;
 use crate::narration::cluster_remarks::too_few_acceptors_hint;
 use crate::narration::phrases::{PhraseFormatter, join_with_and, machines_with_is_or_are};
 use crate::narration::visibility::HideableConcept;
-use crate::protocol::{ProcessId, StableField};
+use crate::protocol::{MessageKind, ProcessId, StableField};
 use crate::sim::format::format_count;
 use crate::sim::{Envelope, Machine, OptionChange, Partition, SetChange, Step, World};
 
@@ -208,8 +208,15 @@ pub(super) fn describe_resend(
         };
     };
     let count = format_count(step.sent_messages().count(), "message", "messages");
-    let summary = format!("{process} resends {count}");
-    let counted = format!("{process} times out and resends {count}.");
+    // A replica may be asking for a missing decision for the first time.
+    let is_learn = |envelope: &Envelope| envelope.message.kind() == MessageKind::Learn;
+    let sends = if step.sent_messages().any(is_learn) {
+        "sends"
+    } else {
+        "resends"
+    };
+    let summary = format!("{process} {sends} {count}");
+    let counted = format!("{process} times out and {sends} {count}.");
     if step
         .sent_messages()
         .any(|other| other.message != first.message)
@@ -223,7 +230,7 @@ pub(super) fn describe_resend(
     let group = format_count(receivers.len(), "node", "nodes");
     let receivers = phrases.process_list(receivers, &group);
     let label = phrases.message_notation(&first.message);
-    let named = format!("{process} resends {label} to {receivers}.");
+    let named = format!("{process} {sends} {label} to {receivers}.");
     let text = first_fitting_narration([named, counted]);
     StepDescription { text, summary }
 }

@@ -1,5 +1,7 @@
 //! Narration of the step in which a leader's ballot is adopted, and of what it must then propose.
 
+use std::collections::BTreeSet;
+
 use crate::narration::phrases::spell_count_with_noun;
 use crate::narration::step::{StepDescription, first_fitting_narration};
 use crate::protocol::{
@@ -37,13 +39,15 @@ impl LeaderStepNarrator<'_> {
                 _ => {}
             }
         }
-        let forced: Vec<&ForcedProposal> = obligations
-            .iter()
-            .filter(|obligation| obligation.own != Some(obligation.accepted.command))
-            .collect();
-        let text = match forced[..] {
-            [] => self.narrate_own_proposals(ballot, &proposals, obligations.len()),
-            [only] => self.narrate_one_forced_proposal(ballot, *only),
+        // A slot whose configuration has not adopted the ballot gets no commander yet.
+        let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
+        obligations.retain(|obligation| slots.contains(&obligation.accepted.slot));
+        let is_own = |it: &ForcedProposal| it.own == Some(it.accepted.command);
+        let text = match obligations[..] {
+            _ if obligations.iter().all(is_own) => {
+                self.narrate_own_proposals(ballot, &proposals, obligations.len())
+            }
+            [only] => self.narrate_one_forced_proposal(ballot, only),
             _ => self.narrate_forced_proposals(ballot, &obligations),
         };
         StepDescription {
