@@ -77,16 +77,6 @@ impl LessonFrame {
         self.page_spec().notes.as_deref()
     }
 
-    /// Returns the text of each answer that the frame offers.
-    pub fn choice_labels(&self) -> Vec<&str> {
-        match &self.kind {
-            FrameKind::Question(choices) | FrameKind::Answer(choices) => {
-                choices.iter().map(|choice| choice.text.as_str()).collect()
-            }
-            _ => Vec::new(),
-        }
-    }
-
     /// Returns the first action on the way from this frame to `next`.
     ///
     /// Returns `None` if `next` doesn't extend this run, or if it is on another page and more than

@@ -17,10 +17,7 @@ pub enum ActionNotAllowed {
     /// The search for dead ends does not try hand-picked ballots, so tasks can't allow them.
     #[error("a task picks the ballot for you; omit the ballot number")]
     PickedBallot,
-    /// The task permits most kinds of action, but not this one.
-    #[error("this task doesn't allow `{0}`")]
-    Forbidden(ActionKind),
-    /// The task permits only these few kinds of action.
+    /// The task permits only these kinds of action.
     #[error("this task allows only {}", format_action_kinds(.0))]
     NotAmong(Vec<ActionKind>),
     /// This kind of action has been used as often as the task permits.
@@ -76,18 +73,11 @@ impl AttemptSummary {
 
 impl TaskRules {
     pub(super) fn new(task: &TaskSpec) -> Self {
-        let is_allowed = |kind: &ActionKind| match &task.allow {
-            Some(allow) => allow.contains(kind),
-            None => !matches!(
-                kind,
-                ActionKind::Rule | ActionKind::Propose | ActionKind::Wipe
-            ),
-        };
         let with_limit = |kind| (kind, task.limits.get(&kind).copied().map(usize::from));
-        let kinds = ActionKind::ALL.iter().copied();
+        let kinds = task.allow.iter().copied();
         Self {
             goal: task.ends.as_ref().unwrap_or(&task.goal).clone(),
-            allowed: kinds.filter(is_allowed).map(with_limit).collect(),
+            allowed: kinds.map(with_limit).collect(),
             dead_ends: task.dead_ends.clone(),
         }
     }
@@ -120,9 +110,6 @@ impl TaskRules {
         }
         let kind = action.kind();
         match self.allowed.get(&kind) {
-            None if self.allowed.len() > ActionKind::ALL.len() / 2 => {
-                Err(ActionNotAllowed::Forbidden(kind))
-            }
             None => Err(ActionNotAllowed::NotAmong(
                 self.allowed.keys().copied().collect(),
             )),

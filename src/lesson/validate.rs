@@ -14,7 +14,6 @@ use super::built_in::built_in_lessons;
 use super::compile::{CompiledPage, compile_lesson};
 use super::pseudocode_page::is_line_of_pseudocode;
 use super::solver;
-use super::task_rules::TaskRules;
 
 /// Further errors are not reported, because locating one parses the file again.
 const MAX_ERRORS: usize = 20;
@@ -125,12 +124,7 @@ impl LessonValidator {
                     self.report_error(&path.join_field("wrong"), "a question needs a wrong answer");
                 }
             }
-            PageKind::Task(task) => {
-                self.summary.tasks += 1;
-                if task.hints.is_empty() {
-                    self.report_error(&path.join_field("hints"), "a task needs at least one hint");
-                }
-            }
+            PageKind::Task(_) => self.summary.tasks += 1,
         }
     }
 
@@ -146,15 +140,14 @@ impl LessonValidator {
 
     /// Proves that the learner can't reach the goal of `task` from `start`.
     fn check_goal_is_unreachable(&mut self, path: &FieldPath, task: &TaskSpec, start: &State) {
-        let allowed = TaskRules::new(task).allowed;
         let is_searched =
             |kind: &ActionKind| matches!(kind, ActionKind::Deliver | ActionKind::Drop);
-        if !allowed.keys().all(is_searched) {
+        if !task.allow.iter().all(is_searched) {
             let message = "a task with `ends` may allow only `deliver` and `drop`, \
                            so that its goal can be proved unreachable";
             return self.report_error(&path.join_field("allow"), message);
         }
-        let can_drop = allowed.contains_key(&ActionKind::Drop);
+        let can_drop = task.allow.contains(&ActionKind::Drop);
         if let Err(failure) = solver::prove_unreachable(start, &task.goal, can_drop) {
             let goal = format_predicate(&task.goal);
             let message = format!("the goal {goal} must be unreachable, but {failure}");

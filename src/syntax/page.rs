@@ -229,9 +229,9 @@ pub struct TaskSpec {
     /// The condition that ends a task whose goal is deliberately unreachable. Validating the lesson
     /// confirms by search that it is.
     pub ends: Option<Predicate>,
-    /// The kinds of action that the learner may use; by default, all except `rule`, `propose`
-    /// and `wipe`.
-    pub allow: Option<BTreeSet<ActionKind>>,
+    /// The kinds of action that the learner may use; by default, only `deliver`.
+    #[serde(default = "deliver_only")]
+    pub allow: BTreeSet<ActionKind>,
     /// How often the learner may use a kind of action. Those not listed are unlimited.
     #[serde(default)]
     pub limits: BTreeMap<ActionKind, u16>,
@@ -239,6 +239,7 @@ pub struct TaskSpec {
     #[serde(default)]
     pub dead_ends: Vec<DeadEnd>,
     /// Hints, revealed one at a time. The last one should nearly give the solution away.
+    #[serde(default)]
     pub hints: Vec<LessonText>,
     /// Actions that solve the task. The goal must first hold after the last one.
     pub solution: Vec<LessonText>,
@@ -247,6 +248,10 @@ pub struct TaskSpec {
     /// Whether to end by replaying the first faulty step with the injected bug disabled.
     #[serde(default)]
     pub replay_without_bug: bool,
+}
+
+fn deliver_only() -> BTreeSet<ActionKind> {
+    BTreeSet::from([ActionKind::Deliver])
 }
 
 /// A situation in which a task can no longer be solved.

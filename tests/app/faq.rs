@@ -1,6 +1,7 @@
 //! Finding and opening answers in the FAQ.
 
 use paxoscope::app::{Overlay, Picker};
+use paxoscope::lesson::FrameKind;
 use paxoscope::protocol::Cluster;
 use paxoscope::syntax::Lesson;
 
@@ -192,8 +193,10 @@ fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
             wrong: [(text: "No", why: "Look again.")],
         )"#,
     );
-    let labels = session.frame().choice_labels();
-    let digit = 1 + labels.iter().position(|&label| label == "Yes").unwrap();
+    let FrameKind::Question(choices) = &session.frame().kind else {
+        panic!("no question is open:\n{}", session.text())
+    };
+    let digit = 1 + choices.iter().position(|it| it.is_correct).unwrap();
     session
         .press(&digit.to_string())
         .shows("Correct. In black and white.");

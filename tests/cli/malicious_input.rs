@@ -28,7 +28,7 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         |open: &str, close: &str| format!("{}{}", open.repeat(100_000), close.repeat(100_000));
     let task = |goal: &str| {
         lesson(&format!(
-            "Page(title: \"T\", kind: Task(goal: {goal}, hints: [\"h\"], solution: [\"elect L0\"]))"
+            "Page(title: \"T\", kind: Task(goal: {goal}, allow: [elect], solution: [\"elect L0\"]))"
         ))
     };
     vec![

@@ -94,7 +94,7 @@ fn invalid_field_is_reported_at_its_position() {
     };
     let task = |fields: &str| {
         page(&format!(
-            r#"kind: Task(hints: ["x"], solution: ["elect L0"], {fields})"#
+            r#"kind: Task(allow: [elect], solution: ["elect L0"], {fields})"#
         ))
     };
     for (marked, expected) in [
@@ -135,12 +135,8 @@ fn invalid_field_is_reported_at_its_position() {
             "a wrong answer",
         ),
         (
-            page(r#"kind: Task(goal: Scouting(_), hints: ^[], solution: ["elect L0"])"#),
-            "one hint",
-        ),
-        (
             page(
-                r#"kind: Task(goal: Scouting(_), limits: {elect: 0}, hints: [], solution: [^"elect L0"])"#,
+                r#"kind: Task(goal: Scouting(_), allow: [elect], limits: {elect: 0}, solution: [^"elect L0"])"#,
             ),
             "only 0 times",
         ),
@@ -152,7 +148,7 @@ fn invalid_field_is_reported_at_its_position() {
             "no L5",
         ),
         (
-            task("goal: Active(_), ends: Scouting(_), allow: ^[elect]"),
+            task("goal: Active(_), ends: Scouting(_)").replace("[elect]", "^[elect]"),
             "may allow only",
         ),
     ] {

@@ -95,16 +95,16 @@ fn invalid_proposals_are_rejected() {
 }
 
 #[test]
-fn tasks_forbid_direct_proposals_and_explicit_ballots_by_default() {
+fn tasks_forbid_unlisted_actions_and_explicit_ballots() {
     let errors = |solution: &str| {
         let text = format!(
             r#"Lesson(format: 1, id: "x", title: "x", about: "x", pages: [
-                Page(title: "x", say: "x", kind: Task(goal: Scouting(L0), hints: ["x"], solution: [{solution}])),
+                Page(title: "x", say: "x", kind: Task(goal: Scouting(L0), allow: [elect], solution: [{solution}])),
             ])"#
         );
         let errors = parse_and_validate("x.ron", &text).err().unwrap_or_default();
         errors.iter().map(ToString::to_string).collect::<String>()
     };
     assert!(errors(r#""elect L0 5.0""#).contains("picks the ballot for you"));
-    assert!(errors(r#""propose L0 1 Noop", "elect L0""#).contains("doesn't allow `propose`"));
+    assert!(errors(r#""propose L0 1 Noop", "elect L0""#).contains("allows only `elect`"));
 }
