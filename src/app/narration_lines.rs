@@ -96,7 +96,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
         };
         lines.push(StatusLine::new(StatusLineTopic::Next, text));
     }
-    if model.spoiler_level() == SpoilerLevel::All && view.shows_concept(HideableConcept::Remarks) {
+    if model.spoiler_level() == SpoilerLevel::All && view.shows_concept(HideableConcept::Details) {
         lines.extend(note_on_the_cluster(model));
     }
     lines
@@ -135,7 +135,7 @@ fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(violation) = model.describe_new_violation() {
         return Some(StatusLine::new(StatusLineTopic::Violation, violation));
     }
-    let shows_remarks = model.view.shows_concept(HideableConcept::Remarks);
+    let shows_remarks = model.view.shows_concept(HideableConcept::Details);
     if shows_remarks && model.is_interactive() && model.run.step_number() == 0 {
         return Some(StatusLine::new(
             StatusLineTopic::Last,

@@ -17,26 +17,18 @@ pub enum HideableConcept {
     Rules,
     /// The clients.
     Clients,
-    /// The tags on the fields that survive a crash.
-    Disk,
-    /// Violations of invariants other than agreement, which is always reported.
-    Invariants,
-    /// Remarks on the cluster as a whole, such as why it is stuck.
-    Remarks,
-    /// Taller boxes and the panel, as in the sandbox.
+    /// Whatever else the sandbox adds to the slides: further state, the tags on stable fields,
+    /// remarks on the cluster, and violations of invariants other than agreement.
     Details,
 }
 
 impl HideableConcept {
     /// All concepts.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 5] = [
         Self::Chosen,
         Self::Status,
         Self::Rules,
         Self::Clients,
-        Self::Disk,
-        Self::Invariants,
-        Self::Remarks,
         Self::Details,
     ];
 
@@ -47,9 +39,6 @@ impl HideableConcept {
             Self::Status => "status",
             Self::Rules => "rules",
             Self::Clients => "clients",
-            Self::Disk => "disk",
-            Self::Invariants => "invariants",
-            Self::Remarks => "remarks",
             Self::Details => "details",
         }
     }

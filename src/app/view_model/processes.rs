@@ -73,7 +73,7 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if fields in stable storage are tagged, space permitting.
     pub fn shows_disk_tags(&self) -> bool {
-        self.is_interactive() && self.view.shows_concept(HideableConcept::Disk)
+        self.is_interactive() && self.view.shows_concept(HideableConcept::Details)
     }
 
     /// Returns the processes on each side of the partition, the largest side first.
