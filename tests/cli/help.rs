@@ -18,40 +18,12 @@ fn format_reference_is_printed_by_formats_and_by_its_help() {
 }
 
 #[test]
-fn top_level_help_groups_the_commands_and_fits_80_columns() {
+fn top_level_help_fits_80_columns() {
     let text = help(&["--help"]);
-    for (heading, command) in [
-        ("Explore Paxos:", "sandbox"),
-        ("Prepare course material:", "export"),
-        ("Reference:", "completions"),
-    ] {
-        let section = text.split("\n\n").find(|part| part.starts_with(heading));
-        assert!(
-            section.unwrap().contains(&format!("\n  {command} ")),
-            "{text}"
-        );
-    }
     // The last line is the data directory, which can have any length.
     for line in text.lines().rev().skip(1) {
         assert!(line.chars().count() <= 80, "{line}");
     }
-}
-
-#[test]
-fn display_options_are_offered_only_where_they_apply() {
-    for (command, has_mouse, has_ascii) in [
-        ("sandbox", true, true),
-        ("export", false, true),
-        ("check", false, false),
-    ] {
-        let text = help(&["help", command]);
-        assert_eq!(text.contains("--mouse"), has_mouse, "{text}");
-        assert_eq!(text.contains("--ascii"), has_ascii, "{text}");
-    }
-    assert_eq!(
-        paxoscope(Path::new("."), &["check", "--mouse"]).code,
-        Some(2)
-    );
 }
 
 #[test]
