@@ -18,8 +18,13 @@ const MAX_PREFIX_STEPS: usize = 40;
 /// Number of random runs that try to refute each claim.
 const RUNS: usize = 60;
 const STEPS_PER_RUN: usize = 50;
-/// A search that hits this limit makes no claim.
-const MAX_STATES: usize = 20_000;
+/// A search that hits this limit makes no claim, so its time is wasted. A debug build checks more
+/// claims per second with many small searches.
+const MAX_STATES: usize = if cfg!(debug_assertions) {
+    1_000
+} else {
+    20_000
+};
 
 /// Faults that a negative answer is supposed to withstand in any number.
 const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
@@ -290,9 +295,9 @@ fn check_seeds(seeds: std::ops::Range<u64>) -> u64 {
 
 #[test]
 fn goals_reported_unreachable_are_never_reached() {
-    let exhausted = check_seeds(0..rounds(10));
+    let exhausted = check_seeds(0..rounds(30));
     assert!(
-        exhausted >= rounds(1),
+        exhausted >= rounds(2),
         "only {exhausted} searches were exhausted"
     );
 }
