@@ -70,6 +70,9 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
     let mut lines =
         Vec::from_iter(caption.map(|text| StatusLine::new(StatusLineTopic::Caption, text)));
     lines.extend(last_step_line(model));
+    if model.timed_part().is_some() {
+        lines.extend(stall_hint(model).map(|hint| StatusLine::new(StatusLineTopic::Note, hint)));
+    }
     if !model.is_interactive() {
         return lines;
     }
@@ -102,13 +105,16 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
     lines
 }
 
-fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    let hint = match model.run.clock().zip(model.virtual_time()) {
+fn stall_hint(model: &RunViewModel<'_>) -> Option<String> {
+    match model.run.clock().zip(model.virtual_time()) {
         Some((clock, now)) => timed_stall_hint(model.world(), clock, now),
         None => stuck_cluster_hint(model.world()),
-    };
+    }
+}
+
+fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
     let pending = || pending_configuration_remark(&model.view, model.world());
-    if let Some(hint) = hint.or_else(pending) {
+    if let Some(hint) = stall_hint(model).or_else(pending) {
         return Some(StatusLine::new(StatusLineTopic::Note, hint));
     }
     let remark = stale_leader_remark(model.world())?;

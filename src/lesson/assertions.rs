@@ -1,14 +1,40 @@
 //! The assertions in a page's `expect` list.
 //!
 //! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`.
+//! A part of a timed experiment can also bound its figures: `elections: 0 to 2`.
 
 use std::collections::BTreeSet;
 
 use crate::protocol::{CommandId, ProcessId, Slot};
 use crate::sim::format::comma_separated;
-use crate::sim::{SetupError, World, process_fields};
+use crate::sim::{Measurements, SetupError, World, process_fields};
 use crate::syntax::{ActionError, parse_action, suggestion_suffix};
 use crate::timeline::RunTree;
+
+/// Reads one figure. Times are in milliseconds, and utilizations in percent.
+type FigureReader = fn(&Measurements) -> Option<f64>;
+
+/// The figures that an assertion can name.
+const FIGURES: [(&str, FigureReader); 10] = [
+    ("commands", |it| Some(it.commands.into())),
+    ("commands per second", |it| Some(it.throughput)),
+    ("median latency", |it| {
+        Some(it.median_latency?.as_millis() as f64)
+    }),
+    ("longest gap", |it| Some(it.longest_gap.as_millis() as f64)),
+    ("elections", |it| Some(it.elections.into())),
+    ("messages per command", |it| it.messages_per_command),
+    ("slots per command", |it| it.slots_per_command),
+    ("replica utilization", |it| {
+        Some(it.replica_utilization * 100.0)
+    }),
+    ("leader utilization", |it| {
+        Some(it.leader_utilization * 100.0)
+    }),
+    ("acceptor utilization", |it| {
+        Some(it.acceptor_utilization * 100.0)
+    }),
+];
 
 /// The reason an assertion is malformed or false.
 #[derive(Debug, thiserror::Error)]
@@ -21,6 +47,10 @@ pub(super) enum AssertionError {
     InvalidProcess(String),
     #[error("invalid slot `{0}`: expected a number")]
     InvalidSlot(String),
+    #[error("`{0}` is not a number or a range: expected one such as `0` or `2.5 to 3`")]
+    InvalidRange(String),
+    #[error("`{0}` is not a figure or a field{1}")]
+    NoSuchFigure(String, String),
     #[error(transparent)]
     NoSuchProcess(SetupError),
     #[error("{process} has no field `{field}`{suggestion}")]
@@ -62,6 +92,36 @@ pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), Asse
         subject: subject.to_owned(),
         expected: expected.to_owned(),
         actual,
+    })
+}
+
+/// Checks `assertion` against `figures` if it names one, and otherwise against the state of `run`.
+pub(super) fn check_timed_assertion(
+    assertion: &str,
+    figures: &Measurements,
+    run: &RunTree,
+) -> Result<(), AssertionError> {
+    let (subject, expected) = assertion.split_once(':').unwrap_or((assertion, ""));
+    let (subject, expected) = (subject.trim(), expected.trim());
+    if subject.contains('.') || subject == "in flight" {
+        return check_assertion(assertion, run);
+    }
+    let Some((_, read)) = FIGURES.iter().find(|(name, _)| *name == subject) else {
+        let suggestion = suggestion_suffix(subject, FIGURES.map(|(name, _)| name));
+        return Err(AssertionError::NoSuchFigure(subject.to_owned(), suggestion));
+    };
+    let (min, max) = expected.split_once(" to ").unwrap_or((expected, expected));
+    let (Ok(min), Ok(max)) = (min.trim().parse::<f64>(), max.trim().parse()) else {
+        return Err(AssertionError::InvalidRange(expected.to_owned()));
+    };
+    let actual = read(figures);
+    if actual.is_some_and(|actual| (min..=max).contains(&actual)) {
+        return Ok(());
+    }
+    Err(AssertionError::Mismatch {
+        subject: subject.to_owned(),
+        expected: expected.to_owned(),
+        actual: actual.map_or("undefined".to_owned(), |actual| format!("{actual:.1}")),
     })
 }
 

@@ -1,6 +1,7 @@
 //! Runs a lesson's actions on the simulator, resolving each page into the states that it shows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::sim::Setup;
 use crate::syntax::{
@@ -9,6 +10,7 @@ use crate::syntax::{
 use crate::timeline::{ApplyLineError, RunTree};
 
 use super::task_rules::replay_solution;
+use super::timed_part::TimedPart;
 
 /// Maximum length of one list of actions.
 const MAX_ACTIONS_PER_PAGE: usize = 500;
@@ -27,6 +29,7 @@ pub(super) struct CompiledPage {
     pub(super) end: RunTree,
     /// The run after each stage of a demo.
     pub(super) stages: Vec<RunTree>,
+    pub(super) timed_parts: Vec<Arc<TimedPart>>,
 }
 
 /// Compiles every page of `lesson`, stopping at the first error.
@@ -97,6 +100,10 @@ fn compile_page(
     inherited: &RunTree,
 ) -> Result<CompiledPage, FieldError> {
     let start = run_after_action_lines(&path.join_field("setup"), inherited, &page.setup)?;
+    let timed_parts = match &page.timed {
+        Some(spec) => TimedPart::compile(&path.join_field("timed"), spec)?,
+        None => Vec::new(),
+    };
     let path = path.join_field("kind");
     let apply = |actions| run_after_action_lines(&path.join_field("actions"), &start, actions);
     let (end, stages) = match &page.kind {
@@ -115,6 +122,7 @@ fn compile_page(
         start,
         end,
         stages,
+        timed_parts,
     })
 }
 

@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions};
-use crate::sim::Action;
+use crate::narration::{HideableConcept, ProcessGroup, SpoilerLevel, ViewItem, ViewOptions};
+use crate::protocol::MessageKind;
+use crate::sim::{Action, ProcessField};
 use crate::syntax::{DemoStage, FileError, Lesson, Page, PageKind, QuestionSpec, TaskSpec};
 use crate::timeline::{BugFreeReplayPlan, RunTree};
 
 use super::compile::{CompiledPage, compile_lesson, compile_single_page};
 use super::quiz::QuizChoice;
 use super::task::Task;
+use super::timed_part::TimedPart;
 
 /// Everything that a lesson shows between two key presses.
 #[derive(Clone, Debug)]
@@ -22,8 +24,10 @@ pub struct LessonFrame {
     pub text: String,
     /// Whether the text is set above the cluster.
     pub is_statement: bool,
-    /// The run up to the state that is shown.
+    /// The run up to the state that is shown, or the initial state of a timed experiment.
     pub run: RunTree,
+    /// The part of a timed experiment that is shown. It has the run that is on screen.
+    pub timed_part: Option<Arc<TimedPart>>,
     /// The labels and the visible parts of the cluster.
     pub view: ViewOptions,
     /// Whether to show the acceptors' votes.
@@ -59,6 +63,13 @@ impl LessonFrame {
         &self.lesson.pages[self.page - 1]
     }
 
+    /// Returns the run up to the state that is shown. This may have to play a timed part.
+    pub fn shown_run(&self) -> &RunTree {
+        self.timed_part
+            .as_ref()
+            .map_or(&self.run, |part| part.run())
+    }
+
     /// Returns the task that this frame poses.
     pub const fn task(&self) -> Option<&Task> {
         match &self.kind {
@@ -82,6 +93,9 @@ impl LessonFrame {
     /// Returns `None` if `next` doesn't extend this run, or if it is on another page and more than
     /// one step ahead.
     pub fn first_action_toward<'a>(&'a self, next: &'a Self) -> Option<&'a Action> {
+        if self.timed_part.is_some() {
+            return None;
+        }
         let [own, extended] = [&self.run, &next.run].map(|run| {
             let steps = run.past_steps_newest_first();
             steps.map(|(_, step)| &step.action).collect::<Vec<_>>()
@@ -153,7 +167,8 @@ pub fn frames_after_task(authored: &[LessonFrame], solution: RunTree) -> Vec<Les
         run: solution,
         ..authored[0].clone()
     };
-    let is_replay = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Read);
+    let is_replay =
+        |frame: &LessonFrame| matches!(frame.kind, FrameKind::Read) && frame.timed_part.is_none();
     let mut frames = vec![solved];
     if authored.get(1).is_some_and(is_replay) {
         frames.extend(bug_free_replay_frames(&frames[0]));
@@ -184,7 +199,8 @@ impl PageFrameBuilder<'_> {
 
     fn content_frames(&self) -> Vec<LessonFrame> {
         let page = self.page();
-        match &page.kind {
+        let mut frames = match &page.kind {
+            PageKind::Text if page.say.is_empty() && page.timed.is_some() => Vec::new(),
             PageKind::Text => self.demo_frames(&[]),
             PageKind::Demo { stages, .. } => self.demo_frames(stages),
             PageKind::Walkthrough { press, after, .. } => {
@@ -192,6 +208,29 @@ impl PageFrameBuilder<'_> {
             }
             PageKind::Question(question) => self.question_frames(question),
             PageKind::Task(task) => self.task_frames(task),
+        };
+        let specs = page.timed.iter().flat_map(|timed| &timed.parts);
+        let parts = specs.zip(&self.compiled.timed_parts);
+        frames.extend(parts.map(|(spec, part)| self.timed_frame(&spec.say, part)));
+        frames
+    }
+
+    /// Returns a frame with the plot and the leaders. Its messages are too many to follow.
+    fn timed_frame(&self, text: &str, part: &Arc<TimedPart>) -> LessonFrame {
+        let fields = [ProcessField::Active, ProcessField::BallotNum];
+        let fields = fields.map(|field| ViewItem::GroupField(ProcessGroup::Leaders, field));
+        let status = ViewItem::Concept(HideableConcept::Status);
+        LessonFrame {
+            timed_part: Some(Arc::clone(part)),
+            view: ViewOptions {
+                command_labels: Vec::new(),
+                visible: fields.into_iter().chain([status]).collect(),
+                hidden_messages: MessageKind::ALL.iter().copied().collect(),
+            },
+            is_statement: false,
+            shows_vote_table: false,
+            narrates_last_step: false,
+            ..self.build_frame(FrameKind::Read, &part.initial, text)
         }
     }
 
@@ -273,6 +312,7 @@ impl PageFrameBuilder<'_> {
             shows_vote_table,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),
+            timed_part: None,
             view,
             next_label: None,
             spoiler_level: match kind {

@@ -17,6 +17,7 @@ mod recording;
 mod solver;
 mod task;
 mod task_rules;
+mod timed_part;
 mod validate;
 
 pub use built_in::{BuiltInLessonSource, built_in_lessons, built_in_sources, split_page_suffix};
@@ -27,4 +28,5 @@ pub use quiz::QuizChoice;
 pub use recording::Recording;
 pub use task::Task;
 pub use task_rules::ActionNotAllowed;
+pub use timed_part::TimedPart;
 pub use validate::{LessonSummary, parse_and_validate, validate_lesson};

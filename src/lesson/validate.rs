@@ -9,11 +9,12 @@ use crate::syntax::{
 };
 use crate::timeline::RunTree;
 
-use super::assertions::check_assertion;
+use super::assertions::{check_assertion, check_timed_assertion};
 use super::built_in::built_in_lessons;
 use super::compile::{CompiledPage, compile_lesson};
 use super::pseudocode_page::is_line_of_pseudocode;
 use super::solver;
+use super::timed_part::TimedPart;
 
 /// Further errors are not reported, because locating one parses the file again.
 const MAX_ERRORS: usize = 20;
@@ -90,6 +91,18 @@ impl LessonValidator {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
         self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
+        let specs = page.timed.iter().flat_map(|timed| &timed.parts);
+        for (index, (spec, part)) in specs.zip(&compiled.timed_parts).enumerate() {
+            if let Some(error) = part.error() {
+                self.errors.push(error.clone());
+                break;
+            }
+            let path = path
+                .join_field("timed")
+                .join_field("parts")
+                .join_index(index);
+            self.check_timed_assertions(&path, &spec.expect, part);
+        }
         for (index, name) in page.explains.iter().enumerate() {
             if !is_line_of_pseudocode(name) {
                 let message = "`explains`: expected a heading and a line of the pseudocode, \
@@ -133,6 +146,24 @@ impl LessonValidator {
         self.summary.assertions += assertions.len();
         for (index, assertion) in assertions.iter().enumerate() {
             if let Err(error) = check_assertion(assertion, run) {
+                self.report_error(&owner.join_field("expect").join_index(index), error);
+            }
+        }
+    }
+
+    fn check_timed_assertions(
+        &mut self,
+        owner: &FieldPath,
+        assertions: &[LessonText],
+        part: &TimedPart,
+    ) {
+        self.summary.assertions += assertions.len();
+        let Some(clock) = part.run().clock() else {
+            return;
+        };
+        let figures = clock.measure(part.interval.clone());
+        for (index, assertion) in assertions.iter().enumerate() {
+            if let Err(error) = check_timed_assertion(assertion, &figures, part.run()) {
                 self.report_error(&owner.join_field("expect").join_index(index), error);
             }
         }

@@ -12,6 +12,7 @@
 
 mod action;
 mod costs;
+mod diagnosis;
 mod event;
 mod fields;
 pub mod format;
@@ -35,6 +36,7 @@ mod world;
 
 pub use action::{Action, ActionClass, ActionKind};
 pub use costs::{MessageCost, RunCosts};
+pub use diagnosis::{ElectionReason, Stall};
 pub use event::Event;
 pub use fields::{
     FieldChange, FieldValue, ProcessField, changed_fields, process_fields, recent_process_fields,
@@ -51,7 +53,6 @@ pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
 pub use predicate::{MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature};
 pub use process::{Process, ProcessRef};
-pub use schedule::diagnosis::{ElectionReason, Stall};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub(crate) use schedule::recovery_timers::recovery_action;
 pub use schedule::workload::{CommandSubmissionMode, next_client_request};

@@ -40,7 +40,7 @@ pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdo
 pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, NewRunSpec, Page, PageKind,
-    PageStart, QuestionSpec, TaskSpec,
+    PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
 pub use position::Position;
 pub use predicate::format_predicate;

@@ -12,6 +12,7 @@ use crate::sim::{ActionKind, Predicate, Setup};
 
 use super::error::unknown_name_message;
 use super::lesson_text::LessonText;
+use super::timed_line::TimedLine;
 
 /// One page of a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
@@ -41,6 +42,8 @@ pub struct Page {
     /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`.
     #[serde(default)]
     pub expect: Vec<LessonText>,
+    /// An experiment in timed mode, which follows the rest of the page.
+    pub timed: Option<TimedSpec>,
     /// Whether Enter lists the pseudocode of all roles on this page.
     #[serde(default)]
     pub lists_pseudocode: bool,
@@ -191,6 +194,45 @@ pub struct DemoStage {
     #[serde(default)]
     pub actions: Vec<LessonText>,
     /// Assertions about the state after `actions`.
+    #[serde(default)]
+    pub expect: Vec<LessonText>,
+}
+
+/// A timed experiment in a cluster of its own, shown as a plot that grows with each key press.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TimedSpec {
+    /// The number of processes of each role.
+    #[serde(default)]
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    #[serde(default)]
+    pub rules: ProtocolOptions,
+    /// The parts, each of which starts where the last one ended.
+    pub parts: Vec<TimedPartSpec>,
+}
+
+impl TimedSpec {
+    /// Returns the cluster and options from which the experiment's initial state is built.
+    pub fn run_setup(&self) -> Setup {
+        Setup {
+            cluster: self.cluster,
+            options: self.rules.clone(),
+            ..Setup::default()
+        }
+    }
+}
+
+/// The part of a timed experiment that one key press plays.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TimedPartSpec {
+    /// The text, which replaces the previous text.
+    pub say: LessonText,
+    /// The lines of the experiment. The part ends at the time of the last one.
+    #[serde(default)]
+    pub experiment: Vec<TimedLine>,
+    /// Assertions about the final state, or about the part's figures: `elections: 0 to 2`.
     #[serde(default)]
     pub expect: Vec<LessonText>,
 }

@@ -10,6 +10,9 @@ use super::cluster::{self, ClusterDiagram};
 use super::display_options::DisplayOptions;
 use super::grids::VoteGrid;
 
+/// The height of a timed experiment's plot, with its figures and leaders.
+const TIMED_PART_ROWS: u16 = 16;
+
 /// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
     let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
@@ -35,6 +38,9 @@ pub fn render_cluster_to_fit(
     display: DisplayOptions,
     max_width: u16,
 ) -> Buffer {
+    if model.timed_part().is_some() {
+        return render_cluster(model, display, (max_width, TIMED_PART_ROWS));
+    }
     match cluster::render_to_fit(model, max_width) {
         Some(buf) => crop(display, buf),
         // No process takes more than one row of a table, and each table has a border and a title.

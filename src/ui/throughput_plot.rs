@@ -20,6 +20,7 @@ const MIN_HEIGHT_FOR_LABELS: u16 = 6;
 /// In a lower plot, elections are marked on the time axis.
 const MIN_HEIGHT_FOR_ELECTION_ROW: u16 = 8;
 const MIN_WIDTH_FOR_FULL_TITLE: u16 = 30;
+const MIN_WIDTH_FOR_LEGEND: u16 = 50;
 
 /// Throughput as bars, with faults, changes of settings and elections below them.
 pub(super) struct ThroughputPlot<'a> {
@@ -68,14 +69,18 @@ impl ThroughputPlot<'_> {
         } else {
             "Commands/s"
         };
-        Line::styled(title, BOLD).render(area, buf);
+        let mut title = Line::from(Span::styled(title, BOLD));
+        if area.width >= MIN_WIDTH_FOR_LEGEND {
+            title.push_span(Span::styled("  ▴ election", DIM));
+        }
         let policy = self.clock.settings().back_off;
         let wordings = [
             format!("back-off: {}", describe_back_off(policy)),
             format!("back-off: {policy}"),
             policy.to_string(),
         ];
-        let room = area.width.saturating_sub(display_width(title) + 1);
+        let room = area.width.saturating_sub(title.width() as u16 + 1);
+        title.render(area, buf);
         Line::from(first_fitting_text(wordings, room))
             .right_aligned()
             .render(area, buf);
@@ -131,9 +136,8 @@ impl ThroughputPlot<'_> {
             }
         }
         let start = format!("{:.0} s", self.span.start.as_secs_f64());
-        let legend = [format!("{start}  (▴ = election)"), start];
-        if let Some(text) = legend.iter().find(|it| display_width(it) <= free.width) {
-            Line::styled(text.as_str(), DIM).render(free, buf);
+        if display_width(&start) <= free.width {
+            Line::styled(start, DIM).render(free, buf);
         }
     }
 
@@ -170,6 +174,9 @@ fn event_symbol_and_label(mark: TimeAxisMark) -> Option<(Span<'static>, String)>
         TimeAxisMark::Restart(machine) => ("+", HEALTHY, format!("{machine} restarts")),
         TimeAxisMark::NetworkFault => ("║", FAULT, "network fault".to_owned()),
         TimeAxisMark::NetworkRepair => ("+", HEALTHY, "healed".to_owned()),
+        TimeAxisMark::Setting(TimingSetting::BackOff(BackOff::Fixed)) => {
+            ("┴", PLAIN, "back off".to_owned())
+        }
         TimeAxisMark::Setting(TimingSetting::BackOff(policy)) => {
             ("┴", PLAIN, describe_back_off(policy).to_owned())
         }

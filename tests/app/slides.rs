@@ -152,3 +152,40 @@ fn slides_resume_after_a_restart_even_if_they_were_finished_before() {
         .text();
     assert_eq!(restart(&lecture).press("2").text(), page);
 }
+
+/// Returns the bottom row of the plot's bars, with `#` for a bar and `_` for none.
+fn plot_outline(session: &Session) -> String {
+    let text = session.text();
+    let rows: Vec<&str> = text.lines().collect();
+    let axis = rows.iter().position(|row| row.contains('┼')).unwrap();
+    let (_, bars) = rows[axis - 1].split_once('│').unwrap();
+    let symbol = |cell| if cell == ' ' { '_' } else { '#' };
+    let mut outline: Vec<char> = bars.trim().chars().map(symbol).collect();
+    outline.dedup();
+    outline.into_iter().collect()
+}
+
+#[test]
+fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
+    let mut session = slides();
+    session.app.settings.no_animation = false;
+    session.enter("j", "29");
+    session.press_until("page-down", 20, |it| it.frame().timed_part.is_some());
+    assert_eq!(plot_outline(&session), "#");
+    assert!(!session.app.needs_frequent_ticks(), "the page opens paused");
+
+    session.press("page-down").wait(2_500);
+    let now = session.app.view_model().unwrap().virtual_time().unwrap();
+    assert_eq!(now.as_secs(), 7, "the part plays from 5 s on");
+    session.wait(5_000);
+    assert!(!session.app.needs_frequent_ticks());
+    session
+        .shows("5 s: retry at once")
+        .shows("The leaders are dueling");
+
+    session.press("page-down").wait(5_000);
+    assert_eq!(plot_outline(&session), "#_#");
+    insta::assert_snapshot!(session.text());
+    session.press("page-up").shows("5-11 s");
+    assert_eq!(session.repeat("page-down", 3).frame().page, 30);
+}

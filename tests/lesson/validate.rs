@@ -277,3 +277,35 @@ fn scenario_in_the_authoring_guide_is_the_tested_five_acceptor_example() {
     let tested = include_str!("../scenarios/five_acceptors.ron");
     assert_eq!(examples_in_guide().next(), Some(tested));
 }
+
+#[test]
+fn mistake_in_a_timed_experiment_is_reported_at_its_position() {
+    for (part, expected) in [
+        (
+            r#"experiment: ["at 2s"], expect: [^"commands: 50 to 60"]"#,
+            "but it is 2.0",
+        ),
+        (
+            r#"experiment: ["at 2s"], expect: [^"election: 2"]"#,
+            "did you mean `elections`?",
+        ),
+        (
+            r#"experiment: ["at 2s"], expect: [^"elections: few"]"#,
+            "such as `0` or `2.5 to 3`",
+        ),
+        (
+            r#"experiment: ["at 2s"], expect: [^"L1.active: false"]"#,
+            "but it is true",
+        ),
+        (
+            r#"experiment: ["at 1s", ^"at 2s: crash L5"]"#,
+            "a line that works is",
+        ),
+    ] {
+        let marked = lesson(&format!(
+            r#"pages: [(title: "A", timed: (parts: [(say: "x", {part})]))]"#
+        ));
+        let error = assert_error_at(&marked.replace('^', ""), marked.find('^').unwrap());
+        assert!(error.contains(expected), "{error}");
+    }
+}

@@ -117,7 +117,9 @@ impl LearnerWork {
 
     /// Returns the run to show on frame `index`. That of a task includes the learner's steps.
     pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
-        self.attempts.get(&index).unwrap_or(&self.frame(index).run)
+        self.attempts
+            .get(&index)
+            .unwrap_or_else(|| self.frame(index).shown_run())
     }
 
     /// Keeps `run` as the attempt at the task on frame `index`.

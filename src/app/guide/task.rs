@@ -105,7 +105,7 @@ impl Guide {
 
     /// Returns `true` if the learner has taken steps in the open task.
     pub fn has_steps_in_task(&self) -> bool {
-        self.run().step_number() > self.frame().run.step_number()
+        self.run().step_number() > self.frame().shown_run().step_number()
     }
 
     /// Returns the actions of `injection` if they are a single move in the open task: a group of

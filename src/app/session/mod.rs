@@ -4,10 +4,12 @@ mod autoplay;
 mod free_play;
 mod jump_list;
 mod key_hints;
+mod playback;
 mod scheduler;
 mod settings;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
 use crate::narration::{SpoilerLevel, ViewOptions};
@@ -46,6 +48,8 @@ pub struct Session {
     selected: Option<Action>,
     scheduler: Scheduler,
     autoplay: Autoplay,
+    /// The virtual time on screen while a timed part of a lesson plays.
+    playback_time: Option<Duration>,
     /// The settings to use when timed mode is turned on.
     timing: TimingSettings,
     digit_keys: DigitKeyCache,
@@ -252,6 +256,7 @@ impl Session {
             experiment_start: None,
             selected: None,
             autoplay: Autoplay::default(),
+            playback_time: None,
             timing: timing.unwrap_or_default(),
             digit_keys: DigitKeyCache::default(),
             file: None,
@@ -293,7 +298,9 @@ impl Session {
 
     /// Returns `true` if the session changes without input.
     pub(super) fn is_busy(&self) -> bool {
-        self.autoplay.is_playing || self.guide().is_some_and(Guide::is_searching)
+        self.autoplay.is_playing
+            || self.playback_time.is_some()
+            || self.guide().is_some_and(Guide::is_searching)
     }
 
     /// Returns the text of the header line.
@@ -468,6 +475,7 @@ impl Session {
     /// Brings everything that depends on the current state up to date.
     fn refresh(&mut self) {
         self.selected = None;
+        self.playback_time = None;
         let Some(guide) = &self.guide else {
             return self.plan_next_step();
         };

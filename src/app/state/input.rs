@@ -80,6 +80,8 @@ impl App {
         let step_number = |app: &Self| Some(app.session()?.run().step_number());
         let is_timed = |app: &Self| app.session().is_some_and(Session::is_timed_free_play);
         let (step_before, was_timed) = (step_number(self), is_timed(self));
+        let frame_index = |app: &Self| Some(app.session()?.guide()?.frame_index());
+        let frame_before = frame_index(self);
         let (_, panel_size) = self.effective_panel_tab_and_size();
 
         let result = handler(self);
@@ -93,6 +95,13 @@ impl App {
         }
         let has_stepped = step_before.is_some_and(|step| step_number(self) == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
+        let has_advanced = frame_before.is_some_and(|index| frame_index(self) == Some(index + 1));
+        if has_advanced
+            && !self.settings.no_animation
+            && let Some(session) = self.sessions.last_mut()
+        {
+            session.start_playback();
+        }
         self.save_unless_long();
         self.take_effects()
     }

@@ -317,6 +317,7 @@ impl App {
             }
             (None, Some(session)) => {
                 session.advance_task_search();
+                session.tick_playback(elapsed);
                 session.tick_autoplay(elapsed)?;
             }
             (Some(_), _) | (None, None) => {}

@@ -12,8 +12,9 @@ mod scene;
 use std::time::Duration;
 
 use crate::app::digit_keys::DigitKeys;
-use crate::lesson::FrameKind;
+use crate::lesson::{FrameKind, TimedPart};
 use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::sim::format::format_count;
 use crate::sim::{Action, Clock, State, Step, World};
 use crate::timeline::RunTree;
 
@@ -140,6 +141,46 @@ impl<'a> RunViewModel<'a> {
     /// Returns `true` if the text is the point of the frame, and the cluster only illustrates it.
     pub const fn is_statement(&self) -> bool {
         matches!(self.presentation, PresentationMode::Lesson(frame) if frame.is_statement)
+    }
+
+    /// Returns the part of a timed experiment that the lesson shows, if any.
+    pub fn timed_part(&self) -> Option<&'a TimedPart> {
+        match self.presentation {
+            PresentationMode::Lesson(frame) | PresentationMode::Handout(frame) => {
+                frame.timed_part.as_deref()
+            }
+            PresentationMode::Interactive { .. }
+            | PresentationMode::Preview
+            | PresentationMode::Figure { .. } => None,
+        }
+    }
+
+    /// Returns the figures of [`Self::timed_part`] so far, the most important first.
+    pub fn timed_part_figures(&self) -> Option<Vec<String>> {
+        let (start, clock) = (self.timed_part()?.interval.start, self.run.clock()?);
+        let measured = clock.measure(start..clock.now());
+        let [from, to] = [start, clock.now()].map(|time| time.as_secs_f64());
+        let mut figures = vec![format!(
+            "{from:.0}-{to:.0} s: {:.1} commands/s",
+            measured.throughput
+        )];
+        figures.extend(
+            measured
+                .median_latency
+                .map(|time| format!("latency {} ms", time.as_millis())),
+        );
+        figures.push(format!(
+            "longest gap {:.1} s",
+            measured.longest_gap.as_secs_f64()
+        ));
+        if measured.elections > 0 {
+            figures.push(format_count(measured.elections, "election", "elections"));
+        }
+        figures.push(format!(
+            "leader {:.0}% busy",
+            measured.leader_utilization * 100.0
+        ));
+        Some(figures)
     }
 
     /// Returns the last step, if it is narrated and highlighted.

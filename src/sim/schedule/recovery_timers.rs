@@ -58,13 +58,13 @@ pub(crate) fn recovery_action(
 }
 
 /// Returns `true` if `leader` leads, or will start an election because nobody answers its pings.
-pub(super) fn will_lead(world: &World, leader: LeaderId) -> bool {
+pub(crate) fn will_lead(world: &World, leader: LeaderId) -> bool {
     world.leader_state(leader).is_active_or_campaigning()
         || answering_rival(world, leader).is_none()
 }
 
 /// Returns a leader that `leader` monitors, and that answers its pings.
-pub(super) fn answering_rival(world: &World, leader: LeaderId) -> Option<LeaderId> {
+pub(crate) fn answering_rival(world: &World, leader: LeaderId) -> Option<LeaderId> {
     let monitored = world
         .leader_state(leader)
         .monitored_ballots(world.context());
@@ -72,7 +72,7 @@ pub(super) fn answering_rival(world: &World, leader: LeaderId) -> Option<LeaderI
     rivals.find(|&rival| world.can_reach(leader, rival) && !world.leader_state(rival).is_idle())
 }
 
-pub(super) fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
+pub(crate) fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
     replicas_linking_client_to_leader(world, client, leader)
         .next()
         .is_some()

@@ -8,7 +8,7 @@ use crate::protocol::{Leader, LeaderId, P2aRule, Phase, ProcessId, Replica, Slot
 use crate::sim::{Action, World};
 
 /// Returns the leaders that can reach a quorum in both phases.
-pub(super) fn viable_leaders(world: &World) -> impl Iterator<Item = LeaderId> {
+pub(crate) fn viable_leaders(world: &World) -> impl Iterator<Item = LeaderId> {
     let leaders = world.cluster().leaders();
     leaders.filter(|&leader| can_reach_both_quorums(world, leader))
 }
@@ -30,7 +30,7 @@ pub(super) fn highest_leading(
 
 /// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
 /// Those of a retired configuration may never do so.
-pub(super) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
+pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
     if !can_reach_both_quorums(world, leader.id) {
         return None;
     }
@@ -83,7 +83,7 @@ pub(super) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Opt
 
 /// Returns `true` if the commander of `leader` for `slot` has exited without a decision, although
 /// the leader is still active. That takes a bug, or the option `lower_p2b: exit`.
-pub(super) fn has_abandoned_slot(world: &World, leader: &Leader, slot: Slot) -> bool {
+pub(crate) fn has_abandoned_slot(world: &World, leader: &Leader, slot: Slot) -> bool {
     let mut pvalues = leader.commanders.keys();
     leader.active
         && leader.proposals.contains_key(&slot)

@@ -120,14 +120,16 @@ impl Metrics {
     /// Returns the commands per second at `time`.
     ///
     /// The rate is averaged over at least a second and holds from one completion to the next. It
-    /// is zero once the next one is overdue by half the latency, and it ignores earlier outages.
+    /// is zero throughout a gap of more than 1.5 times the latency, and ignores earlier gaps.
     pub fn throughput_at(&self, time: Duration) -> f64 {
         let Some((&(end, last), latency)) = self.completions.get_prev(&(time, usize::MAX)) else {
             return 0.0;
         };
         let usual = self.usual_latency_up_to(time).or(*latency);
         let hold = usual.unwrap_or_default().mul_f64(1.5);
-        if time > end + hold.max(SMOOTHING / 2) {
+        let next = self.completions.get_next(&(time, usize::MAX));
+        let gap_end = next.map_or(self.now.max(time), |(&(next, _), _)| next);
+        if gap_end > end + hold.max(SMOOTHING / 2) {
             return 0.0;
         }
         let window_start = (end.saturating_sub(SMOOTHING), usize::MAX);

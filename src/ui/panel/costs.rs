@@ -106,6 +106,17 @@ impl<'a> LiveMetrics<'a> {
         self.summary_line(summary.width).render(summary, buf);
     }
 
+    /// Returns the statistics without the plot, for line mode.
+    pub(super) fn lines(&self) -> Vec<Line<'static>> {
+        let policy = (
+            "Back-off",
+            self.clock.settings().back_off.to_string().into(),
+        );
+        let rows = self.statistics().into_iter().chain([policy]);
+        rows.map(|(name, value)| Line::from(format!("{name}: {value}")))
+            .collect()
+    }
+
     fn span(&self) -> Range<Duration> {
         let start = self.now.saturating_sub(PLOT_SPAN);
         start..start + PLOT_SPAN
@@ -156,6 +167,7 @@ impl<'a> LiveMetrics<'a> {
             gap.style = FAULT.patch(BOLD);
         }
         vec![
+            ("Commands per second", ratio(Some(measured.throughput))),
             ("Median latency", or_dash(latency)),
             ("Longest gap", gap),
             ("Elections", measured.elections.to_string().into()),

@@ -75,7 +75,10 @@ impl<'a> TabbedPanel<'a> {
                 let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
                 return sequence_diagram_lines(model, steps, width);
             }
-            PanelTab::Costs => costs::cost_table_lines(model, height),
+            PanelTab::Costs => match LiveMetrics::new(model) {
+                Some(metrics) => metrics.lines(),
+                None => costs::cost_table_lines(model, height),
+            },
             PanelTab::Code if self.size == PanelSize::Maximized => {
                 code::executed_then_full_code_lines(model, width)
             }

@@ -7,10 +7,10 @@ use std::time::Duration;
 use crate::protocol::{LeaderId, Slot};
 use crate::sim::{Action, Clock, World};
 
-use super::recovery_timers::{
+use super::schedule::recovery_timers::{
     answering_rival, can_leader_serve_client, is_before_first_election, will_lead,
 };
-use super::retry::{has_abandoned_slot, leader_retry_action, viable_leaders};
+use super::schedule::retry::{has_abandoned_slot, leader_retry_action, viable_leaders};
 
 /// The time over which elections are counted, to tell a duel from a takeover.
 const DUEL_WINDOW: Duration = Duration::from_secs(2);

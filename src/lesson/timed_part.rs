@@ -1,0 +1,99 @@
+//! The parts of a page's timed experiment.
+//!
+//! A part has thousands of steps, so it is played only when it is first needed. That keeps opening
+//! a lesson instant.
+
+use std::ops::Range;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use crate::syntax::{FieldError, FieldPath, TimedLine, TimedSpec};
+use crate::timeline::{RunTree, TimedRun};
+
+/// Each part keeps a copy of the run, so this bounds memory.
+const MAX_PARTS: usize = 12;
+
+/// The part of a timed experiment that one frame shows.
+#[derive(Debug)]
+pub struct TimedPart {
+    /// The virtual time that the part covers. One without lines repeats that of the last.
+    pub interval: Range<Duration>,
+    /// The time at which the whole experiment ends.
+    pub experiment_end: Duration,
+    /// The experiment's run before any step.
+    pub(super) initial: RunTree,
+    previous: Option<Arc<Self>>,
+    path: FieldPath,
+    lines: Vec<TimedLine>,
+    played: OnceLock<(RunTree, Result<(), FieldError>)>,
+}
+
+impl TimedPart {
+    /// Returns the parts of `spec`, which is at `path`, without playing them.
+    pub(super) fn compile(
+        path: &FieldPath,
+        spec: &TimedSpec,
+    ) -> Result<Vec<Arc<Self>>, FieldError> {
+        let initial = RunTree::new(spec.run_setup()).map_err(|error| path.error(error))?;
+        let path = path.join_field("parts");
+        if spec
+            .parts
+            .first()
+            .is_none_or(|part| part.experiment.is_empty())
+        {
+            let example = r#"[(say: "All is well.", experiment: ["at 5s"])]"#;
+            return Err(path.error(format!("the first part needs a line, as in {example}")));
+        }
+        if spec.parts.len() > MAX_PARTS {
+            return Err(path.error(format!("an experiment can have at most {MAX_PARTS} parts")));
+        }
+        let lines = spec.parts.iter().flat_map(|part| &part.experiment);
+        let experiment_end = lines.map(|line| line.time).max().unwrap_or_default();
+        let mut parts: Vec<Arc<Self>> = Vec::new();
+        let mut interval = Duration::ZERO..Duration::ZERO;
+        for (index, part) in spec.parts.iter().enumerate() {
+            if let Some(last) = part.experiment.last() {
+                interval = interval.end..last.time;
+            }
+            parts.push(Arc::new(Self {
+                interval: interval.clone(),
+                experiment_end,
+                initial: initial.clone(),
+                previous: parts.last().cloned(),
+                path: path.join_index(index),
+                lines: part.experiment.clone(),
+                played: OnceLock::new(),
+            }));
+        }
+        Ok(parts)
+    }
+
+    /// Returns the run at the end of this part, or just before a line that could not be played.
+    pub fn run(&self) -> &RunTree {
+        &self.play().0
+    }
+
+    /// Returns the number of the step from which this part continues the run on screen, or `None`
+    /// if it is the first part or adds no time.
+    pub fn first_step(&self) -> Option<u32> {
+        let previous = self.previous.as_ref().filter(|_| !self.lines.is_empty())?;
+        Some(previous.run().step_number())
+    }
+
+    /// Returns the first line of this part that could not be played, if any.
+    pub(super) fn error(&self) -> Option<&FieldError> {
+        self.play().1.as_ref().err()
+    }
+
+    fn play(&self) -> &(RunTree, Result<(), FieldError>) {
+        self.played.get_or_init(|| {
+            let start = self
+                .previous
+                .as_ref()
+                .map_or(&self.initial, |part| part.run());
+            let mut run = start.clone();
+            let result = run.play_experiment(&self.path, &self.lines);
+            (run, result)
+        })
+    }
+}
