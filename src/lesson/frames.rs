@@ -318,8 +318,8 @@ impl PageFrameBuilder<'_> {
             spoiler_level: match kind {
                 FrameKind::Question(_) | FrameKind::Task(_) => SpoilerLevel::Nothing,
                 FrameKind::Answer(_) | FrameKind::TaskSolved => SpoilerLevel::All,
-                _ if self.page().is_faq_entry() => SpoilerLevel::All,
-                _ => SpoilerLevel::Page,
+                FrameKind::Read if self.page().is_faq_entry() => SpoilerLevel::All,
+                FrameKind::Read => SpoilerLevel::Page,
             },
             kind,
         }

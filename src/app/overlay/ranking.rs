@@ -70,8 +70,8 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<usize> {
             .enumerate()
             .filter(|&(_, frequency)| frequency > 0.0)
             .collect();
-        let matched = matches.len() as f32;
-        let rarity = ((count - matched + 0.5) / (matched + 0.5)).ln_1p();
+        let match_count = matches.len() as f32;
+        let rarity = ((count - match_count + 0.5) / (match_count + 0.5)).ln_1p();
         for (index, frequency) in matches {
             let relative_length = documents[index].length() / average_length;
             let damping = SATURATION * (1.0 - LENGTH_PENALTY + LENGTH_PENALTY * relative_length);
