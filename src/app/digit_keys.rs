@@ -13,9 +13,10 @@ const MAX_REPLAYED_STATES: usize = 100;
 
 /// The message that each digit selects in one state.
 ///
-/// Only deliverable messages have a digit. A message keeps its digit from step to step, and new
-/// ones get the lowest free digits, oldest first if there are too few. A stale message gets a digit
-/// only if one is free, and loses it if a message that isn't stale would otherwise have none.
+/// Only deliverable messages have a digit. A message keeps its digit from step to step, and a
+/// reply takes over the digit of the message that it answers. Other new messages get the lowest
+/// free digits, oldest first if there are too few. A stale message gets a digit only if one is
+/// free, and loses it if a message that isn't stale would otherwise have none.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct DigitKeys([Option<Envelope>; 9]);
 
@@ -38,9 +39,8 @@ impl DigitKeys {
         let deliverable = || in_flight.iter().copied().filter(|it| !world.is_held(it));
         let is_stale =
             |envelope: &Envelope| world.relevance_of(envelope) == MessageRelevance::Stale;
-        for key in &mut self.0 {
-            key.take_if(|holder| !deliverable().any(|envelope| envelope == holder));
-        }
+        let is_gone = |holder: &mut Envelope| !deliverable().any(|envelope| envelope == holder);
+        let released = self.0.each_mut().map(|key| key.take_if(is_gone));
         let free_count = self.0.iter().filter(|key| key.is_none()).count();
         let stale_keys: Vec<_> = (0..self.0.len())
             .filter(|&index| self.0[index].as_ref().is_some_and(is_stale))
@@ -60,6 +60,13 @@ impl DigitKeys {
         let missing_count = newcomers.len().saturating_sub(free_count);
         for &index in &stale_keys[..missing_count] {
             self.0[index] = None;
+        }
+        for (key, request) in self.0.iter_mut().zip(released) {
+            let Some(request) = request else { continue };
+            let is_reply = |it: &&Envelope| (it.from, it.to) == (request.to, request.from);
+            if let Some(index) = newcomers.iter().position(is_reply) {
+                *key = Some(newcomers.remove(index).clone());
+            }
         }
         let free_keys = self.0.iter_mut().filter(|key| key.is_none());
         for (key, envelope) in free_keys.zip(envelopes_in_display_order(newcomers)) {

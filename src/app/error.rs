@@ -15,6 +15,10 @@ pub(super) enum InputError {
     // Keys.
     #[error("Unknown key {0}. Press ? for help.")]
     UnboundKey(Key),
+    #[error("Unknown key {0}. Is Caps Lock on? Press ? for help.")]
+    UnboundCapital(Key),
+    #[error("Unknown key {0}. The keys need a Latin keyboard layout.")]
+    UnboundNonLatinLetter(Key),
     #[error("{} is not available here.", describe_command(.0))]
     Unsupported(Command),
     #[error("That needs a run. Open the sandbox, the slides or a lesson first.")]

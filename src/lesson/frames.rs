@@ -242,7 +242,7 @@ impl PageFrameBuilder<'_> {
         for (stage, run) in stages.iter().zip(&self.compiled.stages) {
             let mut frame = self.build_frame(FrameKind::Read, run, &stage.say);
             frame.narrates_last_step &= !stage.actions.is_empty();
-            frame.is_statement = false;
+            frame.is_statement = stage.statement;
             shows = stage.shows.as_ref().or(shows);
             if let Some(shows) = shows {
                 frame.view.visible = shows.iter().copied().collect();

@@ -24,7 +24,7 @@ pub struct Page {
     #[serde(default)]
     pub say: LessonText,
     /// Whether `say` is set at the top of the screen, with room around it, above as much of the
-    /// cluster as fits. Questions, tasks and the stages of a demo keep the usual layout.
+    /// cluster as fits. Questions and tasks keep the usual layout.
     #[serde(default)]
     pub statement: bool,
     /// Speaker notes, which only the lecturer sees.
@@ -188,6 +188,9 @@ impl CodeLineName {
 pub struct DemoStage {
     /// The text, which replaces the previous text.
     pub say: LessonText,
+    /// Like [`Page::statement`], for this stage.
+    #[serde(default)]
+    pub statement: bool,
     /// Overrides [`Page::shows`] from this stage on.
     pub shows: Option<Vec<ViewItem>>,
     /// The actions, all applied before the text is shown.

@@ -41,7 +41,10 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
     };
     let choice_line = |(choice, digit): (&ChoiceRow, u8)| {
         let marker = if choice.is_selected { '>' } else { ' ' };
-        let verdict = if choice.is_checked { " (correct)" } else { "" };
+        let verdict = choice
+            .verdict
+            .map(|verdict| format!(" ({verdict})"))
+            .unwrap_or_default();
         format!(
             "{marker} [{digit}] {}{verdict}",
             strip_markdown(&choice.text)

@@ -18,12 +18,10 @@ use super::status_narration::Narration;
 use super::text::display_width;
 use super::text_panel::{self, TextPanelFit};
 use super::theme::DIM;
-use super::{ClickAreas, RenderState, menu};
+use super::{ClickAreas, DisplayOptions, RenderState, menu};
 
 /// Minimum screen height for a third line of narration and a second row of keys.
 const MIN_HEIGHT_FOR_FULL_FOOTER: u16 = 30;
-/// The header, the narration and the key bar around a page of text.
-const ROWS_AROUND_PAGE: u16 = 3;
 const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
 pub(super) struct RunWidget<'a> {
@@ -91,11 +89,12 @@ impl<'a> RunWidget<'a> {
         let [mut picture, mut status, _] = split(0);
         match &self.text {
             Some(text) if !layout.has_bottom_panel && model.is_statement() => {
-                self.draw_statement(text, picture, buf, &mut state.clicks);
+                state.shows_whole_text = self.draw_statement(text, picture, buf, &mut state.clicks);
             }
             Some(text) if !layout.has_bottom_panel && !model.has_visible_processes() => {
                 let title = self.app.heading().title;
-                text_panel::draw_text_only_page(&title, text, picture, buf, &mut state.clicks);
+                state.shows_whole_text =
+                    text_panel::draw_text_only_page(&title, text, picture, buf, &mut state.clicks);
             }
             Some(text) if !self.is_text_replaced(layout) => {
                 let fit = TextPanelFit::new(model, text, Size::new(area.width, screen_height));
@@ -110,7 +109,8 @@ impl<'a> RunWidget<'a> {
                 let text_area;
                 [picture, status, text_area] = split(rows);
                 self.draw_cluster_and_bottom_panel(layout, picture, buf, state);
-                text_panel::draw(model, text, text_area, buf, &mut state.clicks);
+                state.shows_whole_text =
+                    text_panel::draw(model, text, text_area, buf, &mut state.clicks);
             }
             _ => self.draw_cluster_and_bottom_panel(layout, picture, buf, state),
         }
@@ -163,18 +163,19 @@ impl<'a> RunWidget<'a> {
         }
     }
 
-    /// Draws the text, and below it the boxes and the vote grid as far as they fit.
+    /// Draws the text, and below it the boxes and the vote grid as far as they fit. Returns
+    /// `true` if all of the text fits.
     fn draw_statement(
         &self,
         text: &TextPanel,
         area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
-    ) {
+    ) -> bool {
         let model = self.model;
         let text_rows = text_panel::statement_height(text, area.width);
         let [top, mut picture] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
-        text_panel::draw_statement(text, top, buf);
+        let is_whole = text_panel::draw_statement(text, top, buf);
         if let Some(grid) = VoteGrid::for_focused_slot(model) {
             let size = grid.min_size();
             let [above, below] = Layout::vertical([Length(size.height), Fill(1)]).areas(picture);
@@ -186,6 +187,7 @@ impl<'a> RunWidget<'a> {
         if fits_as_boxes(model, picture) {
             ClusterDiagram::new(model).render(picture, buf, clicks);
         }
+        is_whole
     }
 
     fn draw_cluster_and_bottom_panel(
@@ -248,17 +250,9 @@ impl<'a> RunWidget<'a> {
 
 /// Returns `true` if a screen of `size` shows the whole title and text of the open lesson frame.
 pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
-    let (Some(model), Some(text)) = (app.view_model(), app.text_panel()) else {
-        return true;
-    };
-    let text_fits = if model.is_statement() {
-        text_panel::statement_height(&text, width) <= height - ROWS_AROUND_PAGE
-    } else if model.has_visible_processes() {
-        let fit = TextPanelFit::new(&model, &text, Size::new(width, height));
-        fit.needed <= fit.height
-    } else {
-        text_panel::text_only_page_fits(&text, Size::new(width, height - ROWS_AROUND_PAGE))
-    };
+    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+    let text_fits =
+        super::draw(app, DisplayOptions::default(), buf.area, &mut buf).shows_whole_text;
     let title_room = width.saturating_sub(header::MIN_POSITION_WIDTH);
     text_fits && display_width(&app.heading().title) <= title_room
 }

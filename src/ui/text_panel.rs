@@ -5,7 +5,7 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 
-use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel};
+use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel, Verdict};
 use crate::syntax::{parse_markdown, strip_markdown};
 
 use super::ClickAreas;
@@ -14,13 +14,15 @@ use super::text::{
     BULLET, display_width, draw_lines, emphasized_line, markdown_lines, wrapped_height,
     wrapped_paragraph,
 };
-use super::theme::{BOLD, DIM, PLAIN, SELECTED};
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
 const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
+/// The explanation of a wrong answer may add this many rows to its question.
+const EXPLANATION_ROWS: u16 = 3;
 /// The panel gets a third of the rows by which the screen is taller than this.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
 /// Maximum text width, for readability.
@@ -49,21 +51,26 @@ impl TextPanelFit {
         let needed = with_grid
             .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + extra_rows)
             .unwrap_or_else(|| required_panel_height(text, size.width));
-        let height = needed.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + extra_rows);
+        let is_wrong = |choice: &ChoiceRow| choice.verdict == Some(Verdict::Wrong);
+        let max_height =
+            MAX_HEIGHT + EXPLANATION_ROWS * u16::from(text.choices.iter().any(is_wrong));
+        let height = needed.clamp(MIN_HEIGHT + extra_rows, max_height + extra_rows);
         Self { height, needed }
     }
 }
 
 /// Draws the panel. The vote grid is drawn whole or not at all.
+///
+/// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
     model: &RunViewModel<'_>,
     text: &TextPanel,
     mut area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
-) {
+) -> bool {
     if area.is_empty() {
-        return;
+        return false;
     }
     if let Some(grid) = VoteGrid::for_focused_slot(model) {
         let size = grid.min_size();
@@ -83,7 +90,7 @@ pub(super) fn draw(
         ..block.inner(area)
     };
     block.render(area, buf);
-    draw_text_and_choices(text, body, buf, clicks);
+    draw_text_and_choices(text, body, buf, clicks)
 }
 
 /// Returns the height of a statement in `width` columns, including the rule below it.
@@ -93,7 +100,7 @@ pub(super) fn statement_height(text: &TextPanel, width: u16) -> u16 {
 }
 
 /// Draws the text with blank lines between its paragraphs, and a rule below it.
-pub(super) fn draw_statement(text: &TextPanel, area: Rect, buf: &mut Buffer) {
+pub(super) fn draw_statement(text: &TextPanel, area: Rect, buf: &mut Buffer) -> bool {
     let block = Block::new().borders(Borders::BOTTOM).border_style(DIM);
     let body = block.inner(area).inner(STATEMENT_MARGIN);
     block.render(area, buf);
@@ -102,7 +109,7 @@ pub(super) fn draw_statement(text: &TextPanel, area: Rect, buf: &mut Buffer) {
         body.centered_horizontally(Constraint::Max(MAX_TEXT_WIDTH)),
         1,
         buf,
-    );
+    )
 }
 
 /// Draws a page that has no cluster, as either a centered question or a title page.
@@ -112,7 +119,7 @@ pub(super) fn draw_text_only_page(
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
-) {
+) -> bool {
     let width = area.width.min(MAX_PAGE_WIDTH);
     let centered = |extra_rows| {
         let height = text_and_choices_height(text, width) + extra_rows;
@@ -120,8 +127,7 @@ pub(super) fn draw_text_only_page(
     };
     if !text.choices.is_empty() {
         // The extra row separates the question from its choices.
-        draw_text_and_choices(text, centered(1), buf, clicks);
-        return;
+        return draw_text_and_choices(text, centered(1), buf, clicks);
     }
     let area = centered(TITLE_ROWS);
     let rule = Line::from("━".repeat(display_width(title).into()));
@@ -137,11 +143,7 @@ pub(super) fn draw_text_only_page(
         body.centered_horizontally(Constraint::Length(widest)),
         0,
         buf,
-    );
-}
-
-pub(super) fn text_only_page_fits(text: &TextPanel, size: Size) -> bool {
-    text_and_choices_height(text, size.width.min(MAX_PAGE_WIDTH)) + TITLE_ROWS <= size.height
+    )
 }
 
 /// Draws the text, and the choices at the bottom of `area`.
@@ -150,7 +152,7 @@ pub(super) fn draw_text_and_choices(
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
-) {
+) -> bool {
     let choices = text.choices.iter();
     let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
@@ -163,10 +165,11 @@ pub(super) fn draw_text_and_choices(
         choice_paragraph(choice).render(text_area, buf);
         clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
     }
+    text_and_choices_height(text, area.width) <= area.height
 }
 
 /// Draws `markdown` with `gap` rows between its paragraphs, ending with `…` if it doesn't fit.
-fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) {
+fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
     let mut free = area;
     for (marker, paragraph) in paragraphs(markdown) {
         let indent = display_width(marker).min(free.width);
@@ -187,6 +190,7 @@ fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) {
     if is_cut_off && let Some(last_row) = area.rows().next_back() {
         Line::from(" …").right_aligned().render(last_row, buf);
     }
+    !is_cut_off
 }
 
 fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
@@ -205,9 +209,16 @@ fn paragraphs(markdown: &str) -> impl Iterator<Item = (&'static str, Paragraph<'
 }
 
 fn choice_paragraph(choice: &ChoiceRow) -> Paragraph<'static> {
-    let check = if choice.is_checked { "\u{a0}✓" } else { "" };
+    let mark = match choice.verdict {
+        Some(Verdict::Correct) => Span::styled("\u{a0}✓", HEALTHY.patch(BOLD)),
+        Some(Verdict::Wrong) => Span::styled("\u{a0}✗", FAULT.patch(BOLD)),
+        None => Span::raw(""),
+    };
     let style = if choice.is_selected { SELECTED } else { PLAIN };
-    wrapped_paragraph(Span::styled(strip_markdown(&choice.text) + check, style))
+    wrapped_paragraph(Line::from_iter([
+        Span::styled(strip_markdown(&choice.text), style),
+        mark,
+    ]))
 }
 
 fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
@@ -244,7 +255,7 @@ mod tests {
         let choice = ChoiceRow {
             text: "Only the highest ballot".to_owned(),
             is_selected: false,
-            is_checked: false,
+            verdict: None,
         };
         let text = TextPanel {
             markdown: "Which?".to_owned(),

@@ -10,8 +10,6 @@ use paxoscope::syntax::{Lesson, format_action};
 use crate::common::screen::Session;
 use crate::rounds;
 
-use super::fixtures::Frame;
-
 fn is_finished(session: &Session) -> bool {
     let notice = session.app.notice.as_deref().unwrap_or_default();
     notice.starts_with("This is the last page.")
@@ -39,15 +37,6 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
                 check(&mut session);
             }
         }
-    }
-}
-
-#[test]
-fn every_lesson_can_be_completed_with_a_clicker() {
-    for lesson in built_in_lessons() {
-        let mut session = Session::lesson(lesson);
-        session.press_until("page-down", 2_000, is_finished);
-        assert_eq!(session.frame().page, lesson.pages.len(), "{}", lesson.id);
     }
 }
 
@@ -101,28 +90,6 @@ fn solve(session: &mut Session, solution: &[Action]) {
         "{}",
         session.text()
     );
-}
-
-#[test]
-fn frames_draw_their_nodes_and_the_next_message() {
-    for_each_frame(3, |session| {
-        let frame = Frame::of(session);
-        let model = session.app.view_model().unwrap();
-        let nodes = model.visible_non_client_processes();
-        for process in &nodes {
-            frame.node_area(*process);
-        }
-        let next = model
-            .messages()
-            .iter()
-            .find(|message| model.is_selected(message));
-        if let Some(next) = next.filter(|next| nodes.contains(&next.envelope.to)) {
-            assert!(
-                frame.message_label(&next.envelope).is_some(),
-                "{next:?}\n{frame}"
-            );
-        }
-    });
 }
 
 #[test]

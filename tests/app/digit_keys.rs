@@ -35,6 +35,12 @@ fn new_message_gets_the_lowest_free_digit() {
 }
 
 #[test]
+fn reply_takes_over_the_digit_of_its_request_although_a_lower_one_is_free() {
+    let run = run_after("elect L0, drop L0>A0, deliver L0>A2");
+    assert_eq!(digits(&run), "- L0>A1 A2>L0 - - - - - -");
+}
+
+#[test]
 fn messages_that_get_digits_together_are_numbered_by_receiver() {
     let run = run_after("partition L0 L1 | A0 A1 A2, elect L0, elect L1, heal");
     assert_eq!(digits(&run), "L0>A0 L1>A0 L0>A1 L1>A1 L0>A2 L1>A2 - - -");

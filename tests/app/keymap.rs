@@ -109,6 +109,12 @@ fn every_screen_shows_its_exit_key() {
 }
 
 #[test]
+fn unbound_key_hints_at_caps_lock_or_the_keyboard_layout() {
+    sandbox().press("P").shows("Is Caps Lock on?");
+    sandbox().press("\u{441}").shows("a Latin keyboard layout");
+}
+
+#[test]
 fn unbound_key_points_to_the_help() {
     sandbox()
         .press("%")

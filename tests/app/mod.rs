@@ -4,6 +4,7 @@ mod built_in_lessons;
 mod cluster_view;
 mod colors;
 mod digit_keys;
+mod every_frame;
 mod faq;
 mod faults;
 mod fixtures;

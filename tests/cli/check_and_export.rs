@@ -111,12 +111,23 @@ fn export_honors_step_view_and_end_step() {
 }
 
 #[test]
-fn check_rejects_text_that_does_not_fit_the_smallest_screen() {
+fn check_rejects_any_text_that_does_not_fit_the_standard_screen() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("mine.ron");
-    let long = format!("say: \"{}", "word ".repeat(200));
-    std::fs::write(&file, TEMPLATE.replacen("say: \"", &long, 1)).unwrap();
-    let (code, _, err) = paxoscope(&["check", file.to_str().unwrap()]);
-    assert_eq!(code, Some(2));
-    assert!(err.contains("the text doesn't fit"), "{err}");
+    for (field, expected) in [
+        ("say: \"", "the text doesn't fit"),
+        ("why: \"", "the question with the `why` of"),
+        ("hints: [\"", "the text with hint 1 doesn't fit"),
+    ] {
+        let long = format!("{field}{}", "word ".repeat(200));
+        let template = TEMPLATE
+            .split("hints: [")
+            .map(str::trim_start)
+            .collect::<Vec<_>>()
+            .join("hints: [");
+        std::fs::write(&file, template.replace(field, &long)).unwrap();
+        let (code, _, err) = paxoscope(&["check", file.to_str().unwrap()]);
+        assert_eq!(code, Some(2));
+        assert!(err.contains(expected), "{err}");
+    }
 }

@@ -21,7 +21,7 @@ use learner_work::LearnerWork;
 use question::QuizSelection;
 use task::TaskStatus;
 
-pub use question::ChoiceRow;
+pub use question::{ChoiceRow, Verdict};
 
 /// The lesson and frame that supply a session's text and decide its next step.
 pub struct Guide {

@@ -14,8 +14,18 @@ pub struct ChoiceRow {
     pub text: String,
     /// Whether it is highlighted.
     pub is_selected: bool,
-    /// Whether it is marked as the correct answer.
-    pub is_checked: bool,
+    /// Its mark, or `None` while the learner isn't meant to know.
+    pub verdict: Option<Verdict>,
+}
+
+/// Whether an answer is right. It is displayed as `correct` or `wrong`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum Verdict {
+    /// The correct answer.
+    Correct,
+    /// Any other answer.
+    Wrong,
 }
 
 /// The learner's choice in a quiz, by index.
@@ -32,7 +42,7 @@ impl Guide {
         let row = |(index, choice): (usize, &QuizChoice)| ChoiceRow {
             text: choice.text.clone(),
             is_selected: self.selected_choice() == Some(index),
-            is_checked: self.revealed_choice() == Some(index),
+            verdict: self.verdict(index),
         };
         self.choices().iter().enumerate().map(row).collect()
     }
@@ -47,9 +57,23 @@ impl Guide {
             Some(correct) if correct == index => {
                 Some(format!("The answer is choice {}. {reason}", index + 1))
             }
-            Some(_) => Some(reason.clone()),
-            None => was_picked.then(|| reason.clone()),
+            Some(_) => Some(format!("**Wrong.** {reason}")),
+            // The learner tries again, and needs the question for that.
+            None if was_picked => {
+                let question = &self.frame().page_spec().question()?.ask;
+                Some(format!("{question}\n**Wrong.** {reason}"))
+            }
+            None => None,
         }
+    }
+
+    fn verdict(&self, index: usize) -> Option<Verdict> {
+        if self.revealed_choice() == Some(index) {
+            return Some(Verdict::Correct);
+        }
+        let is_judged = self.revealed_choice().is_some()
+            || matches!(self.choice, Some(QuizSelection::Picked(_)));
+        (is_judged && self.selected_choice() == Some(index)).then_some(Verdict::Wrong)
     }
 
     pub(super) fn question_key_hints(&self, choice_count: usize) -> Vec<KeyHint> {

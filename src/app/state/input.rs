@@ -169,6 +169,15 @@ impl App {
             self.trailing_key = Some(KeyToIgnore::Digit);
             return InputError::NodeWithoutAction;
         }
-        InputError::UnboundKey(key)
+        let is_bound = |letter| Command::from_key(Key::Char(letter)).is_some();
+        match key {
+            Key::Char(letter) if is_bound(letter.to_ascii_lowercase()) => {
+                InputError::UnboundCapital(key)
+            }
+            Key::Char(letter) if letter.is_alphabetic() && !letter.is_ascii() => {
+                InputError::UnboundNonLatinLetter(key)
+            }
+            _ => InputError::UnboundKey(key),
+        }
     }
 }

@@ -98,7 +98,10 @@ impl RunViewModel<'_> {
             .flatten()
             .filter_map(|envelope| envelope.message.slot());
         let slots = message_slots.chain(self.run.history().last_slot());
+        // In a lesson, the votes of another slot would mislead.
+        let candidates = if self.is_interactive() { usize::MAX } else { 1 };
         slots
+            .take(candidates)
             .map(|slot: Slot| VoteTable::new(self.state(), slot))
             .find(|table| !table.rows.is_empty())
     }

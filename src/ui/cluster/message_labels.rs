@@ -66,7 +66,7 @@ pub(super) fn message_label(
             }
         }
     }
-    if model.is_interactive() && model.is_marked_as_rejection(&message.envelope) {
+    if message.is_in_flight() && model.is_marked_as_rejection(&message.envelope) {
         // That the reply is a rejection matters more than its arguments.
         candidates.sort_by_key(|(_, lacks_note)| *lacks_note);
     }

@@ -169,9 +169,18 @@ impl TableArrangement {
 
 impl RoleTable<'_> {
     /// Returns the title of the table and the two fields that it shows.
-    const fn title_and_fields(&self) -> (&'static str, [ProcessField; 2]) {
+    fn title_and_fields(&self) -> (&'static str, [ProcessField; 2]) {
+        let shows_log = self.entries.iter().any(|entry| {
+            matches!(entry, NodeOrPartitionWall::Node(node) if self.model.view.shows_field(*node, ProcessField::Log))
+        });
         match self.role {
-            Role::Replica => ("Replicas", [ProcessField::Log, ProcessField::Proposals]),
+            Role::Replica if shows_log => {
+                ("Replicas", [ProcessField::Log, ProcessField::Proposals])
+            }
+            Role::Replica => (
+                "Replicas",
+                [ProcessField::Decisions, ProcessField::Proposals],
+            ),
             Role::Leader => (
                 "Leaders",
                 [ProcessField::BallotNum, ProcessField::Proposals],

@@ -1,0 +1,274 @@
+//! Every frame of every built-in lesson, on three screens and in line mode: all of its text is
+//! there, and so is what its last step changed.
+
+use std::sync::Arc;
+
+use paxoscope::app::RunViewModel;
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::narration::ProcessGroup;
+use paxoscope::protocol::ProcessId;
+use paxoscope::sim::{Action, Detail, FieldValue, ProcessField, changed_fields};
+use paxoscope::syntax::{Lesson, strip_markdown};
+use ratatui::layout::Rect;
+
+use crate::common::binary::with_stdin;
+use crate::common::screen::Session;
+
+use super::fixtures::{Frame, squeeze};
+
+const SIZES: [(u16, u16); 3] = [(80, 24), (100, 30), (120, 36)];
+const MAX_PRESSES: usize = 2_000;
+
+/// What a frame must show.
+struct Expected {
+    name: String,
+    title: String,
+    /// The text and the choices, without Markdown.
+    paragraphs: Vec<String>,
+    /// The entries that the narrated step added to the processes that are drawn.
+    changes: Vec<Change>,
+}
+
+struct Change {
+    process: ProcessId,
+    field: ProcessField,
+    /// The ways to write the entry, without spaces: `⟨1,A⟩`, or the end of `⟨1,B→A⟩`.
+    texts: Vec<String>,
+    /// Whether the page lists the field.
+    is_listed: bool,
+}
+
+impl Expected {
+    fn of(session: &Session) -> Self {
+        let frame = session.frame();
+        let mut paragraphs: Vec<String> = strip_markdown(&frame.text)
+            .lines()
+            .map(str::to_owned)
+            .collect();
+        // An answer has no text of its own.
+        let panel = session.app.text_panel().unwrap();
+        if paragraphs.is_empty() {
+            paragraphs.push(strip_markdown(&panel.markdown));
+        }
+        paragraphs.extend(
+            panel
+                .choices
+                .iter()
+                .map(|choice| strip_markdown(&choice.text)),
+        );
+        Self {
+            name: format!("{}/{}", frame.lesson.id, frame.page),
+            title: frame.page_spec().title.to_string(),
+            paragraphs,
+            changes: narrated_changes(&session.app.view_model().unwrap()),
+        }
+    }
+
+    /// Returns the problems of a screen with this `text`, on which `shows` finds a change.
+    fn problems(&self, text: &str, shows: impl Fn(&Change) -> bool) -> Vec<String> {
+        let mut problems = Vec::new();
+        // The vote grid may come between two lines of a paragraph.
+        let mut rest = text;
+        let words = [&self.title]
+            .into_iter()
+            .chain(&self.paragraphs)
+            .flat_map(|text| text.split_whitespace())
+            .flat_map(unbreakable_parts);
+        for word in words {
+            let Some((_, after)) = rest.split_once(word) else {
+                problems.push(format!("the text stops before {word:?}"));
+                break;
+            };
+            rest = after;
+        }
+        for changes in self
+            .changes
+            .chunk_by(|left, right| left.process == right.process)
+        {
+            // A page may leave out fields, but not all that the step changed.
+            let lists_none = changes.iter().all(|change| !change.is_listed);
+            let missing = changes
+                .iter()
+                .filter(|change| lists_none || change.is_listed && !shows(change));
+            problems.extend(missing.map(|change| {
+                format!(
+                    "{}.{} doesn't show {}",
+                    change.process, change.field, change.texts[0]
+                )
+            }));
+        }
+        problems
+    }
+}
+
+/// Returns `word`, or its characters if it is so long that a line may end within it.
+fn unbreakable_parts(word: &str) -> Vec<&str> {
+    if word.len() > 40 {
+        return word.split_inclusive(|_| true).collect();
+    }
+    vec![word.trim_matches('-')]
+}
+
+fn narrated_changes(model: &RunViewModel<'_>) -> Vec<Change> {
+    let step = model.last_step_narration().and(model.run.last_step());
+    // What a crash erases is named as lost instead.
+    let Some(step) = step.filter(|step| {
+        !matches!(
+            step.action,
+            Action::Crash(_) | Action::Restart(_) | Action::Wipe(_)
+        )
+    }) else {
+        return Vec::new();
+    };
+    let mut changes = Vec::new();
+    for change in changed_fields(&step.before.world, &step.after.world) {
+        let (process, field) = (change.process, change.field);
+        let has_line = ProcessGroup::of_process(process)
+            .is_some_and(|group| group.fields().contains(&field))
+            && !matches!(field, ProcessField::Scouts | ProcessField::Commanders);
+        let new_entries = change
+            .after
+            .entries()
+            .iter()
+            .filter(|entry| !change.before.entries().contains(entry));
+        if let Some(entry) = new_entries.last()
+            && has_line
+            && model.view.shows_process(process)
+        {
+            let notation = model.view.notation(Detail::Compact);
+            let mut texts = vec![squeeze(&notation.value(entry))];
+            if let FieldValue::InSlot(_, command) = entry {
+                texts.push(format!("→{}⟩", notation.command(*command)));
+            }
+            let is_listed = model.view.shows_in_box(process, field);
+            changes.push(Change {
+                process,
+                field,
+                texts,
+                is_listed,
+            });
+        }
+    }
+    changes
+}
+
+impl Change {
+    /// Returns `true` if the entry follows the name of its field in `text`. Where `text` has no
+    /// room for the name, the entry may be anywhere.
+    fn is_in(&self, text: &str) -> bool {
+        let text = squeeze(text);
+        let rest = text
+            .split_once(self.field.name())
+            .map_or(text.as_str(), |(_, rest)| rest);
+        self.texts.iter().any(|entry| rest.contains(entry))
+    }
+
+    fn is_on_screen(&self, frame: &Frame) -> bool {
+        let area = frame.node_area(self.process);
+        if area.height > 1 {
+            return self.is_in(&frame.box_contents(self.process));
+        }
+        // In a table, a badge stands for `active`.
+        let row = frame.text_in(Rect {
+            width: frame.buf.area.width,
+            ..area
+        });
+        self.field == ProcessField::Active || self.is_in(&row)
+    }
+}
+
+/// Returns the problems of the open frame on each screen.
+fn screen_problems(session: &mut Session, expected: &Expected) -> Vec<String> {
+    let mut problems = Vec::new();
+    for (width, height) in SIZES {
+        let frame = Frame::of(session.resize(width, height));
+        let model = session.app.view_model().unwrap();
+        let mut found = expected.problems(&frame.to_string(), |change| change.is_on_screen(&frame));
+        let nodes = model.visible_non_client_processes();
+        for process in &nodes {
+            frame.node_area(*process);
+        }
+        let next = model
+            .messages()
+            .iter()
+            .find(|message| model.is_selected(message));
+        if let Some(next) = next
+            && nodes.contains(&next.envelope.to)
+            && frame.message_label(&next.envelope).is_none()
+        {
+            found.push("the next message is not drawn".to_owned());
+        }
+        let name = &expected.name;
+        problems.extend(
+            found
+                .iter()
+                .map(|problem| format!("{name} at {width}x{height}: {problem}")),
+        );
+    }
+    problems
+}
+
+/// Pages through `lesson` in line mode, and returns the problems of its `frames`.
+fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
+    let directory = tempfile::tempdir().unwrap();
+    let keys = "page-down\n".repeat(frames.len() - 1);
+    let output = with_stdin(
+        directory.path(),
+        &["--plain", "lesson", &lesson.id],
+        keys.as_bytes(),
+    )
+    .out;
+    let mut rest = output.as_str();
+    let mut problems = Vec::new();
+    for (index, expected) in frames.iter().enumerate() {
+        let next_prompt = frames
+            .get(index + 1)
+            .and_then(|next| rest.find(&format!("\n> {}", next.title)));
+        let (text, after) = rest.split_at(next_prompt.map_or(rest.len(), |end| end + 1));
+        rest = after;
+        let found = expected.problems(text, |change| {
+            let name = format!("{}: ", change.process);
+            text.lines()
+                .any(|line| line.starts_with(&name) && change.is_in(line))
+        });
+        let name = &expected.name;
+        problems.extend(
+            found
+                .iter()
+                .map(|problem| format!("{name} in line mode: {problem}")),
+        );
+    }
+    problems
+}
+
+/// Goes through `lesson` with a clicker, which also takes each step of a task's solution.
+fn lesson_problems(lesson: &Arc<Lesson>) -> Vec<String> {
+    let mut session = Session::lesson(lesson);
+    let (mut frames, mut problems) = (Vec::new(), Vec::new());
+    let is_finished = |session: &Session| {
+        session
+            .app
+            .notice
+            .as_deref()
+            .is_some_and(|notice| notice.starts_with("This is the last page."))
+    };
+    while !is_finished(&session) {
+        assert!(frames.len() < MAX_PRESSES, "{}", session.text());
+        let expected = Expected::of(&session);
+        problems.extend(screen_problems(&mut session, &expected));
+        frames.push(expected);
+        session.press("page-down");
+    }
+    assert_eq!(session.frame().page, lesson.pages.len(), "{}", lesson.id);
+    problems.extend(line_mode_problems(lesson, &frames));
+    problems
+}
+
+#[test]
+fn every_frame_shows_its_text_and_what_its_step_changed() {
+    let problems: Vec<String> = built_in_lessons()
+        .iter()
+        .flat_map(lesson_problems)
+        .collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
