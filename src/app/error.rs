@@ -88,7 +88,7 @@ pub(super) enum InputError {
     // Lessons and tasks.
     #[error("This is the first page.")]
     AtFirstPage,
-    #[error("This is the last page. Press q to return to the menu.")]
+    #[error("This is the last page.")]
     AtLastPage,
     #[error("Type the number of your answer, or press PgDn to see the correct one.")]
     NoAnswerSelected,

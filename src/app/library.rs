@@ -1,6 +1,6 @@
 //! The lessons and saved runs that can be opened, and the user's progress in them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::lesson::{LessonProgress, built_in_lessons};
@@ -78,7 +78,10 @@ pub struct ContentLibrary {
 
 impl ContentLibrary {
     /// Creates a library of the built-in lessons. Both arguments are ordered newest first.
-    pub fn new(saved_runs: Vec<SavedRun>, progress: Vec<LessonProgress>) -> Self {
+    pub fn new(mut saved_runs: Vec<SavedRun>, progress: Vec<LessonProgress>) -> Self {
+        // An experiment is titled after its page, and only the latest of each page is listed.
+        let mut pages = BTreeSet::new();
+        saved_runs.retain(|run| !run.is_experiment() || pages.insert(run.title.clone()));
         Self {
             saved_runs,
             latest_lesson: progress.first().map(|progress| progress.lesson.clone()),
@@ -187,9 +190,11 @@ impl ContentLibrary {
     pub(super) fn record_save(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
-                self.saved_runs.retain(|run| run.file_stem != *file_stem);
+                let saved = SavedRun::new(file_stem.clone(), scenario);
+                let is_same_page = |run: &SavedRun| run.is_experiment() && run.title == saved.title;
                 self.saved_runs
-                    .insert(0, SavedRun::new(file_stem.clone(), scenario));
+                    .retain(|run| run.file_stem != *file_stem && !is_same_page(run));
+                self.saved_runs.insert(0, saved);
             }
             SaveData::LessonProgress(progress) => {
                 let id = &progress.lesson;

@@ -153,7 +153,7 @@ fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {
 
 fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {
     let (prompt, placeholder) = match overlay {
-        Overlay::CommandLine(line) => (": ", line.default_input().unwrap_or_default()),
+        Overlay::CommandLine(line) => (line.prompt(), line.default_input().unwrap_or_default()),
         _ => ("/ ", "type to filter, ↑↓ to select"),
     };
     let [prompt_area, field] = Layout::horizontal([

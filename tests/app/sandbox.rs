@@ -459,9 +459,11 @@ fn saving_under_a_name_writes_a_file_and_names_the_saved_run() {
     for (key, line) in [("S", "next-year"), (":", "save next-year.ron")] {
         let mut session = sandbox();
         session.press("space").enter(key, line);
-        let Some(Effect::WriteFile { path, contents }) = session.effects.last() else {
-            panic!("nothing was written: {:?}", session.effects)
-        };
+        let written = session.effects.iter().find_map(|effect| match effect {
+            Effect::WriteFile { path, contents, .. } => Some((path, contents)),
+            _ => None,
+        });
+        let (path, contents) = written.expect("a file is written");
         assert_eq!(path, "next-year.ron");
         assert!(contents.contains("request C0"), "{contents}");
         let runs = session.app.library.saved_runs.iter();

@@ -85,10 +85,13 @@ impl Session {
         self
     }
 
-    /// Records `effects`, and opens any saved run that they ask for.
+    /// Records `effects`, and answers them as if every file could be read and written.
     fn perform(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             self.effects.push(effect.clone());
+            if let Effect::WriteFile { path, .. } = &effect {
+                self.effects.extend(self.app.name_run_after(path));
+            }
             if let Effect::OpenSavedRun(stem) = effect {
                 let key = SaveFileKey::Run(stem.clone());
                 let text = self

@@ -204,6 +204,21 @@ fn second_window_on_a_run_saves_to_a_copy() {
     }
 }
 
+#[test]
+fn two_windows_keep_their_own_experiments_on_one_slide() {
+    let data = tempdir().unwrap();
+    let mut windows = [0, 1].map(|_| Terminal::start(data.path(), &["slides", "12"]));
+    for (window, node) in windows.iter_mut().zip(["A0", "A1"]) {
+        window.wait_for("12 of 39");
+        window.type_keys(&format!("c{node}"));
+        window.wait_for(&format!("{node} crashes"));
+    }
+    let runs = saved_files(data.path());
+    for step in ["crash A0", "crash A1"] {
+        assert!(runs.values().any(|run| run.contains(step)), "{runs:?}");
+    }
+}
+
 /// In each round, one of two windows gets random keys and a new size, takes a step, and is killed.
 #[test]
 fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {

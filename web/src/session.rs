@@ -153,7 +153,10 @@ impl Session {
                 Effect::WriteFile {
                     path: name,
                     contents: text,
+                    ..
                 } => {
+                    let effects = self.app.name_run_after(&name);
+                    self.perform(effects);
                     let notice = format!("Downloaded {name}. To open it, drop it on this page.");
                     self.app.notice = Some(notice);
                     self.response.download = Some(Download { name, text });

@@ -57,6 +57,15 @@ impl CommandLine {
         }
     }
 
+    /// Returns the text in front of the input field.
+    pub const fn prompt(&self) -> &'static str {
+        match self.purpose {
+            LinePurpose::Actions | LinePurpose::Submit(_) => ": ",
+            LinePurpose::Caption => "Caption: ",
+            LinePurpose::Save => "Save as: ",
+        }
+    }
+
     pub(super) const fn usage_hint(&self) -> &'static str {
         match self.purpose {
             LinePurpose::Actions => {

@@ -181,8 +181,11 @@ impl ReachabilitySearch {
             self.stage = SearchStage::Answered(error.to_string());
             return None;
         }
+        let title = format!("Yes, in {steps}: {}", self.goal_text);
+        // The header has too little room for the whole answer.
+        run.set_caption(run.current_node_id(), &format!("{title}."));
         Some(WitnessRun {
-            title: format!("Yes, in {steps}: {}", self.goal_text),
+            title,
             run,
             view: self.view.clone(),
         })

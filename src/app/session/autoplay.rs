@@ -39,10 +39,10 @@ impl Autoplay {
         (!self.is_playing).then_some(notice)
     }
 
-    /// Returns `title`, followed by the speed while the run plays.
+    /// Returns `title`, preceded by the speed while the run plays.
     pub(super) fn title_with_speed(&self, title: &str) -> String {
         if self.is_playing {
-            format!("{title} ▸ {}", self.speed)
+            format!("▸ {} {title}", self.speed)
         } else {
             title.to_owned()
         }

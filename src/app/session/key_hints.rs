@@ -46,7 +46,7 @@ impl Session {
         ]);
         if self.autoplay.is_playing {
             let speed = KeyHint::labeled(Command::Faster, "speed").with_keys("+/-");
-            hints.extend([KeyHint::labeled(Command::Autoplay, "pause"), speed]);
+            hints.splice(..0, [KeyHint::labeled(Command::Autoplay, "pause"), speed]);
         } else {
             let milestone = KeyHint::new(Move::NextMilestone).available_if(can_step);
             hints.extend([milestone, KeyHint::new(Command::Autoplay)]);

@@ -27,7 +27,7 @@ use super::direction::CycleDirection;
 use super::guide::{Ending, Guide};
 use super::injection::Injection;
 use super::library::ContentLibrary;
-use super::save_data::{DEFAULT_RUN_TITLE, EXPERIMENT_PREFIX, SaveData, SaveFileKey};
+use super::save_data::{DEFAULT_RUN_TITLE, SaveData, SaveFileKey};
 use super::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
 use autoplay::Autoplay;
 use scheduler::Scheduler;
@@ -55,6 +55,8 @@ pub struct Session {
     digit_keys: DigitKeyCache,
     /// The file that the session is saved to.
     pub(super) file: Option<SaveFileKey>,
+    /// The file that the user has saved the run to by name. Saving it again may replace that file.
+    pub(super) named_file: Option<String>,
     /// The work as it was opened or last saved.
     pub(super) last_saved: Option<SaveData>,
 }
@@ -202,10 +204,9 @@ impl Session {
         session
     }
 
-    /// Creates an experiment that replaces the saved run of the last one with the same `name`.
-    pub(super) fn experiment(name: &str, title: &str, run: RunTree, view: ViewOptions) -> Self {
+    /// Creates an experiment that starts at the current step of `run`.
+    pub(super) fn experiment(title: &str, run: RunTree, view: ViewOptions) -> Self {
         let mut session = Self::new(title, run, view, CommandSubmissionMode::Manual);
-        session.file = Some(SaveFileKey::Run(format!("{EXPERIMENT_PREFIX}{name}")));
         session.start_experiment_here();
         session.plan_next_step();
         session
@@ -222,9 +223,8 @@ impl Session {
             view.reveal_everything();
         }
         let run = replay_with_second_leader(&self.run).unwrap_or_else(|| self.run.clone());
-        let (id, page) = (&frame.lesson.id, frame.page);
-        let title = format!("Experiment on {id}/{page}");
-        Some(Self::experiment(&format!("{id}-{page}"), &title, run, view))
+        let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
+        Some(Self::experiment(&title, run, view))
     }
 
     /// Returns an experiment that has the run's first faulty step ahead, in correct Paxos.
@@ -237,12 +237,7 @@ impl Session {
         plan.run.queue_actions(plan.actions, &caption)?;
         let mut view = self.view.clone();
         view.reveal_everything();
-        Ok(Self::experiment(
-            "replay",
-            "Replay without the bug",
-            plan.run,
-            view,
-        ))
+        Ok(Self::experiment("Replay without the bug", plan.run, view))
     }
 
     fn new(title: &str, run: RunTree, view: ViewOptions, workload: CommandSubmissionMode) -> Self {
@@ -260,6 +255,7 @@ impl Session {
             timing: timing.unwrap_or_default(),
             digit_keys: DigitKeyCache::default(),
             file: None,
+            named_file: None,
             last_saved: None,
         }
     }

@@ -8,6 +8,8 @@ mod update;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use crate::syntax::LessonTrack;
+
 use super::InputError;
 use super::guide::{Guide, TextPanel};
 use super::home::{Home, HomeItem};
@@ -33,12 +35,15 @@ pub enum Effect {
     Save(Box<SaveData>),
     /// Read the saved run with this file stem, and pass it to [`App::open_saved_run`].
     OpenSavedRun(String),
-    /// Write a file, and report the result in [`App::notice`].
+    /// Write the run to a file. Call [`App::name_run_after`] if that succeeds, and report the result
+    /// in [`App::notice`].
     WriteFile {
         /// The path as the user typed it.
         path: String,
         /// The text to write.
         contents: String,
+        /// Whether this run was saved to `path` before. No other file may be replaced.
+        may_replace: bool,
     },
     /// Retry failed saves, and pass the open lesson to [`App::reload_lesson`] if its file changed.
     PollFiles,
@@ -266,11 +271,13 @@ impl App {
         let Some((session, model)) = self.session().zip(self.view_model()) else {
             return vec![self.home.key_hints(&self.library)];
         };
-        let quit_label = match self.sessions.iter().nth_back(1) {
-            Some(below) if below.guide().is_some() => "back to lesson",
-            Some(_) => "return",
-            None if session.guide().is_some() => "home",
-            None => "quit",
+        let quit_label = match self.sessions.iter().nth_back(1).map(Session::frame) {
+            Some(Some(frame)) if frame.lesson.track == Some(LessonTrack::Lecture) => {
+                "back to slide"
+            }
+            Some(Some(_)) => "back to lesson",
+            Some(None) => "return",
+            None => "home",
         };
         session.key_hints(&model, quit_label)
     }
@@ -307,12 +314,7 @@ impl App {
         match (&mut self.overlay, self.sessions.last_mut()) {
             (Some(Overlay::Search(search)), _) => {
                 if let Some(found) = search.run_time_slice() {
-                    self.push(Session::experiment(
-                        "search",
-                        &found.title,
-                        found.run,
-                        found.view,
-                    ));
+                    self.push(Session::experiment(&found.title, found.run, found.view));
                 }
             }
             (None, Some(session)) => {

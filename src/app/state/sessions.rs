@@ -7,10 +7,10 @@ use std::path::Path;
 
 use crate::app::InputError;
 use crate::app::home::{Home, HomeItem};
-use crate::app::save_data::{EXPERIMENT_PREFIX, SaveData, SaveFileKey};
+use crate::app::save_data::{DEFAULT_RUN_TITLE, EXPERIMENT_PREFIX, SaveData, SaveFileKey};
 use crate::app::session::Session;
 use crate::narration::join_with_and;
-use crate::syntax::{Lesson, is_lesson_source};
+use crate::syntax::{Lesson, Scenario, is_lesson_source};
 
 use super::{App, Effect};
 
@@ -33,7 +33,9 @@ impl App {
     pub fn open_saved_run(&mut self, file_stem: &str, text: &str, is_ours: bool) -> Vec<Effect> {
         self.handle_input(|app| {
             let (mut session, error) = Session::from_scenario_text(file_stem, text)?;
-            if is_ours && error.is_none() && !file_stem.starts_with(EXPERIMENT_PREFIX) {
+            if file_stem.starts_with(EXPERIMENT_PREFIX) {
+                session.rename(DEFAULT_RUN_TITLE);
+            } else if is_ours && error.is_none() {
                 session.file = Some(SaveFileKey::Run(file_stem.to_owned()));
             }
             app.close_all();
@@ -116,15 +118,15 @@ impl App {
         self.session_mut()
     }
 
-    /// Opens `session` on top. It is saved once it changes, or at once if it is an experiment.
+    /// Opens `session` on top. It is saved once it changes.
     pub(super) fn push(&mut self, mut session: Session) {
         self.save_if_changed();
-        if session.guide().is_none() && session.file.is_none() {
+        if session.is_experiment() {
+            session.file = Some(self.experiment_file());
+        } else if session.guide().is_none() && session.file.is_none() {
             session.file = Some(self.new_run_file());
         }
-        if !session.is_experiment() {
-            session.last_saved = session.save_data();
-        }
+        session.last_saved = session.save_data();
         // Space on the home screen then undoes an accidental `q`.
         if self.sessions.is_empty() && !matches!(self.home.selected_item(), HomeItem::SavedRuns) {
             self.home = Home::new(HomeItem::for_lesson(
@@ -154,26 +156,37 @@ impl App {
         self.overlay = None;
     }
 
-    /// Gives the run the title `name`, and writes a copy to the file `name.ron`. An experiment also
-    /// moves to a file of its own, where the next experiment won't replace it.
+    /// Asks for the run to be written to the file `name.ron`, with `name` as its title.
     pub(super) fn save_as(&mut self, name: &str) -> Result<(), InputError> {
-        let title = name.strip_suffix(".ron").unwrap_or(name);
-        let new_file = self.new_run_file();
-        let session = self.free_play()?;
-        session.rename(
-            Path::new(title)
-                .file_name()
-                .and_then(|it| it.to_str())
-                .unwrap_or(title),
-        );
-        if matches!(&session.file, Some(SaveFileKey::Run(stem)) if stem.starts_with(EXPERIMENT_PREFIX))
-        {
-            session.file = Some(new_file);
-        }
-        let (path, contents) = (format!("{title}.ron"), session.to_scenario().to_ron());
-        self.save_if_changed();
-        self.effects.push(Effect::WriteFile { path, contents });
+        let path = format!("{}.ron", name.strip_suffix(".ron").unwrap_or(name));
+        let session = self.session_mut()?;
+        let scenario = Scenario {
+            title: title_for_file(&path),
+            ..session.to_scenario()
+        };
+        let may_replace = session.named_file.as_ref() == Some(&path);
+        self.effects.push(Effect::WriteFile {
+            path,
+            contents: scenario.to_ron(),
+            may_replace,
+        });
         Ok(())
+    }
+
+    /// Lists the run under the name of `path`, to which [`Effect::WriteFile`] has written it. An
+    /// experiment also moves to a file of its own, where the next experiment won't replace it.
+    #[must_use]
+    pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
+        self.handle_input(|app| {
+            let new_file = app.new_run_file();
+            let session = app.free_play()?;
+            if session.is_experiment() && session.named_file.is_none() {
+                session.file = Some(new_file);
+            }
+            session.rename(&title_for_file(path));
+            session.named_file = Some(path.to_owned());
+            Ok(())
+        })
     }
 
     pub(super) fn save_if_changed(&mut self) {
@@ -199,6 +212,17 @@ impl App {
         }
     }
 
+    /// Returns the file for an experiment on the session on top. Each page has one in each window.
+    fn experiment_file(&self) -> SaveFileKey {
+        let page = self.session().and_then(Session::frame);
+        let page = page.map(|frame| format!("-{}-{}", frame.lesson.id, frame.page));
+        let (window, depth) = (&self.settings.window_id, self.sessions.len());
+        SaveFileKey::Run(format!(
+            "{EXPERIMENT_PREFIX}{window}-{depth}{}",
+            page.unwrap_or_default()
+        ))
+    }
+
     fn new_run_file(&mut self) -> SaveFileKey {
         self.run_file_count += 1;
         SaveFileKey::Run(format!(
@@ -206,6 +230,14 @@ impl App {
             self.settings.window_id, self.run_file_count
         ))
     }
+}
+
+fn title_for_file(path: &str) -> String {
+    Path::new(path)
+        .file_stem()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .into_owned()
 }
 
 /// Returns what to tell the learner if some of their work was set aside when `session` was opened.

@@ -134,6 +134,8 @@ impl App {
         experiment.inject(injection)?;
         experiment.start_experiment_here();
         self.push(experiment);
+        // It differs from the page already, so it is worth saving.
+        self.session_mut()?.last_saved = None;
         Ok(())
     }
 
