@@ -126,12 +126,12 @@ fn narrated_changes(model: &RunViewModel<'_>) -> Vec<Change> {
         let has_line = ProcessGroup::of_process(process)
             .is_some_and(|group| group.fields().contains(&field))
             && !matches!(field, ProcessField::Scouts | ProcessField::Commanders);
-        let new_entries = change
+        let mut new_entries = change
             .after
             .entries()
             .iter()
             .filter(|entry| !change.before.entries().contains(entry));
-        if let Some(entry) = new_entries.last()
+        if let Some(entry) = new_entries.next_back()
             && has_line
             && model.view.shows_process(process)
         {

@@ -60,7 +60,7 @@ fn sequence_diagram_has_all_steps_unless_a_range_is_given() {
         let first_words = text.lines().filter_map(|row| row.split_whitespace().next());
         first_words.filter_map(|word| word.parse().ok()).collect()
     };
-    assert_eq!(numbers(&[]), Vec::from_iter(1..=281));
+    assert_eq!(numbers(&[]), (1..=281).collect::<Vec<_>>());
     assert_eq!(numbers(&["--step=3", "--end-step=5"]), [3, 4, 5]);
 }
 

@@ -93,7 +93,6 @@ impl Session {
     }
 
     /// Creates the sandbox that the home screen opens.
-    #[expect(clippy::missing_panics_doc, reason = "the cluster is a constant")]
     pub fn default_sandbox() -> Self {
         let cluster = Cluster {
             clients: 2,

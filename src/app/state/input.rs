@@ -138,10 +138,10 @@ impl App {
         };
         match (self.overlay.take(), key) {
             (Some(Overlay::Prompt(_)), Key::Char(_)) => {
-                self.trailing_key = Some(KeyToIgnore::Enter)
+                self.trailing_key = Some(KeyToIgnore::Enter);
             }
             (Some(Overlay::CommandLine(line)), Key::Enter) => {
-                line.add_to_history(&mut self.command_history)
+                line.add_to_history(&mut self.command_history);
             }
             _ => {}
         }

@@ -45,7 +45,7 @@ impl App {
 
             Command::Open(menu) => self.overlay = Some(self.overlay_for(menu)?),
             Command::OpenLesson(lesson) => {
-                self.push(Session::resume_lesson(&lesson, &self.library)?)
+                self.push(Session::resume_lesson(&lesson, &self.library)?);
             }
             Command::OpenAnswer(lesson, page) => self.push(Session::answer(&lesson, page)?),
             Command::OpenSavedRun(stem) => self.effects.push(Effect::OpenSavedRun(stem)),
@@ -88,7 +88,7 @@ impl App {
             (Move::Up, _) if is_panel_maximized => self.panel.scroll -= 1,
             (Move::Down, _) if is_panel_maximized => self.panel.scroll += 1,
             (Move::Confirm, _) if lists_pseudocode => {
-                self.overlay = Some(self.overlay_for(Menu::Pseudocode)?)
+                self.overlay = Some(self.overlay_for(Menu::Pseudocode)?);
             }
             (Move::Step | Move::Confirm, Some(lesson)) => {
                 self.replace(Session::resume_lesson(&lesson, &self.library)?);
@@ -170,13 +170,13 @@ impl App {
         match (movement, self.home.selected_item()) {
             (Move::Confirm | Move::Step | Move::Advance, item) => self.open_home_item(item)?,
             (Move::Digit(digit), _) => {
-                self.open_home_item(HomeItem::with_digit(digit).ok_or(unsupported)?)?
+                self.open_home_item(HomeItem::with_digit(digit).ok_or(unsupported)?)?;
             }
             (Move::Up | Move::Back, item) => {
-                self.home = Home::new(item.neighbor(CycleDirection::Previous))
+                self.home = Home::new(item.neighbor(CycleDirection::Previous));
             }
             (Move::Down | Move::Forward, item) => {
-                self.home = Home::new(item.neighbor(CycleDirection::Next))
+                self.home = Home::new(item.neighbor(CycleDirection::Next));
             }
             (Move::Reset, HomeItem::Sandbox) => self.push(Session::default_sandbox()),
             (Move::Reset, HomeItem::Slides) => {
@@ -206,7 +206,7 @@ impl App {
                 return Err(InputError::NoSavedRuns);
             }
             HomeItem::SavedRuns => {
-                self.overlay = Some(Overlay::Picker(saved_run_picker(&self.library)))
+                self.overlay = Some(Overlay::Picker(saved_run_picker(&self.library)));
             }
         }
         Ok(())

@@ -65,7 +65,7 @@ impl FaultyStep {
             Invariant::BallotNeverDecreases => acceptor.ballot_num = None,
             Invariant::AcceptedIsKept => acceptor.accepted = SharedSet::new(),
             Invariant::AcceptsOnlyPromised | Invariant::ChosenStaysChosen => {
-                self.vote(A0, higher_ballot)
+                self.vote(A0, higher_ballot);
             }
             Invariant::OneCommandPerBallot => self.vote(A0, same_ballot),
             Invariant::OneCommandChosen => {
@@ -74,7 +74,7 @@ impl FaultyStep {
             }
             Invariant::OneCommander => self.spawn_commander(same_ballot),
             Invariant::LeadersKeepChosen | Invariant::ProposalsAreSafe => {
-                self.spawn_commander(higher_ballot)
+                self.spawn_commander(higher_ballot);
             }
             Invariant::DecidedIsChosen => self.decide(B),
             Invariant::DecidedWasRequested => self.decide(CommandId(2)),

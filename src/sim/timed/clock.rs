@@ -232,7 +232,7 @@ impl Clock {
     fn observe_action(&mut self, action: &Action, world: &World) {
         match action.class() {
             ActionClass::Delivery(envelope) => {
-                self.arrivals.receive(envelope, self.now, &self.settings)
+                self.arrivals.receive(envelope, self.now, &self.settings);
             }
             ActionClass::Loss(envelope) => self.arrivals.remove(envelope),
             ActionClass::Duplication(envelope) => self.transmit(envelope, self.now, world),
@@ -241,7 +241,7 @@ impl Clock {
             }
             ActionClass::Ping(leader) => self.detectors.observe_ping_sent(leader, self.now),
             ActionClass::Retransmission(process) => {
-                self.retransmissions.observe_retry(process, self.now)
+                self.retransmissions.observe_retry(process, self.now);
             }
             ActionClass::Initiative(_)
             | ActionClass::NetworkFault

@@ -257,7 +257,7 @@ impl Metrics {
         for event in events {
             match event {
                 Event::Sent(envelope) => {
-                    self.messages += u64::from(has_cost(envelope, self.cluster))
+                    self.messages += u64::from(has_cost(envelope, self.cluster));
                 }
                 Event::Executed { branch, .. } => self.observe_branch(action, branch),
             }
