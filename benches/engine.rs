@@ -7,7 +7,7 @@
 
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits};
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query};
 use paxoscope::protocol::{ClientId, LeaderId, Op};
 use paxoscope::sim::{Action, ActionKind, Setup, State};
 
@@ -96,10 +96,7 @@ fn model_checker(bencher: Bencher<'_, '_>) {
     let query = Query {
         goal: Goal::AgreementViolated,
         budget: Budget::default().with_limit(ActionKind::Elect, Some(2)),
-        limits: SearchLimits {
-            max_depth: None,
-            max_states: Some(STATES),
-        },
+        max_states: Some(STATES),
     };
     bencher
         .counter(ItemsCount::new(STATES))

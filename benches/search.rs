@@ -10,7 +10,7 @@ use std::process::Command;
 use std::time::Instant;
 use std::{env, fs};
 
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits};
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query};
 use paxoscope::sim::{Action, Setup, State, World};
 use paxoscope::syntax::{Scenario, parse_ron};
 use serde::{Deserialize, Serialize};
@@ -139,7 +139,7 @@ fn paxoscope_state_count(setup: &Setup) -> usize {
     let query = Query {
         goal: Goal::Predicate(goal.expect("the predicate is valid")),
         budget: Budget::default(),
-        limits: SearchLimits::default(),
+        max_states: None,
     };
     let start = State::new(setup).expect("the setup is valid");
     let mut search = BreadthFirstSearch::new(&start, query);

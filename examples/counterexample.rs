@@ -4,7 +4,7 @@
 
 use std::error::Error;
 
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use paxoscope::narration::{ViewOptions, describe_violation};
 use paxoscope::sim::{ActionKind, State};
 use paxoscope::syntax::{Scenario, format_action};
@@ -25,7 +25,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let query = Query {
         goal: Goal::AgreementViolated,
         budget: Budget::default().with_limit(ActionKind::Elect, Some(2)),
-        limits: SearchLimits::default(),
+        max_states: None,
     };
     let mut search = BreadthFirstSearch::new(&state, query);
     let SearchOutcome::Found { actions } = search.run_to_completion() else {

@@ -17,7 +17,7 @@ use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, Envelope, Event, Predicate, State, World};
 
 use super::budget::Budget;
-use super::query::{LimitKind, Query, SearchOutcome, UnreachabilityCaveats};
+use super::query::{Query, SearchOutcome, UnreachabilityCaveats};
 use super::reorder::reorder_for_reading;
 use super::search_state::SearchState;
 use super::search_tree::{NodeId, SearchTree};
@@ -127,7 +127,7 @@ impl BreadthFirstSearch {
         self.outcome.as_ref()
     }
 
-    /// Runs the search until it ends. Without limits, that can take unbounded time and memory.
+    /// Runs the search until it ends. Without a limit, that can take unbounded time and memory.
     pub fn run_to_completion(&mut self) -> SearchOutcome {
         loop {
             if let Some(outcome) = self.advance(usize::MAX) {
@@ -170,9 +170,6 @@ impl BreadthFirstSearch {
             return Some(SearchOutcome::Exhausted);
         };
         self.replay_to_node(next);
-        if self.query.limits.max_depth == Some(self.completed_depth()) {
-            return Some(SearchOutcome::LimitReached(LimitKind::Depth));
-        }
         let SearchNode { state, budget } = self.current_node();
         let mut actions: Vec<Action> = budget
             .allowed_action_kinds()
@@ -232,8 +229,8 @@ impl BreadthFirstSearch {
             let actions = reorder_for_reading(&self.start, &self.query.goal, &schedule);
             return Some(SearchOutcome::Found { actions });
         }
-        if self.query.limits.max_states == Some(self.visited.len()) {
-            return Some(SearchOutcome::LimitReached(LimitKind::States));
+        if self.query.max_states == Some(self.visited.len()) {
+            return Some(SearchOutcome::LimitReached);
         }
         self.visited.insert(fingerprint);
         self.tree.add_child(self.current_node_id(), action);

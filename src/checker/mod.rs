@@ -17,5 +17,5 @@ mod search_tree;
 
 pub use bfs::BreadthFirstSearch;
 pub use budget::Budget;
-pub use query::{Goal, LimitKind, Query, SearchLimits, SearchOutcome, UnreachabilityCaveats};
+pub use query::{Goal, Query, SearchOutcome, UnreachabilityCaveats};
 pub use random_walk::RandomWalk;

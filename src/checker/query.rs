@@ -102,15 +102,6 @@ fn has_lost_message_to_resend(world: &World, process: ProcessId) -> bool {
         .any(|event| matches!(event, Event::Sent(sent) if !world.network().contains(sent)))
 }
 
-/// Bounds at which a search gives up. `None` means unbounded, which is the default.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct SearchLimits {
-    /// Maximum length of a schedule, in actions.
-    pub max_depth: Option<usize>,
-    /// Maximum number of distinct states to visit.
-    pub max_states: Option<usize>,
-}
-
 /// A reachability question: can `goal` be reached within `budget`?
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Query {
@@ -118,12 +109,12 @@ pub struct Query {
     pub goal: Goal,
     /// The number of times that each kind of action may be taken.
     pub budget: Budget,
-    /// The bounds at which the search gives up.
-    pub limits: SearchLimits,
+    /// The number of distinct states after which the search gives up, or `None` for no limit.
+    pub max_states: Option<usize>,
 }
 
 impl Query {
-    /// Creates a query with no limits and a budget suited to `goal` and `start`.
+    /// Creates a query with no limit on states, and a budget suited to `goal` and `start`.
     ///
     /// The budget allows the remaining workload and two or three elections. If some state is not in
     /// stable storage, it adds one restart, and another for each machine that is down. It also adds
@@ -155,7 +146,7 @@ impl Query {
         Self {
             goal,
             budget,
-            limits: SearchLimits::default(),
+            max_states: None,
         }
     }
 
@@ -201,15 +192,6 @@ pub enum SearchOutcome {
     },
     /// Every state reachable within the budget was visited, and none satisfies the goal.
     Exhausted,
-    /// The search gave up, so the result is inconclusive.
-    LimitReached(LimitKind),
-}
-
-/// The limit that ended a search.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LimitKind {
-    /// [`SearchLimits::max_depth`].
-    Depth,
-    /// [`SearchLimits::max_states`].
-    States,
+    /// The search gave up at [`Query::max_states`], so the result is inconclusive.
+    LimitReached,
 }

@@ -1,6 +1,6 @@
 //! Model checking for tasks: finding a path to a goal, or proving that there is none.
 
-use crate::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits, SearchOutcome};
+use crate::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use crate::sim::{ActionKind, Predicate, State};
 
 const MAX_SEARCH_STATES: usize = 200_000;
@@ -23,10 +23,7 @@ pub(super) fn new_goal_search(
     let query = Query {
         goal: Goal::Predicate(goal.clone()),
         budget,
-        limits: SearchLimits {
-            max_states: Some(MAX_SEARCH_STATES),
-            max_depth: None,
-        },
+        max_states: Some(MAX_SEARCH_STATES),
     };
     BreadthFirstSearch::new(start, query)
 }
@@ -45,6 +42,6 @@ pub(super) fn prove_unreachable(
         SearchOutcome::Found { actions } => Err(UnreachabilityProofError::Reachable {
             steps: actions.len(),
         }),
-        SearchOutcome::LimitReached(_) => Err(UnreachabilityProofError::Inconclusive),
+        SearchOutcome::LimitReached => Err(UnreachabilityProofError::Inconclusive),
     }
 }

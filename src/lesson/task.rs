@@ -138,7 +138,7 @@ impl Task {
             .advance(MAX_HINT_SEARCH_STEPS)?
         {
             SearchOutcome::Found { actions } => actions.first().cloned(),
-            SearchOutcome::Exhausted | SearchOutcome::LimitReached(_) => None,
+            SearchOutcome::Exhausted | SearchOutcome::LimitReached => None,
         }
     }
 

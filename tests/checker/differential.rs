@@ -7,7 +7,7 @@
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use paxoscope::checker::{BreadthFirstSearch, LimitKind, Query, SearchLimits, SearchOutcome};
+use paxoscope::checker::{BreadthFirstSearch, Query, SearchOutcome};
 use paxoscope::sim::Action;
 use paxoscope::syntax::{Scenario, format_action};
 
@@ -70,19 +70,24 @@ fn assert_checker_agrees(case: &Case, expected: NaiveOutcome) {
     let query = Query {
         goal: case.goal.clone(),
         budget: parse_budget(&case.budget),
-        limits: SearchLimits {
-            max_depth,
-            max_states: None,
-        },
+        max_states: None,
     };
-    let actual = BreadthFirstSearch::new(&case.state, query).run_to_completion();
+    let mut search = BreadthFirstSearch::new(&case.state, query);
+    let actual = loop {
+        if let Some(outcome) = search.advance(1) {
+            break outcome.clone();
+        }
+        if Some(search.completed_depth()) == max_depth {
+            break SearchOutcome::LimitReached;
+        }
+    };
     match (expected, &actual) {
         (NaiveOutcome::Found { length }, SearchOutcome::Found { actions }) => {
             assert_eq!(actions.len(), length);
             assert_schedule_is_valid(case, actions);
         }
         (NaiveOutcome::Exhausted | NaiveOutcome::GaveUp { .. }, SearchOutcome::Exhausted)
-        | (NaiveOutcome::GaveUp { .. }, SearchOutcome::LimitReached(LimitKind::Depth)) => {}
+        | (NaiveOutcome::GaveUp { .. }, SearchOutcome::LimitReached) => {}
         _ => panic!("expected {expected:?}, but the checker returned {actual:?}"),
     }
 }

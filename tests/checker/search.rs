@@ -1,8 +1,6 @@
 //! Breadth-first search: state counts, shortest schedules and limits.
 
-use paxoscope::checker::{
-    BreadthFirstSearch, Goal, LimitKind, Query, RandomWalk, SearchLimits, SearchOutcome,
-};
+use paxoscope::checker::{BreadthFirstSearch, Goal, Query, RandomWalk, SearchOutcome};
 use paxoscope::protocol::ProcessId;
 use paxoscope::sim::{Action, ActionKind, Setup, State};
 use paxoscope::syntax::{Scenario, parse_ron};
@@ -33,7 +31,7 @@ fn unbounded_query(goal: Goal, budget: &str) -> Query {
     Query {
         goal,
         budget: parse_budget(budget),
-        limits: SearchLimits::default(),
+        max_states: None,
     }
 }
 
@@ -50,7 +48,7 @@ fn schedule_length(mut search: BreadthFirstSearch) -> Option<usize> {
     match search.run_to_completion() {
         SearchOutcome::Found { actions } => Some(actions.len()),
         SearchOutcome::Exhausted => None,
-        stopped @ SearchOutcome::LimitReached(_) => panic!("{stopped:?}"),
+        stopped @ SearchOutcome::LimitReached => panic!("{stopped:?}"),
     }
 }
 
@@ -298,37 +296,23 @@ fn advance_returns_partway_through_expanding_a_state() {
 }
 
 #[test]
-fn outcome_names_the_limit_that_was_reached() {
+fn search_gives_up_at_its_state_limit() {
     let start = State::new(&setup(LARGE)).unwrap();
-    let stopped = |limits: SearchLimits| {
-        let mut search = BreadthFirstSearch::new(
-            &start,
-            Query {
-                limits,
-                ..unbounded_query(unreachable_goal(), "")
-            },
-        );
-        (search.run_to_completion(), search.state_count())
-    };
-    let state_limit = SearchLimits {
-        max_states: Some(1000),
-        ..SearchLimits::default()
-    };
-    assert_eq!(
-        stopped(state_limit),
-        (SearchOutcome::LimitReached(LimitKind::States), 1000)
-    );
-    let depth_limit = SearchLimits {
-        max_depth: Some(5),
-        ..SearchLimits::default()
-    };
-    assert_eq!(
-        stopped(depth_limit),
-        (
-            SearchOutcome::LimitReached(LimitKind::Depth),
-            1 + 6 + 24 + 68 + 153 + 285
-        )
-    );
+    let mut query = unbounded_query(unreachable_goal(), "");
+    query.max_states = Some(1000);
+    let mut search = BreadthFirstSearch::new(&start, query);
+    assert_eq!(search.run_to_completion(), SearchOutcome::LimitReached);
+    assert_eq!(search.state_count(), 1000);
+}
+
+#[test]
+fn search_visits_the_states_level_by_level() {
+    let start = State::new(&setup(LARGE)).unwrap();
+    let mut search = BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), ""));
+    while search.completed_depth() < 5 {
+        assert_eq!(search.advance(1), None);
+    }
+    assert_eq!(search.state_count(), 1 + 6 + 24 + 68 + 153 + 285);
 }
 
 /// One acceptor has accepted A, and B is chosen. The next leader picks A, whose ballot is lower.
@@ -362,7 +346,7 @@ fn completed_depth_counts_only_fully_checked_levels() {
     let start = State::new(&setup(LARGE)).unwrap();
     let mut query = unbounded_query(unreachable_goal(), "");
     // Levels 0 to 2 have 1 + 6 + 24 states, so this stops partway through level 3.
-    query.limits.max_states = Some(40);
+    query.max_states = Some(40);
     let mut search = BreadthFirstSearch::new(&start, query);
     search.run_to_completion();
     assert_eq!(search.completed_depth(), 2);

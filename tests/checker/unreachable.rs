@@ -236,7 +236,7 @@ fn check_static_claims(rng: &mut Rng, state: &State, context: &str) {
 fn check_search(rng: &mut Rng, state: &State, context: &str) -> bool {
     let goal = random_goal(rng);
     let mut query = Query::new(state, goal.clone());
-    query.limits.max_states = Some(MAX_STATES);
+    query.max_states = Some(MAX_STATES);
     let mut search = BreadthFirstSearch::new(state, query);
     if search.run_to_completion() != SearchOutcome::Exhausted {
         return false;

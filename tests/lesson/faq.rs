@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
 use paxoscope::lesson::{LessonFrame, built_in_lessons, frames_for_page, lesson_frames};
 use paxoscope::syntax::parse_ron;
 
@@ -86,10 +86,7 @@ fn outcomes_described_as_impossible_are_not_reached() {
         let start = last_frame.expect(title).run.state();
         let query = Query {
             budget: parse_budget(budget),
-            limits: SearchLimits {
-                max_states: Some(rounds(10_000) as usize),
-                ..SearchLimits::default()
-            },
+            max_states: Some(rounds(10_000) as usize),
             ..Query::new(start, Goal::Predicate(parse_ron("", goal).unwrap()))
         };
         let outcome = BreadthFirstSearch::new(start, query).run_to_completion();

@@ -1,6 +1,6 @@
 //! Colocated clusters (section 4.4), in which a replica, a leader and an acceptor share a server.
 
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchLimits, SearchOutcome};
+use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use paxoscope::protocol::OnPreempted;
 use paxoscope::sim::{Invariant, State};
 use paxoscope::syntax::parse_ron;
@@ -27,12 +27,12 @@ fn is_reachable(start: &State, predicate: &str) -> bool {
     let query = Query {
         goal: Goal::Predicate(parse_ron("goal", predicate).unwrap()),
         budget: Budget::default(),
-        limits: SearchLimits::default(),
+        max_states: None,
     };
     match BreadthFirstSearch::new(start, query).run_to_completion() {
         SearchOutcome::Found { .. } => true,
         SearchOutcome::Exhausted => false,
-        inconclusive @ SearchOutcome::LimitReached(_) => panic!("{inconclusive:?}"),
+        inconclusive @ SearchOutcome::LimitReached => panic!("{inconclusive:?}"),
     }
 }
 

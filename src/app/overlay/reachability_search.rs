@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::app::command::DescribedGoal;
-use crate::checker::{
-    BreadthFirstSearch, Budget, Goal, Query, RandomWalk, SearchLimits, SearchOutcome,
-};
+use crate::checker::{BreadthFirstSearch, Budget, Goal, Query, RandomWalk, SearchOutcome};
 use crate::narration::{ViewOptions, join_with_and};
 use crate::protocol::{CommandId, LeaderId, MessageKind, ProcessId, Slot};
 use crate::sim::format::format_count;
@@ -85,14 +83,11 @@ impl ReachabilitySearch {
         let workload = client_requests_for_search(run.world());
         let start = run.state().clone().with_workload(workload);
         let mut query = Query::new(&start, goal.goal);
-        query.limits = SearchLimits {
-            max_states: Some(MAX_STATES),
-            ..SearchLimits::default()
-        };
+        query.max_states = Some(MAX_STATES);
         let prospect = match explain_unreachable_goal(&query.goal, &run, &view) {
             Some(reason) => {
                 query.budget = Budget::default().with_limit(ActionKind::Elect, Some(1));
-                query.limits.max_states = Some(MAX_STATES / 4);
+                query.max_states = Some(MAX_STATES / 4);
                 ReachabilityBeforeSearch::RuledOut { reason }
             }
             None => ReachabilityBeforeSearch::Open {
@@ -152,7 +147,7 @@ impl ReachabilitySearch {
             (Some(SearchOutcome::Found { actions }), _) => Some(actions),
             (None, _) if !is_deep => None,
             (
-                None | Some(SearchOutcome::LimitReached(_)),
+                None | Some(SearchOutcome::LimitReached),
                 ReachabilityBeforeSearch::Open {
                     random_walk,
                     walks_left: walks_left @ 1..,
