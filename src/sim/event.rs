@@ -34,9 +34,4 @@ impl Event {
             Self::Executed { .. } => None,
         }
     }
-
-    /// Returns the id of the handler branch, or `None` for a sent message.
-    pub fn stable_name(&self) -> Option<&'static str> {
-        self.handler_branch().map(HandlerBranch::stable_name)
-    }
 }

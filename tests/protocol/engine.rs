@@ -66,7 +66,11 @@ fn last_step(case: &Case) -> Step {
 }
 
 fn event_ids(step: &Step) -> Vec<&'static str> {
-    step.events.iter().filter_map(Event::stable_name).collect()
+    step.events.iter().filter_map(branch_name).collect()
+}
+
+fn branch_name(event: &Event) -> Option<&'static str> {
+    event.handler_branch().map(HandlerBranch::stable_name)
 }
 
 /// Formats the effects of `step` in the table's notation.
@@ -214,10 +218,9 @@ fn narration_of_a_leader_step_does_not_depend_on_the_order_of_its_branches() {
         }
         let expected = narrate_step(&view, &step);
         // The sorts are stable, so the iterations of a loop stay in order.
-        step.events.sort_by_key(Event::stable_name);
+        step.events.sort_by_key(branch_name);
         assert_eq!(narrate_step(&view, &step), expected, "{}", case.name);
-        step.events
-            .sort_by_key(|event| Reverse(event.stable_name()));
+        step.events.sort_by_key(|event| Reverse(branch_name(event)));
         assert_eq!(narrate_step(&view, &step), expected, "{}", case.name);
     }
 }
