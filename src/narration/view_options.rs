@@ -139,7 +139,7 @@ impl ViewOptions {
     }
 
     /// Makes all fields of `process` visible.
-    pub fn reveal_process(&mut self, process: ProcessId) {
+    pub(crate) fn reveal_process(&mut self, process: ProcessId) {
         let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
         if !fields.iter().all(|field| self.shows_field(process, *field)) {
             self.visible.extend(ViewItem::fields_of_process(process));

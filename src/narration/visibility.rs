@@ -90,7 +90,7 @@ impl ProcessGroup {
     }
 
     /// Returns one item for each field of this group.
-    pub fn field_view_items(self) -> impl Iterator<Item = ViewItem> {
+    pub(crate) fn field_view_items(self) -> impl Iterator<Item = ViewItem> {
         let fields = self.fields().iter();
         fields.map(move |field| ViewItem::GroupField(self, *field))
     }
@@ -109,13 +109,13 @@ pub enum ViewItem {
 
 impl ViewItem {
     /// Returns every item that exists in `cluster`.
-    pub fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
+    pub(crate) fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
         let per_process = cluster.processes().flat_map(Self::fields_of_process);
         Self::default_view_items().chain(per_process)
     }
 
     /// Returns one item for each field of `process`.
-    pub fn fields_of_process(process: ProcessId) -> impl Iterator<Item = Self> {
+    pub(crate) fn fields_of_process(process: ProcessId) -> impl Iterator<Item = Self> {
         let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
         fields.iter().map(move |field| Self::Field(process, *field))
     }

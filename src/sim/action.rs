@@ -130,7 +130,7 @@ impl Action {
     /// Returns the action as it would happen under the assumptions of Paxos: a wipe becomes a
     /// restart, and every other action is unchanged.
     #[must_use]
-    pub fn with_disk_intact(&self) -> Self {
+    pub(crate) fn with_disk_intact(&self) -> Self {
         match self {
             Self::Wipe(machine) => Self::Restart(*machine),
             other => other.clone(),

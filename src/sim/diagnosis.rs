@@ -45,7 +45,7 @@ impl Stall {
 
     /// Returns the reason why a timed run is [stalled](Clock::is_stalled) at `now`, if it is one
     /// that may pass by itself.
-    pub fn find_passing(world: &World, clock: &Clock, now: Duration) -> Option<Self> {
+    pub(crate) fn find_passing(world: &World, clock: &Clock, now: Duration) -> Option<Self> {
         if !clock.is_stalled(now) {
             return None;
         }

@@ -28,7 +28,7 @@ impl Event {
     }
 
     /// Returns the message, if this event is the sending of one.
-    pub const fn sent_message(&self) -> Option<&Envelope> {
+    pub(crate) const fn sent_message(&self) -> Option<&Envelope> {
         match self {
             Self::Sent(envelope) => Some(envelope),
             Self::Executed { .. } => None,

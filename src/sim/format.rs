@@ -26,6 +26,6 @@ pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> Strin
 }
 
 /// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
-pub fn format_ballot_num(ballot: Option<Ballot>) -> String {
+pub(crate) fn format_ballot_num(ballot: Option<Ballot>) -> String {
     BallotNum(ballot).to_string()
 }

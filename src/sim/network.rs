@@ -23,7 +23,7 @@ pub struct Envelope {
 impl Envelope {
     /// Returns the sender and receiver in process order, so a request and its reply give the same
     /// pair.
-    pub fn sorted_endpoints(&self) -> (ProcessId, ProcessId) {
+    pub(crate) fn sorted_endpoints(&self) -> (ProcessId, ProcessId) {
         (self.from.min(self.to), self.from.max(self.to))
     }
 
@@ -48,7 +48,7 @@ impl Envelope {
 
     /// Returns `true` if the message stays within one machine. Such a message is free, and can't be
     /// dropped, duplicated or held by a partition.
-    pub fn is_local(&self, cluster: Cluster) -> bool {
+    pub(crate) fn is_local(&self, cluster: Cluster) -> bool {
         Machine::hosting(self.from, cluster) == Machine::hosting(self.to, cluster)
     }
 }
@@ -68,7 +68,7 @@ impl Network {
     }
 
     /// Removes one copy of `envelope`. Returns `false` if there is none.
-    pub fn remove_one(&mut self, envelope: &Envelope) -> bool {
+    pub(crate) fn remove_one(&mut self, envelope: &Envelope) -> bool {
         match self.copy_count(envelope) {
             0 => return false,
             1 => _ = self.copy_counts.remove(envelope),
@@ -106,7 +106,7 @@ impl Network {
     }
 
     /// Returns the distinct messages from `from` to `to`, in sorted order.
-    pub fn messages_on_link(
+    pub(crate) fn messages_on_link(
         &self,
         from: ProcessId,
         to: ProcessId,
@@ -116,7 +116,7 @@ impl Network {
     }
 
     /// Returns the first message from `from` to `to` that `matches`.
-    pub fn find_on_link(
+    pub(crate) fn find_on_link(
         &self,
         from: impl Into<ProcessId>,
         to: impl Into<ProcessId>,

@@ -68,7 +68,7 @@ impl Notation<'_> {
     }
 
     /// Returns `components` in angle brackets or, in the action language, in parentheses.
-    pub fn tuple(self, components: &[String]) -> String {
+    pub(crate) fn tuple(self, components: &[String]) -> String {
         let components = self.join(components);
         match self.detail {
             Detail::Exact => format!("({components})"),

@@ -76,7 +76,7 @@ impl Partition {
     }
 
     /// Returns the machines that have at least one cut link.
-    pub fn machines_with_cut_links(&self) -> BTreeSet<Machine> {
+    pub(crate) fn machines_with_cut_links(&self) -> BTreeSet<Machine> {
         self.cut_links
             .iter()
             .flat_map(|(left, right)| [*left, *right])
@@ -101,7 +101,7 @@ impl Partition {
     }
 
     /// Returns the links that are cut in one direction only, as pairs of senders and receivers.
-    pub fn one_way_cuts(&self) -> Vec<[BTreeSet<Machine>; 2]> {
+    pub(crate) fn one_way_cuts(&self) -> Vec<[BTreeSet<Machine>; 2]> {
         let mut senders_by_receivers: BTreeMap<_, BTreeSet<Machine>> = BTreeMap::new();
         for sender in self.machines_with_cut_links() {
             let mut receivers = self.unreachable_from(sender);
@@ -119,7 +119,7 @@ impl Partition {
     /// Returns groupings that together cover the links that are cut in both directions.
     ///
     /// Usually there is one. Links that were cut one at a time may need several, chosen greedily.
-    pub fn two_way_cuts(&self) -> Vec<PartitionGroups> {
+    pub(crate) fn two_way_cuts(&self) -> Vec<PartitionGroups> {
         let mut links = self.cut_links.clone();
         links.retain(|&(from, to)| self.cut_links.contains(&(to, from)));
         let mut groupings = Vec::new();

@@ -309,7 +309,7 @@ impl RunTree {
     }
 
     /// Returns the last node of the current branch.
-    pub fn branch_end(&self) -> NodeId {
+    pub(crate) fn branch_end(&self) -> NodeId {
         self.nodes.current_branch().last().copied().unwrap_or(ROOT)
     }
 

@@ -191,7 +191,7 @@ impl Clock {
 
     /// Returns the time at which a step requested for `time` takes place: rounded down to whole
     /// milliseconds, and never in the past.
-    pub fn effective_step_time(&self, time: Duration) -> Duration {
+    pub(crate) fn effective_step_time(&self, time: Duration) -> Duration {
         self.now.max(truncate_to_millis(time))
     }
 

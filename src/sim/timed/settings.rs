@@ -193,7 +193,7 @@ impl TimingSettings {
     }
 
     /// Returns the settings that differ from those in `earlier`.
-    pub fn changes_since(&self, earlier: &Self) -> Vec<TimingSetting> {
+    pub(crate) fn changes_since(&self, earlier: &Self) -> Vec<TimingSetting> {
         let (mut changes, earlier) = (self.all().to_vec(), earlier.all());
         changes.retain(|setting| !earlier.contains(setting));
         changes
@@ -256,7 +256,7 @@ impl TimingSettings {
     /// Returns how long a process waits for a reply before it retransmits: 20 message delays, or
     /// longer if disks or processors are slower than the network. The retries of 99 clients then
     /// take at most half of a replica's time.
-    pub fn retransmission_interval(&self) -> Duration {
+    pub(crate) fn retransmission_interval(&self) -> Duration {
         self.delay.max(self.disk_delay).max(self.service_time * 20) * 20
     }
 }

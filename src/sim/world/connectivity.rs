@@ -8,7 +8,7 @@ use super::World;
 
 impl World {
     /// Returns the leader with the highest ballot among those that are active or campaigning.
-    pub fn current_leader(&self) -> Option<&Leader> {
+    pub(crate) fn current_leader(&self) -> Option<&Leader> {
         let leaders = self.leaders().iter().map(|node| node.state.as_ref());
         leaders
             .filter(|leader| leader.is_active_or_campaigning())
@@ -25,20 +25,20 @@ impl World {
     }
 
     /// Returns the acceptors that `leader` can reach, in order of their ids.
-    pub fn reachable_acceptors(&self, leader: LeaderId) -> impl Iterator<Item = AcceptorId> {
+    pub(crate) fn reachable_acceptors(&self, leader: LeaderId) -> impl Iterator<Item = AcceptorId> {
         let acceptors = self.cluster().acceptors();
         acceptors.filter(move |&acceptor| self.can_reach(leader, acceptor))
     }
 
     /// Returns `true` if `leader` can reach enough acceptors to complete `phase`, in the current
     /// configuration and in those that are about to take over.
-    pub fn can_reach_quorum(&self, leader: LeaderId, phase: Phase) -> bool {
+    pub(crate) fn can_reach_quorum(&self, leader: LeaderId, phase: Phase) -> bool {
         let mut configurations = self.configurations_in_use().into_iter();
         configurations.all(|configuration| self.can_reach_quorum_of(leader, configuration, phase))
     }
 
     /// Returns `true` if `leader` can reach enough members of `configuration` to complete `phase`.
-    pub fn can_reach_quorum_of(
+    pub(crate) fn can_reach_quorum_of(
         &self,
         leader: LeaderId,
         configuration: Configuration,

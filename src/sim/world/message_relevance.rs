@@ -49,7 +49,7 @@ impl World {
     /// is true of every reply.
     ///
     /// A request that is rejected does have an effect if the rejection would preempt its leader.
-    pub fn delivery_has_no_effect(&self, envelope: &Envelope) -> bool {
+    pub(crate) fn delivery_has_no_effect(&self, envelope: &Envelope) -> bool {
         match (self.process(envelope.to), &envelope.message) {
             (None, _) => true,
             (_, Message::Propose { slot, .. }) if self.is_decided_at_all_replicas(*slot) => true,
