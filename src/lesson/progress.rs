@@ -83,10 +83,11 @@ impl LessonProgress {
     /// Returns the index of the current page in `lesson`. If no page has its title any more, the
     /// page with its number takes its place.
     pub fn page_index_in(&self, lesson: &Lesson) -> usize {
-        let mut titles = lesson.pages.iter().map(|page| page.title.as_str());
         let by_number = self.page_number.min(lesson.pages.len()).saturating_sub(1);
-        titles
-            .position(|title| title == self.page)
+        let same_title = (0..lesson.pages.len())
+            .filter(|&index| lesson.pages[index].title.as_str() == self.page);
+        same_title
+            .min_by_key(|index| index.abs_diff(by_number))
             .unwrap_or(by_number)
     }
 }

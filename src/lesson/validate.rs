@@ -1,5 +1,6 @@
 //! Validation of lessons, for `paxoscope check`.
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 
 use crate::sim::{ActionKind, State};
@@ -59,6 +60,14 @@ pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>>
     let mut validator = LessonValidator::default();
     for (index, (page, compiled)) in pages() {
         validator.check_page(&Lesson::page_field_path(index), page, compiled);
+    }
+    let mut task_titles = BTreeSet::new();
+    for (index, (page, _)) in pages() {
+        if page.task().is_some() && !task_titles.insert(page.title.as_str()) {
+            let message =
+                "an earlier task has this title, under which the learner's steps are saved";
+            validator.report_error(&Lesson::page_field_path(index).join_field("title"), message);
+        }
     }
     // The proofs are slow, so they wait until everything else is valid.
     if validator.errors.is_empty() {

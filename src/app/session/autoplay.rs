@@ -12,7 +12,7 @@ pub(in crate::app) struct Autoplay {
     pub(super) is_playing: bool,
     /// The time spent playing in the current state, multiplied by the speed.
     pub(super) waited: Duration,
-    speed: AutoplaySpeed,
+    pub(super) speed: AutoplaySpeed,
 }
 
 impl Autoplay {
@@ -51,7 +51,7 @@ impl Autoplay {
 
 /// An autoplay speed: a power of two from 1/8 to 16.
 #[derive(Clone, Copy, Default)]
-struct AutoplaySpeed {
+pub(super) struct AutoplaySpeed {
     exponent: i32,
 }
 

@@ -223,7 +223,9 @@ impl Session {
         }
         let run = replay_with_second_leader(&self.run).unwrap_or_else(|| self.run.clone());
         let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
-        Some(Self::experiment(&title, run, view))
+        let mut experiment = Self::experiment(&title, run, view);
+        experiment.autoplay.speed = self.autoplay.speed;
+        Some(experiment)
     }
 
     /// Returns an experiment that has the run's first faulty step ahead, in correct Paxos.
@@ -417,13 +419,13 @@ impl Session {
         self.take_step(&action)
     }
 
-    /// Returns `true` if `injection` applies to this session's own run, rather than to an experiment.
-    pub(super) fn accepts(&self, injection: &Injection) -> bool {
+    /// Returns `true` if `injection` is a move that the open task allows.
+    pub(super) fn is_task_move(&self, injection: &Injection) -> bool {
         self.guide()
-            .is_none_or(|guide| guide.task_move(injection).is_some())
+            .is_some_and(|guide| guide.task_move(injection).is_some())
     }
 
-    /// Applies an injection that the session [accepts](Self::accepts).
+    /// Applies an injection in free play, or as a [move in a task](Self::is_task_move).
     pub(super) fn inject(&mut self, injection: &Injection) -> Result<(), InputError> {
         match self.guide().and_then(|guide| guide.task_move(injection)) {
             Some(actions) => self.update_guide(|guide| guide.play_in_task(actions)),

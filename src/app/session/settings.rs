@@ -57,11 +57,6 @@ impl Session {
         &mut self,
         values: &OptionsMenuValues,
     ) -> Result<(), InputError> {
-        self.timing = values.timing.clone();
-        let timing = values.is_timed.then(|| values.timing.clone());
-        if timing != self.active_timing() {
-            self.set_timing(timing)?;
-        }
         let mut actions = self.actions_to_set(&values.protocol);
         if let Some(change) = values.reconfiguration {
             let world = self.run.world();
@@ -69,6 +64,11 @@ impl Session {
                 next_client_request(world).zip(world.suggested_reconfiguration(change));
             let (request, op) = reconfiguration.ok_or(InputError::CannotReconfigure)?;
             actions.push(Action::Request(request.client, op));
+        }
+        self.timing = values.timing.clone();
+        let timing = values.is_timed.then(|| values.timing.clone());
+        if timing != self.active_timing() {
+            self.set_timing(timing)?;
         }
         self.apply_group(&actions)
     }

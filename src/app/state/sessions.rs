@@ -52,9 +52,10 @@ impl App {
             return self.open_saved_run(name, text, false);
         }
         self.handle_input(|app| {
-            app.close_all();
             let lesson = app.library.add_custom_lesson(Lesson::parse(name, text)?);
-            app.push(Session::resume_lesson(&lesson, &app.library)?);
+            let session = Session::resume_lesson(&lesson, &app.library)?;
+            app.close_all();
+            app.push(session);
             Ok(())
         })
     }
@@ -110,12 +111,26 @@ impl App {
         self.sessions.last_mut().ok_or(InputError::NoRun)
     }
 
-    /// Returns the session on top. On a lesson's page, first opens an experiment.
-    pub(super) fn free_play(&mut self) -> Result<&mut Session, InputError> {
-        if let Some(experiment) = self.session().and_then(Session::experiment_on_page) {
-            self.push(experiment);
-        }
-        self.session_mut()
+    /// Applies `change` to the session on top. On a lesson's page, applies it to a new experiment
+    /// instead, which opens only if that succeeds.
+    pub(super) fn in_free_play<T>(
+        &mut self,
+        change: impl FnOnce(&mut Session) -> Result<T, InputError>,
+    ) -> Result<T, InputError> {
+        let session = self.session_mut()?;
+        let Some(mut experiment) = session.experiment_on_page() else {
+            return change(session);
+        };
+        let page = experiment.to_scenario();
+        let result = change(&mut experiment)?;
+        let differs_from_page = experiment.to_scenario() != page;
+        experiment.start_experiment_here();
+        self.push(experiment);
+        // An unchanged copy of the page must not replace the page's last experiment.
+        self.session_mut()?
+            .last_saved
+            .take_if(|_| differs_from_page);
+        Ok(result)
     }
 
     /// Opens `session` on top. It is saved once it changes.
@@ -179,7 +194,8 @@ impl App {
     pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
         self.handle_input(|app| {
             let new_file = app.new_run_file();
-            let session = app.free_play()?;
+            app.in_free_play(|_| Ok(()))?;
+            let session = app.session_mut()?;
             if session.is_experiment() && session.named_file.is_none() {
                 session.file = Some(new_file);
             }

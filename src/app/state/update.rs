@@ -31,15 +31,21 @@ impl App {
             Command::Inject(injection) => self.inject(&injection)?,
             Command::Heal => self.inject(&Action::Heal.into())?,
             Command::ApplyOptions(values) => self.apply_options(&values)?,
-            Command::Caption(text) => self.free_play()?.set_caption(&text),
+            Command::Caption(text) => self.in_free_play(|session| {
+                session.set_caption(&text);
+                Ok(())
+            })?,
             Command::SaveAs(name) => self.save_as(&name)?,
 
-            Command::Autoplay => self.free_play()?.autoplay_mut().toggle(),
+            Command::Autoplay => self.in_free_play(|session| {
+                session.autoplay_mut().toggle();
+                Ok(())
+            })?,
             Command::Faster => self.notice = self.session_mut()?.autoplay_mut().speed_up(),
             Command::Slower => self.notice = self.session_mut()?.autoplay_mut().slow_down(),
-            Command::Timed => self.free_play()?.toggle_timed_mode()?,
+            Command::Timed => self.in_free_play(Session::toggle_timed_mode)?,
             Command::BackOff => {
-                let policy = self.free_play()?.cycle_back_off_policy()?;
+                let policy = self.in_free_play(Session::cycle_back_off_policy)?;
                 self.notice = Some(format!("Back-off policy: {policy}."));
             }
 
@@ -127,16 +133,10 @@ impl App {
     /// Applies `injection` to the run, or to an experiment if it would leave a lesson's script.
     fn inject(&mut self, injection: &Injection) -> Result<(), InputError> {
         let session = self.session_mut()?;
-        let experiment = (!session.accepts(injection)).then(|| session.experiment_on_page());
-        let Some(mut experiment) = experiment.flatten() else {
+        if session.is_task_move(injection) {
             return session.inject(injection);
-        };
-        experiment.inject(injection)?;
-        experiment.start_experiment_here();
-        self.push(experiment);
-        // It differs from the page already, so it is worth saving.
-        self.session_mut()?.last_saved = None;
-        Ok(())
+        }
+        self.in_free_play(|session| session.inject(injection))
     }
 
     /// Applies the options to the run. A different cluster replaces the session.
