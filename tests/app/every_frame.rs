@@ -226,10 +226,12 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
             .and_then(|next| rest.find(&format!("\n> {}", next.title)));
         let (text, after) = rest.split_at(next_prompt.map_or(rest.len(), |end| end + 1));
         rest = after;
+        // A process is printed only when it differs from what was printed last.
+        let printed = &output[..output.len() - rest.len()];
         let found = expected.problems(text, |change| {
             let name = format!("{}: ", change.process);
-            text.lines()
-                .any(|line| line.starts_with(&name) && change.is_in(line))
+            let latest = printed.lines().rfind(|line| line.starts_with(&name));
+            latest.is_some_and(|line| change.is_in(line))
         });
         let name = &expected.name;
         problems.extend(
