@@ -60,6 +60,7 @@ pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
         // For implementers.
         "pseudocode-tour",
         "lost-message",
+        "garbage-collection",
         "debug-from-logs",
         "colocated-roles",
         "common-bugs",

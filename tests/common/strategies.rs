@@ -65,6 +65,7 @@ prop_compose! {
         first_slot in (0..=2_u32).prop_map(Slot),
         window in 1..=5_u32,
         state_reduction in any::<bool>(),
+        garbage_collection in any::<bool>(),
     ) -> ProtocolOptions {
         ProtocolOptions {
             p2a,
@@ -76,6 +77,7 @@ prop_compose! {
             first_slot,
             window,
             state_reduction,
+            garbage_collection,
             ..ProtocolOptions::default()
         }
     }
