@@ -25,19 +25,12 @@ const RANDOM_WALKS_PER_SLICE: usize = 40;
 /// Goals are suggested for this many of the newest commands.
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
-/// Message kinds that play no part in an election.
-const NON_ELECTION_MESSAGES: [MessageKind; 11] = [
-    MessageKind::Request,
-    MessageKind::Response,
-    MessageKind::Propose,
-    MessageKind::Decision,
-    MessageKind::Learn,
-    MessageKind::Ping,
-    MessageKind::Pong,
-    MessageKind::P2a,
-    MessageKind::P2b,
-    MessageKind::Progress,
-    MessageKind::Collect,
+/// The kinds of message that make up an election.
+const ELECTION_MESSAGES: [MessageKind; 4] = [
+    MessageKind::P1a,
+    MessageKind::P1b,
+    MessageKind::Adopted,
+    MessageKind::Preempted,
 ];
 
 /// A search from the current state for a run that reaches a goal.
@@ -205,7 +198,9 @@ impl ReachabilitySearch {
 
 fn new_elections_only_search(start: &State, mut query: Query) -> BreadthFirstSearch {
     query.budget = query.budget.with_limit(ActionKind::Request, Some(0));
-    BreadthFirstSearch::new(start, query).with_blocked_message_kinds(NON_ELECTION_MESSAGES.into())
+    let kinds = MessageKind::ALL.iter().copied();
+    let others = kinds.filter(|kind| !ELECTION_MESSAGES.contains(kind));
+    BreadthFirstSearch::new(start, query).with_blocked_message_kinds(others.collect())
 }
 
 /// Returns the goals to offer in the current state of `run`.
