@@ -1,6 +1,7 @@
 //! Tests of the model checker.
 
 mod differential;
+mod invariant_search;
 mod random_case;
 mod search;
 pub(crate) mod stateright_model;

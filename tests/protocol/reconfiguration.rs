@@ -16,7 +16,7 @@ use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
     AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, MembershipChange,
-    NotEnabled, Setup, Simulation, State, TimingSettings,
+    NotEnabled, OptionChange, Setup, Simulation, State, TimingSettings,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::{RunTree, run_from_scenario, suggested_action};
@@ -385,6 +385,12 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
             Action::Request(..) if rng.next_below(2) == 0 => {
                 Action::Request(ClientId(0), random_reconfiguration(&mut rng, setup.cluster))
             }
+            // A commander that exits on a lower ballot abandons its slot until the next election.
+            Action::SetOption(OptionChange::Select(value))
+                if value.option().name == "lower_p2b" =>
+            {
+                continue;
+            }
             action => action,
         };
         let text = format_action(&action, &state.world);
@@ -416,25 +422,47 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
         }
     }
     // The other values of these options give up liveness.
-    let options = "rule on_preempted wait; rule lower_p2b ignore; rule duplicate_request answer";
-    apply_and_settle(&mut tree, &format!("{options}; put k last"));
+    let options = "rule on_preempted wait; rule duplicate_request answer";
+    tree.apply_line(&format!("{options}; put k last")).unwrap();
+    settle(&mut tree);
     tree
+}
+
+/// Checks `runs` random runs, and that enough of them resize and collect garbage.
+fn check_random_runs(runs: u64) {
+    let (mut resized, mut collected) = (0, 0);
+    for seed in 0..runs {
+        let setup = random_setup(&mut Rng::new(seed));
+        let (state, actions) = random_run(&setup, seed);
+        assert_eq!(state.monitor.violations(), [], "seed {seed}: {setup:?}");
+        let world = &state.world;
+        resized +=
+            u64::from(world.current_acceptors().count() != usize::from(setup.cluster.acceptors));
+        collected += u64::from(
+            world
+                .acceptors()
+                .iter()
+                .any(|it| it.state.gc_slot > Slot(0)),
+        );
+
+        let tree = recover(&setup, actions);
+        assert_eq!(pending_command(tree.world()), None, "seed {seed}");
+        let violated = tree.state().monitor.ever_violated_invariants();
+        assert!(violated.is_empty(), "seed {seed}: {violated:?}");
+    }
+    println!("of {runs} runs, {resized} resized and {collected} collected garbage");
+    assert!(resized.min(collected) >= runs / 10);
 }
 
 #[test]
 fn random_runs_with_faults_keep_all_invariants_and_recover() {
-    let mut handovers = 0;
-    for seed in 0..rounds(10) {
-        let setup = random_setup(&mut Rng::new(seed));
-        let (state, actions) = random_run(&setup, seed);
-        assert_eq!(state.monitor.violations(), [], "seed {seed}: {setup:?}");
-        handovers += u64::from(state.world.current_configuration().first_slot() > Slot(0));
+    check_random_runs(rounds(10));
+}
 
-        let tree = recover(&setup, actions);
-        let violated = tree.state().monitor.ever_violated_invariants();
-        assert!(violated.is_empty(), "seed {seed}: {violated:?}");
-    }
-    assert!(handovers >= rounds(4), "only {handovers} runs reconfigured");
+#[test]
+#[ignore = "takes minutes, even with --release"]
+fn thousands_of_random_runs_keep_all_invariants_and_recover() {
+    check_random_runs(3_000);
 }
 
 #[test]

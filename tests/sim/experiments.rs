@@ -96,6 +96,21 @@ fn failover_grows_with_the_log(seed: u64) {
     assert!(late > early * 2, "{early:?} and {late:?}");
 }
 
+fn garbage_collection_keeps_failover_short(seed: u64) {
+    let gap = |crash: u64| {
+        let lines = [
+            "at 0s: rule garbage_collection true",
+            &format!("at {crash}s: crash leader"),
+            &format!("at {}s", crash + 5),
+        ];
+        let run = play(&scenario("leaders: 2", 5, &lines), seed);
+        between(&run, crash - 1, crash + 5).longest_gap
+    };
+    let (early, late) = (gap(10), gap(100));
+    println!("with garbage collection: {early:?} and {late:?}");
+    assert!(late <= early.mul_f64(1.5), "{early:?} and {late:?}");
+}
+
 /// For each command the leader gets a proposal, exchanges two messages with each acceptor and sends
 /// a decision, at 5 ms each.
 fn leader_saturates_at_the_analytic_bound(seed: u64) {
@@ -112,11 +127,12 @@ fn leader_saturates_at_the_analytic_bound(seed: u64) {
     }
 }
 
-const CONCLUSIONS: [fn(u64); 5] = [
+const CONCLUSIONS: [fn(u64); 6] = [
     duel_stalls_and_back_off_ends_it,
     short_timeout_costs_throughput_and_long_one_costs_a_gap,
     disk_write_is_paid_once_per_command,
     failover_grows_with_the_log,
+    garbage_collection_keeps_failover_short,
     leader_saturates_at_the_analytic_bound,
 ];
 
