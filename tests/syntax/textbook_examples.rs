@@ -90,8 +90,8 @@ fn invalid_proposals_are_rejected() {
     assert!(error(&world, "propose L0 4294967295 Noop").contains("slot 4294967295"));
     assert!(error(&world, "propose L0 1 A").contains('A'));
 
-    let reconfigurable = world_after("(format: 1, cluster: (standby: 1))");
-    assert!(error(&reconfigurable, "propose L0 1 Noop").contains("standby"));
+    let reconfiguring = world_after(r#"(format: 1, actions: ["reconfigure A0"])"#);
+    assert!(error(&reconfiguring, "propose L0 1 Noop").contains("reconfiguration"));
 }
 
 #[test]
