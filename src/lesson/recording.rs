@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
-use crate::sim::Step;
+use crate::sim::{Action, Step};
 use crate::syntax::{format_cluster_and_rules, format_steps, strip_markdown};
 use crate::timeline::{NodeId, RunTree};
 
@@ -11,6 +11,12 @@ const HEADER: &str = "\
 // Made from a recorded run. Each page applies its actions at once, and then shows its text.
 // To take them one key press at a time instead, change `Demo` to `Walkthrough`.
 ";
+
+/// What every page shows. Below a page's text, an 80x24 screen can't also fit the replicas without
+/// cutting off `accepted`, so only a page whose last step involves them adds [`REPLICA_ITEMS`].
+const SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
+        "acceptors.ballot_num", "acceptors.accepted", "chosen", "status", "rules""#;
+const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
 
 /// A run that is to become a lesson.
 pub struct Recording<'a> {
@@ -38,7 +44,7 @@ impl Recording<'_> {
         if !self.view.command_labels.is_empty() {
             text += &format!("    labels: {:?},\n", self.view.command_labels);
         }
-        text += "    pages: [\n";
+        text += &format!("    shows: [{SHOWN_ITEMS}],\n    pages: [\n");
         let mut titles = BTreeSet::new();
         let mut previous = Vec::new();
         for node in self.page_ends() {
@@ -84,6 +90,9 @@ impl Recording<'_> {
                 strip_markdown(say.unwrap_or("The cluster has just started."))
             ),
         ];
+        if steps.last().is_some_and(|step| involves_replica(step)) {
+            fields.push(format!("shows: [{REPLICA_ITEMS}, {SHOWN_ITEMS}]"));
+        }
         let pairs = steps.iter().zip(previous);
         let shared = pairs
             .take_while(|(step, other)| step.action == other.action)
@@ -125,6 +134,12 @@ impl Recording<'_> {
         }
         title
     }
+}
+
+/// Returns `true` if `step` submits a command or changes a replica.
+fn involves_replica(step: &Step) -> bool {
+    let is_request = matches!(step.action, Action::Request(..) | Action::RetryRequest(..));
+    is_request || step.before.world.replicas() != step.after.world.replicas()
 }
 
 fn action_list(steps: &[&Step]) -> String {

@@ -55,6 +55,16 @@ fn each_caption_becomes_a_page_with_short_actions() {
 }
 
 #[test]
+fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("> > c L 0 > >").enter("C", "L1 has kept A.");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    Session::lesson(&lesson)
+        .shows("⟨0.1,2,B⟩")
+        .does_not_show("earlier");
+}
+
+#[test]
 fn run_without_captions_gets_a_page_per_milestone() {
     let mut session = Session::sandbox(Cluster::default());
     session.press("> > space");
