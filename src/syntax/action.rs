@@ -11,7 +11,7 @@ use crate::sim::{
 };
 
 use super::error::ActionError;
-use super::lexer::{Lexer, Token};
+use super::lexer::{Lexer, parse_id};
 use super::message_description::{format_envelope, parse_in_flight_envelope};
 use super::option_change::parse_option_change;
 
@@ -72,9 +72,9 @@ fn parse_action_kind(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
         return Ok(ActionKind::Request);
     }
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
-    ActionKind::from_name(&verb.text.to_ascii_lowercase()).ok_or_else(|| {
+    ActionKind::from_name(&verb.to_ascii_lowercase()).ok_or_else(|| {
         let names = ActionKind::all_names().chain(MULTI_STEP_VERBS);
-        verb.unknown_name_error("action", names.chain(OPERATION_NAMES))
+        ActionError::unknown_name("action", verb, names.chain(OPERATION_NAMES))
     })
 }
 
@@ -111,21 +111,24 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
         return Ok(Action::StartElection(leader));
     }
     let token = lexer.next_token();
-    let Ok(ballot) = token.text.parse::<Ballot>() else {
+    let Ok(ballot) = token.parse::<Ballot>() else {
         let example = Ballot { seqnum: 5, leader };
-        return Err(token.unexpected_error(&format!("a ballot, such as `{example}`")));
+        return Err(ActionError::unexpected(
+            token,
+            &format!("a ballot, such as `{example}`"),
+        ));
     };
     if ballot.leader != leader {
         let own = Ballot { leader, ..ballot };
         let message = format!("ballot {ballot} belongs to {}; try `{own}`", ballot.leader);
-        return Err(ActionError::new(token.column, message));
+        return Err(ActionError::new(message));
     }
     Ok(Action::StartElectionWith(ballot))
 }
 
 /// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.
 fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Action, ActionError> {
-    let client = match lexer.peek().parse_id_ignoring_case::<ProcessId>() {
+    let client = match parse_id::<ProcessId>(lexer.peek()) {
         Some(_) => lexer.expect_id(EXPECTED_CLIENT)?,
         None => default_client(world),
     };
@@ -162,8 +165,8 @@ pub(super) fn parse_initial_proposal(text: &str) -> Result<DirectProposal, Actio
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
     let leader = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
-    let Ok(slot) = token.text.parse::<Slot>() else {
-        return Err(token.unexpected_error("a slot number, such as `1`"));
+    let Ok(slot) = token.parse::<Slot>() else {
+        return Err(ActionError::unexpected(token, "a slot number, such as `1`"));
     };
     let command = parse_op_or_command_id(lexer)?;
     Ok(DirectProposal {
@@ -185,7 +188,7 @@ pub(super) fn format_initial_proposal(proposal: &DirectProposal) -> String {
 /// Parses a new operation, or the uppercase letter of an existing command.
 fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<NewOrExistingCommand, ActionError> {
     let token = lexer.peek();
-    let is_letters = !token.text.is_empty() && token.text.chars().all(|c| c.is_ascii_uppercase());
+    let is_letters = !token.is_empty() && token.chars().all(|c| c.is_ascii_uppercase());
     if !is_letters || is_operation_name(token) {
         return parse_op(lexer).map(NewOrExistingCommand::New);
     }
@@ -194,14 +197,14 @@ fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<NewOrExistingCommand,
         .map(NewOrExistingCommand::Existing)
 }
 
-fn is_operation_name(token: Token<'_>) -> bool {
-    OPERATION_NAMES.contains(&token.text.to_ascii_lowercase().as_str())
+fn is_operation_name(token: &str) -> bool {
+    OPERATION_NAMES.contains(&token.to_ascii_lowercase().as_str())
 }
 
 fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
     let name = lexer.require_next_token("an operation, such as `Put k1 v1`")?;
-    let mut argument = |expected| Ok(lexer.require_next_token(expected)?.text.to_owned());
-    Ok(match name.text.to_ascii_lowercase().as_str() {
+    let mut argument = |expected| Ok(lexer.require_next_token(expected)?.to_owned());
+    Ok(match name.to_ascii_lowercase().as_str() {
         "put" => Op::Put {
             key: argument("a key, as in `Put k1 v1`")?,
             value: argument("a value, as in `Put k1 v1`")?,
@@ -215,7 +218,13 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
         },
         "noop" => Op::Noop,
         "reconfigure" => Op::Reconfigure(parse_acceptors(lexer)?),
-        _ => return Err(name.unknown_name_error("operation", OPERATION_NAMES)),
+        _ => {
+            return Err(ActionError::unknown_name(
+                "operation",
+                name,
+                OPERATION_NAMES,
+            ));
+        }
     })
 }
 
@@ -230,22 +239,22 @@ fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, Action
 }
 
 /// Parses the name of a server or a process, or `leader` for the machine of the current leader.
-fn parse_server_or_process(token: Token<'_>, world: &World) -> Result<Machine, ActionError> {
-    if token.text.eq_ignore_ascii_case("leader") {
+fn parse_server_or_process(token: &str, world: &World) -> Result<Machine, ActionError> {
+    if token.eq_ignore_ascii_case("leader") {
         let message = "no leader is active or in phase 1 at this point; name one, such as `L0`";
         let leader = world.current_leader();
-        let leader = leader.ok_or_else(|| ActionError::new(token.column, message))?;
+        let leader = leader.ok_or_else(|| ActionError::new(message))?;
         return Ok(Machine::hosting(leader.id.into(), world.cluster()));
     }
-    if let Some(server) = token.parse_id_ignoring_case() {
+    if let Some(server) = parse_id(token) {
         return Ok(Machine::Server(server));
     }
-    match token.parse_id_ignoring_case::<ProcessId>() {
+    match parse_id::<ProcessId>(token) {
         Some(process) => Ok(process.into()),
         None if world.cluster().is_colocated => {
-            Err(token.unexpected_error("a server, such as `S0`"))
+            Err(ActionError::unexpected(token, "a server, such as `S0`"))
         }
-        None => Err(token.unexpected_error("a process, such as `L0`")),
+        None => Err(ActionError::unexpected(token, "a process, such as `L0`")),
     }
 }
 
@@ -261,14 +270,12 @@ fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, Ac
 /// Parses groups separated by `|`, or senders and receivers separated by `>`. A single group is cut
 /// off from the rest of the cluster.
 fn parse_partition_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
-    let column = lexer.peek().column;
     let mut seen = BTreeSet::new();
     let first = parse_partition_group(lexer, world, &mut seen)?;
     if lexer.eat(">") {
         let receivers = parse_partition_group(lexer, world, &mut seen)?;
         let message = "a one-way cut needs senders and receivers, as in `partition A0 A1 > L0`";
-        return Partition::one_way(&first, &receivers)
-            .ok_or_else(|| ActionError::new(column, message));
+        return Partition::one_way(&first, &receivers).ok_or_else(|| ActionError::new(message));
     }
     let mut groups = vec![first];
     while lexer.eat("|") {
@@ -285,7 +292,7 @@ fn parse_partition_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partit
             "A0 L0 | A1 A2 L1"
         };
         let message = format!("a partition needs non-empty groups, as in `partition {example}`");
-        ActionError::new(column, message)
+        ActionError::new(message)
     })
 }
 
@@ -298,13 +305,13 @@ fn parse_partition_group(
     let mut group = BTreeSet::new();
     loop {
         let token = lexer.take_while(|char| !char.is_whitespace() && !"|>,".contains(char));
-        if token.text.is_empty() {
+        if token.is_empty() {
             return Ok(group);
         }
         let machine = parse_server_or_process(token, world)?;
         if !seen.insert(machine) {
             let message = format!("{machine} is listed twice; it can be in only one group");
-            return Err(ActionError::new(token.column, message));
+            return Err(ActionError::new(message));
         }
         group.insert(machine);
     }

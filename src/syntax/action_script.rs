@@ -9,7 +9,7 @@ use crate::sim::{Action, Envelope, Event, World};
 
 use super::action::{EXPECTED_LEADER, parse_action};
 use super::error::{ActionError, quote_user_input};
-use super::lexer::Lexer;
+use super::lexer::{Lexer, parse_process};
 
 /// Stops `deliver all` in a run that never settles, such as one with dueling leaders.
 const MAX_DELIVER_ALL_STEPS: usize = 2000;
@@ -27,7 +27,8 @@ const MAX_DELIVER_ALL_STEPS: usize = 2000;
 /// Returns an [`ActionError`] if `text` has no statement, or if any statement is malformed or not
 /// enabled when its turn comes. A caller therefore applies either all of the input or none of it.
 pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
-    let statements = split_statements(text);
+    let mut statements: Vec<&str> = text.split([';', '\n', '\r']).map(str::trim).collect();
+    statements.retain(|statement| !statement.is_empty());
     if statements.is_empty() {
         return parse_action("", world).map(|action| vec![action]);
     }
@@ -35,29 +36,15 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
         world: world.clone(),
         actions: Vec::new(),
     };
-    for &(offset, statement) in &statements {
+    for statement in &statements {
         dry_run.run_statement(statement).map_err(|mut error| {
-            error.column += offset;
             if statements.len() > 1 {
-                error.message = format!("in {}: {error}", quote_user_input(statement.trim()));
+                error.message = format!("in {}: {error}", quote_user_input(statement));
             }
             error
         })?;
     }
     Ok(dry_run.actions)
-}
-
-/// Returns the non-blank statements of `text`, each with the number of characters before it.
-fn split_statements(text: &str) -> Vec<(usize, &str)> {
-    let mut statements = Vec::new();
-    let mut offset = 0;
-    for statement in text.split([';', '\n', '\r']) {
-        if !statement.trim().is_empty() {
-            statements.push((offset, statement));
-        }
-        offset += statement.chars().count() + 1;
-    }
-    statements
 }
 
 /// The requests that a round trip delivers.
@@ -100,24 +87,19 @@ struct DryRun {
 impl DryRun {
     fn run_statement(&mut self, statement: &str) -> Result<(), ActionError> {
         let mut lexer = Lexer::new(statement)?;
-        let verb = lexer.next_token();
-        match verb.text.to_ascii_lowercase().as_str() {
-            "deliver" if lexer.peek().text.eq_ignore_ascii_case("all") => {
+        match lexer.next_token().to_ascii_lowercase().as_str() {
+            "deliver" if lexer.peek().eq_ignore_ascii_case("all") => {
                 lexer.next_token();
                 lexer.expect_end()?;
-                self.deliver_until_quiescent(verb.column)
+                self.deliver_until_quiescent()
             }
             "phase1" => {
-                let leader = lexer
-                    .next_token()
-                    .parse_process(&self.world, EXPECTED_LEADER)?;
+                let leader = parse_process(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
                 self.deliver_requests_and_replies(PhaseRoundTrip::Phase1, leader, &mut lexer)
             }
             "phase2" => {
-                let leader = lexer
-                    .next_token()
-                    .parse_process(&self.world, EXPECTED_LEADER)?;
-                let slot = lexer.peek().text.parse().ok();
+                let leader = parse_process(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
+                let slot = lexer.peek().parse().ok();
                 if slot.is_some() {
                     lexer.next_token();
                 }
@@ -125,25 +107,22 @@ impl DryRun {
             }
             _ => {
                 let action = parse_action(statement, &self.world)?;
-                self.apply(action, verb.column).map(drop)
+                self.apply(action).map(drop)
             }
         }
     }
 
-    /// Applies and records `action`. If it is not enabled, the error points at `column`.
-    fn apply(&mut self, action: Action, column: usize) -> Result<Vec<Event>, ActionError> {
-        let events = self
-            .world
-            .apply(&action)
-            .map_err(|error| ActionError::new(column, error))?;
+    /// Applies and records `action`.
+    fn apply(&mut self, action: Action) -> Result<Vec<Event>, ActionError> {
+        let events = self.world.apply(&action).map_err(ActionError::new)?;
         self.actions.push(action);
         Ok(events)
     }
 
     /// Delivers in rounds: first everything that is deliverable now, then the replies, and so on.
-    fn deliver_until_quiescent(&mut self, column: usize) -> Result<(), ActionError> {
+    fn deliver_until_quiescent(&mut self) -> Result<(), ActionError> {
         if self.world.deliverable_messages().next().is_none() {
-            return Err(ActionError::new(column, "no message can be delivered"));
+            return Err(ActionError::new("no message can be delivered"));
         }
         let max_len = self.actions.len() + MAX_DELIVER_ALL_STEPS;
         while self.actions.len() <= max_len {
@@ -152,11 +131,11 @@ impl DryRun {
                 return Ok(());
             }
             for envelope in round {
-                self.apply(Action::Deliver(envelope), column)?;
+                self.apply(Action::Deliver(envelope))?;
             }
         }
         let message = format!("messages are still in flight after {MAX_DELIVER_ALL_STEPS} steps");
-        Err(ActionError::new(column, message))
+        Err(ActionError::new(message))
     }
 
     /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
@@ -169,17 +148,16 @@ impl DryRun {
         let mut replies = Vec::new();
         loop {
             let token = lexer.next_token();
-            let column = token.column;
-            let acceptor = token.parse_process(&self.world, "an acceptor, such as `A0`")?;
+            let acceptor = parse_process(token, &self.world, "an acceptor, such as `A0`")?;
             let requests = self.highest_ballot_requests(round_trip, leader, acceptor);
             if requests.is_empty() {
                 let message = round_trip.describe_missing_request(leader, acceptor);
-                return Err(ActionError::new(column, message));
+                return Err(ActionError::new(message));
             }
             for request in requests {
-                for event in self.apply(Action::Deliver(request), column)? {
+                for event in self.apply(Action::Deliver(request))? {
                     if let Event::Sent(reply) = event {
-                        replies.push((reply, column));
+                        replies.push(reply);
                     }
                 }
             }
@@ -187,8 +165,8 @@ impl DryRun {
                 break;
             }
         }
-        for (reply, column) in replies {
-            self.apply(Action::Deliver(reply), column)?;
+        for reply in replies {
+            self.apply(Action::Deliver(reply))?;
         }
         Ok(())
     }

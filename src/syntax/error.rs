@@ -17,18 +17,32 @@ const MAX_QUOTE_CHARS: usize = 40;
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{message}")]
 pub struct ActionError {
-    /// The offset of the problem in the input, in characters and starting at 1.
-    pub column: usize,
-    /// A one-line description of the problem, without the column.
+    /// A one-line description of the problem, which quotes the offending word.
     pub message: String,
 }
 
 impl ActionError {
-    pub(super) fn new(column: usize, message: impl fmt::Display) -> Self {
-        Self {
-            column,
-            message: message.to_string(),
+    pub(super) fn new(message: impl fmt::Display) -> Self {
+        let message = message.to_string();
+        Self { message }
+    }
+
+    /// Says that `expected` should have come instead of `found`, which is empty at the end.
+    pub(super) fn unexpected(found: &str, expected: &str) -> Self {
+        if found.is_empty() {
+            return Self::new(format!("expected {expected}"));
         }
+        let found = quote_user_input(found);
+        Self::new(format!("expected {expected}, but found {found}"))
+    }
+
+    /// Says that `typed` is not one of the valid `names` of its `kind`.
+    pub(super) fn unknown_name<'a>(
+        kind: &str,
+        typed: &str,
+        names: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        Self::new(unknown_name_message(kind, typed, names))
     }
 }
 

@@ -4,7 +4,7 @@ use crate::protocol::{Message, MessageKind, ProcessId, Slot};
 use crate::sim::{Envelope, World, message_tokens};
 
 use super::error::{ActionError, quote_user_input};
-use super::lexer::{Lexer, Token};
+use super::lexer::{Lexer, parse_process};
 
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
@@ -50,10 +50,10 @@ pub(super) fn parse_in_flight_envelope(
     let from = parse_sender_or_receiver(lexer, world, "a sender and a receiver, such as `L0>A1`")?;
     if !(lexer.eat("→") || lexer.eat("->") || lexer.eat(">")) {
         let expected = format!("`>` and a receiver, as in `{from}>A1`");
-        return Err(lexer.take_rest().unexpected_error(&expected));
+        return Err(ActionError::unexpected(lexer.rest(), &expected));
     }
     let to = parse_sender_or_receiver(lexer, world, "a receiver after `>`")?;
-    let description = lexer.take_rest();
+    let description = lexer.take_while(|_| true);
 
     let candidates = matching_envelopes(world.network().messages_on_link(from, to), description)?;
     let Some(&first) = candidates.first() else {
@@ -72,7 +72,7 @@ pub(super) fn parse_in_flight_envelope(
         candidates.len(),
         format_quoted_list(&texts.collect::<Vec<_>>())
     );
-    Err(ActionError::new(description.column, message))
+    Err(ActionError::new(message))
 }
 
 fn parse_sender_or_receiver(
@@ -81,29 +81,28 @@ fn parse_sender_or_receiver(
     expected: &str,
 ) -> Result<ProcessId, ActionError> {
     let token = lexer.take_while(char::is_alphanumeric);
-    if token.text.is_empty() {
-        return Err(lexer.take_rest().unexpected_error(expected));
+    if token.is_empty() {
+        return Err(ActionError::unexpected(lexer.rest(), expected));
     }
-    token.parse_process(world, expected)
+    parse_process(token, world, expected)
 }
 
 /// Returns the messages that equal `description`, or if there are none, those that start with it.
 fn matching_envelopes<'a>(
     envelopes: impl Iterator<Item = &'a Envelope>,
-    description: Token<'_>,
+    description: &str,
 ) -> Result<Vec<&'a Envelope>, ActionError> {
-    let typed: Vec<&str> = message_tokens(description.text).collect();
+    let typed: Vec<&str> = message_tokens(description).collect();
     if let Some(&text) = typed.first()
         && text.to_ascii_lowercase().parse::<MessageKind>().is_err()
     {
         let kinds = MessageKind::ALL.iter().map(|kind| kind.name());
-        let column = description.column;
-        return Err(Token { text, column }.unknown_name_error("message", kinds));
+        return Err(ActionError::unknown_name("message", text, kinds));
     }
     // Case carries no information here: kinds are lowercase and command letters are uppercase.
     let tokenize =
         |text: &str| -> Vec<String> { message_tokens(text).map(str::to_ascii_lowercase).collect() };
-    let typed = tokenize(description.text);
+    let typed = tokenize(description);
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
     // After an election, a link can hold a message for each of a thousand slots. A slot is always
@@ -136,9 +135,9 @@ fn not_in_flight_error(
     world: &World,
     from: ProcessId,
     to: ProcessId,
-    description: Token<'_>,
+    description: &str,
 ) -> ActionError {
-    let wanted = match description.text {
+    let wanted = match description {
         "" => "message".to_owned(),
         text => quote_user_input(text),
     };
@@ -152,7 +151,7 @@ fn not_in_flight_error(
     if !related.is_empty() {
         message.push_str(&format!("; try {}", format_quoted_list(&related)));
     }
-    ActionError::new(description.column, message)
+    ActionError::new(message)
 }
 
 fn format_quoted_list(texts: &[String]) -> String {

@@ -15,15 +15,14 @@ pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange,
     let names = changeable.map(|option| option.name);
     let name =
         lexer.require_next_token(&format!("an option: {}", format_or_list(names.clone())))?;
-    let Some(option) = ProtocolOption::ALL.iter().find(|it| it.name == name.text) else {
-        return Err(name.unknown_name_error("option", names));
+    let Some(option) = ProtocolOption::ALL.iter().find(|it| it.name == name) else {
+        return Err(ActionError::unknown_name("option", name, names));
     };
     let expected = format!("the new value of `{}`", option.name);
     match option.name {
-        fixed if option.is_fixed => Err(ActionError::new(
-            name.column,
-            format!("`{fixed}` cannot change during a run; set it in the scenario's `rules`"),
-        )),
+        fixed if option.is_fixed => Err(ActionError::new(format!(
+            "`{fixed}` cannot change during a run; set it in the scenario's `rules`"
+        ))),
         "window" => parse_window(lexer, &expected).map(OptionChange::Window),
         "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),
         "bugs" => parse_set_change(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
@@ -33,8 +32,10 @@ pub(super) fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange,
 
 fn parse_window(lexer: &mut Lexer<'_>, expected: &str) -> Result<u32, ActionError> {
     let token = lexer.require_next_token(expected)?;
-    let slots = token.text.parse().map(NonZeroU32::get);
-    slots.map_err(|_| token.unexpected_error(&format!("a whole number from 1 to {}", u32::MAX)))
+    let slots = token.parse().map(NonZeroU32::get);
+    slots.map_err(|_| {
+        ActionError::unexpected(token, &format!("a whole number from 1 to {}", u32::MAX))
+    })
 }
 
 fn parse_set_change<T: Copy + Display>(
@@ -56,10 +57,14 @@ fn parse_one_of<T: Display>(
     let mut names = Vec::new();
     for value in values {
         let name = value.to_string();
-        if name == token.text {
+        if name == token {
             return Ok(value);
         }
         names.push(name);
     }
-    Err(token.unknown_name_error("value", names.iter().map(String::as_str)))
+    Err(ActionError::unknown_name(
+        "value",
+        token,
+        names.iter().map(String::as_str),
+    ))
 }

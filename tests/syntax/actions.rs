@@ -85,7 +85,7 @@ fn actions_round_trip_through_their_canonical_text() {
 }
 
 #[test]
-fn invalid_actions_report_their_column_and_cause() {
+fn invalid_actions_report_their_cause() {
     let world = busy_world();
     let texts = [
         "",
@@ -138,7 +138,7 @@ fn invalid_actions_report_their_column_and_cause() {
     ];
     let describe = |text: &&str| match parse_action(text, &world) {
         Ok(action) => format!("{text:?}\n    ACCEPTED: {action:?}\n"),
-        Err(error) => format!("{text:?}\n  {:>3} {error}\n", error.column),
+        Err(error) => format!("{text:?}\n    {error}\n"),
     };
     insta::assert_snapshot!(texts.iter().map(describe).collect::<String>());
 }

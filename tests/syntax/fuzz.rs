@@ -136,11 +136,7 @@ proptest! {
                 let reparsed = parse_action(&format_action(&action, world), world);
                 prop_assert_eq!(reparsed, Ok(action), "{:?}", text);
             }
-            Err(error) => {
-                assert_printable_line(&error);
-                let columns = 1..=text.chars().count() + 1;
-                prop_assert!(columns.contains(&error.column), "{text:?}: {error}");
-            }
+            Err(error) => assert_printable_line(&error),
         }
     }
 

@@ -43,14 +43,12 @@ fn later_statements_see_the_effects_of_earlier_ones() {
 fn one_bad_statement_rejects_the_whole_input() {
     let world = world_with_proposals();
     let malformed = parse_actions("elect L0; crash X1", &world).unwrap_err();
-    assert_eq!(malformed.column, 17);
     assert!(
         malformed.message.starts_with("in `crash X1`: "),
         "{malformed}"
     );
 
     let not_enabled = parse_actions("crash L0; elect L0", &world).unwrap_err();
-    assert_eq!(not_enabled.column, 11);
     assert!(
         not_enabled.message.starts_with("in `elect L0`: "),
         "{not_enabled}"
@@ -115,7 +113,7 @@ fn phase2_covers_all_slots_unless_one_is_given() {
 }
 
 #[test]
-fn invalid_phase_shortcuts_report_their_column_and_cause() {
+fn invalid_phase_shortcuts_report_their_cause() {
     let mut world = world_with_proposals();
     apply(&mut world, "elect L0; crash A2");
     let scripts = [
@@ -133,7 +131,7 @@ fn invalid_phase_shortcuts_report_their_column_and_cause() {
     ];
     let describe = |script| {
         let error = parse_actions(script, &world).unwrap_err();
-        format!("{script:?}\n  {:>3} {error}\n", error.column)
+        format!("{script:?}\n    {error}\n")
     };
     insta::assert_snapshot!(scripts.map(describe).concat());
 }
