@@ -11,8 +11,9 @@ use std::time::Instant;
 use std::{env, fs};
 
 use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query};
-use paxoscope::sim::{Action, Setup, State, World};
+use paxoscope::sim::{Action, State, World};
 use paxoscope::syntax::{Scenario, parse_ron};
+use paxoscope::timeline::run_from_scenario;
 use serde::{Deserialize, Serialize};
 use stateright::{Checker, Model, Property};
 
@@ -21,12 +22,12 @@ const CASES: [(&str, &str); 2] = [
     (
         "small",
         r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0, acceptors: 2),
-            proposals: ["L0 1 put k A", "L1 1 put k B", "L0 2 put k C", "L1 2 put k D"])"#,
+            actions: ["propose L0 1 put k A", "propose L1 1 put k B", "propose L0 2 put k C", "propose L1 2 put k D"])"#,
     ),
     (
         "large",
         r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
-            proposals: ["L0 1 put k A", "L1 1 put k B"])"#,
+            actions: ["propose L0 1 put k A", "propose L1 1 put k B"])"#,
     ),
 ];
 
@@ -102,10 +103,12 @@ fn measure_in_child(checker: &str, scenario: &str) -> Measurement {
 
 fn measure(checker: &str, scenario: &str) -> Measurement {
     let scenario = Scenario::parse("case", scenario).expect("the scenario is valid");
+    let mut run = run_from_scenario(&scenario).expect("the actions are valid");
+    run.jump_to_end();
     let start = Instant::now();
     let states = match checker {
-        "paxoscope" => paxoscope_state_count(&scenario.setup),
-        _ => stateright_state_count(&scenario.setup),
+        "paxoscope" => paxoscope_state_count(run.state()),
+        _ => stateright_state_count(run.state()),
     };
     Measurement {
         states,
@@ -133,7 +136,7 @@ fn peak_mebibytes() -> Option<f64> {
     Some(kibibytes / 1024.0)
 }
 
-fn paxoscope_state_count(setup: &Setup) -> usize {
+fn paxoscope_state_count(start: &State) -> usize {
     // The goal is a contradiction. It mentions messages, so the search can't skip any state.
     let goal = parse_ron("goal", "All([InFlight(p1a), Not(InFlight(p1a))])");
     let query = Query {
@@ -141,14 +144,13 @@ fn paxoscope_state_count(setup: &Setup) -> usize {
         budget: Budget::default(),
         max_states: None,
     };
-    let start = State::new(setup).expect("the setup is valid");
-    let mut search = BreadthFirstSearch::new(&start, query);
+    let mut search = BreadthFirstSearch::new(start, query);
     search.run_to_completion();
     search.state_count()
 }
 
-fn stateright_state_count(setup: &Setup) -> usize {
-    let model = Deliveries(World::new(setup).expect("the setup is valid"));
+fn stateright_state_count(start: &State) -> usize {
+    let model = Deliveries(start.world.clone());
     let checker = model.checker().threads(1).spawn_bfs().join();
     checker.unique_state_count()
 }

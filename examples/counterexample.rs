@@ -6,20 +6,23 @@ use std::error::Error;
 
 use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use paxoscope::narration::{ViewOptions, describe_violation};
-use paxoscope::sim::{ActionKind, State};
+use paxoscope::sim::ActionKind;
 use paxoscope::syntax::{Scenario, format_action};
+use paxoscope::timeline::run_from_scenario;
 
 /// Two leaders compete for slot 1. The bug makes a new leader ignore previously accepted pvalues.
 const SCENARIO: &str = r#"Scenario(
     format: 1,
     cluster: (acceptors: 3, leaders: 2, replicas: 1),
     rules: (bugs: [ignore_pvalues]),
-    proposals: ["L0 1 Put k1 red", "L1 1 Put k1 blue"],
+    actions: ["propose L0 1 Put k1 red", "propose L1 1 Put k1 blue"],
 )"#;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let scenario = Scenario::parse("example", SCENARIO)?;
-    let mut state = State::new(&scenario.setup)?;
+    let mut run = run_from_scenario(&scenario)?;
+    run.jump_to_end();
+    let mut state = run.state().clone();
 
     // Allow two elections and any order of delivery, but no faults.
     let query = Query {

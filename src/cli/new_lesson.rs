@@ -88,11 +88,6 @@ fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
         ));
     }
     let scenario = Scenario::parse(&name, &text)?;
-    if !scenario.setup.proposals.is_empty() {
-        return Err(refuse(
-            "a lesson has no `proposals`; use actions such as `propose L0 1 Put k v`",
-        ));
-    }
     let run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(&name, &text))?;
     let title = match scenario.title.as_str() {
         "" | DEFAULT_RUN_TITLE => id,

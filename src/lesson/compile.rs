@@ -68,7 +68,8 @@ fn compile_pages(
                 pages[&parent].start.clone()
             }
             PageStart::NewRun(run) => {
-                start_run(&path.join_field("start"), run.run_setup(), &run.setup)?
+                let setup = Setup::new(run.cluster, run.rules.clone());
+                start_run(&path.join_field("start"), setup, &run.setup)?
             }
         };
         let compiled = compile_page(&path, page, &inherited)?;

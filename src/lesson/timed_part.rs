@@ -7,6 +7,7 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use crate::sim::Setup;
 use crate::syntax::{FieldError, FieldPath, TimedLine, TimedSpec};
 use crate::timeline::{RunTree, TimedRun};
 
@@ -34,7 +35,8 @@ impl TimedPart {
         path: &FieldPath,
         spec: &TimedSpec,
     ) -> Result<Vec<Arc<Self>>, FieldError> {
-        let initial = RunTree::new(spec.run_setup()).map_err(|error| path.error(error))?;
+        let setup = Setup::new(spec.cluster, spec.rules.clone());
+        let initial = RunTree::new(setup).map_err(|error| path.error(error))?;
         let path = path.join_field("parts");
         if spec
             .parts

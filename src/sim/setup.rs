@@ -21,8 +21,17 @@ pub struct Setup {
     pub options: ProtocolOptions,
     /// The requests that searches and random runs may submit, in this order.
     pub workload: Vec<ClientRequest>,
-    /// The proposals that leaders hold from the start.
-    pub proposals: Vec<DirectProposal>,
+}
+
+impl Setup {
+    /// Returns the setup of a run without a workload.
+    pub const fn new(cluster: Cluster, options: ProtocolOptions) -> Self {
+        Self {
+            cluster,
+            options,
+            workload: Vec::new(),
+        }
+    }
 }
 
 /// A request that a client has yet to submit.
@@ -34,7 +43,7 @@ pub struct ClientRequest {
     pub op: Op,
 }
 
-/// A proposal that is handed directly to a leader, in the setup or by the `propose` action.
+/// A proposal that is handed directly to a leader, by the `propose` action.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct DirectProposal {
     /// The leader.
@@ -45,7 +54,7 @@ pub struct DirectProposal {
     pub command: NewOrExistingCommand,
 }
 
-/// The command of an [`DirectProposal`].
+/// The command of a [`DirectProposal`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum NewOrExistingCommand {
     /// A new command with this operation.
@@ -71,7 +80,7 @@ pub enum SetupError {
     /// A cluster of servers has standby acceptors.
     #[error("a cluster of servers can't have standby acceptors")]
     StandbyOnServers,
-    /// A reconfiguration in the workload or in an initial proposal is invalid.
+    /// A reconfiguration in the workload is invalid.
     #[error(transparent)]
     Reconfiguration(#[from] InvalidReconfiguration),
     /// A process or server is not part of the cluster.
@@ -96,20 +105,6 @@ pub enum SetupError {
         "half_quorum needs an even number of acceptors, like 4: otherwise half or more is always a majority"
     )]
     HalfQuorumWithOddCluster,
-    /// An initial proposal is for a slot that doesn't exist.
-    #[error("slot {slot} is below the first slot, {first_slot}")]
-    SlotBelowFirst {
-        /// The proposal's slot.
-        slot: Slot,
-        /// The configured first slot.
-        first_slot: Slot,
-    },
-    /// An initial proposal refers to a command that no earlier one created.
-    #[error("a proposal refers to {0}, but no earlier proposal creates that command")]
-    UnknownCommand(CommandId),
-    /// A leader has two initial proposals for one slot.
-    #[error("{0} cannot hold two proposals for slot {1}")]
-    DuplicateProposal(LeaderId, Slot),
 }
 
 /// The reason why a reconfiguration command can't be submitted.

@@ -32,7 +32,14 @@ pub fn format_action(action: &Action, world: &World) -> String {
             format!("{verb} {leader}")
         }
         Action::StartElectionWith(ballot) => format!("{verb} {} {ballot}", ballot.leader),
-        Action::Propose(proposal) => format!("{verb} {}", format_initial_proposal(proposal)),
+        Action::Propose(DirectProposal {
+            leader,
+            slot,
+            command,
+        }) => match command {
+            NewOrExistingCommand::New(op) => format!("{verb} {leader} {slot} {op}"),
+            NewOrExistingCommand::Existing(id) => format!("{verb} {leader} {slot} {id}"),
+        },
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
         }
@@ -154,14 +161,7 @@ pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, Action
     Ok(ClientRequest { client, op })
 }
 
-/// Parses an entry of a scenario's `proposals`: `L0 1 put k1 v1`, or `L1 1 A` to reuse a command.
-pub(super) fn parse_initial_proposal(text: &str) -> Result<DirectProposal, ActionError> {
-    let mut lexer = Lexer::new(text)?;
-    let proposal = parse_proposal_arguments(&mut lexer)?;
-    lexer.expect_end()?;
-    Ok(proposal)
-}
-
+/// Parses `L0 1 put k1 v1`, or `L1 1 A` to reuse a command.
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
     let leader = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
@@ -174,15 +174,6 @@ fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, Act
         slot,
         command,
     })
-}
-
-/// Formats `proposal` so that [`parse_initial_proposal`] can read it.
-pub(super) fn format_initial_proposal(proposal: &DirectProposal) -> String {
-    let DirectProposal { leader, slot, .. } = proposal;
-    match &proposal.command {
-        NewOrExistingCommand::New(op) => format!("{leader} {slot} {op}"),
-        NewOrExistingCommand::Existing(command) => format!("{leader} {slot} {command}"),
-    }
 }
 
 /// Parses a new operation, or the uppercase letter of an existing command.

@@ -181,11 +181,7 @@ impl Lesson {
 
     /// Returns the cluster and options from which the lesson's initial state is built.
     pub fn initial_setup(&self) -> Setup {
-        Setup {
-            cluster: self.cluster,
-            options: self.rules.clone(),
-            ..Setup::default()
-        }
+        Setup::new(self.cluster, self.rules.clone())
     }
 
     /// Returns the index of the page that the page at `index` takes its starting state from.

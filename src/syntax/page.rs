@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer};
 use crate::narration::ViewItem;
 use crate::narration::pseudocode::{CodeLine, Listing};
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
-use crate::sim::{ActionKind, Predicate, Setup};
+use crate::sim::{ActionKind, Predicate};
 
 use super::error::unknown_name_message;
 use super::lesson_text::LessonText;
@@ -144,17 +144,6 @@ pub struct NewRunSpec {
     pub setup: Vec<LessonText>,
 }
 
-impl NewRunSpec {
-    /// Returns the cluster and options from which the run's initial state is built.
-    pub fn run_setup(&self) -> Setup {
-        Setup {
-            cluster: self.cluster,
-            options: self.rules.clone(),
-            ..Setup::default()
-        }
-    }
-}
-
 /// Where a page is listed in the FAQ, and how it is found.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -213,17 +202,6 @@ pub struct TimedSpec {
     pub rules: ProtocolOptions,
     /// The parts, each of which starts where the last one ended.
     pub parts: Vec<TimedPartSpec>,
-}
-
-impl TimedSpec {
-    /// Returns the cluster and options from which the experiment's initial state is built.
-    pub fn run_setup(&self) -> Setup {
-        Setup {
-            cluster: self.cluster,
-            options: self.rules.clone(),
-            ..Setup::default()
-        }
-    }
 }
 
 /// The part of a timed experiment that one key press plays.

@@ -9,8 +9,8 @@ use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, ProtocolOptions};
 use crate::sim::{ClientRequest, Setup, World};
 
-use super::action::{format_initial_proposal, parse_initial_proposal, parse_workload_request};
-use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
+use super::action::parse_workload_request;
+use super::error::{FileError, is_unprintable, quote_user_input};
 use super::field_path::{FieldError, FieldPath};
 use super::ron_file::{FormatVersion, parse_ron, ron_options};
 use super::setup_fields::serialize_changed_options;
@@ -24,7 +24,7 @@ use super::timed_line::TimedLine;
 pub struct Scenario {
     /// A one-line title.
     pub title: String,
-    /// The cluster, the protocol options, the workload and the initial proposals.
+    /// The cluster, the protocol options and the workload.
     pub setup: Setup,
     /// Display names for the commands A, B, C and so on. Actions always use the letters.
     pub labels: Vec<String>,
@@ -93,8 +93,6 @@ struct ScenarioFile {
     #[serde(default, skip_serializing_if = "is_default")]
     workload: Vec<String>,
     #[serde(default, skip_serializing_if = "is_default")]
-    proposals: Vec<String>,
-    #[serde(default, skip_serializing_if = "is_default")]
     labels: Vec<String>,
     #[serde(default, skip_serializing_if = "is_default")]
     actions: Vec<Arc<str>>,
@@ -117,8 +115,7 @@ impl ScenarioFile {
         let setup = Setup {
             cluster: self.cluster,
             options: self.rules.clone(),
-            workload: parse_list_field("workload", &self.workload, parse_workload_request)?,
-            proposals: parse_list_field("proposals", &self.proposals, parse_initial_proposal)?,
+            workload: parse_workload(&self.workload)?,
         };
         check_setup(&setup)?;
         Ok(setup)
@@ -186,14 +183,11 @@ impl Scenario {
         scenario.sanitize_texts();
         let workload = scenario.setup.workload.iter();
         let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}"));
-        let proposals = scenario.setup.proposals.iter();
-        let proposals = proposals.map(format_initial_proposal);
         let file = ScenarioFile {
             format: FormatVersion,
             title: scenario.title,
             cluster: scenario.setup.cluster,
             workload: workload.collect(),
-            proposals: proposals.collect(),
             rules: scenario.setup.options,
             labels: scenario.labels,
             actions: scenario.actions,
@@ -217,15 +211,10 @@ fn strip_unprintable(name: &mut String) {
         .replace(is_unprintable, "");
 }
 
-/// Parses each of `lines`, the list in the file's field `field`.
-fn parse_list_field<T>(
-    field: &'static str,
-    lines: &[String],
-    parse: impl Fn(&str) -> Result<T, ActionError>,
-) -> Result<Vec<T>, FieldError> {
-    let path = FieldPath::ROOT.join_field(field);
+fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
+    let path = FieldPath::ROOT.join_field("workload");
     let parse_line = |(index, line): (usize, &String)| {
-        parse(line).map_err(|error| {
+        parse_workload_request(line).map_err(|error| {
             path.join_index(index)
                 .error(format!("{}: {error}", quote_user_input(line)))
         })

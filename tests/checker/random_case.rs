@@ -45,8 +45,8 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
     let (replicas, clients) = (pick(rng, &[1, 1, 2]), pick(rng, &[0, 1]));
     let proposals = match (rng.next_below(4), leaders) {
         (0, _) => "",
-        (1, _) | (_, 1) => "\"L0 1 put k A\"",
-        _ => "\"L0 1 put k A\", \"L1 1 put k B\"",
+        (1, _) | (_, 1) => "\"propose L0 1 put k A\"",
+        _ => "\"propose L0 1 put k A\", \"propose L1 1 put k B\"",
     };
     let workload = match (clients, rng.next_below(3)) {
         (0, _) => "",
@@ -61,7 +61,7 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
     };
     let text = format!(
         "(format: 1, cluster: ({cluster}, clients: {clients}),
-          proposals: [{proposals}], workload: [{workload}])"
+          actions: [{proposals}], workload: [{workload}])"
     );
     let mut scenario = Scenario::parse("random", &text).unwrap();
     let options = &mut scenario.setup.options;
@@ -91,7 +91,9 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
 
 /// Appends up to 20 random actions to `scenario`.
 fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
-    let mut world = World::new(&scenario.setup).unwrap();
+    let mut start = Playback::new(scenario).unwrap();
+    assert!(start.by_ref().all(|step| step.is_ok()));
+    let mut world = start.state().world.clone();
     let max_steps = pick(rng, &[0, 0, 2, 5, 10, 20]);
     for _ in 0..rng.next_below(max_steps + 1) {
         let enabled = world.enabled_actions();

@@ -2,7 +2,7 @@
 
 use paxoscope::checker::{BreadthFirstSearch, Goal, Query, RandomWalk, SearchOutcome};
 use paxoscope::protocol::ProcessId;
-use paxoscope::sim::{Action, ActionKind, Setup, State};
+use paxoscope::sim::{Action, ActionKind, State};
 use paxoscope::syntax::{Scenario, parse_ron};
 
 use super::stateright_model::{count_quiescent_states, parse_budget, stateright_state_count};
@@ -10,13 +10,7 @@ use crate::common::playback::Playback;
 
 /// Two leaders compete for one slot, with three acceptors and two replicas: 1,345,494 states.
 const LARGE: &str = r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
-    proposals: ["L0 1 put k A", "L1 1 put k B"])"#;
-
-fn setup(text: &str) -> Setup {
-    Scenario::parse("test", text)
-        .unwrap_or_else(|error| panic!("{error}"))
-        .setup
-}
+    actions: ["propose L0 1 put k A", "propose L1 1 put k B"])"#;
 
 fn predicate_goal(predicate: &str) -> Goal {
     Goal::Predicate(parse_ron("find", predicate).unwrap())
@@ -72,13 +66,13 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
-            proposals: ["L0 1 put k v"])"#,
+            actions: ["propose L0 1 put k v"])"#,
         "elect=2,drop=2",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
             rules: (start: run),
-            proposals: ["L0 1 put k v"])"#,
+            actions: ["propose L0 1 put k v"])"#,
         "restart",
     ),
     (
@@ -89,7 +83,7 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
-            proposals: ["L0 1 put k v"])"#,
+            actions: ["propose L0 1 put k v"])"#,
         "elect=1,timeout=1,resend=1",
     ),
     (
@@ -99,7 +93,7 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (acceptors: 3, leaders: 1, replicas: 1),
-            proposals: ["L0 1 noop"])"#,
+            actions: ["propose L0 1 noop"])"#,
         "elect",
     ),
     (
@@ -110,13 +104,13 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (servers: 2, clients: 0),
-            proposals: ["L0 1 put k v"])"#,
+            actions: ["propose L0 1 put k v"])"#,
         "elect=1,resend",
     ),
     (
         r#"(format: 1, cluster: (servers: 2, clients: 0),
             rules: (local: stepped),
-            proposals: ["L0 1 noop"])"#,
+            actions: ["propose L0 1 noop"])"#,
         "elect,duplicate",
     ),
 ];
@@ -126,19 +120,19 @@ const MEDIUM: &[(&str, &str)] = &[
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
             rules: (start: run, local: stepped),
-            proposals: ["L0 1 put k v"])"#,
+            actions: ["propose L0 1 put k v"])"#,
         "duplicate,crash",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
             rules: (start: run, local: stepped),
-            proposals: ["L0 1 put k v", "L1 1 put k w"])"#,
+            actions: ["propose L0 1 put k v", "propose L1 1 put k w"])"#,
         "duplicate,crash",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 2, leaders: 2, replicas: 1, clients: 0),
             rules: (start: run),
-            proposals: ["L0 1 put k v"])"#,
+            actions: ["propose L0 1 put k v"])"#,
         "restart",
     ),
     (
@@ -151,11 +145,9 @@ const MEDIUM: &[(&str, &str)] = &[
 
 fn assert_same_state_counts(configurations: &[(&str, &str)]) {
     for (text, budget) in configurations {
-        let setup = setup(text);
-        let mut search = BreadthFirstSearch::new(
-            &State::new(&setup).unwrap(),
-            unbounded_query(unreachable_goal(), budget),
-        );
+        let start = final_state(text);
+        let mut search =
+            BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), budget));
         assert_eq!(
             search.run_to_completion(),
             SearchOutcome::Exhausted,
@@ -163,7 +155,7 @@ fn assert_same_state_counts(configurations: &[(&str, &str)]) {
         );
         assert_eq!(
             search.state_count(),
-            stateright_state_count(&setup, budget),
+            stateright_state_count(&start.world, budget),
             "{text} {budget}"
         );
     }
@@ -183,14 +175,14 @@ fn state_counts_match_stateright_on_medium_clusters() {
 #[test]
 #[ignore = "minutes with --release"]
 fn state_count_matches_stateright_on_a_million_states() {
-    let setup = setup(LARGE);
-    let mut search = BreadthFirstSearch::new(
-        &State::new(&setup).unwrap(),
-        unbounded_query(unreachable_goal(), ""),
-    );
+    let start = final_state(LARGE);
+    let mut search = BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), ""));
     search.run_to_completion();
     assert_eq!(
-        (search.state_count(), stateright_state_count(&setup, "")),
+        (
+            search.state_count(),
+            stateright_state_count(&start.world, "")
+        ),
         (1_345_494, 1_345_494)
     );
 }
@@ -198,7 +190,9 @@ fn state_count_matches_stateright_on_a_million_states() {
 #[test]
 fn counterexample_is_reordered_to_show_one_leader_at_a_time() {
     let text = std::fs::read_to_string("tests/scenarios/bugs/ignore_pvalues.ron").unwrap();
-    let (start, goal) = (State::new(&setup(&text)).unwrap(), Goal::AgreementViolated);
+    let mut scenario = Scenario::parse("test", &text).unwrap();
+    scenario.actions.retain(|line| line.starts_with("propose"));
+    let (start, goal) = (final_state(&scenario.to_ron()), Goal::AgreementViolated);
     let mut search = BreadthFirstSearch::new(&start, unbounded_query(goal, ""));
     let SearchOutcome::Found { actions, .. } = search.run_to_completion() else {
         panic!("the bug should violate agreement")
@@ -220,7 +214,7 @@ fn flexible_quorums_are_safe_only_if_they_intersect() {
         let text = format!(
             "(format: 1, cluster: (acceptors: 2, replicas: 1),
               rules: (phase1_quorum: {phase1_quorum}, phase2_quorum: 1),
-              proposals: [\"L0 1 put k A\", \"L1 1 put k B\"])"
+              actions: [\"propose L0 1 put k A\", \"propose L1 1 put k B\"])"
         );
         (
             final_state(&text).world.context().is_correct_paxos(),
@@ -233,8 +227,9 @@ fn flexible_quorums_are_safe_only_if_they_intersect() {
 #[test]
 fn old_votes_count_when_a_ballot_is_reused() {
     let text = "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1, clients: 0),
-        rules: (bugs: [reuse_ballot]), proposals: [\"L0 1 put k A\"],
-        actions: [\"elect L0\", \"deliver L0>A0 p1a(0.0)\", \"deliver A0>L0 p1b(0.0, [])\",
+        rules: (bugs: [reuse_ballot]),
+        actions: [\"propose L0 1 put k A\",
+            \"elect L0\", \"deliver L0>A0 p1a(0.0)\", \"deliver A0>L0 p1b(0.0, [])\",
             \"deliver L0>A0 p2a(0.0, 1, A)\", \"restart L0\"])";
     // elect, p1a, p1b, then the old p2b, decision.
     assert_eq!(
@@ -246,7 +241,7 @@ fn old_votes_count_when_a_ballot_is_reused() {
 #[test]
 fn blocked_kinds_are_never_delivered() {
     let text = "(format: 1, cluster: (acceptors: 1, leaders: 1), rules: (start: run))";
-    let start = State::new(&setup(text)).unwrap();
+    let start = final_state(text);
     let length_without = |kind: &str| {
         let search =
             BreadthFirstSearch::new(&start, unbounded_query(predicate_goal("Active(_)"), ""));
@@ -261,7 +256,8 @@ fn blocked_kinds_are_never_delivered() {
 /// The paper's listing can end without a decision even though every message is delivered.
 #[test]
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
-    let counts = |rules: &str| count_quiescent_states(&setup(&stepped_scenario(rules, 1)));
+    let counts =
+        |rules: &str| count_quiescent_states(&final_state(&stepped_scenario(rules, 1)).world);
     assert_eq!(counts("lower_p2b: exit"), (7, 3));
     assert_eq!(counts("lower_p2b: ignore"), (4, 0));
     assert_eq!(counts("p2a: at_least"), (1, 0));
@@ -270,24 +266,26 @@ fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
 #[test]
 #[ignore = "a minute with --release"]
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided_with_two_leaders() {
-    let counts = |rules: &str| count_quiescent_states(&setup(&stepped_scenario(rules, 2)));
+    let counts =
+        |rules: &str| count_quiescent_states(&final_state(&stepped_scenario(rules, 2)).world);
     assert_eq!(counts("lower_p2b: exit"), (108, 42));
     assert_eq!(counts("lower_p2b: ignore"), (47, 0));
 }
 
 fn stepped_scenario(rules: &str, leaders: usize) -> String {
-    let proposals = ["\"L0 1 put k A\"", "\"L1 1 put k B\""][..leaders].join(", ");
+    let proposals = ["\"propose L0 1 put k A\"", "\"propose L1 1 put k B\""][..leaders].join(", ");
     format!(
-        "(format: 1, rules: (start: run, local: stepped, {rules}), proposals: [{proposals}],
+        "(format: 1, rules: (start: run, local: stepped, {rules}), actions: [{proposals}],
           cluster: (acceptors: 3, leaders: {leaders}, replicas: 1, clients: 0))"
     )
 }
 
 #[test]
 fn advance_returns_partway_through_expanding_a_state() {
-    let setup = setup("(format: 1, cluster: (acceptors: 40, leaders: 40), rules: (start: run))");
+    let start =
+        final_state("(format: 1, cluster: (acceptors: 40, leaders: 40), rules: (start: run))");
     let mut search = BreadthFirstSearch::new(
-        &State::new(&setup).unwrap(),
+        &start,
         unbounded_query(Goal::AgreementViolated, "drop,duplicate,crash,elect"),
     );
     search.advance(600);
@@ -297,7 +295,7 @@ fn advance_returns_partway_through_expanding_a_state() {
 
 #[test]
 fn search_gives_up_at_its_state_limit() {
-    let start = State::new(&setup(LARGE)).unwrap();
+    let start = final_state(LARGE);
     let mut query = unbounded_query(unreachable_goal(), "");
     query.max_states = Some(1000);
     let mut search = BreadthFirstSearch::new(&start, query);
@@ -307,7 +305,7 @@ fn search_gives_up_at_its_state_limit() {
 
 #[test]
 fn search_visits_the_states_level_by_level() {
-    let start = State::new(&setup(LARGE)).unwrap();
+    let start = final_state(LARGE);
     let mut search = BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), ""));
     while search.completed_depth() < 5 {
         assert_eq!(search.advance(1), None);
@@ -320,7 +318,8 @@ fn search_visits_the_states_level_by_level() {
 fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
     let start = final_state(
         r#"(format: 1, cluster: (replicas: 1), rules: (bugs: [pmax_lowest]),
-        proposals: ["L0 1 put k A", "L1 1 put k B"], actions: [
+        actions: [
+            "propose L0 1 put k A", "propose L1 1 put k B",
             "elect L0", "deliver L0>A0 p1a", "deliver L0>A1 p1a",
             "deliver A0>L0 p1b", "deliver A1>L0 p1b", "deliver L0>A0 p2a",
             "elect L1", "deliver L1>A1 p1a", "deliver L1>A2 p1a",
@@ -343,7 +342,7 @@ fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
 
 #[test]
 fn completed_depth_counts_only_fully_checked_levels() {
-    let start = State::new(&setup(LARGE)).unwrap();
+    let start = final_state(LARGE);
     let mut query = unbounded_query(unreachable_goal(), "");
     // Levels 0 to 2 have 1 + 6 + 24 states, so this stops partway through level 3.
     query.max_states = Some(40);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use paxoscope::checker::Budget;
-use paxoscope::sim::{Action, ActionKind, Setup, World};
+use paxoscope::sim::{Action, ActionKind, World};
 use stateright::{Checker, Model, Property};
 
 /// The oracle's version of a [`Budget`]: how often each kind may occur, or `None` for no limit.
@@ -62,7 +62,7 @@ fn spend(allowance: &Allowance, action: &Action) -> Option<Allowance> {
 }
 
 /// Counts the reachable states with no deliverable message, and those among them with no decision.
-pub(super) fn count_quiescent_states(setup: &Setup) -> (usize, usize) {
+pub(super) fn count_quiescent_states(start: &World) -> (usize, usize) {
     let fingerprint = |world: &World| {
         [0_u64, 1].map(|salt| {
             let mut hasher = DefaultHasher::new();
@@ -70,7 +70,7 @@ pub(super) fn count_quiescent_states(setup: &Setup) -> (usize, usize) {
             hasher.finish()
         })
     };
-    let mut stack = vec![World::new(setup).unwrap()];
+    let mut stack = vec![start.clone()];
     let mut visited: BTreeSet<[u64; 2]> = stack.iter().map(fingerprint).collect();
     let (mut quiescent, mut undecided) = (0, 0);
     while let Some(world) = stack.pop() {
@@ -92,7 +92,7 @@ pub(super) fn count_quiescent_states(setup: &Setup) -> (usize, usize) {
 }
 
 struct ClusterModel {
-    setup: Setup,
+    start: World,
     allowance: Allowance,
 }
 
@@ -101,7 +101,7 @@ impl Model for ClusterModel {
     type Action = (Action, Allowance);
 
     fn init_states(&self) -> Vec<Self::State> {
-        vec![(World::new(&self.setup).unwrap(), self.allowance.clone())]
+        vec![(self.start.clone(), self.allowance.clone())]
     }
 
     fn actions(&self, (world, allowance): &Self::State, actions: &mut Vec<Self::Action>) {
@@ -124,10 +124,10 @@ impl Model for ClusterModel {
     }
 }
 
-/// Returns the number of distinct states that Stateright reaches from `setup`.
-pub(super) fn stateright_state_count(setup: &Setup, allowance: &str) -> usize {
+/// Returns the number of distinct states that Stateright reaches from `start`.
+pub(super) fn stateright_state_count(start: &World, allowance: &str) -> usize {
     let model = ClusterModel {
-        setup: setup.clone(),
+        start: start.clone(),
         allowance: parse_allowance(allowance),
     };
     let checker = model.checker().threads(1).spawn_bfs().join();

@@ -10,7 +10,8 @@ use paxoscope::sim::{Action, Envelope, State, Step};
 use paxoscope::syntax::{Scenario, parse_action, parse_actions};
 
 /// Scenario fields in which L0 wants A and L1 wants B in slot 1.
-const RIVALS: &str = r#"cluster: (clients: 2), proposals: ["L0 1 put k a", "L1 1 put k b"]"#;
+const RIVALS: &str =
+    r#"cluster: (clients: 2), actions: ["propose L0 1 put k a", "propose L1 1 put k b"]"#;
 /// Makes L0 active with the promises of A0 and A1.
 const L0_IS_ELECTED: &str = "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0; deliver A1>L0";
 /// Leaves L1 one `p1b`, from A1, short of being active.
@@ -45,6 +46,7 @@ impl Run {
         let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
         let state = State::new(&scenario.setup).unwrap();
         let mut run = Self { state };
+        run.play(&scenario.actions.join("; "));
         run.play(script);
         run
     }

@@ -125,7 +125,7 @@ fn gaps_and_displaced_commands_are_narrated() {
 
 #[test]
 fn narration_names_the_commands_that_a_new_leader_must_repropose() {
-    let fields = r#"proposals: ["L0 1 put k a", "L0 2 put k b", "L1 1 B"]"#;
+    let fields = r#"actions: ["propose L0 1 put k a", "propose L0 2 put k b", "propose L1 1 B"]"#;
     let accepts = "deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a(0.0, 2, B)";
     let mut run = Run::new(
         fields,
@@ -166,9 +166,11 @@ fn conflicting_pvalues_are_compared_by_ballot() {
 
 #[test]
 fn long_lists_are_summarized_as_a_count() {
-    let proposals: Vec<String> = (1..=12).map(|slot| format!("\"L0 {slot} noop\"")).collect();
+    let proposals: Vec<String> = (1..=12)
+        .map(|slot| format!("\"propose L0 {slot} noop\""))
+        .collect();
     let mut run = Run::new(
-        &format!("proposals: [{}]", proposals.join(", ")),
+        &format!("actions: [{}]", proposals.join(", ")),
         L0_IS_ELECTED,
     );
     for (slot, command) in (1..).zip('A'..='L') {

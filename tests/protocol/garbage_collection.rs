@@ -69,7 +69,7 @@ fn one_of_three_replicas_catches_up_from_its_peers() {
 #[test]
 fn collecting_is_unsafe_if_replicas_have_no_disk() {
     let mut run = Run::new(
-        r#"cluster: (acceptors: 1, leaders: 1, replicas: 1), proposals: ["L0 1 noop"],
+        r#"cluster: (acceptors: 1, leaders: 1, replicas: 1), actions: ["propose L0 1 noop"],
         rules: (garbage_collection: true,
             stable: ["acceptor.ballot_num", "acceptor.accepted", "leader.ballot_num"])"#,
     );

@@ -16,8 +16,9 @@ fn elect(run: &mut Run, leader: &str) {
 
 #[test]
 fn acceptor_keeps_one_pvalue_per_slot() {
-    let mut run =
-        Run::new(r#"rules: (state_reduction: true), proposals: ["L0 1 put k A", "L0 2 put k B"]"#);
+    let mut run = Run::new(
+        r#"rules: (state_reduction: true), actions: ["propose L0 1 put k A", "propose L0 2 put k B"]"#,
+    );
     elect(&mut run, "L0");
     elect(&mut run, "L1");
     assert_eq!(
@@ -29,7 +30,7 @@ fn acceptor_keeps_one_pvalue_per_slot() {
 
 #[test]
 fn option_can_change_during_a_run_without_violating_a3() {
-    let mut run = Run::new(r#"proposals: ["L0 1 put k A"]"#);
+    let mut run = Run::new(r#"actions: ["propose L0 1 put k A"]"#);
     elect(&mut run, "L0");
     elect(&mut run, "L1");
     run.apply("rule state_reduction true");
@@ -49,7 +50,7 @@ fn accept_no_raise_keeps_agreement_without_state_reduction() {
     let mut scenario = load_scenario("bugs/accept_no_raise");
     scenario.setup.options.state_reduction = false;
     // Stop once L2 is elected. A1 has reported both pvalues, so L2 proposes B.
-    scenario.actions.truncate(18);
+    scenario.actions.truncate(21);
     let mut run = Run::from_scenario(&scenario);
     run.apply("deliver L2>A0 p2a(0.2, 1, B); deliver L2>A1 p2a(0.2, 1, B)");
     run.deliver_all();

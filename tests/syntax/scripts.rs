@@ -8,7 +8,7 @@ use super::{apply, world_after};
 
 /// Returns a new cluster in which L0 has proposals for slots 1 and 2.
 fn world_with_proposals() -> World {
-    world_after(r#"(format: 1, proposals: ["L0 1 put k1 v1", "L0 2 put k2 v2"])"#)
+    world_after(r#"(format: 1, actions: ["propose L0 1 put k1 v1", "propose L0 2 put k2 v2"])"#)
 }
 
 /// Applies `script` and returns the canonical text of the actions that it expands to.

@@ -85,11 +85,7 @@ impl Session {
             duplicate_request: OnDuplicateRequest::Answer,
             ..ProtocolOptions::default()
         };
-        Self::from_setup(Setup {
-            cluster,
-            options,
-            ..Setup::default()
-        })
+        Self::from_setup(Setup::new(cluster, options))
     }
 
     /// Creates the sandbox that the home screen opens.

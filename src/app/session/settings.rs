@@ -86,11 +86,7 @@ impl Session {
     /// Returns a new sandbox for `cluster`, with the current options and timing.
     pub(in crate::app) fn fresh_sandbox(&self, cluster: Cluster) -> Result<Self, InputError> {
         let options = self.protocol_options().clone();
-        let mut sandbox = Self::from_setup(Setup {
-            cluster,
-            options,
-            ..Setup::default()
-        })?;
+        let mut sandbox = Self::from_setup(Setup::new(cluster, options))?;
         sandbox.timing = self.timing.clone();
         sandbox.set_timing(self.active_timing())?;
         Ok(sandbox)

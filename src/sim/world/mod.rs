@@ -18,10 +18,7 @@ use crate::protocol::{
 };
 
 use super::process::ProcessInput;
-use super::setup::{
-    ClientRequest, DirectProposal, NewOrExistingCommand, Setup, SetupError, check_cluster,
-    check_options,
-};
+use super::setup::{ClientRequest, Setup, SetupError, check_cluster, check_options};
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
 pub(super) use direct_actions::MAX_ROUND;
@@ -56,8 +53,7 @@ impl World {
     ///
     /// # Errors
     ///
-    /// Returns a [`SetupError`] if the cluster size, an option, the workload or an initial proposal
-    /// is invalid.
+    /// Returns a [`SetupError`] if the cluster size, an option or the workload is invalid.
     pub fn new(setup: &Setup) -> Result<Self, SetupError> {
         check_cluster(setup.cluster)?;
         check_options(setup.cluster, &setup.options)?;
@@ -95,49 +91,12 @@ impl World {
             world.check_exists(request.client)?;
             world.check_reconfiguration_op(&request.op)?;
         }
-        for proposal in &setup.proposals {
-            world.add_initial_proposal(proposal)?;
-        }
         if setup.options.start == LeaderStart::Run {
             for id in setup.cluster.leaders() {
                 world.run_handler(id.into(), &ProcessInput::StartElection);
             }
         }
         Ok(world)
-    }
-
-    fn add_initial_proposal(&mut self, proposal: &DirectProposal) -> Result<(), SetupError> {
-        let DirectProposal {
-            leader,
-            slot,
-            command,
-        } = proposal;
-        self.check_exists(*leader)?;
-        let first_slot = self.context.options.first_slot;
-        if *slot < first_slot {
-            return Err(SetupError::SlotBelowFirst {
-                slot: *slot,
-                first_slot,
-            });
-        }
-        let command = match command {
-            NewOrExistingCommand::New(op) => {
-                self.check_reconfiguration_op(op)?;
-                let client = self.context.cluster.clients().next();
-                self.add_command(Command {
-                    client,
-                    op: op.clone(),
-                })
-            }
-            NewOrExistingCommand::Existing(id) if self.context.command(*id).is_some() => *id,
-            NewOrExistingCommand::Existing(id) => return Err(SetupError::UnknownCommand(*id)),
-        };
-        self.note_unchecked_proposal(*slot);
-        let proposals = &mut self.leaders[usize::from(*leader)].state_mut().proposals;
-        if proposals.insert(*slot, command).is_some() {
-            return Err(SetupError::DuplicateProposal(*leader, *slot));
-        }
-        Ok(())
     }
 
     /// Checks that a process or server is part of the cluster.
