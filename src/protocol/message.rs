@@ -1,7 +1,7 @@
 //! The messages that processes exchange (sections 2 to 4).
 
 use serde::{Deserialize, Serialize};
-use strum::{Display, EnumString, IntoStaticStr, VariantArray};
+use strum::{Display, EnumDiscriminants, EnumString, IntoStaticStr, VariantArray};
 
 use super::ballot::{Ballot, PValue, Slot};
 use super::collections::SharedSet;
@@ -12,7 +12,15 @@ use super::configuration::Configuration;
 ///
 /// Scouts and commanders have no addresses of their own here, so `p1b` and `p2b` have a field that
 /// the paper's do not: `to` echoes the request, and identifies the scout or commander that sent it.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, EnumDiscriminants)]
+#[strum_discriminants(
+    name(MessageKind),
+    doc = "The kind of a [`Message`], without its fields.",
+    derive(PartialOrd, Ord, Hash, Serialize, Deserialize),
+    derive(Display, EnumString, IntoStaticStr, VariantArray),
+    serde(rename_all = "lowercase"),
+    strum(serialize_all = "lowercase")
+)]
 pub enum Message {
     /// From a client to a replica: perform a command.
     Request {
@@ -112,58 +120,6 @@ pub enum Message {
     },
 }
 
-/// The kind of a [`Message`], without its fields.
-#[derive(
-    Clone,
-    Copy,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Debug,
-    Serialize,
-    Deserialize,
-    Display,
-    EnumString,
-    IntoStaticStr,
-    VariantArray,
-)]
-#[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
-pub enum MessageKind {
-    /// [`Message::Request`]
-    Request,
-    /// [`Message::Response`]
-    Response,
-    /// [`Message::Propose`]
-    Propose,
-    /// [`Message::Decision`]
-    Decision,
-    /// [`Message::Learn`]
-    Learn,
-    /// [`Message::Ping`]
-    Ping,
-    /// [`Message::Pong`]
-    Pong,
-    /// [`Message::P1a`]
-    P1a,
-    /// [`Message::P1b`]
-    P1b,
-    /// [`Message::P2a`]
-    P2a,
-    /// [`Message::P2b`]
-    P2b,
-    /// [`Message::Adopted`]
-    Adopted,
-    /// [`Message::Preempted`]
-    Preempted,
-    /// [`Message::Progress`]
-    Progress,
-    /// [`Message::Collect`]
-    Collect,
-}
-
 impl MessageKind {
     /// All kinds, in declaration order.
     pub const ALL: &[Self] = Self::VARIANTS;
@@ -176,24 +132,8 @@ impl MessageKind {
 
 impl Message {
     /// Returns the kind of this message.
-    pub const fn kind(&self) -> MessageKind {
-        match self {
-            Self::Request { .. } => MessageKind::Request,
-            Self::Response { .. } => MessageKind::Response,
-            Self::Propose { .. } => MessageKind::Propose,
-            Self::Decision { .. } => MessageKind::Decision,
-            Self::Learn { .. } => MessageKind::Learn,
-            Self::Ping { .. } => MessageKind::Ping,
-            Self::Pong { .. } => MessageKind::Pong,
-            Self::P1a { .. } => MessageKind::P1a,
-            Self::P1b { .. } => MessageKind::P1b,
-            Self::P2a { .. } => MessageKind::P2a,
-            Self::P2b { .. } => MessageKind::P2b,
-            Self::Adopted { .. } => MessageKind::Adopted,
-            Self::Preempted { .. } => MessageKind::Preempted,
-            Self::Progress { .. } => MessageKind::Progress,
-            Self::Collect { .. } => MessageKind::Collect,
-        }
+    pub fn kind(&self) -> MessageKind {
+        self.into()
     }
 
     /// Returns the command that the message is about, if it is about exactly one.
