@@ -2,8 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::protocol::{ClientId, Command, CommandId, LeaderId, Op, ProcessId};
-use crate::sim::process::ProcessInput;
+use crate::protocol::{
+    ClientId, Command, CommandId, Effects, LeaderId, LeaderStart, Message, Op, ProcessId,
+    interceptors,
+};
+use crate::sim::process::effects_to_events;
 use crate::sim::setup::check_options;
 use crate::sim::{Action, Envelope, Event, Machine, OptionChange, Partition};
 
@@ -78,22 +81,32 @@ impl World {
             }
             Some(_) => {}
         }
-        Ok(self.run_handler(client.into(), &ProcessInput::Request(command)))
+        let effects = self.clients[usize::from(client)]
+            .run(|client, effects| client.request(&self.context, command, effects));
+        Ok(self.send(client.into(), effects))
     }
 
     fn start_election(&mut self, leader: LeaderId) -> ApplyResult {
         self.require_up(leader.into())?;
-        Ok(self.run_handler(leader.into(), &ProcessInput::StartElection))
+        Ok(self.run_for_office(leader))
+    }
+
+    pub(super) fn run_for_office(&mut self, leader: LeaderId) -> Vec<Event> {
+        let effects = self.leaders[usize::from(leader)]
+            .run(|leader, effects| interceptors::run_for_office(leader, &self.context, effects));
+        self.send(leader.into(), effects)
     }
 
     fn ping_monitored_leaders(&mut self, leader: LeaderId) -> ApplyResult {
         self.require_monitoring_rival(leader)?;
-        Ok(self.run_handler(leader.into(), &ProcessInput::Ping))
+        let effects = self.leaders[usize::from(leader)]
+            .run(|leader, effects| leader.ping(&self.context, effects));
+        Ok(self.send(leader.into(), effects))
     }
 
     fn start_election_on_timeout(&mut self, leader: LeaderId) -> ApplyResult {
         self.require_monitoring_rival(leader)?;
-        Ok(self.run_handler(leader.into(), &ProcessInput::StartElection))
+        Ok(self.run_for_office(leader))
     }
 
     pub(super) fn require_monitoring_rival(&self, leader: LeaderId) -> Result<(), NotEnabled> {
@@ -108,11 +121,7 @@ impl World {
     fn deliver(&mut self, envelope: &Envelope) -> ApplyResult {
         self.check_deliverable(envelope)?;
         self.network.remove_one(envelope);
-        let input = ProcessInput::Receive {
-            from: envelope.from,
-            message: &envelope.message,
-        };
-        Ok(self.run_handler(envelope.to, &input))
+        Ok(self.receive(envelope.from, envelope.to, &envelope.message))
     }
 
     /// Checks that `envelope` can be delivered now.
@@ -176,12 +185,19 @@ impl World {
         if !self.is_machine_up(machine) {
             return Err(NotEnabled::AlreadyDown(machine));
         }
-        Ok(self.apply_crash_or_restart_input(machine, &ProcessInput::Crash))
+        self.reset_machine(machine, false);
+        Ok(Vec::new())
     }
 
     fn restart(&mut self, machine: Machine) -> ApplyResult {
         self.require_whole_machine(machine)?;
-        Ok(self.apply_crash_or_restart_input(machine, &ProcessInput::Restart))
+        self.reset_machine(machine, true);
+        Ok(match machine.processes().last() {
+            Some(ProcessId::Leader(leader)) if self.context.options.start == LeaderStart::Run => {
+                self.run_for_office(leader)
+            }
+            _ => Vec::new(),
+        })
     }
 
     fn wipe_disk_and_restart(&mut self, machine: Machine) -> ApplyResult {
@@ -193,20 +209,20 @@ impl World {
         self.restart(machine)
     }
 
-    /// Passes `input` to every process of `machine`. Messages within the machine are lost.
-    fn apply_crash_or_restart_input(
-        &mut self,
-        machine: Machine,
-        input: &ProcessInput<'_>,
-    ) -> Vec<Event> {
+    /// Clears the memory of `machine`, which is then up or down. Messages within it are lost.
+    fn reset_machine(&mut self, machine: Machine, is_up: bool) {
         let cluster = self.cluster();
         self.network
             .retain(|envelope| !(envelope.is_local(cluster) && machine.hosts(envelope.to)));
-        let mut events = Vec::new();
         for process in machine.processes() {
-            events.extend(self.run_handler(process, input));
+            let (ctx, index) = (&self.context, usize::from(process.index()));
+            match process {
+                ProcessId::Client(_) => self.clients[index].reset(ctx, is_up),
+                ProcessId::Replica(_) => self.replicas[index].reset(ctx, is_up),
+                ProcessId::Leader(_) => self.leaders[index].reset(ctx, is_up),
+                ProcessId::Acceptor(_) => self.acceptors[index].reset(ctx, is_up),
+            }
         }
-        events
     }
 
     fn set_partition(&mut self, partition: &Partition) -> ApplyResult {
@@ -236,10 +252,14 @@ impl World {
 
     fn resend(&mut self, process: ProcessId) -> ApplyResult {
         self.require_up(process)?;
-        match process {
-            ProcessId::Acceptor(_) => Err(NotEnabled::NothingToResend(process)),
-            _ => Ok(self.run_handler(process, &ProcessInput::Resend)),
-        }
+        let (ctx, index) = (&self.context, usize::from(process.index()));
+        let effects = match process {
+            ProcessId::Client(_) => self.clients[index].run(|it, out| it.resend(ctx, out)),
+            ProcessId::Replica(_) => self.replicas[index].run(|it, out| it.resend(ctx, out)),
+            ProcessId::Leader(_) => self.leaders[index].run(|it, out| it.resend(out)),
+            ProcessId::Acceptor(_) => return Err(NotEnabled::NothingToResend(process)),
+        };
+        Ok(self.send(process, effects))
     }
 
     fn set_option(&mut self, change: OptionChange) -> ApplyResult {
@@ -253,20 +273,26 @@ impl World {
         Ok(Vec::new())
     }
 
-    /// Lets `process` handle `input`, and puts the messages that it sends in flight.
-    pub(super) fn run_handler(
+    /// Lets process `to` handle `message`.
+    pub(super) fn receive(
         &mut self,
-        process: ProcessId,
-        input: &ProcessInput<'_>,
+        from: ProcessId,
+        to: ProcessId,
+        message: &Message,
     ) -> Vec<Event> {
-        let ctx = &self.context;
-        let index = usize::from(process.index());
-        let events = match process {
-            ProcessId::Client(_) => self.clients[index].handle(ctx, process, input),
-            ProcessId::Replica(_) => self.replicas[index].handle(ctx, process, input),
-            ProcessId::Leader(_) => self.leaders[index].handle(ctx, process, input),
-            ProcessId::Acceptor(_) => self.acceptors[index].handle(ctx, process, input),
+        let (ctx, index) = (&self.context, usize::from(to.index()));
+        let effects = match to {
+            ProcessId::Client(_) => self.clients[index].receive(ctx, from, message),
+            ProcessId::Replica(_) => self.replicas[index].receive(ctx, from, message),
+            ProcessId::Leader(_) => self.leaders[index].receive(ctx, from, message),
+            ProcessId::Acceptor(_) => self.acceptors[index].receive(ctx, from, message),
         };
+        self.send(to, effects)
+    }
+
+    /// Puts the messages that a handler of `process` sent in flight, and returns its events.
+    pub(super) fn send(&mut self, process: ProcessId, effects: Effects) -> Vec<Event> {
+        let events = effects_to_events(process, effects);
         for envelope in events.iter().filter_map(Event::sent_message) {
             self.network.add(envelope.clone());
         }

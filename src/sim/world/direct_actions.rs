@@ -4,7 +4,6 @@
 //! replica's `propose`, so they preserve the invariants. Searches never use them.
 
 use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, Op, ReplicaId, Slot};
-use crate::sim::process::ProcessInput;
 use crate::sim::{DirectProposal, NewOrExistingCommand};
 
 use super::apply::ApplyResult;
@@ -28,8 +27,9 @@ impl World {
         if ballot.seqnum > MAX_ROUND {
             return Err(NotEnabled::RoundTooHigh(MAX_ROUND));
         }
-        let input = ProcessInput::StartElectionWith(ballot);
-        Ok(self.run_handler(ballot.leader.into(), &input))
+        let effects = self.leaders[usize::from(ballot.leader)]
+            .run(|leader, effects| leader.start_phase1(&self.context, ballot, effects));
+        Ok(self.send(ballot.leader.into(), effects))
     }
 
     pub(super) fn propose_directly(&mut self, proposal: &DirectProposal) -> ApplyResult {
@@ -48,12 +48,8 @@ impl World {
             configuration: Configuration::Initial,
         };
         self.note_unchecked_proposal(proposal.slot);
-        let input = ProcessInput::Receive {
-            // A leader ignores which replica a proposal comes from.
-            from: ReplicaId(0).into(),
-            message: &message,
-        };
-        Ok(self.run_handler(proposal.leader.into(), &input))
+        // A leader ignores which replica a proposal comes from.
+        Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
     }
 
     fn require_slot_in_range(&self, slot: Slot) -> Result<(), NotEnabled> {

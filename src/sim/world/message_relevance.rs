@@ -1,7 +1,8 @@
 //! Determines whether delivering a message would have any effect.
 
+use crate::protocol::interceptors::Injectable;
 use crate::protocol::{Leader, Message, Slot};
-use crate::sim::process::{HandleControlInput, ProcessInput};
+use crate::sim::process::effects_to_events;
 use crate::sim::{Envelope, Event, Process, ProcessRef};
 
 use super::World;
@@ -75,18 +76,15 @@ impl World {
 
     /// Delivers `envelope` to a copy of `receiver`. Returns `true` if its state `is_same` as before
     /// and no reply has an effect.
-    fn receiver_ignores_message<R: HandleControlInput>(
+    fn receiver_ignores_message<R: Injectable>(
         &self,
         receiver: &Process<R>,
         envelope: &Envelope,
         is_same: fn(&R, &R) -> bool,
     ) -> bool {
-        let input = ProcessInput::Receive {
-            from: envelope.from,
-            message: &envelope.message,
-        };
         let mut after = receiver.clone();
-        let events = after.handle(self.context(), envelope.to, &input);
+        let effects = after.receive(self.context(), envelope.from, &envelope.message);
+        let events = effects_to_events(envelope.to, effects);
         let mut replies = events.iter().filter_map(Event::sent_message);
         is_same(&receiver.state, &after.state)
             && replies.all(|reply| self.delivery_has_no_effect(reply))

@@ -17,7 +17,6 @@ use crate::protocol::{
     LeaderStart, ProcessId, ProtocolContext, Replica, ReplicaId, Slot,
 };
 
-use super::process::ProcessInput;
 use super::setup::{ClientRequest, Setup, SetupError, check_cluster, check_options};
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
@@ -93,7 +92,7 @@ impl World {
         }
         if setup.options.start == LeaderStart::Run {
             for id in setup.cluster.leaders() {
-                world.run_handler(id.into(), &ProcessInput::StartElection);
+                world.run_for_office(id);
             }
         }
         Ok(world)
