@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::value_parser;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use serde_json::json;
 use strum::VariantNames;
 
 use crate::protocol::OnDuplicateRequest;
-use crate::sim::{BackOff, Clock, Simulation, TimingSettings};
+use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
 use crate::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::timeline::{
     ExperimentError, MAX_EXPERIMENT_TIME, TimedRun, run_from_scenario, scenario_from_run,
@@ -187,7 +188,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
     let report = Report::new(&simulation, &lines);
     if args.json {
-        let json = serde_json::to_string_pretty(&report).expect("a report has no maps");
+        let json = serde_json::to_string_pretty(&report).expect("all keys are strings");
         output::print(&format!("{json}\n"))?;
     } else {
         output::print(&report.format_table())?;
@@ -238,64 +239,37 @@ struct Report {
 struct Figures {
     from_seconds: f64,
     to_seconds: f64,
-    commands: u32,
-    commands_per_second: f64,
-    median_latency_ms: Option<u64>,
-    longest_gap_ms: u64,
-    elections: u32,
-    messages_per_command: Option<f64>,
-    slots_per_command: Option<f64>,
-    replica_utilization: f64,
-    leader_utilization: f64,
-    acceptor_utilization: f64,
+    #[serde(flatten, serialize_with = "serialize_by_name")]
+    values: [Figure; 10],
 }
 
 impl Figures {
     fn new(clock: &Clock, interval: Range<Duration>) -> Self {
-        let measured = clock.measure(interval.clone());
-        let round = |value: f64| (value * 100.0).round() / 100.0;
         Self {
             from_seconds: interval.start.as_secs_f64(),
             to_seconds: interval.end.as_secs_f64(),
-            commands: measured.commands,
-            commands_per_second: round(measured.throughput),
-            median_latency_ms: measured.median_latency.map(|time| time.as_millis() as u64),
-            longest_gap_ms: measured.longest_gap.as_millis() as u64,
-            elections: measured.elections,
-            messages_per_command: measured.messages_per_command.map(round),
-            slots_per_command: measured.slots_per_command.map(round),
-            replica_utilization: round(measured.replica_utilization),
-            leader_utilization: round(measured.leader_utilization),
-            acceptor_utilization: round(measured.acceptor_utilization),
+            values: clock.measure(interval).figures(),
         }
     }
 
     /// Returns the name and the value of each row of the table.
-    fn cells(&self) -> [(&'static str, String); 11] {
-        let or_dash = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
-        let ratio = |value: Option<f64>| or_dash(value.map(|ratio| format!("{ratio:.1}")));
-        let percent = |fraction: f64| format!("{:.0}%", fraction * 100.0);
-        let latency = self.median_latency_ms.map(|millis| format!("{millis} ms"));
-        [
-            (
-                "Virtual time",
-                format!("{}-{} s", self.from_seconds, self.to_seconds),
-            ),
-            ("Commands", self.commands.to_string()),
-            (
-                "Commands per second",
-                format!("{:.1}", self.commands_per_second),
-            ),
-            ("Median latency", or_dash(latency)),
-            ("Longest gap", format!("{} ms", self.longest_gap_ms)),
-            ("Elections", self.elections.to_string()),
-            ("Messages per command", ratio(self.messages_per_command)),
-            ("Slots per command", ratio(self.slots_per_command)),
-            ("Replica utilization", percent(self.replica_utilization)),
-            ("Leader utilization", percent(self.leader_utilization)),
-            ("Acceptor utilization", percent(self.acceptor_utilization)),
-        ]
+    fn cells(&self) -> impl Iterator<Item = (&'static str, String)> {
+        let time = format!("{}-{} s", self.from_seconds, self.to_seconds);
+        let figures = self.values.map(|figure| (figure.name, figure.to_string()));
+        [("Virtual time", time)].into_iter().chain(figures)
     }
+}
+
+/// Writes each figure under a key that ends with its unit, as in `median_latency_ms`.
+fn serialize_by_name<S: Serializer>(figures: &[Figure], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(figures.iter().map(|figure| {
+        let name = figure.name.to_lowercase() + &figure.unit.replace('%', " percent");
+        let value = figure.value.map(|value| match figure.decimals {
+            0 => json!(value.round() as u64),
+            _ => json!((value * 100.0).round() / 100.0),
+        });
+        (name.replace(' ', "_"), value)
+    }))
 }
 
 impl Report {
@@ -319,7 +293,7 @@ impl Report {
     /// Returns a table with a column for the whole run, and one for each part.
     fn format_table(&self) -> String {
         let format_row = |(name, value)| format!("{name:<21}{value:>11}");
-        let mut rows = self.whole_run.cells().map(format_row).to_vec();
+        let mut rows: Vec<_> = self.whole_run.cells().map(format_row).collect();
         for part in &self.parts {
             for (row, (_, value)) in rows.iter_mut().zip(part.cells()) {
                 *row = format!("{row}{value:>11}");

@@ -11,31 +11,6 @@ use crate::sim::{Measurements, SetupError, World, process_fields};
 use crate::syntax::{ActionError, parse_action, suggestion_suffix};
 use crate::timeline::RunTree;
 
-/// Reads one figure. Times are in milliseconds, and utilizations in percent.
-type FigureReader = fn(&Measurements) -> Option<f64>;
-
-/// The figures that an assertion can name.
-const FIGURES: [(&str, FigureReader); 10] = [
-    ("commands", |it| Some(it.commands.into())),
-    ("commands per second", |it| Some(it.throughput)),
-    ("median latency", |it| {
-        Some(it.median_latency?.as_millis() as f64)
-    }),
-    ("longest gap", |it| Some(it.longest_gap.as_millis() as f64)),
-    ("elections", |it| Some(it.elections.into())),
-    ("messages per command", |it| it.messages_per_command),
-    ("slots per command", |it| it.slots_per_command),
-    ("replica utilization", |it| {
-        Some(it.replica_utilization * 100.0)
-    }),
-    ("leader utilization", |it| {
-        Some(it.leader_utilization * 100.0)
-    }),
-    ("acceptor utilization", |it| {
-        Some(it.acceptor_utilization * 100.0)
-    }),
-];
-
 /// The reason an assertion is malformed or false.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum AssertionError {
@@ -106,15 +81,17 @@ pub(super) fn check_timed_assertion(
     if subject.contains('.') || subject == "in flight" {
         return check_assertion(assertion, run);
     }
-    let Some((_, read)) = FIGURES.iter().find(|(name, _)| *name == subject) else {
-        let suggestion = suggestion_suffix(subject, FIGURES.map(|(name, _)| name));
+    let figures = figures
+        .figures()
+        .map(|figure| (figure.name.to_lowercase(), figure.value));
+    let Some(&(_, actual)) = figures.iter().find(|(name, _)| name == subject) else {
+        let suggestion = suggestion_suffix(subject, figures.iter().map(|(name, _)| name.as_str()));
         return Err(AssertionError::NoSuchFigure(subject.to_owned(), suggestion));
     };
     let (min, max) = expected.split_once(" to ").unwrap_or((expected, expected));
     let (Ok(min), Ok(max)) = (min.trim().parse::<f64>(), max.trim().parse()) else {
         return Err(AssertionError::InvalidRange(expected.to_owned()));
     };
-    let actual = read(figures);
     if actual.is_some_and(|actual| (min..=max).contains(&actual)) {
         return Ok(());
     }

@@ -61,7 +61,7 @@ pub use setup::{
 };
 pub use step::{State, Step};
 pub use timed::{
-    BackOff, Clock, FailureDetector, InvalidTiming, Measurements, Metrics, ParseTimingError,
-    Simulation, TimeAxisMark, TimingSetting, TimingSettings,
+    BackOff, Clock, FailureDetector, Figure, InvalidTiming, Measurements, Metrics,
+    ParseTimingError, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
 pub use world::{AcceptorStatus, MembershipChange, MessageRelevance, NotEnabled, World};

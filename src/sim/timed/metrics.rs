@@ -1,5 +1,6 @@
 //! Throughput, latency and cost of a timed run.
 
+use std::fmt;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -66,6 +67,63 @@ pub struct Measurements {
     pub leader_utilization: f64,
     /// The utilization of the busiest acceptor.
     pub acceptor_utilization: f64,
+}
+
+impl Measurements {
+    /// Returns the figures by name: the number of commands, and then the most important first.
+    pub fn figures(&self) -> [Figure; 10] {
+        let figure = |name, value, unit, decimals| Figure {
+            name,
+            value,
+            unit,
+            decimals,
+        };
+        let count = |name, count: u32| figure(name, Some(count.into()), "", 0);
+        let ratio = |name, ratio| figure(name, ratio, "", 1);
+        let time = |name, time: Option<Duration>| {
+            figure(name, time.map(|time| time.as_millis() as f64), " ms", 0)
+        };
+        let percent = |name, fraction: f64| figure(name, Some(fraction * 100.0), "%", 0);
+        [
+            count("Commands", self.commands),
+            ratio("Commands per second", Some(self.throughput)),
+            time("Median latency", self.median_latency),
+            time(Figure::LONGEST_GAP, Some(self.longest_gap)),
+            count("Elections", self.elections),
+            percent("Leader utilization", self.leader_utilization),
+            percent("Acceptor utilization", self.acceptor_utilization),
+            percent("Replica utilization", self.replica_utilization),
+            ratio("Slots per command", self.slots_per_command),
+            ratio("Messages per command", self.messages_per_command),
+        ]
+    }
+}
+
+/// One of the [`Measurements`]. It is displayed as its value: `709 ms`, or `-` if it has none.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Figure {
+    /// The name in tables. Assertions use it in lowercase.
+    pub name: &'static str,
+    /// The value, in milliseconds for a time and in percent for a utilization.
+    pub value: Option<f64>,
+    /// What follows the value when it is displayed.
+    pub unit: &'static str,
+    /// The number of decimals that are displayed.
+    pub decimals: usize,
+}
+
+impl Figure {
+    /// The name of [`Measurements::longest_gap`].
+    pub const LONGEST_GAP: &str = "Longest gap";
+}
+
+impl fmt::Display for Figure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.value {
+            Some(value) => write!(f, "{value:.*}{}", self.decimals, self.unit),
+            None => f.write_str("-"),
+        }
+    }
 }
 
 /// The counters at one point in time.

@@ -10,7 +10,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::RunViewModel;
-use crate::sim::{Clock, Measurements, MessageCost};
+use crate::sim::{Clock, Figure, Measurements, MessageCost};
 use crate::ui::text::{first_fitting_text, format_seconds, pad_to_width};
 use crate::ui::theme::{self, BOLD, DIM, FAULT};
 use crate::ui::throughput_plot::ThroughputPlot;
@@ -147,48 +147,21 @@ impl<'a> LiveMetrics<'a> {
             return Line::styled("measuring…", DIM);
         };
         let latency = format!("latency {} ms", latency.as_millis());
-        let with_load = format!(
-            "{latency}, leader {} busy",
-            percent(measured.leader_utilization)
-        );
+        let load = measured.leader_utilization * 100.0;
+        let with_load = format!("{latency}, leader {load:.0}% busy");
         Line::from(first_fitting_text([with_load, latency], width))
     }
 
     /// Returns the figures for the time that the plot covers, most important first.
     fn statistics(&self) -> Vec<(&'static str, Span<'static>)> {
-        let measured = self.measurements();
-        let or_dash = |value: Option<String>| Span::raw(value.unwrap_or_else(|| "-".to_owned()));
-        let ratio = |value: Option<f64>| or_dash(value.map(|ratio| format!("{ratio:.1}")));
-        let latency = measured
-            .median_latency
-            .map(|time| format!("{} ms", time.as_millis()));
-        let mut gap = Span::raw(format_seconds(measured.longest_gap));
-        if self.clock.is_stalled(self.now) {
-            gap.style = FAULT.patch(BOLD);
-        }
-        vec![
-            ("Commands per second", ratio(Some(measured.throughput))),
-            ("Median latency", or_dash(latency)),
-            ("Longest gap", gap),
-            ("Elections", measured.elections.to_string().into()),
-            (
-                "Leader utilization",
-                percent(measured.leader_utilization).into(),
-            ),
-            (
-                "Acceptor utilization",
-                percent(measured.acceptor_utilization).into(),
-            ),
-            (
-                "Replica utilization",
-                percent(measured.replica_utilization).into(),
-            ),
-            ("Slots per command", ratio(measured.slots_per_command)),
-            ("Messages per command", ratio(measured.messages_per_command)),
-        ]
+        let row = |figure: Figure| {
+            let mut value = Span::raw(figure.to_string());
+            if figure.name == Figure::LONGEST_GAP && self.clock.is_stalled(self.now) {
+                value.style = FAULT.patch(BOLD);
+            }
+            (figure.name, value)
+        };
+        let [_commands, figures @ ..] = self.measurements().figures();
+        figures.map(row).to_vec()
     }
-}
-
-fn percent(fraction: f64) -> String {
-    format!("{:.0}%", fraction * 100.0)
 }
