@@ -38,9 +38,7 @@ pub use action::{Action, ActionClass, ActionKind};
 pub use costs::{MessageCost, RunCosts};
 pub use diagnosis::{ElectionReason, Stall};
 pub use event::Event;
-pub use fields::{
-    FieldChange, FieldValue, ProcessField, changed_fields, process_fields, recent_process_fields,
-};
+pub use fields::{FieldValue, ProcessField, process_fields, recent_process_fields};
 pub use history::History;
 pub(crate) use invariants::violates_agreement;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};

@@ -7,7 +7,7 @@ use paxoscope::app::RunViewModel;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::narration::ProcessGroup;
 use paxoscope::protocol::ProcessId;
-use paxoscope::sim::{Action, Detail, FieldValue, ProcessField, changed_fields};
+use paxoscope::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
 use paxoscope::syntax::{Lesson, strip_markdown};
 use ratatui::layout::Rect;
 
@@ -121,16 +121,22 @@ fn narrated_changes(model: &RunViewModel<'_>) -> Vec<Change> {
         return Vec::new();
     };
     let mut changes = Vec::new();
-    for change in changed_fields(&step.before.world, &step.after.world) {
-        let (process, field) = (change.process, change.field);
+    let fields = step.after.world.cluster().processes().flat_map(|process| {
+        let [before, after] =
+            [&step.before, &step.after].map(|it| process_fields(&it.world, process));
+        before
+            .into_iter()
+            .zip(after)
+            .map(move |pair| (process, pair))
+    });
+    for (process, ((field, before), (_, after))) in fields {
         let has_line = ProcessGroup::of_process(process)
             .is_some_and(|group| group.fields().contains(&field))
             && !matches!(field, ProcessField::Scouts | ProcessField::Commanders);
-        let mut new_entries = change
-            .after
+        let mut new_entries = after
             .entries()
             .iter()
-            .filter(|entry| !change.before.entries().contains(entry));
+            .filter(|entry| !before.entries().contains(entry));
         if let Some(entry) = new_entries.next_back()
             && has_line
             && model.view.shows_process(process)

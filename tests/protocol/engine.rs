@@ -7,7 +7,7 @@ use std::fmt::Write;
 use paxoscope::narration::pseudocode::executed_lines;
 use paxoscope::narration::{ViewOptions, narrate_step};
 use paxoscope::protocol::{HandlerBranch, ProcessId};
-use paxoscope::sim::{Event, FieldChange, FieldValue, Step, changed_fields};
+use paxoscope::sim::{Event, FieldValue, Step, process_fields};
 use paxoscope::syntax::{Scenario, format_message};
 
 use crate::common::playback::Playback;
@@ -80,31 +80,36 @@ fn outcome(step: &Step) -> String {
         let message = format_message(envelope, &step.after.world);
         writeln!(text, "sent: {}>{} {message}", envelope.from, envelope.to).unwrap();
     }
-    for change in changed_fields(&step.before.world, &step.after.world) {
-        writeln!(text, "state: {}", change_text(&change)).unwrap();
+    for process in step.after.world.cluster().processes() {
+        let [before, after] =
+            [&step.before, &step.after].map(|it| process_fields(&it.world, process));
+        for ((field, old), (_, new)) in before.iter().zip(&after).filter(|(old, new)| old != new) {
+            let change = change_text(&format!("{process}.{field}"), old, new);
+            writeln!(text, "state: {change}").unwrap();
+        }
     }
     text
 }
 
 /// Formats a change like `A0.ballot_num was 0, is 0.0` or `R0.proposals gains (1, A)`.
-fn change_text(change: &FieldChange) -> String {
+fn change_text(name: &str, old: &FieldValue, new: &FieldValue) -> String {
     let entries = |value: &FieldValue| match value {
         FieldValue::List { entries, .. } => {
             Some(entries.iter().map(ToString::to_string).collect::<Vec<_>>())
         }
         _ => None,
     };
-    let (Some(before), Some(after)) = (entries(&change.before), entries(&change.after)) else {
-        return format!("{change} was {}, is {}", change.before, change.after);
+    let (Some(before), Some(after)) = (entries(old), entries(new)) else {
+        return format!("{name} was {old}, is {new}");
     };
-    if ["scouts", "commanders"].contains(&change.field.name()) {
+    if matches!(name.split_once('.'), Some((_, "scouts" | "commanders"))) {
         // Entries look like `0.1 {A0, A1}`.
         let running: Vec<_> = after
             .iter()
             .map(|entry| entry.replace(" {", " waiting for ").replace('}', ""))
             .collect();
         return format!(
-            "{change}: {}",
+            "{name}: {}",
             if after.is_empty() {
                 "none left".to_owned()
             } else {
@@ -128,7 +133,7 @@ fn change_text(change: &FieldChange) -> String {
         .filter(|(_, entries)| !entries.is_empty())
         .map(|(verb, entries)| format!("{verb} {entries}"))
         .collect();
-    format!("{change} {}", text.join(", "))
+    format!("{name} {}", text.join(", "))
 }
 
 #[test]

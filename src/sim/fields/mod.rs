@@ -4,8 +4,6 @@
 mod process_field;
 mod value;
 
-use std::fmt;
-
 use crate::protocol::{Acceptor, Client, CommandId, Leader, ProcessId, Replica, SharedMap, Slot};
 
 use super::{ProcessRef, World};
@@ -157,45 +155,4 @@ impl FieldReader {
 
 fn text(value: &impl ToString) -> FieldValue {
     FieldValue::Text(value.to_string())
-}
-
-/// A variable that differs between two states. It is displayed as its name: `A0.ballot_num`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FieldChange {
-    /// The process that has the variable.
-    pub process: ProcessId,
-    /// The variable.
-    pub field: ProcessField,
-    /// The old value.
-    pub before: FieldValue,
-    /// The new value.
-    pub after: FieldValue,
-}
-
-impl fmt::Display for FieldChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.process, self.field)
-    }
-}
-
-/// Returns the variables that differ between two states of one cluster, in process order.
-pub fn changed_fields(before: &World, after: &World) -> Vec<FieldChange> {
-    let mut changes = Vec::new();
-    for process in after.cluster().processes() {
-        if before.process(process) == after.process(process) {
-            continue;
-        }
-        let fields = process_fields(before, process).into_iter();
-        for ((field, before), (_, after)) in fields.zip(process_fields(after, process)) {
-            if before != after {
-                changes.push(FieldChange {
-                    process,
-                    field,
-                    before,
-                    after,
-                });
-            }
-        }
-    }
-    changes
 }
