@@ -49,7 +49,7 @@ fn headless<const SECONDS: u64>(case: Case) -> Simulation {
     let state = State::new(&setup).expect("the setup is valid");
     let mut simulation = Simulation::new(state, settings).expect("the settings are valid");
     simulation
-        .run_until(Duration::from_secs(SECONDS))
+        .run_before(Duration::from_secs(SECONDS))
         .expect("the run is short");
     simulation
 }

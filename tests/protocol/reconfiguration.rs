@@ -19,7 +19,7 @@ use paxoscope::sim::{
     NotEnabled, OptionChange, Setup, Simulation, State, TimingSettings,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
-use paxoscope::timeline::{RunTree, run_from_scenario, suggested_action};
+use paxoscope::timeline::{RunTree, TimedRun, run_from_scenario, suggested_action};
 use strum::VariantArray;
 
 use super::run::{Run, load_scenario};
@@ -218,7 +218,7 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
         }
         let before = simulation.clock().metrics().completed_command_count();
         now += Duration::from_secs(8);
-        simulation.run_until(now).unwrap();
+        simulation.run_before(now).unwrap();
         let completed = simulation.clock().metrics().completed_command_count() - before;
         assert!(completed >= 3, "{completed} commands after {text}");
     }

@@ -56,7 +56,7 @@ fn short_timeout_costs_throughput_and_long_one_costs_a_gap(seed: u64) {
     };
     let crash_after = |settings| {
         let mut run = run(settings, "at 12s: crash leader");
-        run.run_until(Duration::from_secs(22)).unwrap();
+        run.run_before(Duration::from_secs(22)).unwrap();
         [between(&run, 0, 12), between(&run, 11, 22)]
     };
     let short = between(&run("timeout=100", "at 12s"), 0, 12);

@@ -10,7 +10,9 @@ use paxoscope::sim::{
     TimingSettings, World,
 };
 use paxoscope::syntax::{Scenario, parse_action};
-use paxoscope::timeline::{RunTree, next_timed_action, run_from_scenario, scenario_from_run};
+use paxoscope::timeline::{
+    RunTree, TimedRun, next_timed_action, run_from_scenario, scenario_from_run,
+};
 
 use super::preemption::{random_setup, reconfigurable_setup, reconfiguration};
 
@@ -47,9 +49,14 @@ fn policy(back_off: BackOff, timeout: Duration) -> TimingSettings {
     }
 }
 
+fn next_action_due_by(simulation: &Simulation, end: Duration) -> Option<(Duration, Action)> {
+    let next = simulation.clock().next_action(&simulation.state().world);
+    next.filter(|(time, _)| *time <= end)
+}
+
 fn simulate(setup: &Setup, settings: TimingSettings, end: Duration) -> Simulation {
     let mut simulation = Simulation::new(State::new(setup).unwrap(), settings).unwrap();
-    simulation.run_until(end).unwrap();
+    simulation.run_before(end).unwrap();
     simulation
 }
 
@@ -87,7 +94,7 @@ fn latency_is_six_message_delays_through_the_fastest_quorum() {
                 .apply_at(ms(0), &Action::Slow(AcceptorId(id).into()))
                 .unwrap();
         }
-        simulation.run_until(ms(30_000)).unwrap();
+        simulation.run_before(ms(30_000)).unwrap();
         let measured = simulation.clock().measure(ms(0)..ms(30_000));
         assert_eq!(measured.median_latency, Some(ms(latency)));
         assert_eq!(measured.longest_gap, ms(gap));
@@ -157,7 +164,7 @@ fn quickly_restarted_leader_is_replaced_although_it_is_up() {
     simulation
         .apply_at(ms(3_000), &Action::Restart(L1.into()))
         .unwrap();
-    simulation.run_until(ms(8_000)).unwrap();
+    simulation.run_before(ms(8_000)).unwrap();
     assert!(!simulation.clock().is_stalled(ms(8_000)));
     assert_eq!(election_count(&simulation), 3);
 }
@@ -168,7 +175,7 @@ fn restarted_leader_does_not_disturb_an_active_one() {
     simulation
         .apply_at(ms(1_000), &Action::Restart(L0.into()))
         .unwrap();
-    simulation.run_until(ms(5_000)).unwrap();
+    simulation.run_before(ms(5_000)).unwrap();
     assert_eq!(
         simulation
             .clock()
@@ -186,7 +193,7 @@ fn leader_is_replaced_after_the_retired_acceptors_are_shut_down() {
     setup.cluster.standby = 3;
     let mut simulation = simulate(&setup, TimingSettings::default(), ms(0));
     let mut apply_at = |time, line| {
-        simulation.run_until(time).unwrap();
+        simulation.run_before(time).unwrap();
         let action = parse_action(line, &simulation.state().world).unwrap();
         simulation.apply_at(time, &action).unwrap();
     };
@@ -196,7 +203,7 @@ fn leader_is_replaced_after_the_retired_acceptors_are_shut_down() {
     }
     apply_at(ms(10_000), "restart L1");
     apply_at(ms(12_000), "crash L0");
-    simulation.run_until(ms(18_000)).unwrap();
+    simulation.run_before(ms(18_000)).unwrap();
     assert!(!simulation.clock().is_stalled(ms(18_000)));
 }
 
@@ -212,12 +219,12 @@ fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
         .apply_at(ms(1_200), &Action::Crash(L1.into()))
         .unwrap();
     while simulation.clock().metrics().completed_command_count() < 5 {
-        let (time, action) = simulation.next_action_due_by(ms(10_000)).unwrap();
+        let (time, action) = next_action_due_by(&simulation, ms(10_000)).unwrap();
         simulation.apply_at(time, &action).unwrap();
     }
     let shrunk = simulation.clock().leader_timeout(L0);
     assert!((ms(1_950)..ms(2_000)).contains(&shrunk), "{shrunk:?}");
-    simulation.run_until(ms(70_000)).unwrap();
+    simulation.run_before(ms(70_000)).unwrap();
     assert_eq!(simulation.clock().leader_timeout(L0), ms(1_000));
 }
 
@@ -266,7 +273,7 @@ fn changing_a_setting_keeps_the_metrics_and_marks_the_change() {
 fn figures_of_an_interval_do_not_change_as_the_run_goes_on() {
     let mut simulation = simulate(&setup(3, 2), TimingSettings::default(), ms(2_999));
     let early = simulation.clock().measure(ms(1_000)..ms(3_000));
-    simulation.run_until(ms(5_000)).unwrap();
+    simulation.run_before(ms(5_000)).unwrap();
     assert_eq!(simulation.clock().measure(ms(1_000)..ms(3_000)), early);
 }
 
@@ -369,7 +376,7 @@ fn check_faulty_run(seed: u64) {
     let mut now = ms(0);
     while now < ms(8_000) {
         now += ms(rng.next_below(1_500) as u64);
-        simulation.run_until(now).unwrap();
+        simulation.run_before(now).unwrap();
         if let Some(fault) = random_fault(&mut rng, &simulation.state().world) {
             simulation.apply_at(now, &fault).unwrap();
         }
@@ -380,7 +387,7 @@ fn check_faulty_run(seed: u64) {
     }
     let first_new = simulation.state().world.context().commands.len();
     while must_recover && !has_answered_all_clients_since(&simulation.state().world, first_new) {
-        let next = simulation.next_action_due_by(now + ms(30_000));
+        let next = next_action_due_by(&simulation, now + ms(30_000));
         let (time, action) = next.unwrap_or_else(|| panic!("seed {seed}: no progress"));
         simulation.apply_at(time, &action).unwrap();
     }

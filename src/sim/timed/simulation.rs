@@ -14,6 +14,7 @@ use super::settings::{InvalidTiming, TimingSettings};
 /// ```
 /// use std::time::Duration;
 /// use paxoscope::sim::{Setup, Simulation, State, TimingSettings};
+/// use paxoscope::timeline::TimedRun;
 ///
 /// let settings = TimingSettings {
 ///     jitter: Duration::ZERO,
@@ -22,7 +23,7 @@ use super::settings::{InvalidTiming, TimingSettings};
 ///     ..TimingSettings::default()
 /// };
 /// let mut simulation = Simulation::new(State::new(&Setup::default())?, settings)?;
-/// simulation.run_until(Duration::from_secs(3))?;
+/// simulation.run_before(Duration::from_secs(3))?;
 /// // A command takes six message delays of 100 ms.
 /// assert_eq!(simulation.clock().metrics().completed_command_count(), 5);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
@@ -69,12 +70,6 @@ impl Simulation {
         Ok(())
     }
 
-    /// Returns the action that is due next and its time, unless that is after `end`.
-    pub fn next_action_due_by(&self, end: Duration) -> Option<(Duration, Action)> {
-        let next = self.clock.next_action(&self.state.world);
-        next.filter(|(time, _)| *time <= end)
-    }
-
     /// Applies `action` at `time`, or now if that is later.
     ///
     /// # Errors
@@ -83,18 +78,6 @@ impl Simulation {
     pub fn apply_at(&mut self, time: Duration, action: &Action) -> Result<(), NotEnabled> {
         let events = self.state.apply(action)?;
         self.clock.observe(time, action, &events, &self.state.world);
-        Ok(())
-    }
-
-    /// Takes every step that is due up to and including time `end`.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`NotEnabled::TooManyCommands`] if the run has used up its command ids.
-    pub fn run_until(&mut self, end: Duration) -> Result<(), NotEnabled> {
-        while let Some((time, action)) = self.next_action_due_by(end) {
-            self.apply_at(time, &action)?;
-        }
         Ok(())
     }
 }
