@@ -15,6 +15,7 @@ use std::ops::RangeInclusive;
 
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
+use ratatui::widgets::Borders;
 
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, summarize_step};
@@ -23,7 +24,7 @@ use crate::sim::{ActionClass, Detail, Envelope, State, Step, World};
 use crate::timeline::RunTree;
 
 use super::highlight::highlight_notation;
-use super::text::{display_width, first_fitting_text, truncate};
+use super::text::{display_width, first_fitting_text, junction_symbol, truncate};
 use super::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 /// The least and the greatest distance between two lifelines, in columns.
@@ -177,11 +178,11 @@ impl Lifelines {
     /// Like [`Self::row_without_arrows`], but also draws the messages.
     pub(super) fn row_with_arrows(&self, step: &Step) -> Line<'static> {
         let mut cells = self.marked_cells(step);
-        let mut lanes = vec![Sides::default(); cells.len()];
+        let mut lanes = vec![Borders::NONE; cells.len()];
         for (index, process) in self.processes.iter().enumerate() {
             let lane = index * self.pitch + 1;
             lanes[lane] = self.lane_sides(*process, step);
-            cells[lane] = (lanes[lane].symbol(), DIM);
+            cells[lane] = (lane_symbol(lanes[lane]), DIM);
         }
         if let Some(envelope) = ending_message(step)
             && let (Some(from), Some(head)) = (self.column(envelope.from), self.column(envelope.to))
@@ -190,15 +191,18 @@ impl Lifelines {
             let (left, right) = (tail.min(head), tail.max(head));
             for column in (left..=right).filter(|column| *column != head) {
                 // The arrow passes over the lanes that this step has nothing to do with.
-                let is_joined = column == tail || lanes[column].left;
+                let is_joined = column == tail || lanes[column].contains(Borders::LEFT);
                 let mut sides = if is_joined {
                     lanes[column]
                 } else {
-                    Sides::default()
+                    Borders::NONE
                 };
-                sides.left |= column > left;
-                sides.right = column < right;
-                cells[column] = (sides.symbol(), style);
+                sides.set(
+                    Borders::LEFT,
+                    column > left || sides.contains(Borders::LEFT),
+                );
+                sides.set(Borders::RIGHT, column < right);
+                cells[column] = (lane_symbol(sides), style);
             }
             if cells[head].0 == RECEIPT {
                 cells[head] = (if tail < head { "▸" } else { "◂" }, style);
@@ -208,17 +212,19 @@ impl Lifelines {
     }
 
     /// Returns the shape of the lane beside the lifeline of `sender`, in which its messages wait.
-    fn lane_sides(&self, sender: ProcessId, step: &Step) -> Sides {
+    fn lane_sides(&self, sender: ProcessId, step: &Step) -> Borders {
         let is_drawn =
             |envelope: &Envelope| envelope.from == sender && self.column(envelope.to).is_some();
         let has_messages = |state: &State| state.world.network().sent_by(sender).any(is_drawn);
-        let down = has_messages(&step.after);
-        Sides {
-            up: has_messages(&step.before),
-            down,
-            left: down && step.sent_messages().any(is_drawn),
-            right: false,
-        }
+        let is_waiting = has_messages(&step.after);
+        let mut sides = Borders::NONE;
+        sides.set(Borders::TOP, has_messages(&step.before));
+        sides.set(Borders::BOTTOM, is_waiting);
+        sides.set(
+            Borders::LEFT,
+            is_waiting && step.sent_messages().any(is_drawn),
+        );
+        sides
     }
 
     fn lifeline_cells(&self, world: &World) -> Cells {
@@ -264,32 +270,12 @@ impl Lifelines {
 /// The mark of a process that receives a message. An arrowhead replaces it.
 const RECEIPT: &str = "•";
 
-/// The sides of a cell that a line touches.
-#[derive(Clone, Copy, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "a cell has four sides")]
-struct Sides {
-    up: bool,
-    down: bool,
-    left: bool,
-    right: bool,
-}
-
-impl Sides {
-    const fn symbol(self) -> &'static str {
-        match (self.up, self.down, self.left, self.right) {
-            (true, true, true, true) => "┼",
-            (true, true, true, false) => "┤",
-            (true, true, false, true) => "├",
-            (true, false, true, true) => "┴",
-            (true, false, true, false) => "╯",
-            (true, false, false, true) => "╰",
-            (false, true, true, true) => "┬",
-            (false, true, true, false) => "╮",
-            (false, true, false, true) => "╭",
-            (false, false, true, true) => "─",
-            (true, _, false, false) | (_, true, false, false) => "╎",
-            (false, false, _, _) => " ",
-        }
+/// Returns the symbol of a cell whose lines touch these `sides`. Waiting messages are dashed.
+fn lane_symbol(sides: Borders) -> &'static str {
+    match junction_symbol(sides) {
+        _ if sides.is_empty() => " ",
+        "│" => "╎",
+        symbol => symbol,
     }
 }
 

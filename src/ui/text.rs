@@ -6,7 +6,7 @@ use std::time::Duration;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span, Text};
-use ratatui::widgets::{Paragraph, Tabs, Widget, Wrap};
+use ratatui::widgets::{Borders, Paragraph, Tabs, Widget, Wrap};
 use strum::VariantArray;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -183,4 +183,22 @@ pub fn buffer_to_string(buf: &Buffer) -> String {
         text.push('\n');
     }
     text.trim_end().replace('\u{a0}', " ")
+}
+
+/// Returns the symbol of a cell in which lines from these `sides` meet.
+pub(super) fn junction_symbol(sides: Borders) -> &'static str {
+    let all = [Borders::TOP, Borders::BOTTOM, Borders::LEFT, Borders::RIGHT];
+    match all.map(|side| sides.contains(side)) {
+        [true, true, true, true] => "┼",
+        [true, true, true, false] => "┤",
+        [true, true, false, true] => "├",
+        [true, false, true, true] => "┴",
+        [false, true, true, true] => "┬",
+        [true, false, true, false] => "╯",
+        [true, false, false, true] => "╰",
+        [false, true, true, false] => "╮",
+        [false, true, false, true] => "╭",
+        [_, _, false, false] => "│",
+        [false, false, _, _] => "─",
+    }
 }

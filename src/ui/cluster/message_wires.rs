@@ -8,6 +8,7 @@ use ratatui::style::Style;
 use ratatui::widgets::Borders;
 
 use crate::protocol::ProcessId;
+use crate::ui::text::junction_symbol;
 use crate::ui::theme::{self, PLAIN};
 
 /// Offset from the left edge of a box to the point where its wires start.
@@ -84,22 +85,5 @@ const fn cell_side_facing_neighbor(cell: Position, neighbor: Position) -> Border
         Borders::TOP
     } else {
         Borders::BOTTOM
-    }
-}
-
-fn junction_symbol(sides: Borders) -> &'static str {
-    let all = [Borders::TOP, Borders::BOTTOM, Borders::LEFT, Borders::RIGHT];
-    match all.map(|side| sides.contains(side)) {
-        [true, true, true, true] => "┼",
-        [true, true, true, false] => "┤",
-        [true, true, false, true] => "├",
-        [true, false, true, true] => "┴",
-        [false, true, true, true] => "┬",
-        [true, false, true, false] => "╯",
-        [true, false, false, true] => "╰",
-        [false, true, true, false] => "╮",
-        [false, true, false, true] => "╭",
-        [_, _, false, false] => "│",
-        [false, false, _, _] => "─",
     }
 }
