@@ -89,7 +89,7 @@ pub(super) fn pseudocode_line_picker(run: &RunTree) -> Picker {
     let mut role = "";
     let mut entries = Vec::new();
     for line in pseudocode_with_lesson_links(&run.world().context().options) {
-        let Some((lesson, page)) = line.linked_page() else {
+        let Some((lesson, page)) = line.page else {
             role = line.text;
             continue;
         };

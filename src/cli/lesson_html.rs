@@ -2,7 +2,7 @@
 
 use crate::app::Session;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice, pseudocode_with_lesson_links};
-use crate::sim::World;
+use crate::protocol::ProtocolOptions;
 use crate::sim::format::format_count;
 use crate::syntax::{Emphasis, Paragraph, parse_markdown};
 use crate::ui::{self, DisplayOptions};
@@ -151,7 +151,7 @@ fn is_frame_in_handout(page: &[LessonFrame], index: usize) -> bool {
 /// shows that instead.
 fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
     if frame.page_spec().lists_pseudocode {
-        return pseudocode_text_with_lesson_titles(frame.run.world());
+        return pseudocode_with_lesson_titles(&frame.run.world().context().options, "", "  ");
     }
     let model = session.handout_view_model();
     let cluster = ui::render_cluster_to_fit(&model, DisplayOptions::default(), PAGE_WIDTH);
@@ -164,12 +164,16 @@ fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
 }
 
 /// Returns the pseudocode, with the title of the relevant lesson next to each line.
-fn pseudocode_text_with_lesson_titles(world: &World) -> String {
+pub(super) fn pseudocode_with_lesson_titles(
+    options: &ProtocolOptions,
+    heading_prefix: &str,
+    indent: &str,
+) -> String {
     let mut text = String::new();
-    for line in pseudocode_with_lesson_links(&world.context().options) {
-        text += &match line.linked_page() {
-            Some((lesson, _)) => format!("  {:<50} {}\n", line.text, lesson.title),
-            None => format!("\n{}\n", line.text),
+    for line in pseudocode_with_lesson_links(options) {
+        text += &match line.page {
+            Some((lesson, _)) => format!("{indent}{:<50} {}\n", line.text, lesson.title),
+            None => format!("\n{heading_prefix}{}\n\n", line.text),
         };
     }
     text

@@ -13,15 +13,9 @@ use super::built_in::built_in_lessons;
 pub struct LinkedCodeLine {
     /// The text, indented by two spaces per level.
     pub text: &'static str,
-    page: Option<(&'static Arc<Lesson>, usize)>,
-}
-
-impl LinkedCodeLine {
-    /// Returns the lesson and page number (from 1) that show what goes wrong without this line, or
-    /// `None` for a heading.
-    pub const fn linked_page(&self) -> Option<(&'static Arc<Lesson>, usize)> {
-        self.page
-    }
+    /// The lesson and page number (from 1) that show what goes wrong without this line, or `None`
+    /// for a heading.
+    pub page: Option<(&'static Arc<Lesson>, usize)>,
 }
 
 /// Returns the pseudocode of every role as it reads under `options`, including lines that `options`

@@ -35,7 +35,7 @@ pub(super) fn executed_then_full_code_lines(
 ) -> Vec<Line<'static>> {
     let mut lines = executed_code_lines(model, width);
     for line in pseudocode_with_lesson_links(&model.world().context().options) {
-        match line.linked_page() {
+        match line.page {
             Some(_) => lines.push(Line::from(line.text)),
             None => lines.extend([Line::default(), heading_line(line.text, width)]),
         }
