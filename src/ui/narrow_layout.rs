@@ -191,7 +191,7 @@ fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec
                 },
             ));
         }
-        (None, Some(model)) if app.effective_panel_tab_and_size().1 != PanelSize::Automatic => {
+        (None, Some(model)) if app.panel_state().size != PanelSize::Automatic => {
             sections.push(panel_section(app, model, width));
         }
         (None, Some(_)) => {

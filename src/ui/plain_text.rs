@@ -26,7 +26,7 @@ pub fn body_lines(app: &App) -> Vec<String> {
         (None, None) => to_strings(home::menu_lines(app.home())),
         (None, Some(model)) => {
             let mut lines = lesson_text_lines(app);
-            if app.effective_panel_tab_and_size().1 != PanelSize::Automatic {
+            if app.panel_state().size != PanelSize::Automatic {
                 let panel = TabbedPanel::new(app, &model);
                 lines.extend(to_strings(panel.tab_lines(PANEL_SIZE, &mut 0)));
             }

@@ -119,7 +119,7 @@ impl<'a> RunWidget<'a> {
 
     /// Returns `true` if a menu or the maximized panel takes the place of a lesson's text.
     fn is_text_replaced(&self, layout: &ScreenLayout) -> bool {
-        let is_maximized = self.app.effective_panel_tab_and_size().1 == PanelSize::Maximized;
+        let is_maximized = self.app.panel_state().size == PanelSize::Maximized;
         let has_menu = matches!(
             self.app.overlay(),
             Some(Overlay::Picker(_) | Overlay::Options(_))
@@ -144,10 +144,7 @@ impl<'a> RunWidget<'a> {
     fn panel_space_request(&self, screen_width: u16) -> PanelSpaceRequest {
         let has_side_column = side_column_width(self.model, screen_width).is_some();
         let shows_details = self.model.view.shows_concept(HideableConcept::Details);
-        match (
-            self.app.overlay(),
-            self.app.effective_panel_tab_and_size().1,
-        ) {
+        match (self.app.overlay(), self.app.panel_state().size) {
             (Some(Overlay::Picker(picker)), _) if menu::picker_needs_full_width(picker) => {
                 PanelSpaceRequest::Maximized
             }

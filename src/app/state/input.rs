@@ -82,7 +82,7 @@ impl App {
         let (step_before, was_timed) = (step_number(self), is_timed(self));
         let frame_index = |app: &Self| Some(app.session()?.guide()?.frame_index());
         let frame_before = frame_index(self);
-        let (_, panel_size) = self.effective_panel_tab_and_size();
+        let panel_size = self.panel.size;
 
         let result = handler(self);
         self.was_input_rejected = result.is_err();

@@ -18,7 +18,7 @@ use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::option_values::DisplayPreferences;
 use super::overlay::Overlay;
-use super::panel::{PanelSize, PanelState, PanelTab};
+use super::panel::PanelState;
 use super::save_data::SaveData;
 use super::session::{Heading, Session};
 use super::view_model::{RunViewModel, UserViewState};
@@ -197,17 +197,6 @@ impl App {
     /// doesn't accumulate.
     pub const fn set_panel_scroll(&mut self, offset: isize) {
         self.panel.scroll = offset;
-    }
-
-    /// Returns the panel's effective tab and size. Unless the user has opened the panel, the screen
-    /// may open a tab of its own.
-    pub fn effective_panel_tab_and_size(&self) -> (PanelTab, PanelSize) {
-        let frame = self.session().and_then(Session::frame);
-        let shows_costs = frame.is_some_and(|frame| frame.page_spec().shows_costs);
-        if shows_costs && self.panel.size == PanelSize::Automatic {
-            return (PanelTab::Costs, PanelSize::Open);
-        }
-        (self.panel.tab, self.panel.size)
     }
 
     /// Returns the user's preferences, except in a lesson, whose text may refer to any message.

@@ -46,7 +46,7 @@ pub(super) struct TabbedPanel<'a> {
 
 impl<'a> TabbedPanel<'a> {
     pub(super) fn new(app: &App, model: &'a RunViewModel<'a>) -> Self {
-        let (tab, size) = app.effective_panel_tab_and_size();
+        let (tab, size) = (app.panel_state().tab, app.panel_state().size);
         Self {
             model,
             tab,
