@@ -3,9 +3,7 @@
 use crate::protocol::StableField;
 use crate::sim::{Action, ElectionReason, Envelope, OptionChange, Partition, SetChange, World};
 
-use super::phrases::{
-    PhraseFormatter, join_with_and, machines_with_is_or_are, monitored_leader_names,
-};
+use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_names};
 use super::view_options::ViewOptions;
 
 /// Returns a sentence that names `action` without its outcome, for the "Next" line:
@@ -28,24 +26,23 @@ pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> St
 
 /// Like [`describe_action`], but without a reason or the final period.
 pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -> String {
-    let phrases = PhraseFormatter { view };
     match action {
         Action::Deliver(Envelope { from, to, message }) => {
-            let label = phrases.message_notation(message);
+            let label = view.message_notation(message);
             if from == to {
                 return format!("{to} receives {label} from itself");
             }
             format!("{to} receives {label} from {from}")
         }
         Action::Drop(Envelope { from, to, message }) if !world.is_up(*to) => {
-            let label = phrases.message_notation(message);
+            let label = view.message_notation(message);
             format!("The {label} from {from} is lost because {to} is down")
         }
-        Action::Drop(envelope) => network_fault_label(phrases, "drops", envelope),
-        Action::Duplicate(envelope) => network_fault_label(phrases, "duplicates", envelope),
+        Action::Drop(envelope) => network_fault_label(view, "drops", envelope),
+        Action::Duplicate(envelope) => network_fault_label(view, "duplicates", envelope),
         Action::Request(client, op) => format!("{client} submits a command: {op}"),
         Action::RetryRequest(client, command) => {
-            format!("{client} resubmits {}", phrases.command_name(*command))
+            format!("{client} resubmits {}", view.command_name(*command))
         }
         Action::StartElection(leader) => format!("{leader} starts an election"),
         Action::StartElectionWith(ballot) => {
@@ -82,9 +79,9 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
     }
 }
 
-fn network_fault_label(phrases: PhraseFormatter<'_>, verb: &str, envelope: &Envelope) -> String {
+fn network_fault_label(view: &ViewOptions, verb: &str, envelope: &Envelope) -> String {
     let Envelope { from, to, message } = envelope;
-    let label = phrases.message_notation(message);
+    let label = view.message_notation(message);
     format!("The network {verb} {label} from {from} to {to}")
 }
 

@@ -75,29 +75,20 @@ pub(super) fn monitored_leader_names(world: &World, leader: LeaderId) -> String 
     join_with_and(ballots.iter().map(|ballot| ballot.leader))
 }
 
-/// Formats commands, slots and ballots for a view.
-#[derive(Clone, Copy)]
-pub(super) struct PhraseFormatter<'a> {
-    pub(super) view: &'a ViewOptions,
-}
-
-impl PhraseFormatter<'_> {
-    pub(super) fn command_name(self, command: CommandId) -> String {
-        self.view.command_name(command)
+// Phrases that depend on what the view shows.
+impl ViewOptions {
+    pub(super) fn pvalue_notation(&self, pvalue: PValue) -> String {
+        self.notation(Detail::Full).pvalue(pvalue)
     }
 
-    pub(super) fn pvalue_notation(self, pvalue: PValue) -> String {
-        self.view.notation(Detail::Full).pvalue(pvalue)
-    }
-
-    pub(super) fn message_notation(self, message: &Message) -> String {
-        self.view.notation(Detail::Full).message(message)
+    pub(super) fn message_notation(&self, message: &Message) -> String {
+        self.notation(Detail::Full).message(message)
     }
 
     /// Returns what `message` reports: `⟨0.0, 1, A⟩`, `12 pvalues` if there are more than
     /// `max_listed` items, or `⟨0.0, 2, B⟩ and gc_slot 2`. Returns `None` unless it is a `p1b` that
     /// reports something.
-    pub(super) fn p1b_report(self, message: &Message, max_listed: usize) -> Option<String> {
+    pub(super) fn p1b_report(&self, message: &Message, max_listed: usize) -> Option<String> {
         let Message::P1b {
             accepted, gc_slot, ..
         } = message
@@ -119,7 +110,7 @@ impl PhraseFormatter<'_> {
     }
 
     /// Returns `B for slot 2`, `A and B for slots 1 and 2` or `12 commands`.
-    pub(super) fn proposal_list(self, proposals: &[(Slot, CommandId)]) -> String {
+    pub(super) fn proposal_list(&self, proposals: &[(Slot, CommandId)]) -> String {
         let commands = self.command_list(proposals.iter().map(|(_, command)| *command));
         match proposals {
             [(slot, _)] => format!("{commands} for slot {slot}"),
@@ -132,7 +123,10 @@ impl PhraseFormatter<'_> {
     }
 
     /// Returns `A`, `A, B and C` or `12 commands`.
-    pub(super) fn command_list(self, commands: impl ExactSizeIterator<Item = CommandId>) -> String {
+    pub(super) fn command_list(
+        &self,
+        commands: impl ExactSizeIterator<Item = CommandId>,
+    ) -> String {
         if commands.len() > MAX_LISTED {
             return format_count(commands.len(), "command", "commands");
         }
@@ -141,7 +135,7 @@ impl PhraseFormatter<'_> {
 
     /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
     pub(super) fn acceptor_list<P: Into<ProcessId>>(
-        self,
+        &self,
         acceptors: impl IntoIterator<Item = P>,
     ) -> String {
         let acceptors: Vec<P> = acceptors.into_iter().collect();
@@ -151,12 +145,12 @@ impl PhraseFormatter<'_> {
 
     /// Returns the visible `processes` by name, or `group` if there are none or too many.
     pub(super) fn process_list<P: Into<ProcessId>>(
-        self,
+        &self,
         processes: impl IntoIterator<Item = P>,
         group: &str,
     ) -> String {
         let mut processes: Vec<ProcessId> = processes.into_iter().map(Into::into).collect();
-        processes.retain(|process| self.view.shows_process(*process));
+        processes.retain(|process| self.shows_process(*process));
         if processes.is_empty() || processes.len() > MAX_LISTED {
             return group.to_owned();
         }

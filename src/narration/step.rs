@@ -17,7 +17,7 @@ use crate::protocol::{CommandId, ProcessId, Slot};
 use crate::sim::{Action, NotEnabled, State, Step};
 
 use super::actions::action_label;
-use super::phrases::{NARRATION_WIDTH, PhraseFormatter, first_that_fits};
+use super::phrases::{NARRATION_WIDTH, first_that_fits};
 use super::view_options::ViewOptions;
 use super::visibility::HideableConcept;
 
@@ -91,51 +91,50 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
 }
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
-    let phrases = PhraseFormatter { view };
-    let description = describe_action(phrases, step);
-    garbage_collection::revise_description(phrases, step, description)
+    let description = describe_action(view, step);
+    garbage_collection::revise_description(view, step, description)
 }
 
-fn describe_action(phrases: PhraseFormatter<'_>, step: &Step) -> StepDescription {
+fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
     match &step.action {
         Action::Request(id, _) | Action::RetryRequest(id, _) => {
-            client::describe_client_step(phrases, step, *id)
+            client::describe_client_step(view, step, *id)
         }
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {
-            leader::describe_leader_step(phrases, step, *id)
+            leader::describe_leader_step(view, step, *id)
         }
         Action::StartElectionWith(ballot) => {
-            leader::describe_leader_step(phrases, step, ballot.leader)
+            leader::describe_leader_step(view, step, ballot.leader)
         }
-        Action::Propose(proposal) => leader::describe_leader_step(phrases, step, proposal.leader),
+        Action::Propose(proposal) => leader::describe_leader_step(view, step, proposal.leader),
         Action::Deliver(envelope) => match envelope.to {
-            ProcessId::Client(id) => client::describe_client_step(phrases, step, id),
-            ProcessId::Replica(id) => replica::describe_replica_step(phrases, step, id),
-            ProcessId::Leader(id) => leader::describe_leader_step(phrases, step, id),
-            ProcessId::Acceptor(id) => acceptor::describe_acceptor_step(phrases, step, id),
+            ProcessId::Client(id) => client::describe_client_step(view, step, id),
+            ProcessId::Replica(id) => replica::describe_replica_step(view, step, id),
+            ProcessId::Leader(id) => leader::describe_leader_step(view, step, id),
+            ProcessId::Acceptor(id) => acceptor::describe_acceptor_step(view, step, id),
         },
         Action::Drop(envelope) => {
-            environment::describe_message_fault(phrases, step, envelope, "dropped")
+            environment::describe_message_fault(view, step, envelope, "dropped")
         }
         Action::Duplicate(envelope) => {
-            environment::describe_message_fault(phrases, step, envelope, "duplicated")
+            environment::describe_message_fault(view, step, envelope, "duplicated")
         }
-        Action::Crash(machine) => environment::describe_crash(phrases, step, *machine),
-        Action::Restart(machine) => environment::describe_restart(phrases, step, *machine),
-        Action::Wipe(machine) => environment::describe_disk_wipe(phrases, step, *machine),
-        Action::Resend(process) => environment::describe_resend(phrases, step, *process),
-        Action::Partition(partition) => environment::describe_partition(phrases, step, partition),
+        Action::Crash(machine) => environment::describe_crash(view, step, *machine),
+        Action::Restart(machine) => environment::describe_restart(view, step, *machine),
+        Action::Wipe(machine) => environment::describe_disk_wipe(view, step, *machine),
+        Action::Resend(process) => environment::describe_resend(view, step, *process),
+        Action::Partition(partition) => environment::describe_partition(view, step, partition),
         Action::Slow(_) | Action::Heal | Action::Wait => {
-            let summary = action_label(phrases.view, &step.before.world, &step.action);
-            environment::describe_with_action_label(phrases, step, summary)
+            let summary = action_label(view, &step.before.world, &step.action);
+            environment::describe_with_action_label(view, step, summary)
         }
-        Action::SetOption(change) => environment::describe_option_change(phrases, step, *change),
+        Action::SetOption(change) => environment::describe_option_change(view, step, *change),
     }
 }
 
 /// Describes how a replica or a leader answers `learn`, given the decision that it has.
 fn describe_reply_to_learn(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     id: ProcessId,
     slot: Slot,
     known: Option<CommandId>,
@@ -146,7 +145,7 @@ fn describe_reply_to_learn(
             summary: format!("{id} has no decision to send"),
         };
     };
-    let name = phrases.command_name(command);
+    let name = view.command_name(command);
     StepDescription {
         text: format!("{id} replies with decision({slot}, {name})."),
         summary: format!("{id} sends decision({slot}, {name})"),

@@ -4,7 +4,7 @@ use crate::protocol::Phase;
 use crate::sim::format::{comma_separated, format_ballot_num};
 use crate::sim::{CommandConflict, ConflictKind, Invariant, State, Violation, World};
 
-use super::phrases::{PhraseFormatter, join_with_and};
+use super::phrases::join_with_and;
 use super::view_options::ViewOptions;
 
 /// The verdict on a run's invariants.
@@ -68,11 +68,10 @@ impl SafetyStatus {
 /// Returns a sentence about `violation`, which occurred in `world`.
 #[expect(clippy::too_many_lines, reason = "one exhaustive table")]
 pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
-    let phrases = PhraseFormatter { view };
-    let name = |command| phrases.command_name(command);
-    let triple = |pvalue| phrases.pvalue_notation(pvalue);
+    let name = |command| view.command_name(command);
+    let triple = |pvalue| view.pvalue_notation(pvalue);
     match *violation {
-        Violation::Conflict(conflict) => describe_conflict(phrases, conflict),
+        Violation::Conflict(conflict) => describe_conflict(view, conflict),
         Violation::MissingDecision { replica, slot } => {
             format!("{replica} has moved past slot {slot} without knowing its decision.")
         }
@@ -255,14 +254,14 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
     }
 }
 
-fn describe_conflict(phrases: PhraseFormatter<'_>, conflict: CommandConflict) -> String {
+fn describe_conflict(view: &ViewOptions, conflict: CommandConflict) -> String {
     let CommandConflict {
         slot,
         commands,
         kind,
     } = conflict;
     let headline = format!("Safety violation in slot {slot}");
-    let [one, other] = commands.map(|command| phrases.command_name(command));
+    let [one, other] = commands.map(|command| view.command_name(command));
     match kind {
         ConflictKind::Chosen => format!("{headline}: both {one} and {other} are chosen."),
         ConflictKind::Decided => format!("{headline}: both {one} and {other} are decided."),

@@ -1,13 +1,13 @@
 //! Narration of a client's steps: submitting a command and receiving its response.
 
-use crate::narration::phrases::PhraseFormatter;
+use crate::narration::ViewOptions;
 use crate::protocol::{ClientBranch, ClientId, CommandId, HandlerBranch, Message};
 use crate::sim::{Action, Step};
 
 use super::StepDescription;
 
 pub(super) fn describe_client_step(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     id: ClientId,
 ) -> StepDescription {
@@ -15,12 +15,12 @@ pub(super) fn describe_client_step(
         return StepDescription::for_ignored_message(id);
     };
     match branch {
-        ClientBranch::Request { command } => describe_submission(phrases, step, id, command),
+        ClientBranch::Request { command } => describe_submission(view, step, id, command),
         ClientBranch::Response { command, first } if first => {
-            describe_response(phrases, step, id, command)
+            describe_response(view, step, id, command)
         }
         ClientBranch::Response { command, .. } => {
-            let name = phrases.command_name(command);
+            let name = view.command_name(command);
             StepDescription {
                 text: format!("{id} ignores a duplicate response to {name}."),
                 summary: format!("{id} ignores a duplicate"),
@@ -30,12 +30,12 @@ pub(super) fn describe_client_step(
 }
 
 fn describe_submission(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     id: ClientId,
     command: CommandId,
 ) -> StepDescription {
-    let name = phrases.command_name(command);
+    let name = view.command_name(command);
     match &step.action {
         Action::Request(_, op) => StepDescription {
             text: format!("{id} submits command {name}: {op}."),
@@ -49,7 +49,7 @@ fn describe_submission(
 }
 
 fn describe_response(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     id: ClientId,
     command: CommandId,
@@ -58,7 +58,7 @@ fn describe_response(
     let Some(Message::Response { result, .. }) = message else {
         unreachable!("a client gets its result only from a response");
     };
-    let name = phrases.command_name(command);
+    let name = view.command_name(command);
     StepDescription {
         text: format!("{id} receives the response to {name}: {result}."),
         summary: format!("{id} gets its response to {name}"),

@@ -1,10 +1,11 @@
 //! Narration of faults, timers and option changes.
 
+use crate::narration::ViewOptions;
 use std::collections::BTreeSet;
 
 use crate::narration::actions::action_label;
 use crate::narration::cluster_remarks::too_few_acceptors_hint;
-use crate::narration::phrases::{PhraseFormatter, join_with_and, machines_with_is_or_are};
+use crate::narration::phrases::{join_with_and, machines_with_is_or_are};
 use crate::narration::visibility::HideableConcept;
 use crate::protocol::{MessageKind, ProcessId, StableField};
 use crate::sim::format::format_count;
@@ -14,20 +15,20 @@ use super::{StepDescription, first_fitting_narration, first_fitting_summary};
 
 /// Describes a step whose label says all there is to say.
 pub(super) fn describe_with_action_label(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     summary: String,
 ) -> StepDescription {
-    let text = step_action_label(phrases, step) + ".";
+    let text = step_action_label(view, step) + ".";
     StepDescription { text, summary }
 }
 
-fn step_action_label(phrases: PhraseFormatter<'_>, step: &Step) -> String {
-    action_label(phrases.view, &step.before.world, &step.action)
+fn step_action_label(view: &ViewOptions, step: &Step) -> String {
+    action_label(view, &step.before.world, &step.action)
 }
 
 pub(super) fn describe_message_fault(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     envelope: &Envelope,
     verb: &str,
@@ -38,11 +39,11 @@ pub(super) fn describe_message_fault(
         format!("{kind} from {from} to {to} is {verb}"),
         format!("{kind} to {to} is {verb}"),
     ]);
-    describe_with_action_label(phrases, step, summary)
+    describe_with_action_label(view, step, summary)
 }
 
 pub(super) fn describe_partition(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     partition: &Partition,
 ) -> StepDescription {
@@ -66,7 +67,7 @@ pub(super) fn describe_partition(
         let text = format!("This partition replaces the earlier one: {partition}.");
         return StepDescription { text, summary };
     }
-    describe_with_action_label(phrases, step, summary)
+    describe_with_action_label(view, step, summary)
 }
 
 /// Returns `true` if every process but the clients is on a side of `partition`.
@@ -84,36 +85,29 @@ fn hosts_acceptor(machine: Machine) -> bool {
 }
 
 pub(super) fn describe_option_change(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     change: OptionChange,
 ) -> StepDescription {
     match change {
         OptionChange::Bugs(SetChange::Add(bug)) => {
-            let description =
-                describe_with_action_label(phrases, step, format!("Inject bug {bug}"));
+            let description = describe_with_action_label(view, step, format!("Inject bug {bug}"));
             if bug.volatile_fields().is_empty() {
                 return description;
             }
             description.with_sentence("Crash one to see the effect.")
         }
         OptionChange::Bugs(SetChange::Remove(bug)) => {
-            describe_with_action_label(phrases, step, format!("Remove bug {bug}"))
+            describe_with_action_label(view, step, format!("Remove bug {bug}"))
         }
-        _ => describe_with_action_label(phrases, step, format!("Set {change}")),
+        _ => describe_with_action_label(view, step, format!("Set {change}")),
     }
 }
 
-pub(super) fn describe_crash(
-    phrases: PhraseFormatter<'_>,
-    step: &Step,
-    machine: Machine,
-) -> StepDescription {
-    let description = describe_with_action_label(phrases, step, format!("{machine} crashes"));
+pub(super) fn describe_crash(view: &ViewOptions, step: &Step, machine: Machine) -> StepDescription {
+    let description = describe_with_action_label(view, step, format!("{machine} crashes"));
     match too_few_acceptors_hint(&step.after.world) {
-        Some(hint)
-            if hosts_acceptor(machine) && phrases.view.shows_concept(HideableConcept::Chosen) =>
-        {
+        Some(hint) if hosts_acceptor(machine) && view.shows_concept(HideableConcept::Chosen) => {
             description.with_sentence(&hint)
         }
         _ => description,
@@ -121,7 +115,7 @@ pub(super) fn describe_crash(
 }
 
 pub(super) fn describe_restart(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     machine: Machine,
 ) -> StepDescription {
@@ -130,20 +124,20 @@ pub(super) fn describe_restart(
             ". {} starts an election with ballot {ballot}",
             ballot.leader
         ),
-        None => recovered_state_clause(phrases, step, machine),
+        None => recovered_state_clause(view, step, machine),
     };
     StepDescription {
-        text: format!("{}{outcome}.", step_action_label(phrases, step)),
+        text: format!("{}{outcome}.", step_action_label(view, step)),
         summary: format!("{machine} restarts"),
     }
 }
 
 pub(super) fn describe_disk_wipe(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     machine: Machine,
 ) -> StepDescription {
-    let label = step_action_label(phrases, step);
+    let label = step_action_label(view, step);
     StepDescription {
         text: format!("{label} and restarts with no ballot_num and no pvalues."),
         summary: format!("{machine} loses its disk"),
@@ -153,7 +147,7 @@ pub(super) fn describe_disk_wipe(
 /// Returns the clause that says how much of its durable state a restarted machine recovers.
 ///
 /// It is empty if the machine has no disk, or if the learner is meant to find out what is missing.
-fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Machine) -> String {
+fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> String {
     let context = step.after.world.context();
     let fields = machine.processes().flat_map(required_stable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
@@ -169,7 +163,7 @@ fn recovered_state_clause(phrases: PhraseFormatter<'_>, step: &Step, machine: Ma
         Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => {
             " with an empty disk".to_owned()
         }
-        _ if phrases.view.conceals_bug(context) => String::new(),
+        _ if view.conceals_bug(context) => String::new(),
         _ if !lost.is_empty() => ", but has lost state that was not on disk".to_owned(),
         Machine::Process(ProcessId::Leader(_)) => {
             format!("{and} recovers its ballot_num from disk")
@@ -197,7 +191,7 @@ const fn required_stable_fields(process: ProcessId) -> &'static [StableField] {
 }
 
 pub(super) fn describe_resend(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     process: ProcessId,
 ) -> StepDescription {
@@ -228,8 +222,8 @@ pub(super) fn describe_resend(
     }
     let receivers: BTreeSet<ProcessId> = step.sent_messages().map(|envelope| envelope.to).collect();
     let group = format_count(receivers.len(), "node", "nodes");
-    let receivers = phrases.process_list(receivers, &group);
-    let label = phrases.message_notation(&first.message);
+    let receivers = view.process_list(receivers, &group);
+    let label = view.message_notation(&first.message);
     let named = format!("{process} {sends} {label} to {receivers}.");
     let text = first_fitting_narration([named, counted]);
     StepDescription { text, summary }

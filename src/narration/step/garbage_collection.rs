@@ -1,6 +1,7 @@
 //! Narration of garbage collection, in any role.
 
-use crate::narration::phrases::{PhraseFormatter, spell_count_with_noun};
+use crate::narration::ViewOptions;
+use crate::narration::phrases::spell_count_with_noun;
 use crate::protocol::{
     AcceptorId, CollectionBranch, HandlerBranch, Leader, LeaderId, ProcessId, ReplicaId, Slot,
 };
@@ -11,7 +12,7 @@ use super::{StepDescription, first_fitting_narration, join_effect_and_cause};
 /// Replaces the `description` of a step that is all about garbage collection, and adds to that of
 /// a step in which it plays a part.
 pub(super) fn revise_description(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     description: StepDescription,
 ) -> StepDescription {
@@ -24,9 +25,7 @@ pub(super) fn revise_description(
             Event::Executed { .. } | Event::Sent(_) => None,
         })
     };
-    if let Some(own) =
-        branches().find_map(|(branch, id)| describe_branch(phrases, step, id, branch))
-    {
+    if let Some(own) = branches().find_map(|(branch, id)| describe_branch(view, step, id, branch)) {
         return own;
     }
     // Otherwise a leader can only have heard of a collection in a `p1b`.
@@ -42,21 +41,21 @@ pub(super) fn revise_description(
 
 /// Returns `None` for a branch that only follows another.
 fn describe_branch(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     process: ProcessId,
     branch: CollectionBranch,
 ) -> Option<StepDescription> {
     Some(match (branch, process) {
         (CollectionBranch::ProgressReceived { from }, ProcessId::Leader(id)) => {
-            describe_progress(phrases, step, id, from)
+            describe_progress(view, step, id, from)
         }
         (CollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
             describe_collect(step, id, gc_slot)
         }
         (CollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription {
             text: join_effect_and_cause(
-                &format!("{id} ignores {}", phrases.command_name(command)),
+                &format!("{id} ignores {}", view.command_name(command)),
                 &format!("slot {slot} is decided and collected"),
             ),
             summary: format!("{id} ignores collected slot {slot}"),
@@ -66,7 +65,7 @@ fn describe_branch(
 }
 
 fn describe_progress(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     id: LeaderId,
     from: ReplicaId,
@@ -89,7 +88,7 @@ fn describe_progress(
     let text = if slot_out > gc_slot {
         let replicas = step.after.world.cluster().replicas();
         let behind = replicas.filter(|&replica| reported_slot_out(after, replica) < slot_out);
-        let behind = phrases.process_list(behind, "the others");
+        let behind = view.process_list(behind, "the others");
         format!("{notes}, and waits to hear from {behind}.")
     } else {
         format!("{notes}. It has nothing new to collect.")

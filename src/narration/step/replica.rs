@@ -1,6 +1,7 @@
 //! Narration of a replica's steps: proposing commands, learning decisions, performing them.
 
-use crate::narration::phrases::{PhraseFormatter, join_with_and};
+use crate::narration::ViewOptions;
+use crate::narration::phrases::join_with_and;
 use crate::protocol::{
     CommandId, Configuration, HandlerBranch, Replica, ReplicaBranch, ReplicaId, Slot,
 };
@@ -12,11 +13,11 @@ use super::{
 };
 
 pub(super) fn describe_replica_step(
-    phrases: PhraseFormatter<'_>,
+    view: &ViewOptions,
     step: &Step,
     id: ReplicaId,
 ) -> StepDescription {
-    let replica = ReplicaStepNarrator::new(phrases, step, id);
+    let replica = ReplicaStepNarrator::new(view, step, id);
     let branches = || {
         step.handler_branches().filter_map(|branch| match *branch {
             HandlerBranch::Replica(branch) => Some(branch),
@@ -33,7 +34,7 @@ pub(super) fn describe_replica_step(
 }
 
 struct ReplicaStepNarrator<'a> {
-    phrases: PhraseFormatter<'a>,
+    view: &'a ViewOptions,
     step: &'a Step,
     id: ReplicaId,
     proposed: Vec<(Slot, CommandId)>,
@@ -42,7 +43,7 @@ struct ReplicaStepNarrator<'a> {
 }
 
 impl<'a> ReplicaStepNarrator<'a> {
-    fn new(phrases: PhraseFormatter<'a>, step: &'a Step, id: ReplicaId) -> Self {
+    fn new(view: &'a ViewOptions, step: &'a Step, id: ReplicaId) -> Self {
         let mut proposed = Vec::new();
         let mut performed = Vec::new();
         for branch in step.handler_branches() {
@@ -59,7 +60,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let process = step.after.world.replica(id);
         let replica = process.expect("the replica that took the step exists");
         Self {
-            phrases,
+            view,
             step,
             id,
             proposed,
@@ -94,7 +95,7 @@ impl<'a> ReplicaStepNarrator<'a> {
                 self.describe_installed_configuration(configuration)?
             }
             ReplicaBranch::Learn { slot, known } => {
-                super::describe_reply_to_learn(self.phrases, self.id.into(), slot, known)
+                super::describe_reply_to_learn(self.view, self.id.into(), slot, known)
             }
             ReplicaBranch::RequestQueued { .. }
             | ReplicaBranch::RequestAlreadyQueued { .. }
@@ -106,7 +107,7 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_repeated_request(&self, command: CommandId, state: &str) -> StepDescription {
         let id = self.id;
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         StepDescription {
             text: format!("{id} ignores the request because {name} is already {state}."),
             summary: format!("{id} has already {state} {name}"),
@@ -115,7 +116,7 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_already_performed(&self, command: CommandId) -> StepDescription {
         let id = self.id;
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         StepDescription {
             text: format!("{id} has already performed {name} and resends the response."),
             summary: format!("{id} resends its response to {name}"),
@@ -124,9 +125,9 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_local_read(&self, command: CommandId) -> Option<StepDescription> {
         let id = self.id;
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         let response = &self.step.sent_messages().next()?.message;
-        let response = self.phrases.message_notation(response);
+        let response = self.view.message_notation(response);
         Some(StepDescription {
             text: format!("{id} answers {name} from its own state with {response}."),
             summary: format!("{id} answers {name} locally"),
@@ -145,14 +146,14 @@ impl<'a> ReplicaStepNarrator<'a> {
             return None;
         };
         let id = self.id;
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         let members = self.step.after.world.context().acceptors_of(configuration);
         let take = if members.count() == 1 {
             "takes"
         } else {
             "take"
         };
-        let members = self.phrases.acceptor_list(members.iter());
+        let members = self.view.acceptor_list(members.iter());
         let handover = format!("{members} {take} over at slot {first_slot}");
         Some(StepDescription {
             text: format!("{id} performs reconfiguration {name}: {handover}."),
@@ -163,13 +164,13 @@ impl<'a> ReplicaStepNarrator<'a> {
     /// Returns `A for slot 1 and B for slot 2`.
     fn proposals_with_slots_phrase(&self) -> String {
         let pair =
-            |&(slot, command)| format!("{} for slot {slot}", self.phrases.command_name(command));
+            |&(slot, command)| format!("{} for slot {slot}", self.view.command_name(command));
         join_with_and(self.proposed.iter().map(pair))
     }
 
     fn describe_proposals(&self) -> StepDescription {
         let id = self.id;
-        let proposals = self.phrases.proposal_list(&self.proposed);
+        let proposals = self.view.proposal_list(&self.proposed);
         let count = format_count(self.proposed.len(), "command", "commands");
         StepDescription {
             text: format!("{id} proposes {proposals}."),
@@ -182,7 +183,7 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_queued_request(&self, command: CommandId) -> StepDescription {
         let (id, slot_out) = (self.id, self.after.slot_out);
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         let decision = format!("the decision for slot {slot_out}");
         StepDescription {
             text: format!("{id} queues {name}: its window is full until it learns {decision}."),
@@ -192,7 +193,7 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_new_decision(&self, slot: Slot, command: CommandId) -> StepDescription {
         let (id, slot_out) = (self.id, self.after.slot_out);
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         let learns = format!("{id} learns that {name} is decided for slot {slot}");
         if slot_out <= slot {
             return StepDescription {
@@ -244,7 +245,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         known: CommandId,
     ) -> StepDescription {
         let id = self.id;
-        let [name, known_name] = [command, known].map(|command| self.phrases.command_name(command));
+        let [name, known_name] = [command, known].map(|command| self.view.command_name(command));
         let sentence = if command == known {
             format!("{id} already knows that {name} gets slot {slot}.")
         } else {
@@ -261,9 +262,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         let commands = self.performed.iter().map(|(_, command)| *command);
         match self.performed[..] {
             [(_, first), (_, second)] => [first, second]
-                .map(|command| self.phrases.command_name(command))
+                .map(|command| self.view.command_name(command))
                 .join(", then "),
-            _ => self.phrases.command_list(commands),
+            _ => self.view.command_list(commands),
         }
     }
 
@@ -287,7 +288,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         let StepDescription { text, summary } = description;
         let lists = [
             self.proposals_with_slots_phrase(),
-            self.phrases.proposal_list(&self.proposed),
+            self.view.proposal_list(&self.proposed),
         ];
         let texts = lists.map(|list| format!("{text} It also proposes {list}."));
         let text = first_fitting_narration(texts);

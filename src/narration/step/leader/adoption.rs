@@ -89,16 +89,16 @@ impl LeaderStepNarrator<'_> {
         } else {
             "proposes"
         };
-        let proposals = self.phrases.proposal_list(proposals);
+        let proposals = self.view.proposal_list(proposals);
         self.adopted_ballot_text(ballot, &format!("{id} {verb} {proposals}."))
     }
 
     /// Narrates a new leader on which phase 1 forces several commands.
     fn narrate_forced_proposals(self, ballot: Ballot, obligations: &[ForcedProposal]) -> String {
-        let Self { phrases, id, .. } = self;
+        let Self { view, id, .. } = self;
         let pvalues = obligations.iter().map(|obligation| obligation.accepted);
         let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
-        let proposals = phrases.proposal_list(&proposals);
+        let proposals = view.proposal_list(&proposals);
         let count = format_count(obligations.len(), "command", "commands");
         let texts = [proposals, count]
             .map(|what| self.adopted_ballot_text(ballot, &format!("{id} must re-propose {what}.")));
@@ -107,16 +107,16 @@ impl LeaderStepNarrator<'_> {
 
     /// Narrates a new leader on which phase 1 forces one command.
     fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
-        let Self { phrases, id, .. } = self;
+        let Self { view, id, .. } = self;
         let ForcedProposal { accepted, own } = obligation;
         let slot = accepted.slot;
-        let name = phrases.command_name(accepted.command);
+        let name = view.command_name(accepted.command);
         let not_own = own.map_or_else(String::new, |own| {
-            format!(", not {}", phrases.command_name(own))
+            format!(", not {}", view.command_name(own))
         });
 
         if self.highest_losing_vote(accepted).is_some() {
-            let pvalue = phrases.pvalue_notation(accepted);
+            let pvalue = view.pvalue_notation(accepted);
             format!("{id} wins and must propose {name}: the highest vote reported is {pvalue}.")
         } else {
             let comma = if own.is_some() { "," } else { "" };

@@ -20,7 +20,7 @@ impl LeaderStepNarrator<'_> {
     /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
     fn acceptor_names(self, configuration: Configuration) -> String {
         let members = self.step.after.world.context().acceptors_of(configuration);
-        self.phrases.acceptor_list(members.iter())
+        self.view.acceptor_list(members.iter())
     }
 
     pub(super) fn describe_new_configuration_scout(
@@ -59,7 +59,7 @@ impl LeaderStepNarrator<'_> {
         command: CommandId,
     ) -> StepDescription {
         let id = self.id;
-        let name = self.phrases.command_name(command);
+        let name = self.view.command_name(command);
         StepDescription {
             text: format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
             summary: format!("{id} holds {name} for slot {slot}"),
