@@ -1,6 +1,6 @@
 //! Milestones: the steps of a run that a class must not miss.
 
-use crate::protocol::{AcceptorId, Ballot, CommandId, Message, MessageKind, ProcessId, Slot};
+use crate::protocol::{AcceptorId, Ballot, CommandId, Message, ProcessId, Slot};
 use crate::sim::{Envelope, Step};
 
 use super::ViewOptions;
@@ -62,11 +62,10 @@ impl Milestone {
         let ProcessId::Acceptor(acceptor) = sent.from else {
             return None;
         };
-        let message = &sent.message;
-        let requested = message.request_ballot()?;
-        let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
-        let is_refused = is_reply && message.ballot() > Some(requested);
-        is_refused.then_some(Self::Rejection(acceptor, requested))
+        let requested = sent.message.request_ballot()?;
+        sent.message
+            .is_rejection()
+            .then_some(Self::Rejection(acceptor, requested))
     }
 
     fn first_decision(step: &Step, sent: &Envelope) -> Option<Self> {

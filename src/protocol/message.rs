@@ -195,6 +195,11 @@ impl Message {
         }
     }
 
+    /// Returns `true` if this is an acceptor's reply with a ballot higher than that of the request.
+    pub fn is_rejection(&self) -> bool {
+        matches!(self, Self::P1b { .. } | Self::P2b { .. }) && self.ballot() > self.request_ballot()
+    }
+
     /// Returns `true` if the message stays within a leader's process, where it cannot be lost or
     /// duplicated.
     pub const fn is_leader_internal(&self) -> bool {

@@ -331,5 +331,5 @@ fn cells_to_line(cells: Cells) -> Line<'static> {
 /// Returns `true` if the receiver answered with a ballot higher than that of the request.
 fn sends_rejection(step: &Step) -> bool {
     step.sent_messages()
-        .any(|reply| reply.message.ballot() > reply.message.request_ballot())
+        .any(|reply| reply.message.is_rejection())
 }

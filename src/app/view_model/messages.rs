@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use crate::narration::SpoilerLevel;
-use crate::protocol::MessageKind;
 use crate::sim::{Action, Envelope, MessageRelevance, World};
 use crate::timeline::InFlightMessage;
 
@@ -187,11 +186,7 @@ impl RunViewModel<'_> {
 
     /// Returns `true` if `envelope` is a rejection and may be labeled as one.
     pub fn is_marked_as_rejection(&self, envelope: &Envelope) -> bool {
-        let message = &envelope.message;
-        let is_reply = matches!(message.kind(), MessageKind::P1b | MessageKind::P2b);
-        is_reply
-            && message.ballot() > message.request_ballot()
-            && self.spoiler_level() != SpoilerLevel::Nothing
+        envelope.message.is_rejection() && self.spoiler_level() != SpoilerLevel::Nothing
     }
 
     /// Returns the virtual time until `message` arrives, or `None` outside timed mode.

@@ -79,11 +79,6 @@ fn partition_covers_cluster(world: &World, partition: &Partition) -> bool {
     })
 }
 
-fn hosts_acceptor(machine: Machine) -> bool {
-    let mut processes = machine.processes();
-    processes.any(|process| matches!(process, ProcessId::Acceptor(_)))
-}
-
 pub(super) fn describe_option_change(
     view: &ViewOptions,
     step: &Step,
@@ -107,7 +102,10 @@ pub(super) fn describe_option_change(
 pub(super) fn describe_crash(view: &ViewOptions, step: &Step, machine: Machine) -> StepDescription {
     let description = describe_with_action_label(view, step, format!("{machine} crashes"));
     match too_few_acceptors_hint(&step.after.world) {
-        Some(hint) if hosts_acceptor(machine) && view.shows_concept(HideableConcept::Chosen) => {
+        Some(hint)
+            if machine.hosted_acceptor().is_some()
+                && view.shows_concept(HideableConcept::Chosen) =>
+        {
             description.with_sentence(&hint)
         }
         _ => description,

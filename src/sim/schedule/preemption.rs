@@ -7,7 +7,6 @@ use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, Proc
 use crate::sim::world::MAX_ROUND;
 use crate::sim::{Action, Envelope, Event, World};
 
-use super::retry::highest_leading;
 use super::workload::next_client_request;
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
@@ -72,8 +71,9 @@ fn pick_rival(world: &World, target: LeaderId, ballot: Ballot) -> Result<LeaderI
         let configuration = world.leader_state(rival).latest_configuration();
         world.can_reach_quorum_of(rival, configuration, Phase::One)
     });
-    let ahead =
-        highest_leading(world, rivals.iter().copied()).filter(|rival| rival.ballot_num > ballot);
+    let ahead = world
+        .current_leader_among(rivals.iter().copied())
+        .filter(|rival| rival.ballot_num > ballot);
     let rival = ahead.map(|rival| rival.id).or(rivals.first().copied());
     rival.ok_or(CannotPreempt::NoQuorum(target))
 }

@@ -6,8 +6,8 @@ use crate::protocol::{ClientId, CommandId, LeaderId, Message, ReplicaId};
 use crate::sim::{Action, World};
 
 use super::retry::{
-    action_to_unblock_replica, awaits_decision, can_learn_next_decision, highest_leading,
-    leader_retry_action, viable_leaders,
+    action_to_unblock_replica, awaits_decision, can_learn_next_decision, leader_retry_action,
+    viable_leaders,
 };
 use super::workload::{CommandSubmissionMode, clients_in_turn_order, command_to_retry, next_op};
 
@@ -36,13 +36,13 @@ pub(crate) fn recovery_action(
 
     if let Some((command, client)) = waiting {
         leaders.retain(|&leader| can_leader_serve_client(world, leader, client));
-        let Some(leader) = highest_leading(world, leaders.iter().copied()) else {
+        let Some(leader) = world.current_leader_among(leaders.iter().copied()) else {
             return next_action_toward_election(world, &leaders, pinger);
         };
         return leader_retry_action(world, leader)
             .or_else(|| command_retry_action(world, leader.id, client, command));
     }
-    let repair = match highest_leading(world, leaders.iter().copied()) {
+    let repair = match world.current_leader_among(leaders.iter().copied()) {
         Some(leader) => leader_retry_action(world, leader),
         None if is_before_first_election(world) => None,
         None => next_action_toward_election(world, &leaders, pinger),

@@ -17,17 +17,6 @@ fn can_reach_both_quorums(world: &World, leader: LeaderId) -> bool {
     world.can_reach_quorum(leader, Phase::One) && world.can_reach_quorum(leader, Phase::Two)
 }
 
-/// Returns the one of `leaders` that is active or scouting with the highest ballot.
-pub(super) fn highest_leading(
-    world: &World,
-    leaders: impl Iterator<Item = LeaderId>,
-) -> Option<&Leader> {
-    leaders
-        .map(|leader| world.leader_state(leader))
-        .filter(|leader| leader.is_active_or_campaigning())
-        .max_by_key(|leader| leader.ballot_num)
-}
-
 /// Returns the retry for a scout or commander of `leader`'s current ballot that can still finish.
 /// Those of a retired configuration may never do so.
 pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Action> {
@@ -70,7 +59,7 @@ pub(super) fn action_to_unblock_replica(world: &World, replica: &Replica) -> Opt
         return Some(Action::Resend(replica.id.into()));
     }
     let reachable = viable_leaders(world).filter(|&leader| world.can_reach(replica.id, leader));
-    let leader = highest_leading(world, reachable)?;
+    let leader = world.current_leader_among(reachable)?;
     // Only other replicas remember a collected slot, and none of them is within reach.
     if replica.slot_out < leader.gc_slot || has_abandoned_slot(world, leader, replica.slot_out) {
         return None;

@@ -9,8 +9,14 @@ use super::World;
 impl World {
     /// Returns the leader with the highest ballot among those that are active or campaigning.
     pub(crate) fn current_leader(&self) -> Option<&Leader> {
-        let leaders = self.leaders().iter().map(|node| node.state.as_ref());
-        leaders
+        self.current_leader_among(self.cluster().leaders())
+    }
+
+    pub(crate) fn current_leader_among(
+        &self,
+        ids: impl Iterator<Item = LeaderId>,
+    ) -> Option<&Leader> {
+        ids.map(|id| self.leader_state(id))
             .filter(|leader| leader.is_active_or_campaigning())
             .max_by_key(|leader| leader.ballot_num)
     }
