@@ -7,8 +7,8 @@ use paxoscope::narration::{
     SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_lines, summarize_step,
 };
 use paxoscope::protocol::{
-    Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Phase, ProcessId,
-    ScoutBranch,
+    Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase,
+    ProcessId, ScoutBranch,
 };
 use paxoscope::sim::format::comma_separated;
 use paxoscope::sim::{Action, Machine, Step, World, process_fields};
@@ -70,7 +70,9 @@ type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
 const CLAIMS: [(&str, Claim); 8] = [
-    (" ignores", |step, _| has_no_effect(step)),
+    (" ignores", |step, _| {
+        has_no_effect(step) || admits_collecting(step)
+    }),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
@@ -250,6 +252,17 @@ fn facts(step: &Step) -> BTreeSet<String> {
                 .map(|command| command.to_string()),
         );
     }
+    if let Some(Message::Progress { .. }) = step.action.envelope().map(|envelope| &envelope.message)
+    {
+        // The leader compares the report with those of the other replicas.
+        texts.extend(
+            step.after
+                .world
+                .cluster()
+                .replicas()
+                .map(|id| id.to_string()),
+        );
+    }
     if let Some([leader, _]) = receiving_leader_before_and_after(step) {
         for scout in leader.scouts.values() {
             texts.extend(scout.pvalues.iter().map(ToString::to_string));
@@ -275,6 +288,13 @@ fn has_no_effect(step: &Step) -> bool {
         && before.acceptors() == after.acceptors()
         && before.replicas() == after.replicas()
         && before.clients() == after.clients()
+}
+
+/// Returns `true` if a leader takes only the `gc_slot` from a p1b, and the narration says so.
+fn admits_collecting(step: &Step) -> bool {
+    let has_collected = receiving_leader_before_and_after(step)
+        .is_some_and(|[before, after]| after.gc_slot > before.gc_slot);
+    has_collected && narrate_step(&ViewOptions::default(), step).contains("skips slots below")
 }
 
 /// The scout of an earlier ballot cannot make its leader active, so its state is irrelevant.

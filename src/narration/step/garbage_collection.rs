@@ -7,7 +7,7 @@ use crate::protocol::{
 };
 use crate::sim::{Event, Step};
 
-use super::{StepDescription, first_fitting_narration, join_effect_and_cause};
+use super::{StepDescription, join_effect_and_cause};
 
 /// Replaces the `description` of a step that is all about garbage collection, and adds to that of
 /// a step in which it plays a part.
@@ -35,7 +35,7 @@ pub(super) fn revise_description(
     };
     let gc_slot = step.after.world.leader_state(id).gc_slot;
     let StepDescription { text, summary } = description;
-    let text = first_fitting_narration([format!("{text} It skips slots below {gc_slot}."), text]);
+    let text = format!("{text} It skips slots below {gc_slot}.");
     StepDescription { text, summary }
 }
 
