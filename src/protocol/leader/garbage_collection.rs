@@ -3,8 +3,6 @@
 //! In the paper, replicas report their progress to leaders and acceptors alike. Here they report
 //! only to leaders, and an active leader tells the acceptors what to collect.
 
-use std::ops::Range;
-
 use crate::protocol::{CollectionBranch, Effects, Message, ProtocolContext, ReplicaId, Slot};
 
 use super::Leader;
@@ -43,10 +41,5 @@ impl Leader {
             self.decisions.retain(|&slot, _| slot >= gc_slot);
             self.commanders.retain(|pvalue, _| pvalue.slot >= gc_slot);
         }
-    }
-
-    /// Returns those of `slots` that have not been collected.
-    pub(super) fn uncollected(&self, slots: Range<Slot>) -> Range<Slot> {
-        slots.start.max(self.gc_slot).min(slots.end)..slots.end
     }
 }

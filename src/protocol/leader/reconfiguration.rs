@@ -46,26 +46,28 @@ impl Leader {
         self.membership.adopted_configurations(self.active)
     }
 
-    /// Records that `configuration` has adopted `ballot_num`, and returns the slots that it may
-    /// decide. Returns `None` if the adoption must be ignored, which takes a reconfiguration.
-    pub(super) fn record_adoption(
-        &mut self,
+    /// Returns why the adoption of `ballot_num` by `configuration` must be ignored, if it must.
+    /// Figure 7 has no such case, because it spawns one scout per ballot.
+    pub(super) fn reason_to_ignore_adoption_by(
+        &self,
         configuration: Configuration,
-        effects: &mut Effects,
-    ) -> Option<Range<Slot>> {
+    ) -> Option<LeaderBranch> {
         // Invariant C1: a second `pmax` could change a proposal that already has a commander.
         if self.adopted_configurations().any(|it| it == configuration) {
-            effects.record_branch(LeaderBranch::AdoptedTwice { configuration });
-            return None;
+            return Some(LeaderBranch::AdoptedTwice { configuration });
         }
         // If the leader became active again, the proposals that it has since recorded for the other
         // configurations would never get commanders.
         if !self.active && self.adopted_configurations().next().is_some() {
-            effects.record_branch(LeaderBranch::AdoptedAfterSteppingDown);
-            return None;
+            return Some(LeaderBranch::AdoptedAfterSteppingDown);
         }
-        self.membership.record_adoption(configuration);
-        Some(self.uncollected(self.membership.possible_slots(configuration)))
+        None
+    }
+
+    /// Returns the slots that may belong to `configuration`, and have not been garbage collected.
+    pub(super) fn open_slots_of(&self, configuration: Configuration) -> Range<Slot> {
+        let Range { start, end } = self.membership.possible_slots(configuration);
+        start.max(self.gc_slot).min(end)..end
     }
 
     /// Learns from a proposal that `slot` belongs to `configuration`.
@@ -106,8 +108,7 @@ impl Leader {
         let Some(configuration) = self.membership.next_to_scout() else {
             return;
         };
-        let slots = self.membership.possible_slots(configuration);
-        if self.uncollected(slots).is_empty() {
+        if self.open_slots_of(configuration).is_empty() {
             return;
         }
         let ballot = self.ballot_num;
@@ -146,7 +147,7 @@ impl Membership {
     }
 
     /// Records that `configuration` has completed phase 1 of `ballot_num`.
-    fn record_adoption(&mut self, configuration: Configuration) {
+    pub(super) fn record_adoption(&mut self, configuration: Configuration) {
         if let Self::Reconfigurable(known) = self {
             known.adopted.insert(configuration);
         }
