@@ -21,8 +21,9 @@ const SMALL: [Case; 2] = [
     // A is about to be decided and collected, while L1 wants its slot for B.
     Case {
         scenario: r#"cluster: (acceptors: 1, replicas: 1, clients: 0),
-            rules: (garbage_collection: true), proposals: ["L0 1 put k A", "L1 1 put k B"],
-            actions: ["elect L0; phase1 L0 A0; elect L1"]"#,
+            rules: (garbage_collection: true),
+            actions: ["propose L0 1 put k A", "propose L1 1 put k B",
+                "elect L0; phase1 L0 A0; elect L1"]"#,
         allowance: "",
         bug: Bug::HideGcSlot,
     },
@@ -40,15 +41,16 @@ const LARGE: [Case; 4] = [
     // Two of three acceptors have chosen A, and a rival starts its election.
     Case {
         scenario: r#"cluster: (replicas: 1, clients: 0), rules: (garbage_collection: true),
-            proposals: ["L0 1 put k A", "L1 1 put k B"],
-            actions: ["elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0 A1; drop L0>A2; elect L1"]"#,
+            actions: ["propose L0 1 put k A", "propose L1 1 put k B",
+                "elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0 A1; drop L0>A2; elect L1"]"#,
         allowance: "",
         bug: Bug::HideGcSlot,
     },
     // Two replicas must both report, and any process may restart.
     Case {
         scenario: r#"cluster: (acceptors: 1, clients: 0), rules: (garbage_collection: true),
-            proposals: ["L0 1 put k A", "L1 1 put k B"], actions: ["elect L0; phase1 L0 A0"]"#,
+            actions: ["propose L0 1 put k A", "propose L1 1 put k B",
+                "elect L0; phase1 L0 A0"]"#,
         allowance: "elect,restart",
         bug: Bug::HideGcSlot,
     },
