@@ -23,7 +23,7 @@ use super::settings::{InvalidTiming, TimingSettings};
 ///     ..TimingSettings::default()
 /// };
 /// let mut simulation = Simulation::new(State::new(&Setup::default())?, settings)?;
-/// simulation.run_before(Duration::from_secs(3))?;
+/// simulation.run_before(Duration::from_millis(3_100))?;
 /// // A command takes six message delays of 100 ms.
 /// assert_eq!(simulation.clock().metrics().completed_command_count(), 5);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
