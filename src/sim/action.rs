@@ -71,8 +71,10 @@ pub enum ActionClass<'a> {
     Crash(Machine),
     /// A machine loses its memory, if it had any, and is up afterward.
     Restart(Machine),
-    /// Some links stop working, or work badly.
-    NetworkFault,
+    /// Some links stop working.
+    LinkCut,
+    /// The links of a machine become slow.
+    Slowdown(Machine),
     /// All links work again.
     NetworkRepair,
     /// No process, message or link is affected.
@@ -121,7 +123,8 @@ impl Action {
             Self::Duplicate(ref envelope) => ActionClass::Duplication(envelope),
             Self::Crash(machine) => ActionClass::Crash(machine),
             Self::Restart(machine) | Self::Wipe(machine) => ActionClass::Restart(machine),
-            Self::Partition(_) | Self::Slow(_) => ActionClass::NetworkFault,
+            Self::Partition(_) => ActionClass::LinkCut,
+            Self::Slow(machine) => ActionClass::Slowdown(machine),
             Self::Heal => ActionClass::NetworkRepair,
             Self::SetOption(_) | Self::Wait => ActionClass::Bookkeeping,
         }
@@ -148,7 +151,8 @@ impl Action {
             | ActionClass::Ping(_)
             | ActionClass::Crash(_)
             | ActionClass::Restart(_)
-            | ActionClass::NetworkFault
+            | ActionClass::LinkCut
+            | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
             | ActionClass::Bookkeeping => None,
         }
@@ -166,9 +170,10 @@ impl Action {
             ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
                 machine.processes().collect()
             }
-            ActionClass::NetworkFault | ActionClass::NetworkRepair | ActionClass::Bookkeeping => {
-                Vec::new()
-            }
+            ActionClass::LinkCut
+            | ActionClass::Slowdown(_)
+            | ActionClass::NetworkRepair
+            | ActionClass::Bookkeeping => Vec::new(),
         };
         processes.into_iter()
     }

@@ -74,7 +74,7 @@ fn marks_of(step: &Step) -> impl Iterator<Item = MarkKind> {
             let was_up = step.before.world.is_machine_up(machine);
             was_up.then_some(MarkKind::Crash(machine))
         }
-        ActionClass::NetworkFault => Some(MarkKind::NetworkFault),
+        ActionClass::LinkCut | ActionClass::Slowdown(_) => Some(MarkKind::NetworkFault),
         ActionClass::Initiative(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)

@@ -252,7 +252,8 @@ impl Lifelines {
             | ActionClass::Retransmission(_)
             | ActionClass::Ping(_) => ("●", PLAIN),
             ActionClass::Duplication(_)
-            | ActionClass::NetworkFault
+            | ActionClass::LinkCut
+            | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
             | ActionClass::Bookkeeping => return cells,
         };

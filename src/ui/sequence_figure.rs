@@ -249,7 +249,8 @@ impl<'a> Transits<'a> {
                 ActionClass::Initiative(_)
                 | ActionClass::Retransmission(_)
                 | ActionClass::Ping(_)
-                | ActionClass::NetworkFault
+                | ActionClass::LinkCut
+                | ActionClass::Slowdown(_)
                 | ActionClass::NetworkRepair
                 | ActionClass::Bookkeeping => {}
             }

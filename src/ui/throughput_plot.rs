@@ -172,7 +172,8 @@ fn event_symbol_and_label(mark: TimeAxisMark) -> Option<(Span<'static>, String)>
         TimeAxisMark::Election(_) => return None,
         TimeAxisMark::Crash(machine) => ("✗", FAULT, format!("{machine} crashes")),
         TimeAxisMark::Restart(machine) => ("+", HEALTHY, format!("{machine} restarts")),
-        TimeAxisMark::NetworkFault => ("║", FAULT, "network fault".to_owned()),
+        TimeAxisMark::LinkCut => ("║", FAULT, "partition".to_owned()),
+        TimeAxisMark::Slowdown(machine) => ("~", FAULT, format!("{machine} is slow")),
         TimeAxisMark::NetworkRepair => ("+", HEALTHY, "healed".to_owned()),
         TimeAxisMark::Setting(TimingSetting::BackOff(BackOff::Fixed)) => {
             ("┴", PLAIN, "back off".to_owned())

@@ -244,7 +244,8 @@ impl Clock {
                 self.retransmissions.observe_retry(process, self.now);
             }
             ActionClass::Initiative(_)
-            | ActionClass::NetworkFault
+            | ActionClass::LinkCut
+            | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
             | ActionClass::Bookkeeping => {}
         }

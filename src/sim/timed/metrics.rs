@@ -33,8 +33,10 @@ pub enum TimeAxisMark {
     Crash(Machine),
     /// A node restarted.
     Restart(Machine),
-    /// Links were cut or slowed down.
-    NetworkFault,
+    /// Links were cut.
+    LinkCut,
+    /// A node became slow.
+    Slowdown(Machine),
     /// The network was healed.
     NetworkRepair,
     /// A setting took this value.
@@ -354,7 +356,8 @@ fn mark_for(action: &Action) -> Option<TimeAxisMark> {
     match action.class() {
         ActionClass::Crash(machine) => Some(TimeAxisMark::Crash(machine)),
         ActionClass::Restart(machine) => Some(TimeAxisMark::Restart(machine)),
-        ActionClass::NetworkFault => Some(TimeAxisMark::NetworkFault),
+        ActionClass::LinkCut => Some(TimeAxisMark::LinkCut),
+        ActionClass::Slowdown(machine) => Some(TimeAxisMark::Slowdown(machine)),
         ActionClass::NetworkRepair => Some(TimeAxisMark::NetworkRepair),
         ActionClass::Initiative(_)
         | ActionClass::Retransmission(_)
