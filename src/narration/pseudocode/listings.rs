@@ -95,12 +95,12 @@ pub(super) static LEADER_TIMER: Listing = Listing {
     ],
 };
 
-/// Recovers from a decision that reached no replica, or from a missing promise.
+/// Recovers from a missing promise: an acceptor that never saw the p1a ignores every p2a.
 static STALL_RECOVERY: Listing = Listing {
     title: Some("Recovery from a stalled slot (not in the paper)"),
     lines: &[
-        &header("active leader, if replicas keep proposing a slot:"),
-        &line("  start an election, and increase the timeout"),
+        &header("active leader, if resending a p2a twice fails:"),
+        &line("  start an election"),
     ],
 };
 

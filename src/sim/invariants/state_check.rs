@@ -421,20 +421,26 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
-        for (lower, _) in self.history.commander_counts_in_slot(slot) {
-            for (higher, _) in self.history.commander_counts_in_slot(slot) {
-                if higher.ballot > lower.ballot
-                    && higher.command != lower.command
-                    && self.could_be_chosen(lower)
-                {
-                    return Some(Violation::UnsafeProposal {
-                        lower: *lower,
-                        higher: *higher,
-                    });
-                }
-            }
-        }
-        None
+        let proposals = || {
+            self.history
+                .commander_counts_in_slot(slot)
+                .map(|(it, _)| *it)
+        };
+        let overrides = |higher: &PValue, lower: &PValue| {
+            higher.ballot > lower.ballot && higher.command != lower.command
+        };
+        // A duel has thousands of ballots, too many to compare in pairs. If any proposal overrides
+        // another, then so does the highest, or the highest with a different command.
+        let highest = proposals().last()?;
+        let runner_up = proposals()
+            .filter(|it| it.command != highest.command)
+            .last()?;
+        let lower = proposals().find(|lower| {
+            (overrides(&highest, lower) || overrides(&runner_up, lower))
+                && self.could_be_chosen(lower)
+        })?;
+        let higher = proposals().find(|higher| overrides(higher, &lower))?;
+        Some(Violation::UnsafeProposal { lower, higher })
     }
 
     /// Returns `true` if a quorum has accepted `pvalue` or could still do so.
