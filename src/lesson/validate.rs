@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
+use std::sync::Arc;
 
 use crate::sim::{ActionKind, State};
 use crate::syntax::{
-    FieldError, FieldPath, FileError, Lesson, LessonText, Page, PageKind, TaskSpec,
+    FieldError, FieldPath, FileError, Lesson, LessonText, Page, PageKind, TaskSpec, TimedSpec,
     format_predicate,
 };
 use crate::timeline::RunTree;
@@ -19,6 +20,9 @@ use super::timed_part::TimedPart;
 
 /// Further errors are not reported, because locating one parses the file again.
 const MAX_ERRORS: usize = 20;
+
+/// Maximum total length of a lesson's timed experiments, whose runs all stay in memory.
+const MAX_TIMED_STEPS: u32 = 50_000;
 
 /// Counts of the contents of a valid lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -89,6 +93,8 @@ pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>>
 struct LessonValidator {
     errors: Vec<FieldError>,
     summary: LessonSummary,
+    /// The number of steps in the timed experiments so far.
+    timed_steps: u32,
 }
 
 impl LessonValidator {
@@ -100,17 +106,8 @@ impl LessonValidator {
         self.summary.pages += 1;
         self.check_assertions(path, &page.expect, &compiled.end);
         self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
-        let specs = page.timed.iter().flat_map(|timed| &timed.parts);
-        for (index, (spec, part)) in specs.zip(&compiled.timed_parts).enumerate() {
-            if let Some(error) = part.error() {
-                self.errors.push(error.clone());
-                break;
-            }
-            let path = path
-                .join_field("timed")
-                .join_field("parts")
-                .join_index(index);
-            self.check_timed_assertions(&path, &spec.expect, part);
+        if let Some(spec) = &page.timed {
+            self.check_timed_experiment(&path.join_field("timed"), spec, &compiled.timed_parts);
         }
         for (index, name) in page.explains.iter().enumerate() {
             if !is_line_of_pseudocode(name) {
@@ -157,6 +154,30 @@ impl LessonValidator {
             if let Err(error) = check_assertion(assertion, run) {
                 self.report_error(&owner.join_field("expect").join_index(index), error);
             }
+        }
+    }
+
+    fn check_timed_experiment(
+        &mut self,
+        path: &FieldPath,
+        spec: &TimedSpec,
+        parts: &[Arc<TimedPart>],
+    ) {
+        if self.timed_steps > MAX_TIMED_STEPS {
+            let message = format!(
+                "the timed experiments before this one exceed {MAX_TIMED_STEPS} steps in total; \
+                 shorten them or split the lesson"
+            );
+            return self.report_error(path, message);
+        }
+        let earlier_steps = self.timed_steps;
+        for (index, (spec, part)) in spec.parts.iter().zip(parts).enumerate() {
+            self.timed_steps = earlier_steps + part.run().step_number();
+            if let Some(error) = part.error() {
+                return self.errors.push(error.clone());
+            }
+            let path = path.join_field("parts").join_index(index);
+            self.check_timed_assertions(&path, &spec.expect, part);
         }
     }
 
