@@ -106,6 +106,9 @@ pub(super) fn too_few_acceptors_hint(world: &World) -> Option<String> {
     let quorum = world.current_quorum(Phase::Two).noun();
     Some(match up {
         0 => "No acceptor is up.".to_owned(),
+        _ if up == total => {
+            "Every acceptor is up, but a bug makes the leader wait for more.".to_owned()
+        }
         1 => format!("There is no {quorum}: only 1 of {total} acceptors is up."),
         _ => format!("There is no {quorum}: only {up} of {total} acceptors are up."),
     })

@@ -180,10 +180,13 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             )
         }
         Violation::UnreportedVote { acceptor, vote } => {
-            format!(
-                "{acceptor} has sent a p1b that leaves out its vote for {}.",
-                triple(vote)
-            )
+            let vote = triple(vote);
+            if world.context().options.garbage_collection {
+                return format!(
+                    "{acceptor}'s p1b neither reports {vote} nor says that it was collected."
+                );
+            }
+            format!("{acceptor} has sent a p1b that leaves out its vote for {vote}.")
         }
         Violation::InventedVote { acceptor, pvalue } => {
             format!(

@@ -132,7 +132,7 @@ impl ThroughputPlot<'_> {
             let wordings = [format!("{seconds}: {label}"), label, seconds];
             if let Some(text) = wordings.iter().find(|it| display_width(it) <= room.width) {
                 Line::from(text.as_str()).render(room, buf);
-                free.width = (room.x - free.x).saturating_sub(1);
+                free.width = (room.x - free.x).saturating_sub(2);
             }
         }
         let start = format!("{:.0} s", self.span.start.as_secs_f64());
