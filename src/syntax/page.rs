@@ -52,6 +52,9 @@ pub struct Page {
     pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
     pub hides: Option<BTreeSet<MessageKind>>,
+    /// Whether the Costs panel is open on this page.
+    #[serde(default)]
+    pub shows_costs: bool,
 
     /// Lists the page in the FAQ, with its title as the question.
     pub faq: Option<FaqListing>,

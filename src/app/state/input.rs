@@ -82,16 +82,15 @@ impl App {
         let (step_before, was_timed) = (step_number(self), is_timed(self));
         let frame_index = |app: &Self| Some(app.session()?.guide()?.frame_index());
         let frame_before = frame_index(self);
-        let panel_size = self.panel.size;
 
+        let showed_costs = self.is_on_costs_page();
         let result = handler(self);
+        self.follow_page_with_panel(showed_costs);
         self.was_input_rejected = result.is_err();
         self.show_error(result);
 
         if is_timed(self) && !was_timed {
             self.panel.tab = PanelTab::Costs;
-            // A panel that a lesson page opened stays open in the timed run on top of it.
-            self.panel.size = panel_size;
         }
         let has_stepped = step_before.is_some_and(|step| step_number(self) == Some(step + 1));
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
