@@ -1,6 +1,6 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
-use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, ProcessId};
+use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, ProcessId, Slot};
 use paxoscope::sim::{
     AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine, Setup,
     Stall, World,
@@ -143,6 +143,38 @@ fn leader_that_answers_pings_is_not_replaced() {
     assert_eq!(Stall::find_lasting(run.world()), Some(stall));
     run.apply_line("elect L1").unwrap();
     complete(&mut run, 1);
+}
+
+/// Returns a run in which A2 has rejected L0's p2a because it missed the p1a, and A1 is down.
+fn after_missed_p1a(lower_p2b: &str) -> RunTree {
+    let mut run = sandbox(2);
+    for line in [
+        &format!("rule lower_p2b {lower_p2b}"),
+        "elect L0; phase1 L0 A0 A1; drop L0>A2; crash A1",
+        "put k v; deliver all",
+    ] {
+        run.apply_line(line).unwrap();
+    }
+    run
+}
+
+#[test]
+fn acceptor_that_missed_the_p1a_is_the_reason_for_an_election() {
+    let (run, leader) = (after_missed_p1a("ignore"), LeaderId(0));
+    let action = suggested_action(&run, CommandSubmissionMode::Manual);
+    assert_eq!(action, Some(Action::StartElection(leader)));
+    assert_eq!(
+        ElectionReason::find(run.world(), leader),
+        Some(ElectionReason::MissedP1a)
+    );
+}
+
+#[test]
+fn commander_that_exits_without_a_decision_is_diagnosed() {
+    let run = after_missed_p1a("exit");
+    assert_eq!(suggested_action(&run, CommandSubmissionMode::Manual), None);
+    let stall = Stall::AbandonedSlot(LeaderId(0), Slot(1));
+    assert_eq!(Stall::find_lasting(run.world()), Some(stall));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use paxoscope::narration::timed_stall_hint;
 use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
@@ -147,6 +148,19 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
     let mut is_flowing: Vec<bool> = rates.map(|rate| rate > 0.0).collect();
     is_flowing.dedup();
     assert_eq!(is_flowing, [true, false, true]);
+}
+
+#[test]
+fn long_timeout_is_named_as_the_reason_for_a_stall() {
+    let mut simulation = simulate(&setup(3, 2), policy(BackOff::Fixed, ms(5_000)), ms(3_000));
+    let hint = |it: &Simulation, now| timed_stall_hint(&it.state().world, it.clock(), now);
+    assert_eq!(hint(&simulation, ms(3_000)), None);
+    simulation
+        .apply_at(ms(3_000), &Action::Crash(L1.into()))
+        .unwrap();
+    simulation.run_before(ms(6_000)).unwrap();
+    let expected = "No leader is in charge until L0's timeout expires.";
+    assert_eq!(hint(&simulation, ms(6_000)).as_deref(), Some(expected));
 }
 
 #[test]
