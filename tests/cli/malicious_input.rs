@@ -330,11 +330,7 @@ fn oversized_run_is_exported_up_to_the_limit() {
     let result = paxoscope(dir.path(), &["export".as_ref(), file.as_os_str()], b"");
     assert_eq!(result.code, Some(2), "{}", result.err);
     assert!(!result.out.is_empty(), "what fits is shown");
-    assert!(
-        result.err.contains("reached its size limit"),
-        "{}",
-        result.err
-    );
+    assert!(result.err.contains("this run is full"), "{}", result.err);
     assert_eq!(result.err.lines().count(), 1, "{}", result.err);
 }
 

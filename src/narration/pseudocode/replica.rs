@@ -18,7 +18,7 @@ listing!(
     ),
     QUEUE_REQUEST = line("  propose()").with_variant_text(
         caches_results,
-        "  if not queued or proposed: requests += c; propose()",
+        "  if c is not pending: requests += c; propose()",
     ),
     ON_DECISION = header("on decision(s, c):"),
     DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
