@@ -20,7 +20,7 @@ export_screen() {
 
 export_screen sandbox assets/images/sandbox.ron --size 120x34 --step 7 --end-step 26
 export_screen slides slides/31 --size 100x28 --step 1
-export_screen timed assets/images/timed.ron --size 120x36
+export_screen timed slides/29 --size 80x24 --step 13
 
 for image in "$new"/*.svg; do
     tracked=assets/images/$(basename "$image")
