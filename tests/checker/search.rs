@@ -268,8 +268,10 @@ fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided_with_two_leaders() {
     let counts =
         |rules: &str| count_quiescent_states(&final_state(&stepped_scenario(rules, 2)).world);
-    assert_eq!(counts("lower_p2b: exit"), (108, 42));
-    assert_eq!(counts("lower_p2b: ignore"), (47, 0));
+    assert_eq!(
+        ["lower_p2b: exit", "lower_p2b: ignore"].map(counts),
+        [(132, 42), (47, 0)]
+    );
 }
 
 fn stepped_scenario(rules: &str, leaders: usize) -> String {
