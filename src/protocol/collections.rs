@@ -86,12 +86,6 @@ impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for SharedMap<K, V> {
     }
 }
 
-impl<K: Ord + Clone, V: Clone, const N: usize> From<[(K, V); N]> for SharedMap<K, V> {
-    fn from(entries: [(K, V); N]) -> Self {
-        entries.into_iter().collect()
-    }
-}
-
 impl<K: Ord + Clone, V: Clone> IntoIterator for SharedMap<K, V> {
     type Item = (K, V);
     type IntoIter = <OrdMap<K, V> as IntoIterator>::IntoIter;
@@ -128,11 +122,6 @@ impl<T: Ord> SharedSet<T> {
     /// Returns the highest element.
     pub fn last(&self) -> Option<&T> {
         self.0.get_max()
-    }
-
-    /// Returns `true` if `value` is in the set.
-    pub fn contains(&self, value: &T) -> bool {
-        self.0.contains(value)
     }
 
     /// Returns the elements that are not in `other`, in order. Skips the memory that both share.
@@ -233,12 +222,6 @@ impl<T: Ord + Clone> FromIterator<T> for SharedSet<T> {
     }
 }
 
-impl<T: Ord + Clone, const N: usize> From<[T; N]> for SharedSet<T> {
-    fn from(values: [T; N]) -> Self {
-        values.into_iter().collect()
-    }
-}
-
 impl<'a, T: Ord> IntoIterator for &'a SharedSet<T> {
     type Item = &'a T;
     type IntoIter = <&'a OrdSet<T> as IntoIterator>::IntoIter;
@@ -257,9 +240,9 @@ mod tests {
     #[test]
     fn hash_depends_on_which_collection_holds_an_element() {
         let hasher = RandomState::new();
-        let maps = (SharedMap::from([(1, 1)]), SharedMap::<i32, i32>::new());
+        let maps = (SharedMap::from_iter([(1, 1)]), SharedMap::<i32, i32>::new());
         assert_ne!(hasher.hash_one(&maps), hasher.hash_one((&maps.1, &maps.0)));
-        let sets = (SharedSet::from([1]), SharedSet::<i32>::new());
+        let sets = (SharedSet::from_iter([1]), SharedSet::<i32>::new());
         assert_ne!(hasher.hash_one(&sets), hasher.hash_one((&sets.1, &sets.0)));
     }
 }
