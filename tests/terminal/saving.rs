@@ -111,6 +111,18 @@ fn every_edit_of_the_open_lesson_is_shown_without_a_key_press() {
 }
 
 #[test]
+fn lesson_is_reloaded_when_an_older_file_replaces_it() {
+    let data = tempdir().unwrap();
+    let terminal = open_lesson(data.path());
+    let backup = data.path().join("backup.ron");
+    fs::write(&backup, TASKS.replace("Words.", "Older text.")).unwrap();
+    let file = fs::File::options().write(true).open(&backup).unwrap();
+    file.set_modified(std::time::UNIX_EPOCH).unwrap();
+    fs::rename(backup, data.path().join("own.ron")).unwrap();
+    terminal.wait_for("Older text.");
+}
+
+#[test]
 fn two_windows_on_one_lesson_advance_independently() {
     let data = tempdir().unwrap();
     write_five_page_lesson(data.path());
