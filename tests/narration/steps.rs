@@ -354,3 +354,14 @@ fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
         "R0 performs A, then B. It also proposes C for slot 3 and D for slot 4."
     );
 }
+
+#[test]
+fn promise_counts_although_a_p2a_made_the_acceptor_adopt_the_ballot() {
+    let mut run = Run::after_unchecked(
+        "cluster: (standby: 1, replicas: 1, leaders: 1), rules: (p2a: at_least, window: 1)",
+        "elect L0; phase1 L0 A0 A1; drop L0>A2; reconfigure A1 A2 A3; deliver all; \
+         put k a; deliver C0>R0; deliver R0>L0; phase1 L0 A1",
+    );
+    let text = run.narrate(&notation(), "deliver L0>A2; deliver A2>L0");
+    assert!(text.starts_with("Ballot 0.0 has a majority."), "{text}");
+}
