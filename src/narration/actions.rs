@@ -18,7 +18,6 @@ pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> St
     let because = match reason {
         Some(ElectionReason::First) => " because there has been none yet",
         Some(ElectionReason::OnlyLeader) => " because there is no other leader",
-        Some(ElectionReason::MissedP1a) => " because an acceptor it needs missed its p1a",
         None => "",
     };
     format!("{}{because}.", action_label(view, world, action))
@@ -70,6 +69,9 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         Action::Restart(machine) => format!("{machine} restarts"),
         Action::Wipe(machine) => format!("{machine} loses its disk"),
         Action::Resend(process) => format!("The resend timer fires at {process}"),
+        Action::ResendP1a(leader, acceptor) => {
+            format!("{leader} resends its p1a, so that {acceptor} can vote too")
+        }
         Action::Partition(partition) => partition_label(partition),
         Action::Slow(machine) => format!("{machine} becomes slow"),
         Action::Heal if world.partition().is_some() => "The partition heals".to_owned(),

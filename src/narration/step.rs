@@ -123,6 +123,7 @@ fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
         Action::Restart(machine) => environment::describe_restart(view, step, *machine),
         Action::Wipe(machine) => environment::describe_disk_wipe(view, step, *machine),
         Action::Resend(process) => environment::describe_resend(view, step, *process),
+        Action::ResendP1a(leader, _) => environment::describe_resend(view, step, (*leader).into()),
         Action::Partition(partition) => environment::describe_partition(view, step, partition),
         Action::Slow(_) | Action::Heal | Action::Wait => {
             let summary = action_label(view, &step.before.world, &step.action);

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use strum::{Display, IntoStaticStr, VariantArray};
 
-use crate::protocol::{Ballot, ClientId, CommandId, LeaderId, Op, ProcessId};
+use crate::protocol::{AcceptorId, Ballot, ClientId, CommandId, LeaderId, Op, ProcessId};
 
 use super::{DirectProposal, Envelope, Machine, OptionChange, Partition};
 
@@ -41,6 +41,8 @@ pub enum Action {
     Heal,
     /// A process retransmits its unanswered messages.
     Resend(ProcessId),
+    /// An active leader repeats its `p1a` for an acceptor that missed it.
+    ResendP1a(LeaderId, AcceptorId),
     /// A leader pings the leaders that it monitors (paper, section 3).
     Ping(LeaderId),
     /// A leader suspects the leaders that it monitors, and starts phase 1.
@@ -55,7 +57,7 @@ pub enum Action {
 /// timeline and the diagrams. They match on this, so a new action needs no change in them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ActionClass<'a> {
-    /// A process starts something new, such as a command or an election.
+    /// A process starts an exchange, such as a command or an election.
     Initiative(ProcessId),
     /// A process repeats requests that have not been answered.
     Retransmission(ProcessId),
@@ -97,7 +99,7 @@ impl Action {
             Self::Partition(_) => ActionKind::Partition,
             Self::Slow(_) => ActionKind::Slow,
             Self::Heal => ActionKind::Heal,
-            Self::Resend(_) => ActionKind::Resend,
+            Self::Resend(_) | Self::ResendP1a(..) => ActionKind::Resend,
             Self::Ping(_) => ActionKind::Ping,
             Self::Timeout(_) => ActionKind::Timeout,
             Self::SetOption(_) => ActionKind::Rule,
@@ -112,6 +114,7 @@ impl Action {
             Self::StartElection(leader)
             | Self::StartElectionWith(Ballot { leader, .. })
             | Self::Timeout(leader)
+            | Self::ResendP1a(leader, _)
             | Self::Propose(DirectProposal { leader, .. }) => {
                 ActionClass::Initiative(leader.into())
             }
@@ -225,6 +228,7 @@ pub enum ActionKind {
     /// The partition heals, and slow nodes recover: `heal`.
     Heal,
     /// A client, replica or leader retransmits its unanswered messages: `resend L0`.
+    /// `resend L0 A2` repeats an active leader's p1a for one acceptor.
     Resend,
     /// A leader pings the leaders that it monitors: `ping L1`.
     Ping,

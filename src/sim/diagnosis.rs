@@ -5,12 +5,12 @@
 use std::time::Duration;
 
 use crate::protocol::{LeaderId, Slot};
-use crate::sim::{Action, Clock, World};
+use crate::sim::{Clock, World};
 
 use super::schedule::recovery_timers::{
     answering_rival, can_leader_serve_client, is_before_first_election, will_lead,
 };
-use super::schedule::retry::{has_abandoned_slot, leader_retry_action, viable_leaders};
+use super::schedule::retry::{has_abandoned_slot, viable_leaders};
 
 /// The time over which elections are counted, to tell a duel from a takeover.
 const DUEL_WINDOW: Duration = Duration::from_secs(2);
@@ -125,8 +125,6 @@ pub enum ElectionReason {
     First,
     /// The leader is idle, and there is no other.
     OnlyLeader,
-    /// The acceptors that a commander waits for have not seen its ballot, so they ignore its p2a.
-    MissedP1a,
 }
 
 impl ElectionReason {
@@ -136,10 +134,7 @@ impl ElectionReason {
         if is_before_first_election(world) {
             return Some(Self::First);
         }
-        if world.cluster().leaders == 1 && !state.is_active_or_campaigning() {
-            return Some(Self::OnlyLeader);
-        }
-        let retry = leader_retry_action(world, state);
-        (retry == Some(Action::StartElection(leader))).then_some(Self::MissedP1a)
+        let is_alone = world.cluster().leaders == 1 && !state.is_active_or_campaigning();
+        is_alone.then_some(Self::OnlyLeader)
     }
 }

@@ -52,6 +52,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
         Action::Partition(partition) => format!("{verb} {partition}"),
         Action::Heal | Action::Wait => verb.to_string(),
         Action::Resend(process) => format!("{verb} {process}"),
+        Action::ResendP1a(leader, acceptor) => format!("{verb} {leader} {acceptor}"),
         Action::SetOption(change) => format!("{verb} {change}"),
     }
 }
@@ -102,7 +103,7 @@ fn parse_arguments(
         ActionKind::Crash => Action::Crash(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Restart => Action::Restart(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Wipe => Action::Wipe(parse_server_or_process(lexer.next_token(), world)?),
-        ActionKind::Resend => Action::Resend(lexer.expect_id("a process, such as `L0`")?),
+        ActionKind::Resend => parse_resend(lexer)?,
         ActionKind::Partition => Action::Partition(parse_partition(lexer, world)?),
         ActionKind::Slow => Action::Slow(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Heal => Action::Heal,
@@ -131,6 +132,16 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
         return Err(ActionError::new(message));
     }
     Ok(Action::StartElectionWith(ballot))
+}
+
+/// Parses `R0` or `L0 A2`.
+fn parse_resend(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
+    Ok(match lexer.expect_id("a process, such as `L0`")? {
+        ProcessId::Leader(leader) if !lexer.is_at_end() => {
+            Action::ResendP1a(leader, lexer.expect_id("an acceptor, such as `A2`")?)
+        }
+        process => Action::Resend(process),
+    })
 }
 
 /// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.

@@ -159,20 +159,15 @@ fn after_missed_p1a(lower_p2b: &str) -> RunTree {
 }
 
 #[test]
-fn acceptor_that_missed_the_p1a_is_the_reason_for_an_election() {
-    let (run, leader) = (after_missed_p1a("ignore"), LeaderId(0));
-    let action = suggested_action(&run, CommandSubmissionMode::Manual);
-    assert_eq!(action, Some(Action::StartElection(leader)));
-    assert_eq!(
-        ElectionReason::find(run.world(), leader),
-        Some(ElectionReason::MissedP1a)
-    );
+fn acceptor_that_missed_the_p1a_gets_it_again() {
+    let steps = complete(&mut after_missed_p1a("ignore"), 1);
+    assert_eq!(steps, ["resend L0 A2", "resend L0"]);
 }
 
 #[test]
 fn commander_that_exits_without_a_decision_is_diagnosed() {
-    let run = after_missed_p1a("exit");
-    assert_eq!(suggested_action(&run, CommandSubmissionMode::Manual), None);
+    let mut run = after_missed_p1a("exit");
+    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
     let stall = Stall::AbandonedSlot(LeaderId(0), Slot(1));
     assert_eq!(Stall::find_lasting(run.world()), Some(stall));
 }

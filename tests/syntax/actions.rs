@@ -53,6 +53,7 @@ fn actions_round_trip_through_their_canonical_text() {
         ("crash A1", "crash A1"),
         ("restart C0", "restart C0"),
         ("resend R1", "resend R1"),
+        ("resend l0 a2", "resend L0 A2"),
         ("timeout L0", "timeout L0"),
         ("partition A2 A0|L1", "partition L1 | A0 A2"),
         ("partition R0 | R1 | C0", "partition C0 | R0 | R1"),

@@ -18,7 +18,7 @@ pub static LISTINGS: [&Listing; 18] = [
     &CLIENT_TIMER,
     &REPLICA_TIMER,
     &LEADER_TIMER,
-    &STALL_RECOVERY,
+    &MISSED_P1A,
     &ELECTION_TIMEOUT,
     &client::LISTING,
     &acceptor::STATE_REDUCTION,
@@ -95,12 +95,12 @@ pub(super) static LEADER_TIMER: Listing = Listing {
     ],
 };
 
-/// Recovers from a missing promise: an acceptor that never saw the p1a ignores every p2a.
-static STALL_RECOVERY: Listing = Listing {
-    title: Some("Recovery from a stalled slot (not in the paper)"),
+/// An acceptor that never saw the p1a rejects every p2a.
+pub(super) static MISSED_P1A: Listing = Listing {
+    title: Some("Recovery from a missed p1a (not in the paper)"),
     lines: &[
-        &header("active leader, if resending a p2a twice fails:"),
-        &line("  start an election"),
+        &header("active leader, on a p2b with a lower ballot:"),
+        &line("  resend p1a(ballot_num) to that acceptor"),
     ],
 };
 

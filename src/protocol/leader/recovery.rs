@@ -1,7 +1,7 @@
 //! Recovery from lost messages and crashes. Figure 7 assumes reliable channels and no restarts.
 
 use crate::protocol::{
-    Effects, LeaderBranch, Message, ProcessId, ProtocolContext, Slot, StableField,
+    AcceptorId, Effects, LeaderBranch, Message, ProcessId, ProtocolContext, Slot, StableField,
 };
 
 use super::Leader;
@@ -16,6 +16,13 @@ impl Leader {
         for (&pvalue, commander) in &self.commanders {
             effects.broadcast(commander.waitfor.iter(), &Message::P2a { pvalue });
         }
+    }
+
+    /// Repeats the `p1a` of an active leader for an acceptor that missed it. The scout has exited,
+    /// and until the acceptor adopts the ballot, it rejects every `p2a`, however often it is sent.
+    pub fn resend_p1a(&self, acceptor: AcceptorId, effects: &mut Effects) {
+        let ballot = self.ballot_num;
+        effects.send(acceptor, Message::P1a { ballot });
     }
 
     /// Sends the decision of `slot` to the replica that asked for it, if a commander reached one.

@@ -7,7 +7,7 @@ use crate::sim::{Action, World};
 
 use super::retry::{
     action_to_unblock_replica, awaits_decision, can_learn_next_decision, leader_retry_action,
-    viable_leaders,
+    missed_p1a_action, viable_leaders,
 };
 use super::workload::{CommandSubmissionMode, clients_in_turn_order, command_to_retry, next_op};
 
@@ -20,6 +20,9 @@ pub(crate) fn recovery_action(
     workload: CommandSubmissionMode,
     pinger: Option<LeaderId>,
 ) -> Option<Action> {
+    if let Some(action) = missed_p1a_action(world) {
+        return Some(action);
+    }
     let mut leaders: Vec<LeaderId> = viable_leaders(world).collect();
     let is_served = |client| {
         let mut servers = leaders.clone();

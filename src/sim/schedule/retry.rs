@@ -30,19 +30,27 @@ pub(crate) fn leader_retry_action(world: &World, leader: &Leader) -> Option<Acti
     {
         return Some(resend);
     }
-    let (_, commander) = leader.commanders.iter().find(|(pvalue, _)| {
-        pvalue.ballot == ballot && can_complete_phase2(world, leader, pvalue.slot)
-    })?;
-    // An acceptor that missed the p1a neither accepts nor rejects a p2a, however often it is sent.
-    let accepts_higher = world.context().options.p2a == P2aRule::AtLeast;
-    let can_get_reply = world
-        .reachable_acceptors(leader.id)
-        .filter(|&acceptor| commander.waitfor.contains(acceptor))
-        .any(|acceptor| accepts_higher || world.promised_ballot(acceptor) >= Some(ballot));
-    Some(if can_get_reply {
-        resend
-    } else {
-        Action::StartElection(leader.id)
+    let mut pvalues = leader.commanders.keys();
+    let can_finish = pvalues
+        .any(|pvalue| pvalue.ballot == ballot && can_complete_phase2(world, leader, pvalue.slot));
+    can_finish.then_some(resend)
+}
+
+/// Repeats the p1a of an active leader for an acceptor that would keep rejecting its p2a messages.
+pub(super) fn missed_p1a_action(world: &World) -> Option<Action> {
+    let context = world.context();
+    if context.options.p2a == P2aRule::AtLeast {
+        return None;
+    }
+    let leaders = world.leaders().iter().map(|node| &node.state);
+    let mut in_phase2 = leaders.filter(|leader| !leader.proposals.is_empty());
+    in_phase2.find_map(|leader| {
+        let configurations = leader.active_configurations();
+        let mut acceptors = configurations.flat_map(|it| context.acceptors_of(it).iter());
+        let behind = acceptors.find(|&id| {
+            world.can_reach(leader.id, id) && world.promised_ballot(id) < Some(leader.ballot_num)
+        })?;
+        Some(Action::ResendP1a(leader.id, behind))
     })
 }
 

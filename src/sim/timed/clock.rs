@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use imbl::OrdSet;
 
-use crate::protocol::{AcceptorBranch, HandlerBranch, LeaderId, ProcessId};
+use crate::protocol::{AcceptorBranch, HandlerBranch, LeaderId, Message, ProcessId};
 use crate::sim::schedule::recovery_timers::is_before_first_election;
 use crate::sim::schedule::workload::{clients_in_turn_order, next_op};
 use crate::sim::{Action, ActionClass, Envelope, Event, Machine, World};
@@ -28,6 +28,8 @@ pub struct Clock {
     settings: Arc<TimingSettings>,
     /// The leaders that have yet to start their initial election, as in Figure 7.
     starting: OrdSet<LeaderId>,
+    /// A leader's reaction to the last step, which is due at once.
+    reaction: Option<Action>,
     arrivals: ArrivalQueue,
     detectors: FailureDetectors,
     retransmissions: RetransmissionTimers,
@@ -47,6 +49,7 @@ impl Clock {
             now: Duration::ZERO,
             step_count: 0,
             starting: OrdSet::new(),
+            reaction: None,
             arrivals: ArrivalQueue::new(settings.seed, world.cluster()),
             detectors: FailureDetectors::default(),
             retransmissions: RetransmissionTimers::default(),
@@ -160,7 +163,8 @@ impl Clock {
     ///
     /// `world` must be the result of the last step that this clock observed.
     pub fn next_action(&self, world: &World) -> Option<(Duration, Action)> {
-        if let Some(action) = self.immediate_action(world) {
+        let reaction = self.reaction.clone();
+        if let Some(action) = reaction.or_else(|| self.immediate_action(world)) {
             return Some((self.now, action));
         }
         let arrival = self.arrivals.next_delivery_or_drop(world);
@@ -170,9 +174,7 @@ impl Clock {
             self.arrivals.processors.busy_until(machine)
         };
         let interval = self.settings.retransmission_interval();
-        let retry = self
-            .retransmissions
-            .next_expiry(interval, busy_until, world);
+        let retry = self.retransmissions.next_expiry(interval, busy_until);
         // In a tie the first wins, so a machine empties its queue before it retransmits.
         let candidates = [arrival, detection, retry].into_iter().flatten();
         let (time, action) = candidates.min_by_key(|(time, _)| self.now.max(*time))?;
@@ -202,6 +204,7 @@ impl Clock {
         self.metrics.advance_to(self.now, &self.arrivals.processors);
         self.metrics.observe(action, events, world);
         self.observe_action(action, world);
+        self.reaction = reaction_to_missed_p1a(action, world);
         let disk_wait = if events.iter().any(is_disk_write) {
             self.settings.disk_delay
         } else {
@@ -241,7 +244,7 @@ impl Clock {
             }
             ActionClass::Ping(leader) => self.detectors.observe_ping_sent(leader, self.now),
             ActionClass::Retransmission(process) => {
-                self.retransmissions.observe_retry(process, self.now);
+                self.retransmissions.observe_retry(process, self.now, world);
             }
             ActionClass::Initiative(_)
             | ActionClass::LinkCut
@@ -278,6 +281,20 @@ impl Clock {
             self.starting.remove(&leader);
         }
     }
+}
+
+/// Repeats an active leader's p1a if `action` has just told it that an acceptor has a lower ballot.
+fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
+    let Action::Deliver(Envelope {
+        from: ProcessId::Acceptor(acceptor),
+        to: ProcessId::Leader(leader),
+        message: Message::P2b { ballot_num, to },
+    }) = *action
+    else {
+        return None;
+    };
+    let is_behind = world.leader_state(leader).active && ballot_num < Some(to.ballot);
+    is_behind.then_some(Action::ResendP1a(leader, acceptor))
 }
 
 /// Returns `true` if an acceptor adopts a ballot or accepts a pvalue. A rejection writes nothing.

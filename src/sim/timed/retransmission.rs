@@ -6,15 +6,14 @@
 
 use std::time::Duration;
 
-use imbl::OrdMap;
+use imbl::{OrdMap, OrdSet};
 
-use crate::protocol::{Ballot, ClientId, CommandId, OnDuplicateRequest, PValue, ProcessId, Slot};
+use crate::protocol::{Ballot, CommandId, OnDuplicateRequest, PValue, ProcessId, Slot};
 use crate::sim::schedule::retry::awaits_decision;
-use crate::sim::schedule::workload::next_op;
 use crate::sim::{Action, World};
 
-/// The number of retries after which a process tries something else, if there is anything.
-const MAX_RETRIES: u32 = 2;
+/// The number of retries after which a client abandons a command, if replicas answer only once.
+const MAX_RETRIES: u32 = 3;
 
 /// The oldest reply that a process is waiting for. Its timer restarts when this changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -33,20 +32,21 @@ struct Timer {
 }
 
 impl Timer {
-    /// Returns the action that `process` takes when this timer fires.
-    fn action(self, process: ProcessId, world: &World) -> Action {
-        let gives_up = self.retries >= MAX_RETRIES;
+    /// Returns the time at which the timer expires. A leader waits for just one round trip, so it
+    /// retransmits well before the replicas and clients that are waiting for it.
+    fn deadline(self, interval: Duration) -> Duration {
+        match self.awaited {
+            AwaitedReply::Response(_) | AwaitedReply::Decision(_) => self.started + interval,
+            AwaitedReply::Promises(_) | AwaitedReply::Votes(_) => self.started + interval / 4,
+        }
+    }
+
+    /// Returns the action that `process` takes when this timer fires. A leader retransmits for all
+    /// its scouts and commanders, so one that never finishes can't hold up the others.
+    fn action(self, process: ProcessId) -> Action {
         match (process, self.awaited) {
-            // In Figure 1 a replica responds only once, so retrying may be futile.
-            (ProcessId::Client(client), _) if gives_up && !answers_duplicates(world) => {
-                Action::Request(client, next_op(world))
-            }
             (ProcessId::Client(client), AwaitedReply::Response(command)) => {
                 Action::RetryRequest(client, command)
-            }
-            // An acceptor that missed the p1a never accepts the p2a, however often it is sent.
-            (ProcessId::Leader(leader), AwaitedReply::Votes(_)) if gives_up => {
-                Action::StartElection(leader)
             }
             _ => Action::Resend(process),
         }
@@ -57,6 +57,8 @@ impl Timer {
 #[derive(Clone, Debug, Default)]
 pub(super) struct RetransmissionTimers {
     timers: OrdMap<ProcessId, Timer>,
+    /// The commands that their clients no longer wait for.
+    abandoned: OrdSet<CommandId>,
 }
 
 impl RetransmissionTimers {
@@ -70,10 +72,18 @@ impl RetransmissionTimers {
     }
 
     /// Restarts the timer of `process` after a retransmission.
-    pub(super) fn observe_retry(&mut self, process: ProcessId, now: Duration) {
-        if let Some(timer) = self.timers.get_mut(&process) {
-            timer.started = now;
-            timer.retries += 1;
+    pub(super) fn observe_retry(&mut self, process: ProcessId, now: Duration, world: &World) {
+        let Some(timer) = self.timers.get_mut(&process) else {
+            return;
+        };
+        timer.started = now;
+        timer.retries += 1;
+        // In Figure 1 a replica responds only once, so retrying may be futile.
+        if let AwaitedReply::Response(command) = timer.awaited
+            && timer.retries >= MAX_RETRIES
+            && world.context().options.duplicate_request == OnDuplicateRequest::Propose
+        {
+            self.abandoned.insert(command);
         }
     }
 
@@ -84,7 +94,7 @@ impl RetransmissionTimers {
         now: Duration,
         world: &World,
     ) {
-        let awaited = reply_awaited_by(world, process);
+        let awaited = self.reply_awaited_by(process, world);
         if awaited == self.timers.get(&process).map(|timer| timer.awaited) {
             return;
         }
@@ -107,54 +117,34 @@ impl RetransmissionTimers {
         &self,
         interval: Duration,
         busy_until: impl Fn(ProcessId) -> Duration,
-        world: &World,
     ) -> Option<(Duration, Action)> {
         let expiries = self.timers.iter().map(|(&process, timer)| {
-            let due = busy_until(process).max(timer.started + interval);
+            let due = busy_until(process).max(timer.deadline(interval));
             (due, process, timer)
         });
         let (due, process, timer) = expiries.min_by_key(|&(due, ..)| due)?;
-        Some((due, timer.action(process, world)))
+        Some((due, timer.action(process)))
     }
-}
 
-fn answers_duplicates(world: &World) -> bool {
-    world.context().options.duplicate_request == OnDuplicateRequest::Answer
-}
-
-fn reply_awaited_by(world: &World, process: ProcessId) -> Option<AwaitedReply> {
-    match process {
-        ProcessId::Client(client) => awaited_command(world, client).map(AwaitedReply::Response),
-        ProcessId::Replica(replica) => {
-            let replica = world.replica_state(replica);
-            let is_waiting = world.is_up(process) && awaits_decision(replica);
-            is_waiting.then_some(AwaitedReply::Decision(replica.slot_out))
-        }
-        ProcessId::Leader(leader) => {
-            let leader = world.leader_state(leader);
-            if !leader.is_active_or_campaigning() {
-                return None;
+    fn reply_awaited_by(&self, process: ProcessId, world: &World) -> Option<AwaitedReply> {
+        match process {
+            ProcessId::Client(client) => {
+                let mut pending = world.client(client)?.state.pending.iter().copied();
+                let oldest = pending.find(|command| !self.abandoned.contains(command));
+                oldest.map(AwaitedReply::Response)
             }
-            if leader.is_scouting() {
-                return Some(AwaitedReply::Promises(leader.ballot_num));
+            ProcessId::Replica(replica) => {
+                let replica = world.replica_state(replica);
+                let is_waiting = world.is_up(process) && awaits_decision(replica);
+                is_waiting.then_some(AwaitedReply::Decision(replica.slot_out))
             }
-            let mut pvalues = leader.commanders.keys().copied();
-            let oldest = pvalues.find(|pvalue| pvalue.ballot == leader.ballot_num);
-            oldest.map(AwaitedReply::Votes)
+            ProcessId::Leader(leader) => {
+                let leader = world.leader_state(leader);
+                let scouts = leader.scouts.keys().copied().map(AwaitedReply::Promises);
+                let commanders = leader.commanders.keys().copied().map(AwaitedReply::Votes);
+                scouts.chain(commanders).next()
+            }
+            ProcessId::Acceptor(_) => None,
         }
-        ProcessId::Acceptor(_) => None,
     }
-}
-
-/// Returns the outstanding command of `client`, ignoring any that it has abandoned.
-fn awaited_command(world: &World, client: ClientId) -> Option<CommandId> {
-    let state = &world.client(client)?.state;
-    if answers_duplicates(world) {
-        return state.pending.first().copied();
-    }
-    let last_answered = state.responses.keys().next_back();
-    let latest = state.pending.last();
-    latest
-        .filter(|&latest| Some(latest) > last_answered)
-        .copied()
 }

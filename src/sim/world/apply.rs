@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::protocol::{
-    ClientId, Command, CommandId, Effects, LeaderId, LeaderStart, Message, Op, ProcessId,
-    interceptors,
+    AcceptorId, ClientId, Command, CommandId, Effects, LeaderId, LeaderStart, Message, Op,
+    ProcessId, interceptors,
 };
 use crate::sim::process::effects_to_events;
 use crate::sim::setup::check_options;
@@ -40,6 +40,7 @@ impl World {
             Action::Slow(machine) => self.slow_down(*machine),
             Action::Heal => self.heal(),
             Action::Resend(process) => self.resend(*process),
+            Action::ResendP1a(leader, acceptor) => self.resend_p1a(*leader, *acceptor),
             Action::Ping(leader) => self.ping_monitored_leaders(*leader),
             Action::Timeout(leader) => self.start_election_on_timeout(*leader),
             Action::SetOption(change) => self.set_option(*change),
@@ -260,6 +261,17 @@ impl World {
             ProcessId::Acceptor(_) => return Err(NotEnabled::NothingToResend(process)),
         };
         Ok(self.send(process, effects))
+    }
+
+    fn resend_p1a(&mut self, leader: LeaderId, acceptor: AcceptorId) -> ApplyResult {
+        self.require_up(leader.into())?;
+        self.check_exists(acceptor)?;
+        if !self.leader_state(leader).active {
+            return Err(NotEnabled::NotActive(leader));
+        }
+        let effects = self.leaders[usize::from(leader)]
+            .run(|leader, effects| leader.resend_p1a(acceptor, effects));
+        Ok(self.send(leader.into(), effects))
     }
 
     fn set_option(&mut self, change: OptionChange) -> ApplyResult {

@@ -82,6 +82,9 @@ pub enum NotEnabled {
     /// Acceptors have nothing to retransmit.
     #[error("acceptors only reply: {0} has nothing to resend")]
     NothingToResend(ProcessId),
+    /// Only an active leader repeats its `p1a` without a scout.
+    #[error("{0} is not active; `resend {0}` repeats the p1a of a scout that is still running")]
+    NotActive(LeaderId),
     /// The leader has no other leader to ping or suspect.
     #[error("{0} is not monitoring another leader")]
     NoRival(LeaderId),
