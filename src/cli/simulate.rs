@@ -44,9 +44,9 @@ pub(crate) struct Args {
     /// Mean one-way message delay
     #[arg(long, value_name = "MS", default_value_t = 100)]
     delay_ms: u64,
-    /// Maximum deviation from the mean delay [default: a fifth of the delay]
-    #[arg(long, value_name = "MS")]
-    jitter_ms: Option<u64>,
+    /// Maximum deviation from the mean delay
+    #[arg(long, value_name = "PERCENT", default_value = "20", value_parser = parse_percent)]
+    jitter: u8,
     /// Percentage of messages to drop
     #[arg(long, value_name = "PERCENT", default_value = "0", value_parser = parse_percent)]
     loss: u8,
@@ -57,9 +57,10 @@ pub(crate) struct Args {
     #[arg(long, value_name = "MS", default_value_t = 50)]
     disk_ms: u64,
     /// Interval at which a passive leader pings its rival
-    #[arg(long, value_name = "MS", default_value_t = 500)]
+    #[arg(long, value_name = "MS", default_value_t = 300)]
     ping_ms: u64,
-    /// Time a passive leader waits for a silent rival before starting an election
+    /// Time a passive leader waits for a silent rival before starting an election; it should
+    /// cover a round trip and a few ping intervals
     #[arg(long, value_name = "MS", default_value_t = 1_000)]
     timeout_ms: u64,
     /// Retry policy of a preempted leader
@@ -101,7 +102,7 @@ impl Args {
         TimingSettings {
             seed: self.seed,
             delay: Duration::from_millis(self.delay_ms),
-            jitter: Duration::from_millis(self.jitter_ms.unwrap_or(self.delay_ms / 5)),
+            jitter_percent: self.jitter,
             loss_percent: self.loss,
             service_time: Duration::from_millis(self.service_ms),
             disk_delay: Duration::from_millis(self.disk_ms),

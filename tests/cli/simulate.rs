@@ -24,7 +24,7 @@ fn simulate_file(directory: &Path, lines: &[&str], flags: &str) -> ProcessOutput
 #[test]
 fn json_output_matches_the_reference_metrics() {
     let directory = tempfile::tempdir().unwrap();
-    let flags = "--clients 1 --jitter-ms 0 --service-ms 0 --disk-ms 150 --window 1 --json";
+    let flags = "--clients 1 --jitter 0 --service-ms 0 --disk-ms 150 --window 1 --json";
     let output = paxoscope(directory.path(), &arguments(flags));
     let report: Value = serde_json::from_str(&output.out).unwrap();
     assert_eq!(report["median_latency_ms"], 750);
@@ -117,7 +117,7 @@ fn out_of_range_values_are_rejected_with_an_explanation() {
     let directory = tempfile::tempdir().unwrap();
     for (flags, message) in [
         ("--delay-ms 0", "the delay must be from 1 to 60000 ms"),
-        ("--jitter-ms 101", "must be from 0 to 100 ms"),
+        ("--jitter 101", "from 0 to 100"),
         ("--timeout-ms 0", "the timeout must be from 1"),
         ("--loss 0.1", "a whole percentage from 0 to 100"),
         ("--seconds nan", "expected seconds from 0 to 3600"),

@@ -35,7 +35,7 @@ fn setup(acceptors: u8, leaders: u8) -> Setup {
 /// Returns settings in which only the network takes time, exactly 100 ms per message.
 fn exact_delays() -> TimingSettings {
     TimingSettings {
-        jitter: Duration::ZERO,
+        jitter_percent: 0,
         service_time: Duration::ZERO,
         disk_delay: Duration::ZERO,
         ..TimingSettings::default()
@@ -381,7 +381,7 @@ fn check_faulty_run(seed: u64) {
     };
     let stormy = TimingSettings {
         loss_percent: rng.next_below(25) as u8,
-        jitter: ms(rng.next_below(100) as u64),
+        jitter_percent: rng.next_below(100) as u8,
         ..calm.clone()
     };
     // With `Rescout` the protocol itself retries at once, which promises no progress.

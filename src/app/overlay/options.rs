@@ -23,17 +23,14 @@ const MAX_PER_OTHER_ROLE: u8 = 5;
 const MAX_STANDBY: u8 = 3;
 
 const DELAY_PRESETS_MS: &[u64] = &[10, 20, 50, 100, 200, 500, 1000];
-const JITTER_PRESETS_MS: &[u64] = &[0, 5, 10, 20, 50, 100, 200];
 const SERVICE_PRESETS_MS: &[u64] = &[0, 1, 2, 5, 10, 20, 50];
 const DISK_PRESETS_MS: &[u64] = &[0, 10, 20, 50, 100, 200, 500];
 const TIMEOUT_PRESETS_MS: &[u64] = &[100, 200, 500, 1000, 2000, 5000, 10_000];
-const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 500, 1000, 2000];
+const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 300, 500, 1000, 2000];
 
 impl OptionsMenuValues {
     /// Brings the options that depend on others back into range.
     fn clamp_dependent_options(&mut self) {
-        let timing = &mut self.timing;
-        timing.jitter = timing.jitter.min(timing.delay);
         if self.cluster.is_colocated {
             self.reconfiguration = None;
         }
@@ -268,9 +265,12 @@ fn cost_rows(timing: &TimingSettings) -> Vec<OptionRow> {
         ),
         OptionRow::new(
             "Jitter",
-            format!("± {}", format_millis(timing.jitter)),
+            format!("± {}%", timing.jitter_percent),
             "Each message's delay varies at random by up to this much.",
-            duration_preset_stepper(|timing| &mut timing.jitter, JITTER_PRESETS_MS),
+            |draft, direction| {
+                let jitter = &mut draft.timing.jitter_percent;
+                *jitter = jitter.saturating_add_signed(10 * direction.sign()).min(100);
+            },
         ),
         OptionRow::new(
             "Loss",
@@ -317,7 +317,8 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
         OptionRow::new(
             "Ping every",
             format_millis(timing.ping_interval),
-            "The time between a passive leader's pings to its rival.",
+            "The time between a passive leader's pings to its rival. The timeout should cover \
+             several, so that a lost ping doesn't start an election.",
             duration_preset_stepper(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
         ),
     ]

@@ -10,7 +10,7 @@ use crate::sim::rng::Rng;
 use crate::sim::{Action, Envelope, Machine, World};
 
 use super::processors::Processors;
-use super::settings::TimingSettings;
+use super::settings::{TimingSettings, truncate_to_millis};
 
 /// A lower bound on the network delay. Without it, virtual time might never advance.
 const MIN_DELAY: Duration = Duration::from_millis(1);
@@ -96,9 +96,10 @@ impl ArrivalQueue {
         settings: &TimingSettings,
         world: &World,
     ) -> Duration {
-        let spread = 2 * settings.jitter.as_millis() as usize;
+        let jitter = truncate_to_millis(settings.delay * u32::from(settings.jitter_percent) / 100);
+        let spread = 2 * jitter.as_millis() as usize;
         let extra = Duration::from_millis(self.rng.next_below(spread + 1) as u64);
-        let delay = (settings.delay.saturating_sub(settings.jitter) + extra).max(MIN_DELAY);
+        let delay = (settings.delay.saturating_sub(jitter) + extra).max(MIN_DELAY);
         if world.is_slow(envelope.from) || world.is_slow(envelope.to) {
             return delay * TimingSettings::SLOWDOWN;
         }

@@ -51,8 +51,8 @@ pub struct TimingSettings {
     pub seed: u64,
     /// The mean one-way delay of a message.
     pub delay: Duration,
-    /// The maximum deviation from the mean delay. Delays are uniformly distributed.
-    pub jitter: Duration,
+    /// The maximum deviation from the mean delay, in percent. Delays are uniformly distributed.
+    pub jitter_percent: u8,
     /// The probability that a message is lost, in percent.
     pub loss_percent: u8,
     /// The time that a machine takes to receive or to send one message.
@@ -62,7 +62,8 @@ pub struct TimingSettings {
     pub disk_delay: Duration,
     /// The interval between a passive leader's pings.
     pub ping_interval: Duration,
-    /// The base timeout: how long a monitored leader may be silent before it is suspected.
+    /// The base timeout: how long a monitored leader may be silent before it is suspected. It
+    /// should cover a round trip, and enough ping intervals that a ping or two may be lost.
     pub timeout: Duration,
     /// The back-off policy for preempted leaders.
     pub back_off: BackOff,
@@ -73,11 +74,11 @@ impl Default for TimingSettings {
         Self {
             seed: 1,
             delay: Duration::from_millis(100),
-            jitter: Duration::from_millis(20),
+            jitter_percent: 20,
             loss_percent: 0,
             service_time: Duration::from_millis(5),
             disk_delay: Duration::from_millis(50),
-            ping_interval: Duration::from_millis(500),
+            ping_interval: Duration::from_millis(300),
             timeout: Duration::from_secs(1),
             back_off: BackOff::default(),
         }
@@ -91,8 +92,8 @@ pub enum TimingSetting {
     Seed(u64),
     /// [`TimingSettings::delay`]
     Delay(Duration),
-    /// [`TimingSettings::jitter`]
-    Jitter(Duration),
+    /// [`TimingSettings::jitter_percent`]
+    Jitter(u8),
     /// [`TimingSettings::loss_percent`]
     Loss(u8),
     /// [`TimingSettings::service_time`]
@@ -110,7 +111,7 @@ pub enum TimingSetting {
 /// Text that is not a [`TimingSetting`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error(
-    "expected one like seed=1, delay=100, jitter=20, loss=5, service=5, disk=50, ping=500, \
+    "expected one like seed=1, delay=100, jitter=20, loss=5, service=5, disk=50, ping=300, \
      timeout=1000 or back-off=at-once"
 )]
 pub struct ParseTimingError;
@@ -124,7 +125,7 @@ impl FromStr for TimingSetting {
         let setting = match name {
             "seed" => value.parse().ok().map(Self::Seed),
             "delay" => millis.map(Self::Delay),
-            "jitter" => millis.map(Self::Jitter),
+            "jitter" => value.parse().ok().map(Self::Jitter),
             "loss" => value.parse().ok().map(Self::Loss),
             "service" => millis.map(Self::Service),
             "disk" => millis.map(Self::Disk),
@@ -142,7 +143,7 @@ impl fmt::Display for TimingSetting {
         match self {
             Self::Seed(seed) => write!(f, "seed={seed}"),
             Self::Delay(time) => write!(f, "delay={}", time.as_millis()),
-            Self::Jitter(time) => write!(f, "jitter={}", time.as_millis()),
+            Self::Jitter(percent) => write!(f, "jitter={percent}"),
             Self::Loss(percent) => write!(f, "loss={percent}"),
             Self::Service(time) => write!(f, "service={}", time.as_millis()),
             Self::Disk(time) => write!(f, "disk={}", time.as_millis()),
@@ -157,7 +158,7 @@ impl fmt::Display for TimingSetting {
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum InvalidTiming {
     /// A duration is too short, too long, or not a whole number of milliseconds.
-    #[error("the {name} must be from {} to {} ms, not {value:?}", .min.as_millis(), .max.as_millis())]
+    #[error("the {name} must be from {} to {} ms, not {value:?}", .min.as_millis(), MAX_DURATION.as_millis())]
     Duration {
         /// The name of the setting.
         name: &'static str,
@@ -165,12 +166,10 @@ pub enum InvalidTiming {
         value: Duration,
         /// The lowest valid value.
         min: Duration,
-        /// The highest valid value.
-        max: Duration,
     },
-    /// The loss rate is above 100%.
-    #[error("the loss rate must be from 0 to 100%, not {0}%")]
-    Loss(u8),
+    /// The setting of this name is above 100%.
+    #[error("the {0} must be from 0 to 100%, not {1}%")]
+    Percentage(&'static str, u8),
 }
 
 impl TimingSettings {
@@ -182,7 +181,7 @@ impl TimingSettings {
         [
             TimingSetting::Seed(self.seed),
             TimingSetting::Delay(self.delay),
-            TimingSetting::Jitter(self.jitter),
+            TimingSetting::Jitter(self.jitter_percent),
             TimingSetting::Loss(self.loss_percent),
             TimingSetting::Service(self.service_time),
             TimingSetting::Disk(self.disk_delay),
@@ -206,7 +205,7 @@ impl TimingSettings {
             match *change {
                 TimingSetting::Seed(seed) => self.seed = seed,
                 TimingSetting::Delay(time) => self.delay = time,
-                TimingSetting::Jitter(time) => self.jitter = time,
+                TimingSetting::Jitter(percent) => self.jitter_percent = percent,
                 TimingSetting::Loss(percent) => self.loss_percent = percent,
                 TimingSetting::Service(time) => self.service_time = time,
                 TimingSetting::Disk(time) => self.disk_delay = time,
@@ -225,35 +224,29 @@ impl TimingSettings {
     /// Returns [`InvalidTiming`] for the first setting that is out of range.
     pub fn validate(&self) -> Result<(), InvalidTiming> {
         let (zero, tick) = (Duration::ZERO, Duration::from_millis(1));
-        for (name, value, min, max) in [
-            ("delay", self.delay, tick, MAX_DURATION),
-            (
-                "jitter, which the delay limits,",
-                self.jitter,
-                zero,
-                self.delay,
-            ),
-            ("service time", self.service_time, zero, MAX_DURATION),
-            ("disk delay", self.disk_delay, zero, MAX_DURATION),
-            ("ping interval", self.ping_interval, tick, MAX_DURATION),
-            ("timeout", self.timeout, tick, MAX_DURATION),
+        for (name, value, min) in [
+            ("delay", self.delay, tick),
+            ("service time", self.service_time, zero),
+            ("disk delay", self.disk_delay, zero),
+            ("ping interval", self.ping_interval, tick),
+            ("timeout", self.timeout, tick),
         ] {
-            if value != truncate_to_millis(value) || !(min..=max).contains(&value) {
-                return Err(InvalidTiming::Duration {
-                    name,
-                    value,
-                    min,
-                    max,
-                });
+            if value != truncate_to_millis(value) || !(min..=MAX_DURATION).contains(&value) {
+                return Err(InvalidTiming::Duration { name, value, min });
             }
         }
-        if self.loss_percent > 100 {
-            return Err(InvalidTiming::Loss(self.loss_percent));
+        for (name, percent) in [
+            ("jitter", self.jitter_percent),
+            ("loss rate", self.loss_percent),
+        ] {
+            if percent > 100 {
+                return Err(InvalidTiming::Percentage(name, percent));
+            }
         }
         Ok(())
     }
 
-    /// Returns how long a process waits for a reply before it retransmits: 20 message delays, or
+    /// Returns how long a client or a replica waits before it retransmits: 20 message delays, or
     /// longer if disks or processors are slower than the network. The retries of 99 clients then
     /// take at most half of a replica's time.
     pub(crate) fn retransmission_interval(&self) -> Duration {

@@ -17,7 +17,7 @@ use super::settings::{InvalidTiming, TimingSettings};
 /// use paxoscope::timeline::TimedRun;
 ///
 /// let settings = TimingSettings {
-///     jitter: Duration::ZERO,
+///     jitter_percent: 0,
 ///     service_time: Duration::ZERO,
 ///     disk_delay: Duration::ZERO,
 ///     ..TimingSettings::default()
