@@ -6,6 +6,7 @@ mod experiments;
 mod incremental_check;
 mod invariants;
 mod preemption;
+mod progress;
 mod properties;
 mod random_simulation;
 mod timed;
