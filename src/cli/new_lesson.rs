@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::app::DEFAULT_RUN_TITLE;
-use crate::lesson::{Recording, built_in_sources};
+use crate::lesson::{Recording, built_in_sources, parse_and_validate};
 use crate::syntax::{Scenario, is_lesson_source, is_valid_lesson_id};
 use crate::timeline::run_from_scenario;
 
-use super::check::{TEMPLATE, check_and_summarize_lesson};
+use super::check::{TEMPLATE, check_fits_screen};
 use super::input;
 use super::output::{CliError, print_to_stderr, write_new_file};
 
@@ -71,7 +71,7 @@ fn with_id(source: &str, old: &str, new: &str) -> String {
     source.replacen(&format!("id: {old:?}"), &format!("id: {new:?}"), 1)
 }
 
-/// Returns a lesson that passes `check`, made from the saved run at `path`.
+/// Returns a lesson made from the saved run at `path`. Warns if a caption is too long for its page.
 fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
     let name = input::display_path(path);
     let refuse =
@@ -101,12 +101,10 @@ fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
         view: &view,
     }
     .to_lesson_source();
-    match check_and_summarize_lesson("the lesson", &source) {
-        Ok(_) => Ok(source),
-        Err(errors) => Err(refuse(&format!(
-            "{}\nOpen the run with `paxoscope sandbox {}`, and give a few early steps short captions with C.",
-            errors[0].message,
-            input::quote_path_for_shell(path),
-        ))),
+    let (lesson, _) =
+        parse_and_validate("the lesson", &source).map_err(|errors| refuse(&errors[0].message))?;
+    if let Err(error) = check_fits_screen(lesson) {
+        print_to_stderr(&format!("warning: {}", error.message));
     }
+    Ok(source)
 }

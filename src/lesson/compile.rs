@@ -12,11 +12,12 @@ use crate::timeline::{ApplyLineError, RunTree};
 use super::task_rules::replay_solution;
 use super::timed_part::TimedPart;
 
-/// Maximum length of one list of actions.
-const MAX_ACTIONS_PER_PAGE: usize = 500;
+/// Maximum number of steps that all pages together apply, which is two of the longest runs.
+const MAX_APPLIED_STEPS: usize = 50_000;
 
-/// Maximum total length of the runs of all pages. Each page keeps its own, so this bounds memory.
-const MAX_STEPS_PER_LESSON: usize = 20_000;
+/// Maximum total length of the runs of all frames. Each frame keeps a copy of its run, in which a
+/// step takes far less memory than it does where it was applied.
+const MAX_COPIED_STEPS: usize = 400_000;
 
 /// A page whose actions have been run.
 #[derive(Clone, Debug)]
@@ -30,6 +31,22 @@ pub(super) struct CompiledPage {
     /// The run after each stage of a demo.
     pub(super) stages: Vec<RunTree>,
     pub(super) timed_parts: Vec<Arc<TimedPart>>,
+}
+
+impl CompiledPage {
+    /// Returns the run in which the page ends.
+    fn last_run(&self) -> &RunTree {
+        self.stages.last().unwrap_or(&self.end)
+    }
+
+    /// Returns an upper bound on the total length of the runs in the frames of `page`.
+    fn copied_steps(&self, page: &Page) -> usize {
+        let extra_frames = match page.kind {
+            PageKind::Walkthrough { .. } => self.end.step_count() - self.start.step_count(),
+            _ => self.stages.len(),
+        };
+        (1 + extra_frames) * self.last_run().step_count()
+    }
 }
 
 /// Compiles every page of `lesson`, stopping at the first error.
@@ -53,7 +70,7 @@ fn compile_pages(
     indices: BTreeSet<usize>,
 ) -> Result<BTreeMap<usize, CompiledPage>, FieldError> {
     let mut previous = start_run(&FieldPath::ROOT, lesson.initial_setup(), &lesson.setup)?;
-    let mut total_steps = 0;
+    let (mut applied_steps, mut copied_steps) = (0, 0);
     let mut pages: BTreeMap<usize, CompiledPage> = BTreeMap::new();
     for index in indices {
         let page = &lesson.pages[index];
@@ -69,17 +86,21 @@ fn compile_pages(
             }
             PageStart::NewRun(run) => {
                 let setup = Setup::new(run.cluster, run.rules.clone());
-                start_run(&path.join_field("start"), setup, &run.setup)?
+                let run = start_run(&path.join_field("start"), setup, &run.setup)?;
+                applied_steps += run.step_count();
+                run
             }
         };
         let compiled = compile_page(&path, page, &inherited)?;
-        for run in compiled.stages.iter().chain([&compiled.end]) {
-            total_steps += run.step_number() as usize;
+        previous = compiled.last_run().clone();
+        applied_steps += previous.step_count() - inherited.step_count();
+        copied_steps += compiled.copied_steps(page);
+        if applied_steps > MAX_APPLIED_STEPS || copied_steps > MAX_COPIED_STEPS {
+            return Err(path.error(
+                "the runs of the pages so far are too long in total; \
+                 use shorter runs or fewer pages",
+            ));
         }
-        if total_steps > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps_error(&path));
-        }
-        previous = compiled.stages.last().unwrap_or(&compiled.end).clone();
         pages.insert(index, compiled);
     }
     Ok(pages)
@@ -148,19 +169,11 @@ fn run_after_action_lines(
     start: &RunTree,
     lines: &[LessonText],
 ) -> Result<RunTree, FieldError> {
-    let count = lines.len();
-    if count > MAX_ACTIONS_PER_PAGE {
-        let message = format!("{count} actions: expected at most {MAX_ACTIONS_PER_PAGE}");
-        return Err(path.error(message));
-    }
     let mut run = start.clone();
     for (index, line) in lines.iter().enumerate() {
         if let Err(error) = apply_action_line(&mut run, line) {
             let message = format!("action {}, `{line}`: {error}", index + 1);
             return Err(path.join_index(index).error(message));
-        }
-        if run.step_number() as usize > MAX_STEPS_PER_LESSON {
-            return Err(too_many_steps_error(&path.join_index(index)));
         }
     }
     Ok(run)
@@ -171,11 +184,4 @@ fn apply_action_line(run: &mut RunTree, line: &str) -> Result<(), ApplyLineError
         run.apply(action)?;
     }
     Ok(())
-}
-
-fn too_many_steps_error(path: &FieldPath) -> FieldError {
-    path.error(format!(
-        "the runs of the pages so far exceed {MAX_STEPS_PER_LESSON} steps in total; \
-         use shorter runs or split the lesson"
-    ))
 }

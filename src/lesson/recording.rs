@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::sim::{Action, Step};
-use crate::syntax::{format_cluster_and_rules, format_steps, strip_markdown};
+use crate::syntax::{escape_markdown, format_cluster_and_rules, format_steps, strip_markdown};
 use crate::timeline::{NodeId, RunTree};
 
 const HEADER: &str = "\
@@ -15,8 +15,13 @@ const HEADER: &str = "\
 /// What every page shows. Below a page's text, an 80x24 screen can't also fit the replicas without
 /// cutting off `accepted`, so only a page whose last step involves them adds [`REPLICA_ITEMS`].
 const SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
-        "acceptors.ballot_num", "acceptors.accepted", "chosen", "status", "rules""#;
+        "acceptors.ballot_num", "acceptors.accepted", "acceptors.gc_slot", "rules""#;
+/// What a page shows too, unless its caption asks a question that these could answer.
+const CONCLUSION_ITEMS: &str = r#""chosen", "status""#;
 const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
+
+/// Maximum number of milestones that get a page, in a run without captions.
+const MAX_MILESTONES: usize = 15;
 
 /// A run that is to become a lesson.
 pub struct Recording<'a> {
@@ -33,9 +38,9 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// It has a page for each caption, on any branch. A run without captions gets a page for each
-    /// milestone of its current branch, and one for its end. The lesson has no clock, and may be too
-    /// long to be valid.
+    /// It has a page for each caption, on any branch. A run without captions gets pages for the
+    /// milestones of its current branch, and one for its end. The lesson has no clock. Hundreds of
+    /// captions, or dozens late in a very long run, make it too large to be valid.
     pub fn to_lesson_source(&self) -> String {
         let (id, title) = (self.id, strip_markdown(self.title));
         let mut text =
@@ -44,7 +49,7 @@ impl Recording<'_> {
         if !self.view.command_labels.is_empty() {
             text += &format!("    labels: {:?},\n", self.view.command_labels);
         }
-        text += &format!("    shows: [{SHOWN_ITEMS}],\n    pages: [\n");
+        text += &format!("    shows: [{SHOWN_ITEMS}, {CONCLUSION_ITEMS}],\n    pages: [\n");
         let mut titles = BTreeSet::new();
         let mut previous = Vec::new();
         for node in self.page_ends() {
@@ -64,10 +69,19 @@ impl Recording<'_> {
         let mut whole = self.run.clone();
         whole.jump_to_end();
         let steps = whole.past_steps_newest_first();
-        let milestones = steps.filter(|(_, step)| Milestone::of(step).is_some());
-        let mut nodes: BTreeSet<_> = milestones.map(|(node, _)| node).collect();
-        nodes.insert(whole.current_node_id());
-        nodes.into_iter().collect()
+        let milestones = steps.filter_map(|(node, step)| Some((node, Milestone::of(step)?)));
+        let mut milestones: Vec<_> = milestones.collect();
+        milestones.reverse();
+        if milestones.len() > MAX_MILESTONES {
+            // In a series of decisions, the first one stands for all.
+            let is_decision = |milestone| matches!(milestone, Milestone::Decision(..));
+            milestones.dedup_by(|next, first| is_decision(next.1) && is_decision(first.1));
+            milestones.truncate(MAX_MILESTONES);
+        }
+        let mut nodes: Vec<_> = milestones.into_iter().map(|(node, _)| node).collect();
+        nodes.push(whole.current_node_id());
+        nodes.dedup();
+        nodes
     }
 
     /// Returns the page that ends at `node`, after `steps`. The page before it ended after `previous`.
@@ -78,21 +92,33 @@ impl Recording<'_> {
         previous: &[&Step],
         titles: &mut BTreeSet<String>,
     ) -> String {
-        let narration = steps.last().map(|step| narrate_step(self.view, step));
-        let say = self.run.caption_at_node(node).or(narration.as_deref());
-        let mut fields = vec![
-            format!(
-                "title: {:?}",
-                self.unique_title(steps.last().copied(), titles)
-            ),
-            format!(
-                "say: {:?}",
-                strip_markdown(say.unwrap_or("The cluster has just started."))
-            ),
-        ];
-        if steps.last().is_some_and(|step| involves_replica(step)) {
-            fields.push(format!("shows: [{REPLICA_ITEMS}, {SHOWN_ITEMS}]"));
+        let last = steps.last().copied();
+        let caption = self.run.caption_at_node(node);
+        let narration = last.map(|step| narrate_step(self.view, step));
+        let say = caption.or(narration.as_deref());
+        let say = escape_markdown(say.unwrap_or("The cluster has just started."));
+        let is_question = caption.is_some_and(|text| text.contains('?'));
+        let name = if is_question {
+            "A question".to_owned()
+        } else {
+            self.describe(last)
+        };
+        let title = unique_title(&strip_markdown(&name), titles);
+        let mut fields = vec![format!("title: {title:?}"), format!("say: {say:?}")];
+
+        let shows_replicas = last.is_some_and(involves_replica);
+        let mut items = vec![SHOWN_ITEMS];
+        items.extend(shows_replicas.then_some(REPLICA_ITEMS));
+        let items = items.join(", ");
+        let mut answer_stage = String::new();
+        if is_question {
+            fields.push(format!("shows: [{items}]"));
+            answer_stage =
+                format!(", stages: [(say: {say:?}, shows: [{items}, {CONCLUSION_ITEMS}])]");
+        } else if shows_replicas {
+            fields.push(format!("shows: [{items}, {CONCLUSION_ITEMS}]"));
         }
+
         let pairs = steps.iter().zip(previous);
         let shared = pairs
             .take_while(|(step, other)| step.action == other.action)
@@ -105,12 +131,8 @@ impl Recording<'_> {
                 action_list(&steps[..shared])
             ));
         }
-        if shared < steps.len() {
-            fields.push(format!(
-                "kind: Demo(actions: {})",
-                action_list(&steps[shared..])
-            ));
-        }
+        let actions = action_list(&steps[shared..]);
+        fields.push(format!("kind: Demo(actions: {actions}{answer_stage})"));
         let fields: String = fields
             .iter()
             .map(|field| format!("            {field},\n"))
@@ -118,22 +140,25 @@ impl Recording<'_> {
         format!("        Page(\n{fields}        ),\n")
     }
 
-    /// Names a page after its last step. Progress is saved by title, so no two may be the same.
-    fn unique_title(&self, last: Option<&Step>, taken: &mut BTreeSet<String>) -> String {
-        let name = match last.map(|step| (step, Milestone::of(step))) {
+    /// Names a page after its last step.
+    fn describe(&self, last: Option<&Step>) -> String {
+        match last.map(|step| (step, Milestone::of(step))) {
             Some((_, Some(milestone))) => milestone.describe(self.view),
             Some((step, None)) => summarize_step(self.view, step),
             None => "The start".to_owned(),
-        };
-        let name = strip_markdown(&name);
-        let mut title = name.clone();
-        let mut number = 1;
-        while !taken.insert(title.clone()) {
-            number += 1;
-            title = format!("{name} ({number})");
         }
-        title
     }
+}
+
+/// Returns `name`, with a number if it is `taken`. Progress is saved by title.
+fn unique_title(name: &str, taken: &mut BTreeSet<String>) -> String {
+    let mut title = name.to_owned();
+    let mut number = 1;
+    while !taken.insert(title.clone()) {
+        number += 1;
+        title = format!("{name} ({number})");
+    }
+    title
 }
 
 /// Returns `true` if `step` submits a command or changes a replica.

@@ -19,7 +19,8 @@ use super::page::{Page, PageStart};
 use super::ron_file::{FormatVersion, parse_ron, root_struct_name};
 use super::scenario::check_setup;
 
-const MAX_FILE_BYTES: usize = 1 << 20;
+/// Leaves room for every step of the longest run that can be saved.
+const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
 const MAX_ID_LEN: usize = 64;
 const MAX_QUOTED_TITLE_CHARS: usize = 60;

@@ -4,6 +4,8 @@
 //! must appear literally, and an unclosed delimiter should be an error instead of text on a slide.
 
 const LIST_MARKER: &str = "- ";
+/// The characters that a backslash makes literal, except in code.
+const ESCAPABLE: [char; 5] = ['\\', '*', '`', '-', ' '];
 
 /// A run of text in a single style.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,6 +59,21 @@ pub fn strip_markdown(text: &str) -> String {
     text.lines().map(strip_line).collect::<Vec<_>>().join("\n")
 }
 
+/// Returns the Markdown that shows `line` exactly as it is.
+pub fn escape_markdown(line: &str) -> String {
+    let mut markdown = String::new();
+    for char in line.chars() {
+        let is_special = match char {
+            '-' => markdown.is_empty(),
+            ' ' => markdown.ends_with(' '),
+            _ => ESCAPABLE.contains(&char),
+        };
+        markdown.extend(is_special.then_some('\\'));
+        markdown.push(char);
+    }
+    markdown
+}
+
 /// Joins wrapped lines and collapses whitespace, leaving one line per paragraph or list item.
 pub(super) fn join_wrapped_lines(text: &str) -> String {
     let mut lines: Vec<String> = Vec::new();
@@ -95,15 +112,17 @@ fn parse_spans_and_final_emphasis(line: &str) -> (Vec<StyledSpan>, Emphasis) {
     let mut style = Emphasis::Plain;
     let mut chars = line.chars().peekable();
     while let Some(char) = chars.next() {
+        let is_escape = char == '\\' && style != Emphasis::Code;
+        let escaped = chars.next_if(|next| is_escape && ESCAPABLE.contains(next));
         match (char, style) {
             ('`', Emphasis::Plain) => style = Emphasis::Code,
             ('`', Emphasis::Code) => style = Emphasis::Plain,
             ('*', Emphasis::Plain) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Bold,
             ('*', Emphasis::Bold) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Plain,
             _ => match spans.last_mut() {
-                Some(span) if span.style == style => span.text.push(char),
+                Some(span) if span.style == style => span.text.push(escaped.unwrap_or(char)),
                 _ => spans.push(StyledSpan {
-                    text: char.to_string(),
+                    text: escaped.unwrap_or(char).to_string(),
                     style,
                 }),
             },
@@ -143,6 +162,13 @@ mod tests {
         assert_eq!(is_item, [false, true, true, false]);
         assert_eq!(paragraphs[0].spans[1], span("big", Emphasis::Bold));
         assert_eq!(paragraphs[1].spans[0], span("p1a", Emphasis::Code));
+    }
+
+    #[test]
+    fn escaped_line_is_shown_as_it_is() {
+        let line = r"- 2**3  is `8`,   not \* or \";
+        let paragraphs = parse_markdown(&join_wrapped_lines(&escape_markdown(line)));
+        assert_eq!(paragraphs[0].spans[0].text, line);
     }
 
     #[test]

@@ -36,7 +36,9 @@ pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, sugg
 pub use field_path::{FieldError, FieldPath};
 pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use lesson_text::LessonText;
-pub use markdown::{Emphasis, Paragraph, StyledSpan, parse_markdown, strip_markdown};
+pub use markdown::{
+    Emphasis, Paragraph, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
+};
 pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, NewRunSpec, Page, PageKind,

@@ -1,5 +1,7 @@
 //! Captions: texts that are attached to steps, saved with the run, and shown when it is replayed.
 
+use indexmap::IndexSet;
+
 use super::run_tree::RunTree;
 use super::tree::NodeId;
 
@@ -17,20 +19,26 @@ impl RunTree {
     /// Replaces the caption of the step that leads to `node`. An empty `text` removes it.
     pub fn set_caption(&mut self, node: NodeId, text: &str) {
         if text.is_empty() {
-            self.captions.remove(&node);
+            self.captions.shift_remove(&node);
         } else {
             self.captions.insert(node, text.to_owned());
         }
     }
 
-    /// Returns the nodes that have a caption, on all branches. A node follows its ancestors.
+    /// Returns the nodes that have a caption, on all branches, in the order in which the captions
+    /// were written, except that a node always follows its ancestors.
     pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {
-        self.captions.keys().copied()
+        let mut nodes = IndexSet::new();
+        for &node in self.captions.keys() {
+            let mut path: Vec<_> = self.nodes.ancestors(node).collect();
+            path.retain(|node| self.captions.contains_key(node));
+            nodes.extend(path.into_iter().rev());
+        }
+        nodes.into_iter()
     }
 
-    /// Returns the captions of the current branch in order, each with its step number.
+    /// Returns the captions of the current branch in no particular order, with their step numbers.
     pub fn captions(&self) -> impl Iterator<Item = (u32, &str)> {
-        // A node is created after its parent, so the ids of one branch are in order.
         self.captions
             .iter()
             .filter(|(node, _)| self.nodes.is_on_branch(**node))

@@ -5,6 +5,9 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
+use indexmap::IndexMap;
+use rustc_hash::FxBuildHasher;
+
 use crate::protocol::PValue;
 use crate::sim::{Action, History, NotEnabled, RunCosts, Setup, SetupError, State, Step, World};
 
@@ -52,7 +55,8 @@ pub struct RunTree {
     event_count: usize,
     /// Keyed by the first node of the branch.
     pub(super) branch_names: BTreeMap<NodeId, String>,
-    pub(super) captions: BTreeMap<NodeId, String>,
+    /// In the order in which they were first written.
+    pub(super) captions: IndexMap<NodeId, String, FxBuildHasher>,
 }
 
 impl RunTree {
@@ -69,7 +73,7 @@ impl RunTree {
             start,
             event_count: 0,
             branch_names: BTreeMap::new(),
-            captions: BTreeMap::new(),
+            captions: IndexMap::default(),
         })
     }
 

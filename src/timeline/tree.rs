@@ -4,7 +4,7 @@ use std::iter;
 use std::ops::{Index, IndexMut};
 
 /// Identifies a state in a [`RunTree`](super::RunTree). States reached later have higher ids.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NodeId(usize);
 
 pub(super) const ROOT: NodeId = NodeId(0);

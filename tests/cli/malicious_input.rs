@@ -22,7 +22,7 @@ fn lesson(pages: &str) -> String {
 #[allow(clippy::too_many_lines)]
 fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
     let say = "Page(title: \"T\", say: \"Words.\"),";
-    let megabyte = "word ".repeat(1 << 18);
+    let megabytes = "word ".repeat(1 << 20);
     let say_this = |text: &str| lesson(&format!("Page(title: \"T\", say: \"{text}\")"));
     let deep =
         |open: &str, close: &str| format!("{}{}", open.repeat(100_000), close.repeat(100_000));
@@ -68,9 +68,9 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ),
         ("huge slot", task("Chosen(18446744073709551615, \"A\")"), ""),
         (
-            "a megabyte of text",
-            say_this(&megabyte),
-            "at most 1024 KiB",
+            "megabytes of text",
+            say_this(&megabytes),
+            "at most 4096 KiB",
         ),
         (
             "a long title",
@@ -89,10 +89,10 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         (
             "many actions",
             lesson(&format!(
-                "Page(title: \"T\", say: \"S.\", setup: [{}])",
-                "\"elect L0\",".repeat(5_000)
+                "Page(title: \"T\", say: \"S.\", kind: Walkthrough(actions: [{}]))",
+                "\"crash A0; restart A0\",".repeat(500)
             )),
-            "5000 actions: expected at most 500",
+            "too long in total",
         ),
         (
             "many assertions",

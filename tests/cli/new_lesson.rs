@@ -48,10 +48,62 @@ fn each_caption_becomes_a_page_with_short_actions() {
             .shows("1 of 3")
             .is_active(0)
     );
+    lesson
+        .press("space")
+        .shows("Now it \"crashes\" with a ` in");
+    assert!(!lesson.is_up("L0") && lesson.is_up("A0"));
     lesson.press("space").shows("Or an acceptor does.");
     assert!(lesson.is_up("L0") && !lesson.is_up("A0"));
-    lesson.press("space").shows("Now it \"crashes\"");
-    assert!(!lesson.is_up("L0") && lesson.is_up("A0"));
+}
+
+#[test]
+fn story_keeps_its_order_when_the_run_is_reopened_and_captioned_again() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("crash A0; crash A1").enter("C", "Two");
+    session.press("left c A 2").enter("C", "Three");
+    session.press("q space home").enter("C", "One");
+    session.press("c L 0").enter("C", "Four");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let texts: Vec<_> = lesson.pages.iter().map(|page| page.say.as_str()).collect();
+    assert_eq!(texts, ["One", "Two", "Three", "Four"]);
+}
+
+#[test]
+fn caption_is_shown_as_it_was_typed() {
+    let typed = r"- 2**3  is 8, and `accepted` is **empty** \o/ \*";
+    let mut session = Session::sandbox(Cluster::default());
+    session.enter("C", typed);
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    Session::lesson(&lesson).shows(typed);
+}
+
+#[test]
+fn caption_that_is_too_long_for_its_page_is_kept_with_a_warning() {
+    let typed = "Many words. ".repeat(100);
+    let mut session = Session::sandbox(Cluster::default());
+    session.enter("C", &typed);
+    let output = make_lesson(tempdir().unwrap().path(), &session.saved());
+    assert_eq!(parse(&output).pages[0].say.as_str(), typed.trim());
+    assert!(output.err.contains("doesn't fit"), "{}", output.err);
+}
+
+#[test]
+fn question_in_a_caption_is_answered_only_by_the_next_key() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; deliver L0>A0 p2a");
+    session.apply("deliver L0>A1 p2a").enter("C", "Is it safe?");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let mut lesson = Session::lesson(&lesson);
+    lesson.shows("Is it safe?").does_not_show("chosen");
+    lesson.press("space").shows("A is chosen");
+}
+
+#[test]
+fn lesson_about_garbage_collection_shows_the_gc_slot() {
+    let run = r#"Scenario(format: 1, rules: (garbage_collection: true),
+        actions: ["elect L0; Put a 1; deliver all"])"#;
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), run));
+    Session::lesson(&lesson).press("end").shows("gc_slot");
 }
 
 #[test]
@@ -141,21 +193,20 @@ fn a_hundred_random_runs_make_lessons_that_show_the_same_states() {
 }
 
 #[test]
-fn timed_run_gives_a_lesson_or_says_what_to_do() {
+fn default_simulation_makes_a_short_lesson() {
     let dir = tempdir().unwrap();
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("t").wait(1_000);
-    session.enter("C", "One second in.");
-    parse(&make_lesson(dir.path(), &session.saved()));
+    paxoscope(dir.path(), &["simulate", "--save", "run.ron"]);
+    let output = paxoscope(dir.path(), &["new-lesson", "-", "--from", "run.ron"]);
+    assert!((3..10).contains(&parse(&output).pages.len()));
+    assert_eq!(output.err, "");
+}
 
-    session.press("g");
-    for _ in 0..30 {
-        session.wait(1_000);
-    }
-    session.enter("C", "Much later.").press("ctrl-c");
-    let output = make_lesson(dir.path(), &session.saved());
-    assert_eq!(output.code, Some(2));
-    assert!(output.err.contains("a few early steps"), "{}", output.err);
+#[test]
+fn caption_late_in_a_timed_run_gets_its_page() {
+    let run = r#"Scenario(format: 1, cluster: (clients: 2), experiment: ["at 13s"],
+        captions: [(step: 560, text: "Much later.")])"#;
+    let mut lesson = Session::lesson(&parse(&make_lesson(tempdir().unwrap().path(), run)));
+    assert_eq!(lesson.shows("Much later.").step_number(), 560);
 }
 
 #[test]
