@@ -34,10 +34,13 @@ pub struct Scenario {
     pub experiment: Vec<TimedLine>,
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
-    /// The texts that are attached to steps.
+    /// The texts that are attached to steps, in the order in which they were written.
     pub captions: Vec<Caption>,
     /// The step that was on screen when the run was saved.
     pub at: Option<RunPosition>,
+    /// The timing settings for new steps from `at`, such as `delay=100`, or none if timed mode is
+    /// off. `None` leaves the mode as the steps imply.
+    pub timing: Option<Vec<String>>,
 }
 
 /// A run that forks from an earlier one.
@@ -104,6 +107,8 @@ struct ScenarioFile {
     captions: Vec<Caption>,
     #[serde(default, skip_serializing_if = "is_default")]
     at: Option<RunPosition>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    timing: Option<Vec<String>>,
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -148,6 +153,7 @@ impl Scenario {
             branches: parsed.branches,
             captions: parsed.captions,
             at: parsed.at,
+            timing: parsed.timing,
         };
         scenario.sanitize_texts();
         Ok(scenario)
@@ -195,6 +201,7 @@ impl Scenario {
             branches: scenario.branches,
             captions: scenario.captions,
             at: scenario.at,
+            timing: scenario.timing,
         };
         let pretty = PrettyConfig::new().new_line("\n");
         let text = ron_options().to_string_pretty(&file, pretty);

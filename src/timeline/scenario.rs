@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::sim::{TimingSetting, TimingSettings};
 use crate::syntax::{
     Branch, Caption, FieldError, FieldPath, RunPosition, Scenario, quote_user_input,
 };
@@ -72,7 +73,22 @@ pub fn run_from_scenario_until_error(
     run.jump(ends[position.run]);
     run.clear_redo();
     run.jump(current);
+    if let Some(settings) = &scenario.timing {
+        restore_timing(&mut run, &root.join_field("timing"), settings)?;
+    }
     Ok((run, None))
+}
+
+/// Turns timed mode on with `settings`, the list at `path`, or off if there are none.
+fn restore_timing(
+    run: &mut RunTree,
+    path: &FieldPath,
+    settings: &[String],
+) -> Result<(), FieldError> {
+    let parsed: Result<Vec<TimingSetting>, _> = settings.iter().map(|text| text.parse()).collect();
+    let settings = parsed.map_err(|error| path.error(error))?;
+    let timing = (!settings.is_empty()).then(|| TimingSettings::default().with(&settings));
+    run.set_timing(timing).map_err(|error| path.error(error))
 }
 
 /// Returns the whole tree and the current position as a scenario, whose main line is the current
@@ -88,6 +104,10 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
             .to_owned(),
         actions: branch_action_lines(run, branch),
     });
+    let settings = run
+        .clock()
+        .into_iter()
+        .flat_map(|clock| clock.settings().all());
     Scenario {
         title: title.to_owned(),
         setup: run.setup().clone(),
@@ -100,6 +120,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
             run: 0,
             step: run.step_number(),
         }),
+        timing: Some(settings.map(|setting| setting.to_string()).collect()),
     }
 }
 
