@@ -112,6 +112,12 @@ function readEntries(keys) {
   return Object.fromEntries(entries.filter(([, text]) => text))
 }
 
+// Another tab has written an entry.
+function onStorage({ key, newValue }) {
+  if (!key?.startsWith(STORAGE_PREFIX) || !newValue) return
+  send({ stored: { key: key.slice(STORAGE_PREFIX.length), text: newValue } })
+}
+
 const unwritten = {}
 
 function writeEntries(entries) {
@@ -371,6 +377,7 @@ function listen() {
   addEventListener("paste", event => {
     if (event.target !== ui.input) send({ paste: event.clipboardData.getData("text") })
   })
+  addEventListener("storage", onStorage)
   addEventListener("pagehide", () => send("hide"))
   document.addEventListener("visibilitychange", () => document.hidden && send("hide"))
   ui.canvas.addEventListener("wheel", onWheel, { passive: true })

@@ -1,6 +1,6 @@
 //! The lessons and saved runs that can be opened, and the user's progress in them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::lesson::{LessonProgress, built_in_lessons};
@@ -24,11 +24,13 @@ pub struct SavedRun {
     pub step: u32,
     /// The number of actions in all its branches.
     pub action_count: usize,
+    /// The texts of its captions.
+    pub captions: Vec<String>,
 }
 
 impl SavedRun {
     /// Creates an entry for the file `file_stem`, which contains `scenario`.
-    pub fn new(file_stem: String, scenario: &Scenario) -> Self {
+    fn new(file_stem: String, scenario: &Scenario) -> Self {
         let cluster = scenario.setup.cluster;
         let title = match scenario.title.as_str() {
             "" | DEFAULT_RUN_TITLE => format!(
@@ -37,16 +39,17 @@ impl SavedRun {
             ),
             title => title.to_owned(),
         };
+        let captions = scenario.captions.iter();
         Self {
             file_stem,
             title,
             step: scenario.at.unwrap_or_default().step,
             action_count: scenario.action_count(),
+            captions: captions.map(|caption| caption.text.clone()).collect(),
         }
     }
 
-    /// Returns `true` if the run is the latest experiment on some page, which the next one replaces.
-    pub fn is_experiment(&self) -> bool {
+    pub(super) fn is_experiment(&self) -> bool {
         self.file_stem.starts_with(EXPERIMENT_PREFIX)
     }
 
@@ -64,7 +67,7 @@ impl SavedRun {
     }
 }
 
-/// The lessons, the saved runs and the user's progress.
+/// The lessons, the saved runs and the user's progress. The default has only the built-in lessons.
 #[derive(Clone, Debug, Default)]
 pub struct ContentLibrary {
     /// The saved runs, newest first.
@@ -77,22 +80,6 @@ pub struct ContentLibrary {
 }
 
 impl ContentLibrary {
-    /// Creates a library of the built-in lessons. Both arguments are ordered newest first.
-    pub fn new(mut saved_runs: Vec<SavedRun>, progress: Vec<LessonProgress>) -> Self {
-        // An experiment is titled after its page, and only the latest of each page is listed.
-        let mut pages = BTreeSet::new();
-        saved_runs.retain(|run| !run.is_experiment() || pages.insert(run.title.clone()));
-        Self {
-            saved_runs,
-            latest_lesson: progress.first().map(|progress| progress.lesson.clone()),
-            lesson_progress: progress
-                .into_iter()
-                .map(|progress| (progress.lesson.clone(), progress))
-                .collect(),
-            ..Self::default()
-        }
-    }
-
     /// Returns the lessons that were loaded from files.
     pub fn custom_lessons(&self) -> &[Arc<Lesson>] {
         &self.custom_lessons
@@ -179,21 +166,18 @@ impl ContentLibrary {
         })
     }
 
-    /// Returns the newest sandbox run that has any steps, on any branch.
+    /// Returns the newest sandbox run that has any steps or captions, on any branch.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        self.saved_runs
-            .iter()
-            .find(|run| run.action_count > 0 && !run.is_experiment())
+        let mut sandbox_runs = self.saved_runs.iter().filter(|run| !run.is_experiment());
+        sandbox_runs.find(|run| run.action_count > 0 || !run.captions.is_empty())
     }
 
-    /// Updates the library with `data`, which is being saved.
-    pub(super) fn record_save(&mut self, data: &SaveData) {
+    /// Updates the library with `data`, which is newer than everything in it.
+    pub fn record_save(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
+                self.saved_runs.retain(|run| run.file_stem != *file_stem);
                 let saved = SavedRun::new(file_stem.clone(), scenario);
-                let is_same_page = |run: &SavedRun| run.is_experiment() && run.title == saved.title;
-                self.saved_runs
-                    .retain(|run| run.file_stem != *file_stem && !is_same_page(run));
                 self.saved_runs.insert(0, saved);
             }
             SaveData::LessonProgress(progress) => {

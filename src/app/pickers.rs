@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::protocol::{Bug, ProtocolOptions};
+use crate::sim::format::format_count;
 use crate::sim::{Action, OptionChange, SetChange};
-use crate::syntax::{Lesson, LessonTrack};
+use crate::syntax::{Lesson, LessonTrack, escape_markdown};
 use crate::timeline::RunTree;
 
-use super::command::Command;
+use super::command::{Command, Menu};
 use super::injection::Injection;
 use super::library::{ContentLibrary, SavedRun};
 use super::overlay::{Picker, PickerEntry};
@@ -36,6 +37,9 @@ pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
         ) {
             (Some(page), _) => format!("page {page} of {}", lesson.pages.len()),
             (None, Some(_)) => "done".to_owned(),
+            (None, None) if lesson.minutes == 0 => {
+                format_count(lesson.pages.len(), "page", "pages")
+            }
             (None, None) => format!("{} min", lesson.minutes),
         };
         let group = lesson
@@ -63,9 +67,37 @@ const fn track_title(track: LessonTrack) -> &'static str {
     }
 }
 
+/// Returns a picker of all saved runs. Those with captions come first, so that no number of quick
+/// experiments buries them.
 pub(super) fn saved_run_picker(library: &ContentLibrary) -> Picker {
-    let entries = library.saved_runs.iter().map(SavedRun::picker_entry);
-    Picker::new("Saved runs, newest first", entries.collect())
+    let group = |run: &SavedRun| match (run.captions.is_empty(), run.is_experiment()) {
+        (false, _) => (0, "With captions"),
+        (true, false) => (1, "Sandbox runs"),
+        (true, true) => (2, "Experiments"),
+    };
+    let mut runs: Vec<_> = library.saved_runs.iter().collect();
+    runs.sort_by_key(|run| group(run));
+    let entries = runs.into_iter().map(|run| {
+        let captions = run.captions.iter();
+        let items = captions.map(|text| format!("- {}", escape_markdown(text)));
+        run.picker_entry()
+            .with_group(group(run).1)
+            .with_detail(items.collect::<Vec<_>>().join("\n"))
+    });
+    Picker::new("Saved runs, newest first", entries.collect()).with_filtering_enabled()
+}
+
+/// Returns the question whether to replace the existing file `name`. Enter alone keeps the file.
+pub(super) fn replace_file_picker(name: &str) -> Picker {
+    let replace = Command::SaveAs {
+        name: name.to_owned(),
+        may_replace: true,
+    };
+    let entries = vec![
+        PickerEntry::new("No, choose another name", Menu::Save.into()),
+        PickerEntry::new("Yes, replace it", replace),
+    ];
+    Picker::new("Replace the file?", entries)
 }
 
 /// Returns a picker of the injectable bugs. Picking a bug toggles it.

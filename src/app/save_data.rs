@@ -1,12 +1,12 @@
 //! The user's work in its saved form. A save replaces the whole file; nothing is ever merged.
 
 use crate::lesson::LessonProgress;
-use crate::syntax::Scenario;
+use crate::syntax::{FileError, Scenario};
 
 /// The title of a run that the user has not named.
 pub const DEFAULT_RUN_TITLE: &str = "Sandbox";
 
-/// Begins the file stem of an experiment. The next experiment on the same page replaces the file.
+/// Begins the file stem of an experiment, which the sandbox doesn't resume.
 pub(super) const EXPERIMENT_PREFIX: &str = "experiment-";
 
 /// The contents of one saved file.
@@ -50,12 +50,16 @@ impl SaveData {
 }
 
 impl SaveFileKey {
-    /// Returns `true` if `text` parses as the contents of this file. Otherwise the file must be set
-    /// aside before it is written, because another version of Paxoscope may be able to read it.
-    pub fn can_parse(&self, text: &str) -> bool {
-        match self {
-            Self::Run(stem) => Scenario::parse(stem, text).is_ok(),
-            Self::LessonProgress(id) => LessonProgress::parse(id, text).is_ok(),
-        }
+    /// Parses `text` as the contents of this file.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is malformed. The file must then be set aside before it is written, because
+    /// another version of Paxoscope may be able to read it.
+    pub fn parse(&self, text: &str) -> Result<SaveData, FileError> {
+        Ok(match self {
+            Self::Run(stem) => SaveData::Run(stem.clone(), Scenario::parse(stem, text)?),
+            Self::LessonProgress(id) => SaveData::LessonProgress(LessonProgress::parse(id, text)?),
+        })
     }
 }

@@ -1,6 +1,6 @@
 //! Atomic file writes: the content goes to a temporary file, which is then renamed.
 
-use std::fs;
+use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::Path;
 use std::time::Duration;
@@ -17,7 +17,7 @@ const MAX_TEMP_FILE_AGE: Duration = Duration::from_secs(3600);
 pub(crate) enum IfExists {
     /// Leave the file alone and fail with [`io::ErrorKind::AlreadyExists`].
     Keep,
-    /// Overwrite the file. Only for files that Paxoscope has written itself.
+    /// Overwrite the file. Only for Paxoscope's own files, or after the user has agreed.
     Replace,
 }
 
@@ -57,10 +57,8 @@ fn write_temp_file(target: &Path, content: &[u8]) -> io::Result<NamedTempFile> {
     };
     let mut builder = Builder::new();
     builder.prefix(TEMP_PREFIX).suffix(TEMP_SUFFIX);
-    // Temporary files are private by default; this one should obey the umask like any other file.
-    #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    let file = builder.tempfile_in(dir)?;
+    // Unlike `tempfile_in`, this obeys the umask, and leaves the temporary name out of errors.
+    let file = builder.make_in(dir, |path| File::create_new(path))?;
     file.as_file().write_all(content)?;
     file.as_file().sync_data()?;
     Ok(file)

@@ -7,14 +7,18 @@ use crate::app::{ContentLibrary, Session};
 use crate::lesson::split_page_suffix;
 use crate::syntax::{FileError, Lesson, Scenario, did_you_mean, is_lesson_source};
 
+use super::input;
 use super::output::{CliError, print_error};
-use super::{input, storage};
+use super::storage::{self, Storage};
 
-/// Returns the library of the user's saved work and lessons.
+/// Returns the library of the user's progress and lessons. Saved runs are read when the app starts.
 ///
 /// A lesson that doesn't parse is reported on standard error and left out.
 pub(crate) fn load_library() -> ContentLibrary {
-    let mut library = ContentLibrary::new(storage::load_saved_runs(), storage::load_progress());
+    let mut library = ContentLibrary::default();
+    for progress in Storage::new(storage::data_dir()).read_changed_progress() {
+        library.record_save(&progress);
+    }
     for path in storage::user_lesson_files() {
         match read_lesson(&path) {
             Ok(lesson) => _ = library.add_custom_lesson(lesson),

@@ -101,6 +101,10 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
         };
         let mut next = next_event(timeout)?;
         self.needs_redraw = is_animating || next.is_some();
+        if next.is_some() {
+            // Its only follow-up is a redraw, which the input causes anyway.
+            (self.run_effect)(self.app, Effect::PollFiles);
+        }
 
         let now = Instant::now();
         let mut effects = self.app.tick(now - self.last_tick);

@@ -178,7 +178,8 @@ fn milestone_key_stops_at_a_violation() {
 fn caption_is_replaced_saved_and_shown_on_replay() {
     let mut session = sandbox();
     session.press("space space").enter("C", "First try");
-    session.enter("C", "Look at R0").does_not_show("First try");
+    session.press("C ctrl-u").app.paste("Look at R0");
+    session.press("enter").does_not_show("First try");
     session
         .press("left c A 0")
         .enter("C", "On a branch")
@@ -193,7 +194,7 @@ fn caption_is_replaced_saved_and_shown_on_replay() {
         .press("home g")
         .wait(9_000);
     assert_eq!(reopened.shows("Look at R0").step_number(), 2);
-    reopened.enter("C", "").does_not_show("Look at R0");
+    reopened.press("C ctrl-u enter").does_not_show("Look at R0");
 }
 
 #[test]
@@ -472,4 +473,14 @@ fn saving_under_a_name_writes_a_file_and_names_the_saved_run() {
             ["next-year"]
         );
     }
+}
+
+#[test]
+fn caption_prompt_offers_the_existing_caption_for_editing() {
+    let mut session = sandbox_after("crash A0");
+    session.enter("C", "First").press("C up down");
+    session.app.paste(" and second");
+    let caption = session.press("enter").run_tree().caption();
+    assert_eq!(caption, Some("First and second"));
+    assert_eq!(session.press("C ctrl-u enter").run_tree().caption(), None);
 }

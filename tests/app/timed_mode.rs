@@ -231,3 +231,21 @@ fn screen_says_why_there_is_no_progress() {
     play(duel.press("t"), 5).press("k k g g");
     play_until_shown(&mut duel, 4, "The leaders are dueling");
 }
+
+#[test]
+fn change_of_timing_is_saved_without_a_further_step() {
+    for keys in ["t g", "t g space t", "t g space k", "t g space left t"] {
+        let mut session = Session::sandbox(paxoscope::protocol::Cluster::default());
+        let timing = |session: &Session| Some(session.run_tree().clock()?.settings().clone());
+        let before = timing(session.press("space").press(keys));
+        assert_eq!(timing(session.press("q space")), before, "{keys}");
+    }
+}
+
+#[test]
+fn experiment_file_opens_at_its_end_with_its_plot() {
+    let text = r#"Scenario(format: 1, cluster: (leaders: 3), experiment: ["at 3s"])"#;
+    let mut session = Session::home(Vec::new());
+    _ = session.app.open_file_contents("experiment.ron", text);
+    session.shows("3.00 s").shows("┼");
+}

@@ -8,4 +8,5 @@ mod help;
 mod malicious_input;
 mod new_lesson;
 mod plain;
+mod saving;
 mod simulate;

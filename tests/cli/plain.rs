@@ -105,24 +105,6 @@ fn mistyped_target_closes_the_prompt() {
 }
 
 #[test]
-fn only_the_same_run_may_be_saved_under_a_name_again() {
-    let output = run_plain(&["sandbox"], "S one\nspace\nS one\nq\nz\nS one\n");
-    assert_in_order(
-        &output,
-        &[
-            "Saved this run",
-            "Saved this run",
-            "> Sandbox",
-            "already exists",
-        ],
-    );
-    assert!(
-        output.rsplit("\n> ").nth(1).unwrap().starts_with("Sandbox"),
-        "{output}"
-    );
-}
-
-#[test]
 fn help_and_panels_are_printed() {
     let output = run_plain(&["sandbox"], "?\ntab\ntab\nesc\nelect L0\ni L0\n");
     assert_in_order(

@@ -38,8 +38,12 @@ impl Session {
             no_animation: true,
             ..LaunchSettings::default()
         };
+        let mut library = ContentLibrary::default();
+        for progress in progress {
+            library.record_save(&SaveData::LessonProgress(progress));
+        }
         Self {
-            app: App::new(ContentLibrary::new(Vec::new(), progress), settings),
+            app: App::new(library, settings),
             size: ui::STANDARD_SCREEN_SIZE,
             effects: Vec::new(),
         }

@@ -409,9 +409,9 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     terminal.type_keys("4");
     // The broken file is the newest, and the named run the oldest.
     terminal.wait_for("broken");
-    terminal.type_keys("\x1b[F");
+    terminal.type_keys("\x1b[A");
     terminal.wait_for("Two leaders");
-    terminal.type_keys("\x1b[H");
+    terminal.type_keys("\x1b[B");
     terminal.type_keys("\r");
     terminal.wait_for("broken:");
     terminal.type_keys("\x03");

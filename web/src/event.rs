@@ -38,6 +38,13 @@ pub enum Event {
     Share,
     /// The tab is being hidden, and may be closed without further warning.
     Hide,
+    /// Another tab has written an entry of local storage.
+    Stored {
+        /// The key of the entry.
+        key: String,
+        /// Its new contents.
+        text: String,
+    },
     /// The reason why the latest writes failed, or `None` if they succeed again.
     SaveError(Option<String>),
     /// The page has a sentence to show.

@@ -132,6 +132,11 @@ impl Session {
             Event::Paste(text) => self.app.paste(&text),
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
+            Event::Stored { key, text } => {
+                if let Some(data) = self.storage.update(key, text) {
+                    self.app.adopt_save(&data);
+                }
+            }
             Event::SaveError(error) => self.app.save_error = error,
             Event::Notice(notice) => self.app.notice = Some(notice),
         }

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey, SavedRun};
-use paxoscope::lesson::LessonProgress;
-use paxoscope::syntax::{Lesson, Scenario};
+use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey};
+use paxoscope::syntax::Lesson;
 
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
@@ -30,6 +29,11 @@ pub(crate) fn parse_entry_key(key: &str) -> Option<SaveFileKey> {
     Some(SaveFileKey::LessonProgress(id.to_owned()))
 }
 
+/// Returns the work in an entry, or `None` if it holds something else or doesn't parse.
+fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
+    parse_entry_key(key)?.parse(text).ok()
+}
+
 /// Returns the key of the entry that holds the source of a custom lesson.
 pub(crate) fn lesson_key(lesson: &Lesson) -> String {
     format!("{LESSON_PREFIX}{}", lesson.id)
@@ -37,16 +41,13 @@ pub(crate) fn lesson_key(lesson: &Lesson) -> String {
 
 /// Returns the library of everything in `stored` that parses.
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
-    // A run's name begins with the id of its tab, so reversing puts the newest first.
-    let runs = with_prefix(stored, RUN_PREFIX)
-        .rev()
-        .filter_map(|(name, text)| {
-            let scenario = Scenario::parse(name, text).ok()?;
-            Some(SavedRun::new(name.to_owned(), &scenario))
-        });
-    let progress = with_prefix(stored, PROGRESS_PREFIX)
-        .filter_map(|(id, text)| LessonProgress::parse(id, text).ok());
-    let mut library = ContentLibrary::new(runs.collect(), progress.collect());
+    let mut library = ContentLibrary::default();
+    // A run's name begins with the id of its tab, so the newest runs come last.
+    for (key, text) in stored {
+        if let Some(data) = parse_entry(key, text) {
+            library.record_save(&data);
+        }
+    }
     for (id, text) in with_prefix(stored, LESSON_PREFIX) {
         if let Ok(lesson) = Lesson::parse(id, text) {
             library.add_custom_lesson(lesson);
@@ -55,10 +56,10 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     library
 }
 
-/// What this tab knows of local storage: the entries that it found there, and those that it wrote.
+/// What this tab knows of local storage.
 ///
-/// Tabs never merge. Each saves its runs under keys that begin with its own id, and for lesson
-/// progress the last writer wins.
+/// Tabs never merge. Each saves its runs under keys that begin with its own id, and adopts the
+/// lesson progress that another tab saves.
 #[derive(Default)]
 pub(crate) struct Storage {
     entries: Entries,
@@ -80,6 +81,14 @@ impl Storage {
         Some((self.entries.get(&key)?, self.written.contains(&key)))
     }
 
+    /// Takes note of an entry that another tab has written, and returns the work in it.
+    pub(crate) fn update(&mut self, key: String, text: String) -> Option<SaveData> {
+        let data = parse_entry(&key, &text);
+        self.written.remove(&key);
+        self.entries.insert(key, text);
+        data
+    }
+
     /// Returns the writes that save `data`, and set aside an older entry that doesn't parse.
     pub(crate) fn save(&mut self, data: &SaveData, tab_id: &str) -> Entries {
         let (file, text) = (data.file_key(), data.to_ron());
@@ -87,7 +96,7 @@ impl Storage {
         let is_first_write = self.written.insert(key.clone());
         let replaced = self.entries.insert(key.clone(), text.clone());
         let mut writes = Entries::new();
-        if let Some(old) = replaced.filter(|old| is_first_write && !file.can_parse(old)) {
+        if let Some(old) = replaced.filter(|old| is_first_write && file.parse(old).is_err()) {
             writes.insert(format!("unreadable/{tab_id}/{key}"), old);
         }
         writes.insert(key, text);
@@ -98,7 +107,7 @@ impl Storage {
 fn with_prefix<'a>(
     stored: &'a Entries,
     prefix: &'a str,
-) -> impl DoubleEndedIterator<Item = (&'a str, &'a str)> {
+) -> impl Iterator<Item = (&'a str, &'a str)> {
     stored
         .iter()
         .filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))

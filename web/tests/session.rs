@@ -196,6 +196,24 @@ fn two_tabs_save_one_run_under_their_own_keys() {
 }
 
 #[test]
+fn tab_continues_from_the_progress_that_another_tab_has_saved() {
+    let browser = Browser::default();
+    let mut idle = browser.open("#lost-disk/1");
+    browser.open("#lost-disk/2").press("page-down");
+    let key = "progress/lost-disk";
+    let attempts = |text: &str| LessonProgress::parse(key, text).unwrap().attempts;
+    let text = browser.stored(key);
+    assert_eq!(attempts(&text).len(), 1);
+    idle.send(Event::Stored {
+        key: key.to_owned(),
+        text: text.clone(),
+    });
+    idle.press("> >");
+    assert_ne!(browser.stored(key), text);
+    assert_eq!(attempts(&browser.stored(key)), attempts(&text));
+}
+
+#[test]
 fn unchanged_run_survives_two_reloads_without_being_copied() {
     let browser = Browser::default();
     let mut tab = browser.open("#sandbox");

@@ -33,8 +33,9 @@ impl LearnerWork {
         }
     }
 
-    /// Replays the solutions and attempts in `saved`, and sets aside those that no longer fit.
+    /// Replaces all work with that in `saved`, and sets aside what no longer fits.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
+        *self = Self::new(std::mem::take(&mut self.frames));
         self.outdated.clone_from(&saved.outdated);
         for (page, lines) in &saved.solutions {
             match self.replay(page, lines) {

@@ -16,8 +16,8 @@ pub(in crate::app) enum LinePurpose {
     Actions,
     /// A client's command. Enter submits this suggestion if nothing is typed.
     Submit(String),
-    /// The caption of the current step.
-    Caption,
+    /// The caption of the current step. The line starts out as this text, the existing caption.
+    Caption(String),
     /// The name to save the run under.
     Save,
 }
@@ -35,9 +35,13 @@ pub struct CommandLine {
 
 impl CommandLine {
     pub(in crate::app) fn new(purpose: LinePurpose, world: &World, history: &[String]) -> Self {
+        let mut input = TextInput::default();
+        if let LinePurpose::Caption(text) = &purpose {
+            input.set_text(text);
+        }
         Self {
             purpose,
-            input: TextInput::default(),
+            input,
             world: world.clone(),
             history: history.to_vec(),
             history_index: history.len(),
@@ -53,7 +57,7 @@ impl CommandLine {
     pub fn default_input(&self) -> Option<&str> {
         match &self.purpose {
             LinePurpose::Submit(suggestion) => Some(suggestion),
-            LinePurpose::Actions | LinePurpose::Caption | LinePurpose::Save => None,
+            LinePurpose::Actions | LinePurpose::Caption(_) | LinePurpose::Save => None,
         }
     }
 
@@ -61,7 +65,7 @@ impl CommandLine {
     pub const fn prompt(&self) -> &'static str {
         match self.purpose {
             LinePurpose::Actions | LinePurpose::Submit(_) => ": ",
-            LinePurpose::Caption => "Caption: ",
+            LinePurpose::Caption(_) => "Caption: ",
             LinePurpose::Save => "Save as: ",
         }
     }
@@ -74,8 +78,8 @@ impl CommandLine {
             LinePurpose::Submit(_) => {
                 "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press Enter to take the suggestion."
             }
-            LinePurpose::Caption => {
-                "Type a caption for this step. It replaces any earlier one, and an empty line removes it."
+            LinePurpose::Caption(_) => {
+                "Type or edit the caption of this step. An empty line removes it, and ctrl-u clears the line."
             }
             LinePurpose::Save => {
                 "Type a name for this run. It is listed under that name in Saved runs, and written to NAME.ron."
@@ -89,7 +93,7 @@ impl CommandLine {
             LinePurpose::Actions | LinePurpose::Submit(_) => {
                 vec![confirm("run"), KeyHint::labeled(Move::Up, "history")]
             }
-            LinePurpose::Caption => vec![confirm("caption")],
+            LinePurpose::Caption(_) => vec![confirm("caption")],
             LinePurpose::Save => vec![confirm("save")],
         }
     }
@@ -97,16 +101,20 @@ impl CommandLine {
     /// Makes the line the newest entry of `history`, if it is a line of actions.
     pub(in crate::app) fn add_to_history(&self, history: &mut Vec<String>) {
         let line = self.input.text();
-        let has_actions = matches!(self.purpose, LinePurpose::Actions | LinePurpose::Submit(_));
-        if has_actions && !line.trim().is_empty() {
+        if self.takes_actions() && !line.trim().is_empty() {
             history.retain(|earlier| earlier != line);
             history.push(line.to_owned());
         }
     }
 
+    const fn takes_actions(&self) -> bool {
+        matches!(self.purpose, LinePurpose::Actions | LinePurpose::Submit(_))
+    }
+
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         match key {
             Key::Enter => return self.parse_submitted_line().map(Some),
+            Key::Up | Key::Down if !self.takes_actions() => {}
             Key::Up => self.recall_history_entry(self.history_index.saturating_sub(1)),
             Key::Down => self.recall_history_entry(self.history_index + 1),
             _ if self.input.handle_key(key) => {}
@@ -127,9 +135,9 @@ impl CommandLine {
 
     fn parse_submitted_line(&self) -> Result<Command, InputError> {
         match (&self.purpose, self.input.text().trim()) {
-            (LinePurpose::Caption, text) => Ok(Command::Caption(text.to_owned())),
+            (LinePurpose::Caption(_), text) => Ok(Command::Caption(text.to_owned())),
             (LinePurpose::Actions | LinePurpose::Save, "") => Ok(Command::Cancel),
-            (LinePurpose::Save, name) => Ok(Command::SaveAs(name.to_owned())),
+            (LinePurpose::Save, name) => Ok(save_as(name)),
             (LinePurpose::Submit(suggestion), "") => self.parse_actions(suggestion),
             (LinePurpose::Actions | LinePurpose::Submit(_), line) => self.parse_actions(line),
         }
@@ -140,7 +148,7 @@ impl CommandLine {
         let argument = argument.trim();
         match verb.to_lowercase().as_str() {
             "save" if argument.is_empty() => Err(InputError::ExpectedName),
-            "save" => Ok(Command::SaveAs(argument.to_owned())),
+            "save" => Ok(save_as(argument)),
             "preempt" => {
                 let leader = argument.to_uppercase().parse();
                 let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
@@ -154,5 +162,12 @@ impl CommandLine {
                 &self.world,
             )?))),
         }
+    }
+}
+
+fn save_as(name: &str) -> Command {
+    Command::SaveAs {
+        name: name.to_owned(),
+        may_replace: false,
     }
 }

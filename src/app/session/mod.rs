@@ -53,10 +53,10 @@ pub struct Session {
     /// The settings to use when timed mode is turned on.
     timing: TimingSettings,
     digit_keys: DigitKeyCache,
+    /// Whether the run was loaded from a timed experiment, whose plot is the reason to open it.
+    pub(super) opens_with_plot: bool,
     /// The file that the session is saved to.
     pub(super) file: Option<SaveFileKey>,
-    /// The file that the user has saved the run to by name. Saving it again may replace that file.
-    pub(super) named_file: Option<String>,
     /// The work as it was opened or last saved.
     pub(super) last_saved: Option<SaveData>,
 }
@@ -113,7 +113,7 @@ impl Session {
         session
     }
 
-    /// Loads the scenario `text` into a sandbox, at its saved step.
+    /// Loads the scenario `text` into a sandbox, at its saved step or at the end of its experiment.
     ///
     /// If one of its actions fails, the run is truncated before that action and returned along with
     /// the error.
@@ -132,7 +132,11 @@ impl Session {
             "" => DEFAULT_RUN_TITLE,
             title => title,
         };
-        let session = Self::from_run(title, run, scenario.view_options());
+        let mut session = Self::from_run(title, run, scenario.view_options());
+        session.opens_with_plot = !scenario.experiment.is_empty();
+        if session.opens_with_plot && scenario.at.is_none() {
+            session.seek(session.run.branch_length() as usize);
+        }
         Ok((session, error.map(locate)))
     }
 
@@ -251,8 +255,8 @@ impl Session {
             playback_time: None,
             timing: timing.unwrap_or_default(),
             digit_keys: DigitKeyCache::default(),
+            opens_with_plot: false,
             file: None,
-            named_file: None,
             last_saved: None,
         }
     }
@@ -447,6 +451,24 @@ impl Session {
             None => self.run.jump_to_step(position as u32),
         }
         self.refresh();
+    }
+
+    /// Replaces the learner's work with that in `saved`, and stays on the same frame.
+    pub(super) fn adopt_work(&mut self, saved: &LessonProgress) {
+        let Some(guide) = &mut self.guide else {
+            return;
+        };
+        let own = guide.progress();
+        let adopted = LessonProgress {
+            page: own.page.clone(),
+            page_number: own.page_number,
+            frame: own.frame,
+            ..saved.clone()
+        };
+        if adopted != own {
+            guide.restore(&adopted);
+            self.refresh();
+        }
     }
 
     /// Lets a task's search for dead ends run for one time slice.

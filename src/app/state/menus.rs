@@ -70,7 +70,10 @@ impl App {
                     next_client_request(model()?.world()).ok_or(InputError::NoClientIsUp)?;
                 return line(LinePurpose::Submit(request.op.to_string()));
             }
-            Menu::Caption => return line(LinePurpose::Caption),
+            Menu::Caption => {
+                let caption = session()?.run().caption().unwrap_or_default();
+                return line(LinePurpose::Caption(caption.to_owned()));
+            }
             Menu::Save => return line(LinePurpose::Save),
         })
     }

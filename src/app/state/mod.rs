@@ -8,7 +8,7 @@ mod update;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::syntax::LessonTrack;
+use crate::syntax::{FileError, LessonTrack};
 
 use super::InputError;
 use super::guide::{Guide, TextPanel};
@@ -35,17 +35,19 @@ pub enum Effect {
     Save(Box<SaveData>),
     /// Read the saved run with this file stem, and pass it to [`App::open_saved_run`].
     OpenSavedRun(String),
-    /// Write the run to a file. Call [`App::name_run_after`] if that succeeds, and report the result
-    /// in [`App::notice`].
+    /// Write the run to a file. Call [`App::name_run_after`] if that succeeds, or
+    /// [`App::ask_to_replace`] if the file exists, and report the result in [`App::notice`].
     WriteFile {
         /// The path as the user typed it.
         path: String,
         /// The text to write.
         contents: String,
-        /// Whether this run was saved to `path` before. No other file may be replaced.
+        /// Whether the user has agreed to replace an existing file.
         may_replace: bool,
     },
-    /// Retry failed saves, and pass the open lesson to [`App::reload_lesson`] if its file changed.
+    /// Retry failed saves, pass what other windows have saved to [`App::adopt_save`], and pass the
+    /// open lesson to [`App::reload_lesson`] if its file changed. Also do this before each input,
+    /// so that the input changes the latest progress.
     PollFiles,
     /// The user wants to quit. Respond with [`Effect::Quit`], or warn about unsaved work.
     RequestQuit,
@@ -82,6 +84,8 @@ pub struct App {
     pub notice: Option<String>,
     /// The error message, if saving is currently failing.
     pub save_error: Option<String>,
+    /// Why the newest version of a lesson's file doesn't load.
+    reload_error: Option<FileError>,
     home: Home,
     /// The open sessions. Only the last one can change; the others were saved when it opened.
     sessions: Vec<Session>,
@@ -111,6 +115,7 @@ impl App {
             settings,
             notice: None,
             save_error: None,
+            reload_error: None,
             home: Home::new(HomeItem::Sandbox),
             sessions: Vec::new(),
             overlay: None,
@@ -261,12 +266,15 @@ impl App {
             Some(model) => narration_lines(model, self.effective_preferences().shows_outcome),
             None => Vec::new(),
         };
-        lines.extend(
-            self.notice
-                .iter()
-                .map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)),
-        );
+        let notice = self.notice.clone().or_else(|| self.stale_lesson_notice());
+        lines.extend(notice.map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)));
         lines
+    }
+
+    /// Returns the reason why the lesson on screen is older than its file, if it is.
+    fn stale_lesson_notice(&self) -> Option<String> {
+        let (error, frame) = (self.reload_error.as_ref()?, self.session()?.frame()?);
+        (error.file == frame.lesson.file).then(|| format!("Not reloaded: {error}"))
     }
 
     /// Returns the rows of the key bar, each with its most important keys first.

@@ -4,13 +4,17 @@
 //! saved last: after each input, once a second, and before it is covered or closed.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use crate::app::InputError;
 use crate::app::home::{Home, HomeItem};
-use crate::app::save_data::{DEFAULT_RUN_TITLE, EXPERIMENT_PREFIX, SaveData, SaveFileKey};
+use crate::app::overlay::Overlay;
+use crate::app::panel::PanelTab;
+use crate::app::pickers::replace_file_picker;
+use crate::app::save_data::{EXPERIMENT_PREFIX, SaveData, SaveFileKey};
 use crate::app::session::Session;
 use crate::narration::join_with_and;
-use crate::syntax::{Lesson, Scenario, is_lesson_source};
+use crate::syntax::{FileError, Lesson, Scenario, is_lesson_source};
 
 use super::{App, Effect};
 
@@ -28,14 +32,12 @@ impl App {
     /// Opens `text`, the saved run `file_stem`, in answer to [`Effect::OpenSavedRun`].
     ///
     /// Changes are saved to the same file only if `is_ours`: no other window can write it. They go
-    /// to a copy otherwise, and also if the run is an experiment or can be loaded only in part.
+    /// to a copy otherwise, and also if the run can be loaded only in part.
     #[must_use]
     pub fn open_saved_run(&mut self, file_stem: &str, text: &str, is_ours: bool) -> Vec<Effect> {
         self.handle_input(|app| {
             let (mut session, error) = Session::from_scenario_text(file_stem, text)?;
-            if file_stem.starts_with(EXPERIMENT_PREFIX) {
-                session.rename(DEFAULT_RUN_TITLE);
-            } else if is_ours && error.is_none() {
+            if is_ours && error.is_none() {
                 session.file = Some(SaveFileKey::Run(file_stem.to_owned()));
             }
             app.close_all();
@@ -69,26 +71,49 @@ impl App {
         })
     }
 
-    /// Replaces the open lesson with a new version of its file, and stays on the same page.
+    /// Replaces the open lesson with a new version of its file, and stays on the same page. If that
+    /// version has an error, the old one stays open, and the error is shown with it.
     ///
     /// Any saves stay queued, and are returned with the effects of the next input or tick.
-    pub fn reload_lesson(&mut self, lesson: Lesson) {
+    pub fn reload_lesson(&mut self, lesson: Result<Lesson, FileError>) {
+        self.notice = None;
+        self.reload_error = lesson.and_then(|lesson| self.swap_lesson(lesson)).err();
+    }
+
+    fn swap_lesson(&mut self, lesson: Lesson) -> Result<(), FileError> {
         self.save_if_changed();
         let Some(old) = self.sessions.first().and_then(Session::guide) else {
-            return;
+            return Ok(());
         };
+        // A version that doesn't run must not replace the one in the library.
+        Session::lesson(&Arc::new(lesson.clone()))?;
         let progress = old.progress();
         let lesson = self.library.add_custom_lesson(lesson);
-        let reloaded = Session::lesson_with_progress(&lesson, &self.library, Some(&progress));
-        self.notice = Some(match reloaded {
-            Ok(session) => {
-                let notice = outdated_work_notice(&session);
-                self.sessions[0] = session;
-                self.sessions[0].last_saved = self.sessions[0].save_data();
-                notice.unwrap_or_else(|| format!("Reloaded {}.", lesson.file))
-            }
-            Err(error) => error.to_string(),
-        });
+        let mut session = Session::lesson_with_progress(&lesson, &self.library, Some(&progress))?;
+        session.last_saved = session.save_data();
+        let reloaded = format!("Reloaded {}.", lesson.file);
+        self.notice = Some(outdated_work_notice(&session).unwrap_or(reloaded));
+        self.sessions[0] = session;
+        Ok(())
+    }
+
+    /// Takes note of `data`, which another window has saved. If it is the progress in the open
+    /// lesson, it replaces this window's version of the work, which was the basis for it.
+    pub fn adopt_save(&mut self, data: &SaveData) {
+        self.library.record_save(data);
+        if let (SaveData::LessonProgress(progress), Some(session)) =
+            (data, self.sessions.first_mut())
+            && session.file == Some(data.file_key())
+        {
+            session.adopt_work(progress);
+            session.last_saved = session.save_data();
+        }
+    }
+
+    /// Returns `true` if an open session is saved to `file`.
+    pub fn has_open(&self, file: &SaveFileKey) -> bool {
+        let mut sessions = self.sessions.iter();
+        sessions.any(|session| session.file.as_ref() == Some(file))
     }
 
     /// Returns the effects that save all unsaved work. Call it before the program ends.
@@ -126,7 +151,7 @@ impl App {
         let differs_from_page = experiment.to_scenario() != page;
         experiment.start_experiment_here();
         self.push(experiment);
-        // An unchanged copy of the page must not replace the page's last experiment.
+        // An unchanged copy of the page is not worth saving.
         self.session_mut()?
             .last_saved
             .take_if(|_| differs_from_page);
@@ -136,10 +161,11 @@ impl App {
     /// Opens `session` on top. It is saved once it changes.
     pub(super) fn push(&mut self, mut session: Session) {
         self.save_if_changed();
-        if session.is_experiment() {
-            session.file = Some(self.experiment_file());
-        } else if session.guide().is_none() && session.file.is_none() {
-            session.file = Some(self.new_run_file());
+        if session.guide().is_none() && session.file.is_none() {
+            session.file = Some(self.new_run_file(&session));
+        }
+        if session.opens_with_plot {
+            self.panel.open_tab(PanelTab::Costs);
         }
         session.last_saved = session.save_data();
         // Space on the home screen then undoes an accidental `q`.
@@ -172,14 +198,13 @@ impl App {
     }
 
     /// Asks for the run to be written to the file `name.ron`, with `name` as its title.
-    pub(super) fn save_as(&mut self, name: &str) -> Result<(), InputError> {
+    pub(super) fn save_as(&mut self, name: &str, may_replace: bool) -> Result<(), InputError> {
         let path = format!("{}.ron", name.strip_suffix(".ron").unwrap_or(name));
         let session = self.session_mut()?;
         let scenario = Scenario {
             title: title_for_file(&path),
             ..session.to_scenario()
         };
-        let may_replace = session.named_file.as_ref() == Some(&path);
         self.effects.push(Effect::WriteFile {
             path,
             contents: scenario.to_ron(),
@@ -188,20 +213,19 @@ impl App {
         Ok(())
     }
 
-    /// Lists the run under the name of `path`, to which [`Effect::WriteFile`] has written it. An
-    /// experiment also moves to a file of its own, where the next experiment won't replace it.
+    /// Asks the user whether [`Effect::WriteFile`] may replace the existing file `path`.
+    pub fn ask_to_replace(&mut self, path: &str) {
+        self.overlay = Some(Overlay::Picker(replace_file_picker(path)));
+    }
+
+    /// Lists the run under the name of `path`, to which [`Effect::WriteFile`] has written it.
     #[must_use]
     pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
         self.handle_input(|app| {
-            let new_file = app.new_run_file();
-            app.in_free_play(|_| Ok(()))?;
-            let session = app.session_mut()?;
-            if session.is_experiment() && session.named_file.is_none() {
-                session.file = Some(new_file);
-            }
-            session.rename(&title_for_file(path));
-            session.named_file = Some(path.to_owned());
-            Ok(())
+            app.in_free_play(|session| {
+                session.rename(&title_for_file(path));
+                Ok(())
+            })
         })
     }
 
@@ -228,23 +252,16 @@ impl App {
         }
     }
 
-    /// Returns the file for an experiment on the session on top. Each page has one in each window.
-    fn experiment_file(&self) -> SaveFileKey {
-        let page = self.session().and_then(Session::frame);
-        let page = page.map(|frame| format!("-{}-{}", frame.lesson.id, frame.page));
-        let (window, depth) = (&self.settings.window_id, self.sessions.len());
-        SaveFileKey::Run(format!(
-            "{EXPERIMENT_PREFIX}{window}-{depth}{}",
-            page.unwrap_or_default()
-        ))
-    }
-
-    fn new_run_file(&mut self) -> SaveFileKey {
+    /// Returns a file for `session` that no other session, in any window, has had.
+    fn new_run_file(&mut self, session: &Session) -> SaveFileKey {
         self.run_file_count += 1;
-        SaveFileKey::Run(format!(
-            "{}-{}",
-            self.settings.window_id, self.run_file_count
-        ))
+        let prefix = if session.is_experiment() {
+            EXPERIMENT_PREFIX
+        } else {
+            ""
+        };
+        let (window, number) = (&self.settings.window_id, self.run_file_count);
+        SaveFileKey::Run(format!("{prefix}{window}-{number}"))
     }
 }
 

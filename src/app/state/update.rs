@@ -35,7 +35,7 @@ impl App {
                 session.set_caption(&text);
                 Ok(())
             })?,
-            Command::SaveAs(name) => self.save_as(&name)?,
+            Command::SaveAs { name, may_replace } => self.save_as(&name, may_replace)?,
 
             Command::Autoplay => self.in_free_play(|session| {
                 session.autoplay_mut().toggle();

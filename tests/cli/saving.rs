@@ -1,0 +1,275 @@
+//! Nothing that a user typed or solved is lost, tested on windows in line mode that share a data
+//! directory.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
+
+use paxoscope::lesson::LessonProgress;
+use paxoscope::sim::rng::Rng;
+use tempfile::tempdir;
+
+use crate::rounds;
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_paxoscope");
+const PROGRESS_FILE: &str = "paxoscope/progress/lesson-own.ron";
+
+/// Two tasks, each solved in one step, and a page after them.
+const LESSON: &str = r#"Lesson(format: 1, id: "own", title: "Own", setup: ["elect L0"], pages: [
+    Page(title: "First", kind: Task(goal: BallotNum("A0", "0.0"), solution: ["deliver L0>A0 p1a"])),
+    Page(title: "Second", kind: Task(goal: BallotNum("A1", "0.0"), solution: ["deliver L0>A1 p1a"])),
+    Page(title: "Third", say: "Words."),
+])"#;
+
+/// A running Paxoscope. Dropping it kills the process.
+struct Window {
+    process: Child,
+    output: BufReader<ChildStdout>,
+    /// The response to the last line.
+    screen: String,
+}
+
+impl Window {
+    /// Starts in `dir`, which is also the home and the data directory.
+    fn open(dir: &Path, args: &[&str]) -> Self {
+        Self::spawn(Command::new(PROGRAM), dir, args)
+    }
+
+    fn spawn(mut command: Command, dir: &Path, args: &[&str]) -> Self {
+        fs::write(dir.join("own.ron"), LESSON).unwrap();
+        let mut process = command
+            .arg("--plain")
+            .args(args)
+            .current_dir(dir)
+            .envs([("XDG_DATA_HOME", dir), ("HOME", dir), ("USERPROFILE", dir)])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
+        let mut window = Self {
+            output: BufReader::new(process.stdout.take().unwrap()),
+            process,
+            screen: String::new(),
+        };
+        window.read_until_prompt();
+        window
+    }
+
+    /// The prompt follows the list of keys. Elsewhere, `> ` marks a selection.
+    fn read_until_prompt(&mut self) {
+        self.screen.clear();
+        loop {
+            let mut line = String::new();
+            let length = self.output.read_line(&mut line).unwrap();
+            assert!(length > 0, "the window closed:\n{}", self.screen);
+            self.screen += &line;
+            if line.contains("? help") || line.contains(", Esc ") {
+                return;
+            }
+        }
+    }
+
+    fn send(&mut self, lines: &[&str]) -> &str {
+        for line in lines {
+            writeln!(self.process.stdin.as_ref().unwrap(), "{line}").unwrap();
+            self.read_until_prompt();
+        }
+        &self.screen
+    }
+
+    fn go_home(&mut self) {
+        while !self.send(&["esc"]).contains("Saved runs: ") {
+            self.send(&["q"]);
+        }
+    }
+
+    fn open_saved_runs(&mut self) -> &str {
+        self.go_home();
+        let line = self.screen.lines().find(|line| line.contains("Saved runs"));
+        let digit = line
+            .unwrap()
+            .replace(|char: char| !char.is_ascii_digit(), "");
+        self.send(&[&digit])
+    }
+
+    fn caption(&self) -> Option<&str> {
+        let mut lines = self.screen.lines();
+        lines.find_map(|line| line.strip_prefix("Caption: "))
+    }
+}
+
+impl Drop for Window {
+    fn drop(&mut self) {
+        _ = self.process.kill();
+        _ = self.process.wait();
+    }
+}
+
+/// Does one thing at random, and keeps `captions` to those that the user hasn't removed.
+fn act_at_random(window: &mut Window, rng: &mut Rng, captions: &mut BTreeSet<String>) {
+    let word: String = (0..10)
+        .map(|_| char::from(b'a' + rng.next_below(26) as u8))
+        .collect();
+    match rng.next_below(12) {
+        0..=3 => {
+            let old = window.caption().map(str::to_owned);
+            window.send(&[&format!("C {word}")]);
+            assert_eq!(window.caption(), Some(word.as_str()), "{}", window.screen);
+            captions.remove(&old.unwrap_or_default());
+            captions.insert(word);
+        }
+        4 => {
+            if window.send(&["S mine"]).contains("already exists") {
+                window.send(&["down", "enter"]);
+            }
+        }
+        5 if !captions.is_empty() => {
+            window.open_saved_runs();
+            window.send(&vec!["down"; rng.next_below(5)]);
+            window.send(&["enter"]);
+        }
+        6 | 7 if window.screen.contains("q back") => _ = window.send(&["q"]),
+        _ => {
+            let lines = ["c A0", "c A1", "r A0", "e L1", "left", "page-down", "z"];
+            window.send(&[rng.pick(&lines).unwrap()]);
+        }
+    }
+}
+
+#[test]
+fn every_caption_can_be_reached_from_saved_runs() {
+    for seed in 0..rounds(2) {
+        let dir = tempdir().unwrap();
+        let open = |kind| match kind {
+            0 => Window::open(dir.path(), &["sandbox"]),
+            _ => Window::open(dir.path(), &["lesson", "own.ron/3"]),
+        };
+        let mut windows = vec![open(0), open(1)];
+        let mut rng = Rng::new(seed);
+        let mut captions = BTreeSet::new();
+        for _ in 0..150 {
+            if rng.next_below(12) == 0 {
+                windows.remove(rng.next_below(2));
+                windows.push(open(rng.next_below(4)));
+            }
+            act_at_random(&mut windows[rng.next_below(2)], &mut rng, &mut captions);
+        }
+        assert!(captions.len() > 15, "seed {seed}: {captions:?}");
+
+        // One window has been open while the other saved, and one starts afresh.
+        windows[1] = Window::open(dir.path(), &[]);
+        for (index, caption) in captions.iter().enumerate() {
+            let window = &mut windows[index % 2];
+            window.open_saved_runs();
+            window.send(&[caption, &format!("S found-{index}")]);
+            let run = fs::read_to_string(dir.path().join(format!("found-{index}.ron")));
+            assert!(run.unwrap().contains(caption), "seed {seed}: {caption}");
+        }
+    }
+}
+
+#[test]
+fn captioned_run_is_listed_first_and_resumed_after_many_experiments() {
+    let dir = tempdir().unwrap();
+    Window::open(dir.path(), &["sandbox"]).send(&["C keep me"]);
+    let mut lecture = Window::open(dir.path(), &["lesson", "own.ron/3"]);
+    for _ in 0..25 {
+        lecture.send(&["c A0", "q"]);
+    }
+    let mut window = Window::open(dir.path(), &[]);
+    assert_eq!(window.open_saved_runs().matches("on own/3").count(), 25);
+    window.send(&["enter"]);
+    assert_eq!(window.caption(), Some("keep me"));
+
+    drop(window);
+    let mut window = Window::open(dir.path(), &["sandbox"]);
+    window.send(&["q", "enter"]);
+    assert_eq!(window.caption(), Some("keep me"));
+}
+
+fn solved_tasks(dir: &Path) -> Vec<String> {
+    let text = fs::read_to_string(dir.join(PROGRESS_FILE)).unwrap();
+    let progress = LessonProgress::parse("own", &text).unwrap();
+    progress.solutions.into_keys().collect()
+}
+
+#[test]
+fn task_stays_solved_when_an_idle_window_opens_its_lesson() {
+    let dir = tempdir().unwrap();
+    let mut idle = Window::open(dir.path(), &["lesson", "own.ron"]);
+    idle.go_home();
+    Window::open(dir.path(), &["lesson", "own.ron"]).send(&["deliver L0>A0"]);
+    assert!(idle.send(&["enter", "enter", ">"]).contains(" of 3"));
+    assert_eq!(solved_tasks(dir.path()), ["First"]);
+}
+
+#[test]
+fn two_windows_on_one_lesson_keep_their_pages_and_each_others_solutions() {
+    let dir = tempdir().unwrap();
+    let mut first = Window::open(dir.path(), &["lesson", "own.ron/1"]);
+    let mut second = Window::open(dir.path(), &["lesson", "own.ron/2"]);
+    assert!(first.send(&["deliver L0>A0"]).contains("Solved."));
+    assert!(second.send(&["deliver L0>A1"]).contains("Solved."));
+    assert!(first.send(&["space"]).contains("2 of 3"));
+    assert_eq!(solved_tasks(dir.path()), ["First", "Second"]);
+}
+
+#[test]
+fn file_is_replaced_only_after_a_confirmation() {
+    let dir = tempdir().unwrap();
+    let contents = || fs::read_to_string(dir.path().join("mine.ron")).unwrap();
+    Window::open(dir.path(), &["sandbox"]).send(&["C old", "S ~/mine"]);
+    let old = contents();
+
+    let mut window = Window::open(dir.path(), &["sandbox", "mine.ron"]);
+    window.send(&["C new"]);
+    for refusal in [&["esc"][..], &["enter", "esc"]] {
+        assert!(window.send(&["S mine"]).contains("mine.ron already exists"));
+        window.send(refusal);
+        assert_eq!(contents(), old);
+    }
+    assert!(window.send(&["S mine", "down", "enter"]).contains("Saved"));
+    assert!(contents().contains("\"new\""));
+}
+
+#[cfg(unix)]
+#[test]
+fn failed_save_names_the_file_and_leaves_the_old_one_whole() {
+    let dir = tempdir().unwrap();
+    let mut full_disk = Command::new("sh");
+    full_disk.args([
+        "-c",
+        "trap '' XFSZ; ulimit -f 0; exec \"$0\" \"$@\"",
+        PROGRAM,
+    ]);
+    let mut window = Window::spawn(full_disk, dir.path(), &["sandbox"]);
+    let error = window.send(&["S own.ron/x"]);
+    assert!(error.contains("own.ron/x.ron: Not a directory"), "{error}");
+    assert!(!error.contains(".part"), "{error}");
+
+    let error = window.send(&["S own", "down", "enter"]);
+    assert!(error.contains("own.ron: File too large"), "{error}");
+    let contents = fs::read_to_string(dir.path().join("own.ron")).unwrap();
+    assert_eq!(contents, LESSON);
+}
+
+#[test]
+fn reload_error_stays_until_the_file_is_repaired() {
+    let dir = tempdir().unwrap();
+    let mut window = Window::open(dir.path(), &["lesson", "own.ron/3"]);
+    let edit = |text: String, seconds| {
+        let file = fs::File::create(dir.path().join("own.ron")).unwrap();
+        write!(&file, "{text}").unwrap();
+        let time = std::time::UNIX_EPOCH + std::time::Duration::from_secs(seconds);
+        file.set_modified(time).unwrap();
+    };
+    for (seconds, mistake) in [(1, "elect L0\"\""), (2, "elect L7\"")] {
+        edit(LESSON.replace("elect L0\"", mistake), seconds);
+        assert!(window.send(&["z", "z"]).contains("Not reloaded: own.ron:1"));
+    }
+    edit(LESSON.replace("Words.", "Repaired."), 3);
+    let screen = window.send(&["z"]);
+    assert!(screen.contains("Repaired.") && !screen.contains("Not reloaded"));
+}
