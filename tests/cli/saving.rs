@@ -9,6 +9,8 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 
 use paxoscope::lesson::LessonProgress;
 use paxoscope::sim::rng::Rng;
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::{RunTree, run_from_scenario};
 use tempfile::tempdir;
 
 use crate::rounds;
@@ -92,6 +94,14 @@ impl Window {
             .unwrap()
             .replace(|char: char| !char.is_ascii_digit(), "");
         self.send(&[&digit])
+    }
+
+    /// Opens the saved run that is named `title`, and returns the window.
+    fn with_run(dir: &Path, title: &str) -> Self {
+        let mut window = Self::open(dir, &[]);
+        window.open_saved_runs();
+        window.send(&[title]);
+        window
     }
 
     fn caption(&self) -> Option<&str> {
@@ -272,4 +282,114 @@ fn reload_error_stays_until_the_file_is_repaired() {
     edit(LESSON.replace("Words.", "Repaired."), 3);
     let screen = window.send(&["z"]);
     assert!(screen.contains("Repaired.") && !screen.contains("Not reloaded"));
+}
+
+fn load_run(path: &Path) -> RunTree {
+    let scenario = Scenario::parse("run", &fs::read_to_string(path).unwrap()).unwrap();
+    run_from_scenario(&scenario).unwrap()
+}
+
+/// Returns the actions of every branch of every saved run.
+fn saved_branches(dir: &Path) -> Vec<Vec<String>> {
+    let mut branches = Vec::new();
+    for entry in fs::read_dir(dir.join("paxoscope/runs")).unwrap() {
+        let path = entry.unwrap().path();
+        if path.extension().is_some_and(|extension| extension == "ron") {
+            let mut run = load_run(&path);
+            for branch in run.branches() {
+                run.jump(branch.end);
+                branches.push(run.action_lines_after_step(0));
+            }
+        }
+    }
+    branches
+}
+
+/// Two windows take turns at random, and are occasionally killed and reopened.
+#[test]
+fn two_windows_that_open_the_same_run_lose_no_steps() {
+    for seed in 0..rounds(3) {
+        let dir = tempdir().unwrap();
+        let mut rng = Rng::new(seed);
+        let mut first = Window::open(dir.path(), &["sandbox"]);
+        first.send(&["space", "S shared"]);
+        let mut windows = vec![first, Window::with_run(dir.path(), "shared")];
+        let mut all_shown = Vec::new();
+        for _ in 0..50 {
+            if rng.next_below(10) == 0 {
+                windows.remove(rng.next_below(2));
+                windows.push(Window::with_run(dir.path(), "shared"));
+            }
+            let lines = ["space", "space", "space", "left", "right", "c L0", "r L0"];
+            let file = dir.path().join("shared.ron");
+            fs::remove_file(&file).unwrap();
+            windows[rng.next_below(2)].send(&[rng.pick(&lines).unwrap(), "S shared"]);
+            all_shown.push(load_run(&file).action_lines_after_step(0));
+        }
+        let saved = saved_branches(dir.path());
+        for shown in all_shown {
+            let is_saved = saved.iter().any(|branch| branch.starts_with(&shown));
+            assert!(is_saved, "seed {seed}: {shown:?}");
+        }
+    }
+}
+
+#[test]
+fn second_window_works_on_a_copy_until_the_first_one_leaves_the_run() {
+    let dir = tempdir().unwrap();
+    let mut first = Window::open(dir.path(), &["sandbox"]);
+    first.send(&["space", "S shared"]);
+    let second = Window::with_run(dir.path(), "shared");
+    assert!(second.screen.contains("working on a copy"));
+
+    first.go_home();
+    first.send(&["down"]);
+    let mut third = Window::with_run(dir.path(), "shared");
+    assert!(!third.screen.contains("working on a copy"));
+    third.send(&["space"]);
+    assert_eq!(saved_branches(dir.path()).len(), 1);
+}
+
+#[test]
+fn run_that_could_not_be_written_reopens_and_is_saved_once_that_works_again() {
+    let dir = tempdir().unwrap();
+    let obstacle = dir.path().join("paxoscope");
+    fs::write(&obstacle, "a file where the directory should be").unwrap();
+    let mut window = Window::open(dir.path(), &["sandbox"]);
+    assert!(window.send(&["space"]).contains("Can't save"));
+    assert!(window.send(&["space", "q", "enter"]).contains("step 2"));
+
+    fs::remove_file(&obstacle).unwrap();
+    assert!(!window.send(&["esc"]).contains("Not saved"));
+    assert_eq!(saved_branches(dir.path())[0].len(), 2);
+}
+
+#[test]
+fn unparsable_files_are_set_aside_and_never_overwritten() {
+    let dir = tempdir().unwrap();
+    let file = dir.path().join(PROGRESS_FILE);
+    fs::create_dir_all(file.parent().unwrap()).unwrap();
+    for contents in ["first version", "second version"] {
+        fs::write(&file, contents).unwrap();
+        Window::open(dir.path(), &["lesson", "own.ron"]).send(&["deliver L0>A0"]);
+        assert_eq!(solved_tasks(dir.path()), ["First"]);
+    }
+    let backup = |extension| fs::read_to_string(file.with_extension(extension)).unwrap();
+    assert_eq!(backup("old"), "first version");
+    assert_eq!(backup("old2"), "second version");
+}
+
+#[test]
+fn temp_files_are_removed_at_startup_unless_another_window_may_be_writing_them() {
+    let dir = tempdir().unwrap();
+    let path = dir.path().join("paxoscope/runs/.paxoscope-abc.part");
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    let temp_file = fs::File::create(&path).unwrap();
+    Window::open(dir.path(), &[]);
+    assert!(path.exists());
+
+    temp_file.set_modified(std::time::UNIX_EPOCH).unwrap();
+    drop(temp_file);
+    Window::open(dir.path(), &[]);
+    assert!(!path.exists());
 }

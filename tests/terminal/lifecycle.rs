@@ -376,7 +376,7 @@ fn save_is_retried_after_a_full_disk() {
         .unwrap()
     };
     limit(None);
-    terminal.wait_until("the run is saved", |_| !saved_runs(data.path()).is_empty());
+    terminal.wait_for("Saving works again.");
     assert_run_saved(&data);
     limit(Some(0));
     terminal.type_keys(":restart A2\r\x03");
