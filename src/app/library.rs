@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::lesson::{LessonProgress, built_in_lessons};
+use crate::sim::format::format_count;
 use crate::syntax::{Lesson, LessonTrack, Scenario};
 
 use super::command::Command;
@@ -139,14 +140,23 @@ impl ContentLibrary {
         self.lesson_progress.get(&lesson.id)
     }
 
+    /// Returns how far the user is in `lesson`, or how long it is if they have never opened it.
+    pub fn lesson_status(&self, lesson: &Lesson) -> String {
+        match self.lesson_progress(lesson) {
+            Some(progress) => progress.status(lesson),
+            None if lesson.minutes > 0 => format!("{} min", lesson.minutes),
+            None => format_count(lesson.pages.len(), "page", "pages"),
+        }
+    }
+
     /// Returns the 1-based page at which `lesson` resumes.
     ///
-    /// Returns `None` if the lesson starts over, because it was never opened or the user left off
-    /// at its end. A lecture always resumes.
+    /// Returns `None` if the lesson starts over, because it was never opened or the user is done
+    /// with it and left off at its end. A lecture always resumes.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
         let index = progress.page_index_in(lesson);
-        let is_over = progress.is_finished && index + 1 == lesson.pages.len();
+        let is_over = progress.is_done(lesson) && index + 1 == lesson.pages.len();
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::protocol::{Bug, ProtocolOptions};
-use crate::sim::format::format_count;
 use crate::sim::{Action, OptionChange, SetChange};
 use crate::syntax::{Lesson, LessonTrack, escape_markdown};
 use crate::timeline::RunTree;
@@ -31,17 +30,6 @@ pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
         .iter()
         .position(|lesson| suggested.is_some_and(|suggested| Arc::ptr_eq(suggested, lesson)));
     let entries = lessons.into_iter().map(|lesson| {
-        let status = match (
-            library.resume_page_number(lesson),
-            library.lesson_progress(lesson),
-        ) {
-            (Some(page), _) => format!("page {page} of {}", lesson.pages.len()),
-            (None, Some(_)) => "done".to_owned(),
-            (None, None) if lesson.minutes == 0 => {
-                format_count(lesson.pages.len(), "page", "pages")
-            }
-            (None, None) => format!("{} min", lesson.minutes),
-        };
         let group = lesson
             .track
             .filter(|_| !is_custom(lesson))
@@ -51,7 +39,7 @@ pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
             Command::OpenLesson(Arc::clone(lesson)),
         )
         .with_group(group)
-        .with_status(status)
+        .with_status(library.lesson_status(lesson))
         .with_detail(lesson.about.as_str())
     });
     Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))

@@ -4,6 +4,7 @@ use std::process::ExitCode;
 
 use crate::app::Session;
 use crate::lesson::split_page_suffix;
+use crate::syntax::strip_markdown;
 
 use super::display_flags::DisplayFlags;
 use super::output::{self, CliError};
@@ -11,7 +12,7 @@ use super::{interactive, load, speaker_notes};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct LessonArgs {
-    /// Lesson to open; add /5 to start at page 5. Omit it to list the lessons
+    /// Lesson to open; add /5 to start at page 5. Omit it to list the lessons and your results
     #[arg(value_name = "ID|FILE")]
     name: Option<String>,
 }
@@ -65,9 +66,22 @@ fn open_lesson(
     interactive::run_app(library, Some(session), options)
 }
 
+/// Lists the lessons, and then the result of each one whose end the user has reached.
 fn list_lessons() -> Result<ExitCode, CliError> {
-    for lesson in load::load_library().menu_lessons() {
-        output::print(&format!("{:<18} {}\n", lesson.id, lesson.about))?;
+    let library = load::load_library();
+    let (mut list, mut results) = (String::new(), String::new());
+    for lesson in library.menu_lessons() {
+        let status = library.lesson_status(lesson);
+        list += &format!("{:<18} {status:<13} {}\n", lesson.id, lesson.about);
+        if let Some(progress) = library.lesson_progress(lesson)
+            && progress.is_finished
+            && lesson.exercises().next().is_some()
+        {
+            let details = progress.result_details(lesson).join("\n");
+            let result = format!("{}\n{details}", progress.result_summary(lesson));
+            results += &format!("\n{}\n", strip_markdown(&result));
+        }
     }
+    output::print(&(list + &results))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -55,9 +55,30 @@ pub enum FrameKind {
     Task(Task),
     /// The state in which the preceding task was solved.
     TaskSolved,
+    /// The learner's result, after the last page. See [`LessonFrame::result_after`].
+    Result,
 }
 
 impl LessonFrame {
+    /// Returns a blank frame for the result, which follows `last`, the lesson's last frame.
+    pub fn result_after(last: &Self) -> Self {
+        let mut frame = last.clone();
+        frame.view.visible.clear();
+        Self {
+            kind: FrameKind::Result,
+            text: String::new(),
+            is_statement: false,
+            timed_part: None,
+            narrates_last_step: false,
+            ..frame
+        }
+    }
+
+    /// Returns `true` if the frame shows the learner's result instead of its page.
+    pub const fn is_result(&self) -> bool {
+        matches!(self.kind, FrameKind::Result)
+    }
+
     /// Returns the page that this frame belongs to.
     pub fn page_spec(&self) -> &Page {
         &self.lesson.pages[self.page - 1]
@@ -319,7 +340,7 @@ impl PageFrameBuilder<'_> {
                 FrameKind::Question(_) | FrameKind::Task(_) => SpoilerLevel::Nothing,
                 FrameKind::Answer(_) | FrameKind::TaskSolved => SpoilerLevel::All,
                 FrameKind::Read if self.page().is_faq_entry() => SpoilerLevel::All,
-                FrameKind::Read => SpoilerLevel::Page,
+                FrameKind::Read | FrameKind::Result => SpoilerLevel::Page,
             },
             kind,
         }

@@ -22,7 +22,7 @@ mod validate;
 
 pub use built_in::{BuiltInLessonSource, built_in_lessons, built_in_sources, split_page_suffix};
 pub use frames::{FrameKind, LessonFrame, frames_after_task, frames_for_page, lesson_frames};
-pub use progress::{LessonProgress, OutdatedAttempt};
+pub use progress::{Help, LessonProgress, OutdatedAttempt};
 pub use pseudocode_page::{LinkedCodeLine, pseudocode_with_lesson_links};
 pub use quiz::QuizChoice;
 pub use recording::Recording;

@@ -1,4 +1,4 @@
-//! A learner's saved progress in one lesson.
+//! A learner's saved progress in one lesson, and the result that follows from it.
 //!
 //! Pages are identified by title, so progress survives edits to other parts of the lesson.
 
@@ -6,8 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ron::ser::PrettyConfig;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray;
 
-use crate::syntax::{FileError, FormatVersion, Lesson, is_valid_lesson_id, parse_ron};
+use crate::sim::format::format_count;
+use crate::syntax::{FileError, FormatVersion, Lesson, Page, is_valid_lesson_id, parse_ron};
 
 const FILE_HEADER: &str = "// Progress in a Paxoscope lesson. Delete this file to start over.";
 
@@ -27,6 +29,12 @@ pub struct LessonProgress {
     pub frame: usize,
     /// Whether the learner has ever reached the last frame.
     pub is_finished: bool,
+    /// Whether the first answer to each question was right, by page title.
+    #[serde(default)]
+    pub answers: BTreeMap<String, bool>,
+    /// The most help that the learner had before answering or solving each page, by title.
+    #[serde(default)]
+    pub help: BTreeMap<String, Help>,
     /// The actions that solved each task, by page title.
     pub solutions: BTreeMap<String, Vec<String>>,
     /// The actions taken so far in each task, by page title.
@@ -35,6 +43,34 @@ pub struct LessonProgress {
     /// replayed or removed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub outdated: BTreeSet<OutdatedAttempt>,
+}
+
+/// Help with a question or a task, from less to more.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub enum Help {
+    /// A hint for a task.
+    Hint,
+    /// The answer to a question, or a step of a task's solution.
+    Solution,
+}
+
+/// How the learner did on a question or a task.
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display, VariantArray)]
+enum Outcome {
+    #[strum(to_string = "right at the first try")]
+    Right,
+    #[strum(to_string = "wrong at the first try")]
+    Wrong,
+    #[strum(to_string = "answered after seeing the answer")]
+    AnsweredLate,
+    #[strum(to_string = "solved alone")]
+    SolvedAlone,
+    #[strum(to_string = "solved with hints")]
+    SolvedWithHints,
+    #[strum(to_string = "solved with steps shown")]
+    SolvedWithSteps,
+    #[strum(to_string = "skipped")]
+    Skipped,
 }
 
 /// An attempt or a solution that no longer fits its lesson.
@@ -89,5 +125,84 @@ impl LessonProgress {
         same_title
             .min_by_key(|index| index.abs_diff(by_number))
             .unwrap_or(by_number)
+    }
+}
+
+/// The result of a lesson.
+impl LessonProgress {
+    /// Returns `true` if the learner has reached the end of `lesson`, and skipped nothing in it.
+    pub fn is_done(&self, lesson: &Lesson) -> bool {
+        self.is_finished && self.skipped_count(lesson) == 0
+    }
+
+    /// Returns "done", "2 skipped" or, before the learner has reached the end, "page 3 of 9".
+    pub fn status(&self, lesson: &Lesson) -> String {
+        match self.skipped_count(lesson) {
+            _ if !self.is_finished => self.place(lesson),
+            0 => "done".to_owned(),
+            count => format!("{count} skipped"),
+        }
+    }
+
+    /// Returns the current page, as in "page 3 of 9".
+    pub fn place(&self, lesson: &Lesson) -> String {
+        let page = self.page_index_in(lesson) + 1;
+        format!("page {page} of {}", lesson.pages.len())
+    }
+
+    /// Returns the first lines of the result: whether `lesson` is done, and the totals.
+    pub fn result_summary(&self, lesson: &Lesson) -> String {
+        let verdict = if self.is_done(lesson) {
+            "done"
+        } else {
+            "not done"
+        };
+        let pages = lesson.exercises().map(|(_, page)| page);
+        let (tasks, questions): (Vec<_>, Vec<_>) = pages.partition(|page| page.task().is_some());
+        let mut lines = vec![format!("{}: {verdict}", lesson.title)];
+        lines.extend(self.totals(&questions, "question", "questions"));
+        lines.extend(self.totals(&tasks, "task", "tasks"));
+        lines.join("\n")
+    }
+
+    /// Returns the rest of the result: one line for each of the [exercises](Lesson::exercises).
+    pub fn result_details(&self, lesson: &Lesson) -> Vec<String> {
+        let line = |(number, page): (usize, &Page)| {
+            format!("Page {number}, {}: {}", self.outcome(page), page.title)
+        };
+        lesson.exercises().map(line).collect()
+    }
+
+    /// Returns a line such as "2 tasks: 1 solved alone, 1 skipped", unless `pages` is empty.
+    fn totals(&self, pages: &[&Page], singular: &str, plural: &str) -> Option<String> {
+        let outcomes: Vec<_> = pages.iter().map(|page| self.outcome(page)).collect();
+        let describe = |outcome: &Outcome| {
+            let count = outcomes.iter().filter(|other| *other == outcome).count();
+            (count > 0).then(|| format!("{count} {outcome}"))
+        };
+        let counts: Vec<_> = Outcome::VARIANTS.iter().filter_map(describe).collect();
+        let total = format_count(pages.len(), singular, plural);
+        (!pages.is_empty()).then(|| format!("{total}: {}", counts.join(", ")))
+    }
+
+    fn skipped_count(&self, lesson: &Lesson) -> usize {
+        let outcomes = lesson.exercises().map(|(_, page)| self.outcome(page));
+        outcomes
+            .filter(|outcome| *outcome == Outcome::Skipped)
+            .count()
+    }
+
+    fn outcome(&self, page: &Page) -> Outcome {
+        let title = page.title.as_str();
+        let is_solved = self.solutions.contains_key(title);
+        match (is_solved, self.answers.get(title), self.help.get(title)) {
+            (true, _, None) => Outcome::SolvedAlone,
+            (true, _, Some(Help::Hint)) => Outcome::SolvedWithHints,
+            (true, _, Some(Help::Solution)) => Outcome::SolvedWithSteps,
+            (false, Some(true), None) => Outcome::Right,
+            (false, Some(false), None) => Outcome::Wrong,
+            (false, Some(_), Some(_)) => Outcome::AnsweredLate,
+            (false, None, _) => Outcome::Skipped,
+        }
     }
 }

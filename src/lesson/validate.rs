@@ -65,11 +65,12 @@ pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>>
     for (index, (page, compiled)) in pages() {
         validator.check_page(&Lesson::page_field_path(index), page, compiled);
     }
-    let mut task_titles = BTreeSet::new();
+    let mut titles = BTreeSet::new();
     for (index, (page, _)) in pages() {
-        if page.task().is_some() && !task_titles.insert(page.title.as_str()) {
+        let has_saved_work = page.task().is_some() || page.question().is_some();
+        if has_saved_work && !titles.insert(page.title.as_str()) {
             let message =
-                "an earlier task has this title, under which the learner's steps are saved";
+                "an earlier question or task has this title, under which the work is saved";
             validator.report_error(&Lesson::page_field_path(index).join_field("title"), message);
         }
     }

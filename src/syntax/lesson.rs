@@ -185,6 +185,14 @@ impl Lesson {
         Setup::new(self.cluster, self.rules.clone())
     }
 
+    /// Returns the pages that count toward the lesson's result, each with its number (from 1): the
+    /// questions and tasks. A lecture has none, because its questions are for the class.
+    pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
+        let is_lecture = self.track == Some(LessonTrack::Lecture);
+        let pages = (1..).zip(&self.pages).filter(move |_| !is_lecture);
+        pages.filter(|(_, page)| page.question().is_some() || page.task().is_some())
+    }
+
     /// Returns the index of the page that the page at `index` takes its starting state from.
     ///
     /// Returns `None` if the page starts a run, or names a page that does not precede it.

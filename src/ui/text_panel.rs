@@ -157,13 +157,17 @@ pub(super) fn draw_text_and_choices(
     let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
     draw_prose(&text.markdown, areas[0], 0, buf);
-    for ((choice, area), digit) in text.choices.iter().zip(&areas[1..]).zip('1'..='9') {
+    let mut digits = '1'..='9';
+    for (choice, area) in text.choices.iter().zip(&areas[1..]) {
         let [digit_area, text_area] =
             Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
                 .areas(*area);
-        Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
         choice_paragraph(choice).render(text_area, buf);
-        clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
+        // The arrow keys reach the choices after the ninth.
+        if let Some(digit) = digits.next() {
+            Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
+            clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
+        }
     }
     text_and_choices_height(text, area.width) <= area.height
 }

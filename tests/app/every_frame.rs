@@ -260,7 +260,7 @@ fn lesson_problems(lesson: &Arc<Lesson>) -> Vec<String> {
             .as_deref()
             .is_some_and(|notice| notice.starts_with("This is the last page."))
     };
-    while !is_finished(&session) {
+    while !is_finished(&session) && !session.frame().is_result() {
         assert!(frames.len() < MAX_PRESSES, "{}", session.text());
         let expected = Expected::of(&session);
         problems.extend(screen_problems(&mut session, &expected));

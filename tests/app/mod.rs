@@ -13,6 +13,7 @@ mod keymap;
 mod lessons;
 mod mouse;
 mod preemption;
+mod results;
 mod sandbox;
 mod search;
 mod slides;

@@ -393,3 +393,19 @@ fn temp_files_are_removed_at_startup_unless_another_window_may_be_writing_them()
     Window::open(dir.path(), &[]);
     assert!(!path.exists());
 }
+
+#[test]
+fn list_of_lessons_shows_the_result() {
+    let dir = tempdir().unwrap();
+    Window::open(dir.path(), &["lesson", "roles/2"]).send(&[">"]);
+    Window::open(dir.path(), &["lesson", "lost-disk"]).send(&["end"]);
+    let mut command = Command::new(PROGRAM);
+    let output = command
+        .arg("lesson")
+        .env("XDG_DATA_HOME", dir.path())
+        .output();
+    let list = String::from_utf8(output.unwrap().stdout).unwrap();
+    for part in ["page 3 of", ": not done\n2 tasks: 2 skipped\nPage "] {
+        assert!(list.contains(part), "{list}");
+    }
+}

@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::lesson::{LessonFrame, LessonProgress, OutdatedAttempt, frames_after_task};
+use crate::lesson::{Help, LessonFrame, LessonProgress, OutdatedAttempt, frames_after_task};
 use crate::timeline::RunTree;
 
-/// The learner's attempts and solutions in one lesson. Frames are identified by index.
+/// The learner's answers, attempts and solutions in one lesson. Frames are identified by index.
 pub(super) struct LearnerWork {
     /// The frames as the author wrote them.
     frames: Vec<LessonFrame>,
@@ -17,6 +17,10 @@ pub(super) struct LearnerWork {
     attempts: BTreeMap<usize, RunTree>,
     /// The frames that show the learner's solution to each task, keyed by the task's frame.
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
+    /// See [`LessonProgress::answers`].
+    answers: BTreeMap<String, bool>,
+    /// See [`LessonProgress::help`].
+    help: BTreeMap<String, Help>,
     outdated: BTreeSet<OutdatedAttempt>,
     /// The titles of the pages whose work was set aside when the lesson was opened.
     pub(super) newly_outdated_pages: BTreeSet<String>,
@@ -28,6 +32,8 @@ impl LearnerWork {
             frames,
             attempts: BTreeMap::new(),
             solutions: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            help: BTreeMap::new(),
             outdated: BTreeSet::new(),
             newly_outdated_pages: BTreeSet::new(),
         }
@@ -36,6 +42,8 @@ impl LearnerWork {
     /// Replaces all work with that in `saved`, and sets aside what no longer fits.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         *self = Self::new(std::mem::take(&mut self.frames));
+        self.answers.clone_from(&saved.answers);
+        self.help.clone_from(&saved.help);
         self.outdated.clone_from(&saved.outdated);
         for (page, lines) in &saved.solutions {
             match self.replay(page, lines) {
@@ -91,6 +99,8 @@ impl LearnerWork {
             attempts: attempts
                 .filter_map(|(task, run)| self.saved_steps(*task, run))
                 .collect(),
+            answers: self.answers.clone(),
+            help: self.help.clone(),
             outdated: self.outdated.clone(),
             ..LessonProgress::default()
         }
@@ -121,6 +131,21 @@ impl LearnerWork {
         self.attempts
             .get(&index)
             .unwrap_or_else(|| self.frame(index).shown_run())
+    }
+
+    /// Records an answer to the question on frame `index`, unless it has had one before.
+    pub(super) fn record_answer(&mut self, index: usize, is_correct: bool) {
+        let title = self.frames[index].page_spec().title.to_string();
+        self.answers.entry(title).or_insert(is_correct);
+    }
+
+    /// Records `help` with the page of frame `index`, unless it is already answered or solved.
+    pub(super) fn record_help(&mut self, index: usize, help: Help) {
+        let title = self.frames[index].page_spec().title.to_string();
+        if !self.answers.contains_key(&title) && !self.solutions.contains_key(&index) {
+            let most = self.help.entry(title).or_insert(help);
+            *most = help.max(*most);
+        }
     }
 
     /// Keeps `run` as the attempt at the task on frame `index`.

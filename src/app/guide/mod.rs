@@ -6,7 +6,7 @@ mod task;
 
 use std::sync::Arc;
 
-use crate::lesson::{FrameKind, LessonFrame, LessonProgress};
+use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress};
 use crate::sim::Action;
 use crate::syntax::Lesson;
 use crate::timeline::RunTree;
@@ -87,9 +87,14 @@ impl Guide {
 
     /// Returns the text of the current frame, with its choices.
     pub fn text_panel(&self) -> TextPanel {
-        let markdown = self.task_text().or_else(|| self.feedback());
+        let frame = self.frame();
+        let markdown = if frame.is_result() {
+            Some(self.progress().result_summary(&frame.lesson))
+        } else {
+            self.task_text().or_else(|| self.feedback())
+        };
         TextPanel {
-            markdown: markdown.unwrap_or_else(|| self.frame().text.clone()),
+            markdown: markdown.unwrap_or_else(|| frame.text.clone()),
             choices: self.choice_rows(),
         }
     }
@@ -119,6 +124,7 @@ impl Guide {
         match (allowance, &self.ending) {
             (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
             (None, Ending::Close) => String::new(),
+            _ if frame.is_result() => String::new(),
             (None, Ending::Stop | Ending::NextLesson(_)) => {
                 format!("{} of {}", frame.page, frame.lesson.pages.len())
             }
@@ -138,6 +144,7 @@ impl Guide {
         let frame = self.frame();
         let mut hints = match &frame.kind {
             FrameKind::Task(_) => return self.task_key_hints(model),
+            FrameKind::Result => return self.result_key_hints(),
             FrameKind::Question(choices) => self.question_key_hints(choices.len()),
             FrameKind::Answer(choices) => vec![
                 self.step_key_hint(),
@@ -156,6 +163,16 @@ impl Guide {
         hints
     }
 
+    fn result_key_hints(&self) -> Vec<KeyHint> {
+        let count = self.frame().lesson.exercises().count();
+        let step = match self.choice {
+            Some(_) => KeyHint::labeled(Move::Step, "go there"),
+            None => self.step_key_hint(),
+        };
+        let digits = KeyHint::for_digit_range(count.min(9), "revisit");
+        vec![step, digits, KeyHint::new(Move::Up), self.back_key_hint()]
+    }
+
     fn step_key_hint(&self) -> KeyHint {
         let step = |label: &str| KeyHint::labeled(Move::Step, label);
         match (&self.frame().next_label, self.action_toward_next_frame()) {
@@ -164,6 +181,7 @@ impl Guide {
                 Ending::NextLesson(_) => step("next lesson"),
                 Ending::Close => step("done"),
             },
+            _ if self.result_index() == Some(self.frame_index + 1) => step("your result"),
             (Some(label), _) => step(label),
             (None, Some(Action::Deliver(_))) => step("deliver"),
             (None, _) => step("next"),
@@ -182,6 +200,8 @@ impl Guide {
             let (number, title) = (frames[0].page, &frames[0].page_spec().title);
             PickerEntry::new(format!("{number} {title}"), Command::GoToPage(number))
         });
+        let result = PickerEntry::new("Your result", Move::Last.into());
+        let entries = entries.chain(self.result_index().map(|_| result));
         Picker::new("Jump to a page", entries.collect())
             .with_filtering_enabled()
             .with_selected(self.frame().page - self.frames()[0].page)
@@ -189,6 +209,20 @@ impl Guide {
 
     fn is_at_start(&self) -> bool {
         self.frame_index == 0 && !self.has_steps_in_task()
+    }
+
+    /// Returns the index of the result's frame, if the lesson has one.
+    fn result_index(&self) -> Option<usize> {
+        self.frames().iter().rposition(LessonFrame::is_result)
+    }
+
+    /// Returns the index of the frame after the current page, which may be the result.
+    fn next_page_start(&self) -> usize {
+        let end = self.work.page_frame_range(self.frame_index).end;
+        let result = self
+            .result_index()
+            .filter(|index| *index > self.frame_index);
+        result.map_or(end, |result| result.min(end))
     }
 
     fn is_at_last_frame(&self) -> bool {
@@ -212,15 +246,17 @@ impl Guide {
 
     /// Returns the lesson that Space opens, if this one is over.
     pub(super) fn next_lesson(&self) -> Option<&Arc<Lesson>> {
+        let leads_back = self.frame().is_result() && self.choice.is_some();
         match &self.ending {
-            Ending::NextLesson(lesson) if self.is_at_last_frame() => Some(lesson),
+            Ending::NextLesson(lesson) if self.is_at_last_frame() && !leads_back => Some(lesson),
             Ending::NextLesson(_) | Ending::Stop | Ending::Close => None,
         }
     }
 
     pub(super) fn handle_move(&mut self, movement: Move) -> Result<(), InputError> {
-        let page = self.work.page_frame_range(self.frame_index);
         let is_task = self.task_status.is_some();
+        let is_result = self.frame().is_result();
+        let takes_choice = self.frame().is_awaiting_answer() || is_result && self.choice.is_some();
         match movement {
             Move::Step | Move::Confirm if is_task => self.undo_mistake(),
             Move::Advance if is_task => self.take_solution_step(),
@@ -228,18 +264,19 @@ impl Guide {
             Move::Forward if is_task => self.redo_in_task(),
             Move::Reset if is_task => self.restart_task(),
             Move::Back | Move::Retreat if self.has_steps_in_task() => self.undo_in_task(),
-            Move::Step | Move::Confirm if self.frame().is_awaiting_answer() => {
-                self.confirm_answer()
-            }
+            Move::Step | Move::Confirm if takes_choice => self.confirm_answer(),
             Move::Step | Move::Confirm | Move::Advance | Move::Forward => {
                 self.advance_to(self.frame_index + 1)
             }
             Move::Back | Move::Retreat => self.go_to_previous_frame(),
-            Move::NextMilestone => self.advance_to(page.end),
+            Move::NextMilestone => self.advance_to(self.next_page_start()),
             Move::PreviousMilestone => self.go_to_start_of_page(self.previous_frame_index()?),
             Move::Reset => self.go_to_start_of_page(self.frame_index),
             Move::First => self.go_to_start_of_page(0),
-            Move::Last => self.go_to_start_of_page(self.frames().len() - 1),
+            Move::Last => match self.result_index() {
+                Some(result) => self.advance_to(result),
+                None => self.go_to_start_of_page(self.frames().len() - 1),
+            },
             Move::Digit(_) | Move::Up | Move::Down => self.choose(movement),
             Move::Hint => Err(InputError::Unsupported(movement.into())),
         }
@@ -249,6 +286,9 @@ impl Guide {
     pub(super) fn go_to_frame(&mut self, index: usize) {
         self.frame_index = index.min(self.frames().len() - 1);
         self.is_finished |= self.is_at_last_frame();
+        if matches!(self.frame().kind, FrameKind::Answer(_)) {
+            self.work.record_help(self.frame_index, Help::Solution);
+        }
         self.choice = None;
         self.task_status = self
             .frame()

@@ -1,4 +1,5 @@
-//! A frame that asks a multiple-choice question, or shows its answer.
+//! A frame with choices: a multiple-choice question, its answer, or the lesson's result, whose
+//! choices lead back to its questions and tasks.
 
 use crate::app::InputError;
 use crate::app::command::Move;
@@ -39,19 +40,31 @@ pub(super) enum QuizSelection {
 
 impl Guide {
     pub(super) fn choice_rows(&self) -> Vec<ChoiceRow> {
-        let row = |(index, choice): (usize, &QuizChoice)| ChoiceRow {
-            text: choice.text.clone(),
+        let row = |(index, text)| ChoiceRow {
+            text,
             is_selected: self.selected_choice() == Some(index),
             verdict: self.verdict(index),
         };
-        self.choices().iter().enumerate().map(row).collect()
+        self.choice_texts()
+            .into_iter()
+            .enumerate()
+            .map(row)
+            .collect()
+    }
+
+    fn choice_texts(&self) -> Vec<String> {
+        if self.frame().is_result() {
+            return self.progress().result_details(&self.frame().lesson);
+        }
+        let choices = self.choices().iter();
+        choices.map(|choice| choice.text.clone()).collect()
     }
 
     /// Returns the explanation of the selected choice, once it has been picked or the answer is out.
     pub(super) fn feedback(&self) -> Option<String> {
         let index = self.selected_choice()?;
         let was_picked = matches!(self.choice, Some(QuizSelection::Picked(_)));
-        let reason = &self.choices()[index].feedback;
+        let reason = &self.choices().get(index)?.feedback;
         match self.revealed_choice() {
             Some(correct) if correct == index && was_picked => Some(format!("Correct. {reason}")),
             Some(correct) if correct == index => {
@@ -106,7 +119,7 @@ impl Guide {
 
     /// Picks a choice with a digit, or highlights one with an arrow key.
     pub(super) fn choose(&mut self, movement: Move) -> Result<(), InputError> {
-        let count = self.choices().len();
+        let count = self.choice_texts().len();
         let neighbor =
             |direction: CycleDirection| direction.next_selection(self.selected_choice(), count);
         let index = match movement {
@@ -115,7 +128,7 @@ impl Guide {
             _ => neighbor(CycleDirection::Next),
         };
         let index = index.ok_or(InputError::Unsupported(movement.into()))?;
-        if matches!(movement, Move::Digit(_)) && self.frame().is_awaiting_answer() {
+        if matches!(movement, Move::Digit(_)) && self.revealed_choice().is_none() {
             self.pick(index);
         } else {
             self.choice = Some(QuizSelection::Highlighted(index));
@@ -124,7 +137,19 @@ impl Guide {
     }
 
     fn pick(&mut self, index: usize) {
-        if self.choices()[index].is_correct {
+        if self.frame().is_result() {
+            let page = self
+                .frame()
+                .lesson
+                .exercises()
+                .nth(index)
+                .map(|(page, _)| page);
+            let frame = page.and_then(|page| self.first_frame_of_page(page));
+            return self.go_to_frame(frame.unwrap_or(0));
+        }
+        let is_correct = self.choices()[index].is_correct;
+        self.work.record_answer(self.frame_index, is_correct);
+        if is_correct {
             self.go_to_frame(self.frame_index + 1);
         }
         self.choice = Some(QuizSelection::Picked(index));
@@ -133,7 +158,7 @@ impl Guide {
     fn choices(&self) -> &[QuizChoice] {
         match &self.frame().kind {
             FrameKind::Question(choices) | FrameKind::Answer(choices) => choices,
-            FrameKind::Read | FrameKind::Task(_) | FrameKind::TaskSolved => &[],
+            FrameKind::Read | FrameKind::Task(_) | FrameKind::TaskSolved | FrameKind::Result => &[],
         }
     }
 

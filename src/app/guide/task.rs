@@ -7,7 +7,7 @@ use crate::app::keymap::KeyHint;
 use crate::app::overlay::STEPS_PER_SLICE;
 use crate::app::view_model::RunViewModel;
 use crate::checker::BreadthFirstSearch;
-use crate::lesson::Task;
+use crate::lesson::{Help, Task};
 use crate::narration::SpoilerLevel;
 use crate::sim::Action;
 use crate::timeline::RunTree;
@@ -73,8 +73,8 @@ impl Guide {
         }];
         hints.extend(self.allowed_faults(model).into_iter().map(KeyHint::new));
         hints.extend([KeyHint::new(Move::Hint), self.back_key_hint()]);
-        let is_last_page = self.work.page_frame_range(self.frame_index).end == self.frames().len();
-        hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(!is_last_page));
+        let can_skip = self.next_page_start() < self.frames().len();
+        hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(can_skip));
         hints.push(KeyHint::new(Move::Reset).available_if(self.has_steps_in_task()));
         hints.push(KeyHint::labeled(Move::Advance, "show next step"));
         hints.push(KeyHint::new(Move::Up));
@@ -161,6 +161,7 @@ impl Guide {
     /// Shows the next hint, or takes a step of a solution once all hints have been shown.
     pub(super) fn give_hint(&mut self) -> Result<(), InputError> {
         let hint_count = self.frame().task().map_or(0, |task| task.hints.len());
+        self.work.record_help(self.frame_index, Help::Hint);
         match &mut self.task_status {
             Some(status) if status.hints_given < hint_count => status.hints_given += 1,
             Some(_) | None => self.take_solution_step()?,
@@ -170,6 +171,7 @@ impl Guide {
 
     /// Takes the next step of a solution. If the task can't be solved from this state, restarts it.
     pub(super) fn take_solution_step(&mut self) -> Result<(), InputError> {
+        self.work.record_help(self.frame_index, Help::Solution);
         self.undo_to_solvable_state()?;
         let mut recorded = self.run().clone();
         recorded.jump_to_end();

@@ -153,7 +153,7 @@ impl Session {
         )))
     }
 
-    /// Resumes `lesson` where the user left off, or at its start if they finished it.
+    /// Resumes `lesson` where the user left off, or at its start if they are done with it.
     ///
     /// # Errors
     ///
@@ -176,10 +176,11 @@ impl Session {
         progress: Option<&LessonProgress>,
     ) -> Result<Self, FileError> {
         let next = library.lesson_after(lesson).cloned();
-        let mut guide = Guide::new(
-            lesson_frames(lesson)?,
-            next.map_or(Ending::Stop, Ending::NextLesson),
-        );
+        let mut frames = lesson_frames(lesson)?;
+        if lesson.exercises().next().is_some() {
+            frames.extend(frames.last().map(LessonFrame::result_after));
+        }
+        let mut guide = Guide::new(frames, next.map_or(Ending::Stop, Ending::NextLesson));
         if let Some(progress) = progress {
             guide.restore(progress);
         }
@@ -304,13 +305,14 @@ impl Session {
     pub fn heading(&self) -> Heading {
         if let Some(guide) = self.guide() {
             let (frame, position) = (guide.frame(), guide.position_label());
-            let (title, lesson) = (
-                frame.page_spec().title.to_string(),
-                frame.lesson.title.to_string(),
-            );
+            let title = if frame.is_result() {
+                "Your result"
+            } else {
+                &frame.page_spec().title
+            };
             return Heading {
-                title,
-                lesson,
+                title: title.to_owned(),
+                lesson: frame.lesson.title.to_string(),
                 position,
             };
         }

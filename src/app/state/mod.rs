@@ -167,7 +167,7 @@ impl App {
     /// Returns `true` if the lesson on screen, or below its experiment, is on a page about the costs.
     fn is_on_costs_page(&self) -> bool {
         let frame = self.sessions.iter().rev().find_map(Session::frame);
-        frame.is_some_and(|frame| frame.page_spec().shows_costs)
+        frame.is_some_and(|frame| frame.page_spec().shows_costs && !frame.is_result())
     }
 
     /// Opens the Costs panel on entering a page that shows it, and closes it on leaving that page.

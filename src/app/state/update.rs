@@ -85,7 +85,7 @@ impl App {
         let is_panel_maximized = self.panel.size == PanelSize::Maximized;
         let lists_pseudocode = session
             .frame()
-            .is_some_and(|frame| frame.page_spec().lists_pseudocode);
+            .is_some_and(|frame| frame.page_spec().lists_pseudocode && !frame.is_result());
         let next_lesson = session
             .guide()
             .and_then(|guide| guide.next_lesson())
