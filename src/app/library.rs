@@ -1,6 +1,5 @@
 //! The lessons and saved runs that can be opened, and the user's progress in them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::lesson::{LessonProgress, built_in_lessons};
@@ -12,7 +11,7 @@ use super::overlay::PickerEntry;
 use super::save_data::{DEFAULT_RUN_TITLE, EXPERIMENT_PREFIX, SaveData};
 
 /// The id of the built-in slides.
-pub(super) const SLIDES_ID: &str = "slides";
+const SLIDES_ID: &str = "slides";
 
 /// A run in the data directory.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -75,9 +74,8 @@ pub struct ContentLibrary {
     pub saved_runs: Vec<SavedRun>,
     /// Lessons loaded from files, in addition to the built-in ones.
     custom_lessons: Vec<Arc<Lesson>>,
-    lesson_progress: BTreeMap<String, LessonProgress>,
-    /// The id of the most recently read lesson.
-    latest_lesson: Option<String>,
+    /// The progress in each lesson, most recently saved first.
+    lesson_progress: Vec<LessonProgress>,
 }
 
 impl ContentLibrary {
@@ -137,7 +135,8 @@ impl ContentLibrary {
 
     /// Returns the user's progress in `lesson`, if it was ever opened.
     pub fn lesson_progress(&self, lesson: &Lesson) -> Option<&LessonProgress> {
-        self.lesson_progress.get(&lesson.id)
+        let mut all = self.lesson_progress.iter();
+        all.find(|progress| progress.lesson == lesson.id)
     }
 
     /// Returns how far the user is in `lesson`, or how long it is if they have never opened it.
@@ -160,20 +159,39 @@ impl ContentLibrary {
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 
-    /// Returns the lesson to suggest: the most recently read one if it can be resumed, otherwise
-    /// the next unfinished one.
-    pub fn suggested_lesson(&self) -> Option<&Arc<Lesson>> {
-        let lessons = self
-            .menu_lessons()
-            .filter(|lesson| lesson.track != Some(LessonTrack::Lecture));
-        let mut lessons: Vec<&Arc<Lesson>> = lessons.collect();
-        let latest = lessons
-            .iter()
-            .position(|lesson| Some(&lesson.id) == self.latest_lesson.as_ref());
-        lessons.rotate_left(latest.unwrap_or(0));
-        lessons.into_iter().find(|lesson| {
-            self.lesson_progress(lesson).is_none() || self.resume_page_number(lesson).is_some()
-        })
+    /// Returns the lesson or deck that the user had open last.
+    pub(super) fn latest_lesson(&self) -> Option<&Arc<Lesson>> {
+        let mut all = self.lesson_progress.iter();
+        all.find_map(|progress| self.find_lesson(&progress.lesson))
+    }
+
+    /// Returns the lesson to go on with: the latest lesson or deck if it can be resumed, otherwise
+    /// the next lesson that isn't done, and finally the slides.
+    pub fn suggested_lesson(&self) -> &Arc<Lesson> {
+        let latest = self.latest_lesson();
+        if let Some(lesson) = latest.filter(|lesson| self.resume_page_number(lesson).is_some()) {
+            return lesson;
+        }
+        let mut lessons: Vec<_> = self.menu_lessons().collect();
+        lessons.retain(|lesson| lesson.track != Some(LessonTrack::Lecture));
+        let position = lessons.iter().position(|lesson| Some(*lesson) == latest);
+        lessons.rotate_left(position.unwrap_or(0));
+        let is_done = |lesson: &Lesson| {
+            self.lesson_progress(lesson)
+                .is_some_and(|progress| progress.is_done(lesson))
+        };
+        let next = lessons.into_iter().find(|lesson| !is_done(lesson));
+        next.unwrap_or_else(|| self.slides())
+    }
+
+    /// Returns the title of the suggested lesson, and the page at which it resumes or its length.
+    pub(super) fn describe_suggested_lesson(&self) -> String {
+        let lesson = self.suggested_lesson();
+        let place = match self.lesson_progress(lesson) {
+            Some(progress) => progress.place(lesson),
+            None => self.lesson_status(lesson),
+        };
+        format!("{} ({place})", lesson.title)
     }
 
     /// Returns the newest sandbox run that has any steps or captions, on any branch.
@@ -191,9 +209,9 @@ impl ContentLibrary {
                 self.saved_runs.insert(0, saved);
             }
             SaveData::LessonProgress(progress) => {
-                let id = &progress.lesson;
-                self.latest_lesson = Some(id.clone());
-                self.lesson_progress.insert(id.clone(), progress.clone());
+                self.lesson_progress
+                    .retain(|other| other.lesson != progress.lesson);
+                self.lesson_progress.insert(0, progress.clone());
             }
         }
     }

@@ -28,7 +28,7 @@ pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {
     let suggested = library.suggested_lesson();
     let selected = lessons
         .iter()
-        .position(|lesson| suggested.is_some_and(|suggested| Arc::ptr_eq(suggested, lesson)));
+        .position(|lesson| Arc::ptr_eq(suggested, lesson));
     let entries = lessons.into_iter().map(|lesson| {
         let group = lesson
             .track

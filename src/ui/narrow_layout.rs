@@ -187,7 +187,7 @@ fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec
             sections.push(NarrowSection::render_wrappable(
                 unwrapped,
                 |area, buf, clicks| {
-                    home::draw_menu_as_list(app.home(), area, buf, clicks);
+                    home::draw_menu_as_list(app, area, buf, clicks);
                 },
             ));
         }

@@ -23,7 +23,7 @@ pub fn body_lines(app: &App) -> Vec<String> {
     match (app.overlay(), app.view_model()) {
         (Some(Overlay::Help(page)), _) => to_strings(help::lines(*page)),
         (Some(overlay), _) => menu::menu_as_plain_text(overlay).into_iter().collect(),
-        (None, None) => to_strings(home::menu_lines(app.home())),
+        (None, None) => to_strings(home::menu_lines(app)),
         (None, Some(model)) => {
             let mut lines = lesson_text_lines(app);
             if app.panel_state().size != PanelSize::Automatic {

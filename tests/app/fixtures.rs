@@ -95,7 +95,7 @@ pub(super) type Opener = fn() -> Session;
 #[rustfmt::skip]
 pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("home",            || home_after("")),
-    ("lesson list",     || home_after("3")),
+    ("lesson list",     || home_after("4")),
     ("empty sandbox",   sandbox),
     ("busy sandbox",    || busy_sandbox("")),
     ("faulty sandbox",  || busy_sandbox("c A 2 n L 0 enter d enter")),

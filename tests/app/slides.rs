@@ -30,7 +30,7 @@ const BOXES: &[(usize, &str, &str)] = &[
 /// Opens the slides from the home screen.
 fn slides() -> Session {
     let mut session = Session::home(Vec::new());
-    session.press("2");
+    session.press("3");
     session
 }
 
@@ -146,11 +146,11 @@ fn slides_resume_after_a_restart_even_if_they_were_finished_before() {
     };
     let mut lecture = restart(slides().press("end"));
     let page = lecture
-        .press("down z")
+        .press("down down z")
         .shows(" 1 of")
         .enter("j", "10")
         .text();
-    assert_eq!(restart(&lecture).press("2").text(), page);
+    assert_eq!(restart(&lecture).press("3").text(), page);
 }
 
 /// Returns the bottom row of the plot's bars, with `#` for a bar and `_` for none.

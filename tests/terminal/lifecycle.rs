@@ -406,7 +406,7 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     fs::write(runs_dir.join("broken.ron"), &unnamed[..50]).unwrap();
     let mut terminal = Terminal::start(data.path(), &[]);
     terminal.wait_for("Saved runs");
-    terminal.type_keys("4");
+    terminal.type_keys("5");
     // The broken file is the newest, and the named run the oldest.
     terminal.wait_for("broken");
     terminal.type_keys("\x1b[A");

@@ -191,7 +191,7 @@ fn second_window_on_a_run_saves_to_a_copy() {
     let mut windows = [0, 1].map(|_| {
         let mut window = Terminal::start(data.path(), &[]);
         window.wait_for("quit");
-        window.type_keys("1");
+        window.type_keys("2");
         window.wait_for("A2 crashes");
         window
     });
@@ -263,7 +263,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
     let open = || {
         let mut window = Terminal::start(data.path(), &[]);
         window.wait_for("Saved runs");
-        window.type_keys("1");
+        window.type_keys("2");
         window.wait_for("[Space] step");
         window
     };

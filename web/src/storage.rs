@@ -8,6 +8,8 @@ use paxoscope::syntax::Lesson;
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
 const LESSON_PREFIX: &str = "lesson/";
+/// Holds the key of the progress that was saved last, because entries have no modification time.
+const LATEST_PROGRESS_KEY: &str = "latest-progress";
 
 /// Entries of local storage, by key.
 pub(crate) type Entries = BTreeMap<String, String>;
@@ -43,7 +45,9 @@ pub(crate) fn lesson_key(lesson: &Lesson) -> String {
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
     // A run's name begins with the id of its tab, so the newest runs come last.
-    for (key, text) in stored {
+    let latest = stored.get(LATEST_PROGRESS_KEY);
+    let latest = latest.and_then(|key| stored.get_key_value(key));
+    for (key, text) in stored.iter().chain(latest) {
         if let Some(data) = parse_entry(key, text) {
             library.record_save(&data);
         }
@@ -98,6 +102,9 @@ impl Storage {
         let mut writes = Entries::new();
         if let Some(old) = replaced.filter(|old| is_first_write && file.parse(old).is_err()) {
             writes.insert(format!("unreadable/{tab_id}/{key}"), old);
+        }
+        if let SaveFileKey::LessonProgress(_) = file {
+            writes.insert(LATEST_PROGRESS_KEY.to_owned(), key.clone());
         }
         writes.insert(key, text);
         writes

@@ -214,6 +214,15 @@ fn tab_continues_from_the_progress_that_another_tab_has_saved() {
 }
 
 #[test]
+fn new_tab_continues_the_lesson_that_was_open_last() {
+    let browser = Browser::default();
+    browser.open("#roles/3");
+    browser.open("#costs/2");
+    let tab = browser.open("");
+    assert_eq!(tab.session.app().library.suggested_lesson().id, "costs");
+}
+
+#[test]
 fn unchanged_run_survives_two_reloads_without_being_copied() {
     let browser = Browser::default();
     let mut tab = browser.open("#sandbox");

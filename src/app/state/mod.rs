@@ -116,7 +116,7 @@ impl App {
             notice: None,
             save_error: None,
             reload_error: None,
-            home: Home::new(HomeItem::Sandbox),
+            home: Home::new(HomeItem::Continue),
             sessions: Vec::new(),
             overlay: None,
             panel: PanelState::default(),

@@ -158,7 +158,8 @@ impl App {
         Ok(result)
     }
 
-    /// Opens `session` on top. It is saved once it changes.
+    /// Opens `session` on top. A run is saved once it changes, and a lesson at once, so that
+    /// "Continue" leads back to it.
     pub(super) fn push(&mut self, mut session: Session) {
         self.save_if_changed();
         if session.guide().is_none() && session.file.is_none() {
@@ -167,12 +168,15 @@ impl App {
         if session.opens_with_plot {
             self.panel.open_tab(PanelTab::Costs);
         }
-        session.last_saved = session.save_data();
+        if session.guide().is_none() {
+            session.last_saved = session.save_data();
+        }
         // Space on the home screen then undoes an accidental `q`.
-        if self.sessions.is_empty() && !matches!(self.home.selected_item(), HomeItem::SavedRuns) {
-            self.home = Home::new(HomeItem::for_lesson(
-                session.frame().map(|frame| &*frame.lesson),
-            ));
+        if self.sessions.is_empty() && self.home.selected_item() != HomeItem::SavedRuns {
+            self.home = Home::new(match session.guide() {
+                Some(_) => HomeItem::Continue,
+                None => HomeItem::Sandbox,
+            });
         }
         self.overlay = None;
         self.notice = outdated_work_notice(&session);

@@ -191,6 +191,10 @@ impl App {
     fn open_home_item(&mut self, item: HomeItem) -> Result<(), InputError> {
         self.home = Home::new(item);
         match item {
+            HomeItem::Continue => {
+                let lesson = self.library.suggested_lesson();
+                self.push(Session::resume_lesson(lesson, &self.library)?);
+            }
             HomeItem::Sandbox => match self.library.latest_resumable_run() {
                 Some(run) => self
                     .effects
