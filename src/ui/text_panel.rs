@@ -21,7 +21,7 @@ const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
-/// The explanation of a wrong answer may add this many rows to its question.
+/// The explanation of a mistake may add this many rows to its question or task.
 const EXPLANATION_ROWS: u16 = 3;
 /// The panel gets a third of the rows by which the screen is taller than this.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
@@ -51,9 +51,7 @@ impl TextPanelFit {
         let needed = with_grid
             .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + extra_rows)
             .unwrap_or_else(|| required_panel_height(text, size.width));
-        let is_wrong = |choice: &ChoiceRow| choice.verdict == Some(Verdict::Wrong);
-        let max_height =
-            MAX_HEIGHT + EXPLANATION_ROWS * u16::from(text.choices.iter().any(is_wrong));
+        let max_height = MAX_HEIGHT + EXPLANATION_ROWS * u16::from(text.explains_mistake);
         let height = needed.clamp(MIN_HEIGHT + extra_rows, max_height + extra_rows);
         Self { height, needed }
     }
@@ -264,6 +262,7 @@ mod tests {
         let text = TextPanel {
             markdown: "Which?".to_owned(),
             choices: vec![choice],
+            explains_mistake: false,
         };
         let mut buf = Buffer::empty(Rect::new(0, 0, 20, text_and_choices_height(&text, 20)));
         draw_text_and_choices(&text, buf.area, &mut buf, &mut Vec::new());

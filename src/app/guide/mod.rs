@@ -52,6 +52,8 @@ pub struct TextPanel {
     pub markdown: String,
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
+    /// Whether the text also explains a wrong answer or a mistake in a task, and needs more room.
+    pub explains_mistake: bool,
 }
 
 /// What a guide shows.
@@ -93,9 +95,12 @@ impl Guide {
         } else {
             self.task_text().or_else(|| self.feedback())
         };
+        let choices = self.choice_rows();
+        let is_wrong = |choice: &ChoiceRow| choice.verdict == Some(Verdict::Wrong);
         TextPanel {
             markdown: markdown.unwrap_or_else(|| frame.text.clone()),
-            choices: self.choice_rows(),
+            explains_mistake: self.is_at_dead_end() || choices.iter().any(is_wrong),
+            choices,
         }
     }
 

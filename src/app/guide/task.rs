@@ -52,17 +52,17 @@ impl TaskStatus {
 
 /// What a task shows.
 impl Guide {
-    /// Returns the latest hint, followed by the instructions or the reason for the dead end.
+    /// Returns the instructions, preceded by the reason for a dead end and the latest hint.
     pub(super) fn task_text(&self) -> Option<String> {
         let (task, status) = (self.frame().task()?, self.task_status.as_ref()?);
-        let text = match &status.solvability {
-            Solvability::DeadEnd { reason } => reason,
-            Solvability::Searching(_) | Solvability::NotRuledOut => &self.frame().text,
-        };
-        Some(match task.hints[..status.hints_given].last() {
-            Some(hint) => format!("**Hint:** {hint}\n\n{text}"),
-            None => text.clone(),
-        })
+        let mut paragraphs = Vec::new();
+        if let Solvability::DeadEnd { reason } = &status.solvability {
+            paragraphs.push(format!("**✗ Mistake:** {reason}"));
+        }
+        let hint = task.hints[..status.hints_given].last();
+        paragraphs.extend(hint.map(|hint| format!("**Hint:** {hint}")));
+        paragraphs.push(self.frame().text.clone());
+        Some(paragraphs.join("\n"))
     }
 
     pub(super) fn task_key_hints(&self, model: &RunViewModel<'_>) -> Vec<KeyHint> {
@@ -241,7 +241,7 @@ impl Guide {
         matches!(self.solvability(), Some(Solvability::Searching(_)))
     }
 
-    fn is_at_dead_end(&self) -> bool {
+    pub(super) fn is_at_dead_end(&self) -> bool {
         matches!(self.solvability(), Some(Solvability::DeadEnd { .. }))
     }
 
