@@ -8,13 +8,7 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 
-use crate::sim::{Envelope, MessageRelevance, Step, World};
-
-/// Number of newest messages that are listed even if they are stale.
-const RECENT_MESSAGE_COUNT: usize = 128;
-
-/// Number of steps between two removals of the stale messages that are not recent.
-const PRUNING_INTERVAL: u32 = 64;
+use crate::sim::{ActionClass, Envelope, Step, World};
 
 /// A message in flight, standing for all its identical copies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,69 +17,98 @@ pub struct InFlightMessage<'a> {
     pub envelope: &'a Envelope,
     /// The step that sent the newest copy, or 0 if it was in flight in the initial state.
     pub sent_at_step: u32,
+    /// Whether it follows, through any number of deliveries, from what was started last: an
+    /// election, a command or a timer.
+    pub follows_latest_start: bool,
 }
 
-/// The distinct messages in flight, keyed by the step that sent them and their order within it.
+/// The distinct messages in flight.
 #[derive(Clone, Debug, Default)]
-pub(super) struct MessageQueue(OrdMap<(u32, usize), Arc<Envelope>>);
+pub(super) struct MessageQueue {
+    /// Keyed by the step that sent the message, and by its order within that step.
+    messages: OrdMap<(u32, usize), QueuedMessage>,
+    /// The last step that started something, or that released held messages.
+    latest_start: u32,
+}
+
+#[derive(Clone, Debug)]
+struct QueuedMessage {
+    envelope: Arc<Envelope>,
+    /// The step that started the chain of deliveries which led to this message.
+    start: u32,
+}
 
 impl MessageQueue {
     /// Returns the queue of an initial state.
     pub(super) fn new(world: &World) -> Self {
         let mut queue = Self::default();
-        queue.push_messages(0, world.network().all_copies());
+        queue.push_messages(0, 0, world.network().all_copies());
         queue
     }
 
     /// Returns the queue after `step`, which is step `number` of its run.
     pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
-        let world = &step.after.world;
         let target = step.action.envelope();
         let resent: BTreeSet<_> = step.sent_messages().collect();
-        let mut next = self.without(|envelope| {
+        let mut next = self.clone();
+        let mut start = number;
+        for (key, message) in &self.messages {
+            let envelope = &*message.envelope;
+            if target == Some(envelope) {
+                start = message.start;
+            }
             // An action on one message removes no other, which saves a lookup for each of them.
             let may_be_gone = target.is_none_or(|target| target == envelope);
-            resent.contains(envelope) || may_be_gone && !world.network().contains(envelope)
-        });
-        next.push_messages(number, step.sent_messages());
-        if number.is_multiple_of(PRUNING_INTERVAL) {
-            next.remove_old_stale_messages(world);
+            let is_gone = may_be_gone && !step.after.world.network().contains(envelope);
+            if is_gone || resent.contains(envelope) {
+                next.messages.remove(key);
+            }
+        }
+        next.push_messages(number, start, step.sent_messages());
+        if is_start(step.action.class()) {
+            next.latest_start = number;
         }
         next
     }
 
     pub(super) fn oldest_first(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
-        self.0
-            .iter()
-            .map(|(&(sent_at_step, _), envelope)| InFlightMessage {
-                envelope,
-                sent_at_step,
-            })
+        let messages = self.messages.iter();
+        messages.map(|(&(sent_at_step, _), message)| InFlightMessage {
+            envelope: &message.envelope,
+            sent_at_step,
+            follows_latest_start: message.start == self.latest_start,
+        })
     }
 
-    fn push_messages<'a>(&mut self, step: u32, sent: impl Iterator<Item = &'a Envelope>) {
+    fn push_messages<'a>(
+        &mut self,
+        step: u32,
+        start: u32,
+        sent: impl Iterator<Item = &'a Envelope>,
+    ) {
         let mut seen = BTreeSet::new();
         for (index, envelope) in sent.filter(|envelope| seen.insert(*envelope)).enumerate() {
-            self.0.insert((step, index), Arc::new(envelope.clone()));
+            let envelope = Arc::new(envelope.clone());
+            self.messages
+                .insert((step, index), QueuedMessage { envelope, start });
         }
     }
+}
 
-    fn without(&self, is_removed: impl Fn(&Envelope) -> bool) -> Self {
-        let mut rest = self.clone();
-        for (key, _) in self.0.iter().filter(|(_, envelope)| is_removed(envelope)) {
-            rest.0.remove(key);
-        }
-        rest
-    }
-
-    /// Nothing delivers stale messages, so a long run has thousands, and every search for a live
-    /// message would have to simulate the delivery of each.
-    fn remove_old_stale_messages(&mut self, world: &World) {
-        let all = self.0.clone();
-        for (key, envelope) in all.iter().rev().skip(RECENT_MESSAGE_COUNT) {
-            if !world.is_held(envelope) && world.relevance_of(envelope) == MessageRelevance::Stale {
-                self.0.remove(key);
-            }
-        }
+/// A restart and a repair count too, so that the messages that they release keep their order.
+const fn is_start(action: ActionClass<'_>) -> bool {
+    match action {
+        ActionClass::Initiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_)
+        | ActionClass::Restart(_)
+        | ActionClass::NetworkRepair => true,
+        ActionClass::Delivery(_)
+        | ActionClass::Loss(_)
+        | ActionClass::Duplication(_)
+        | ActionClass::Crash(_)
+        | ActionClass::LinkCut
+        | ActionClass::Slowdown(_)
+        | ActionClass::Bookkeeping => false,
     }
 }

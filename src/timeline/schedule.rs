@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::protocol::{LeaderId, Message};
-use crate::sim::{Action, CommandSubmissionMode, Envelope, MessageRelevance, recovery_action};
+use crate::protocol::{LeaderId, Message, ProcessId};
+use crate::sim::Step;
+use crate::sim::{Action, CommandSubmissionMode, Envelope, recovery_action};
 
 use super::message_queue::InFlightMessage;
 use super::run_tree::RunTree;
@@ -16,41 +17,51 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 
 /// Returns the next step of the default schedule, regardless of any recorded steps ahead.
 ///
-/// The newest live message is delivered first, so that a quorum replies before the remaining
-/// acceptors hear anything. Messages of slow or crashed nodes come last. When no live message is
-/// deliverable, the schedule elects a leader, retransmits what was lost, or submits the next
-/// command. A failed leader is replaced only after a ping and a timeout.
+/// Every message is delivered, even one that changes nothing. Only when none is deliverable does
+/// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
+/// leader is replaced only after a ping and a timeout.
 ///
 /// The schedule never restarts a node or heals the network, so it returns `None` while no
 /// leader can reach a quorum, or while one that can't keeps answering pings.
 pub fn suggested_action(run: &RunTree, workload: CommandSubmissionMode) -> Option<Action> {
-    match newest_live_message(run) {
+    match next_message(run) {
         Some(envelope) => Some(Action::Deliver(envelope.clone())),
         None => recovery_action(run.world(), workload, sender_of_latest_ping(run)),
     }
 }
 
-/// Returns the first live message of the latest step that sent one, preferring those whose
-/// sender is up and whose link is not slow.
-fn newest_live_message(run: &RunTree) -> Option<&Envelope> {
+/// Returns the oldest of the deliverable messages that have the least reason to wait.
+fn next_message(run: &RunTree) -> Option<&Envelope> {
     let world = run.world();
-    let is_live = |message: &InFlightMessage<'_>| {
-        !world.is_held(message.envelope)
-            && world.relevance_of(message.envelope) == MessageRelevance::Live
-    };
-    let is_prompt = |&Envelope { from, to, .. }: &Envelope| {
-        world.is_up(from) && !world.is_slow(from) && !world.is_slow(to)
-    };
-    [true, false].into_iter().find_map(|wants_prompt| {
-        let is_wanted = |message: &InFlightMessage<'_>| {
-            is_prompt(message.envelope) == wants_prompt && is_live(message)
-        };
-        let step = run.messages_in_flight().rfind(is_wanted)?.sent_at_step;
-        let first = run
-            .messages_in_flight()
-            .find(|message| message.sent_at_step == step && is_wanted(message))?;
-        Some(first.envelope)
-    })
+    let messages = run.messages_in_flight();
+    let deliverable = messages.filter(|message| !world.is_held(message.envelope));
+    let next = deliverable.min_by_key(|message| {
+        let Envelope { from, to, .. } = *message.envelope;
+        let is_late = !world.is_up(from) || world.is_slow(from) || world.is_slow(to);
+        // The schedule starts nothing while a message is deliverable, so only the user can overtake.
+        let is_overtaken = !message.follows_latest_start;
+        // One exchange is finished before the next begins, which keeps few messages in flight.
+        let is_to_acceptor = matches!(to, ProcessId::Acceptor(_));
+        let is_from_client = matches!(from, ProcessId::Client(_));
+        (
+            is_late,
+            is_retry_at_once(run, message),
+            is_overtaken,
+            is_to_acceptor,
+            is_from_client,
+        )
+    })?;
+    Some(next.envelope)
+}
+
+/// Returns `true` for the p1a of a leader that answers its preemption with another election. It
+/// waits for the rival's phase 2, so that the leaders take turns instead of dueling forever.
+fn is_retry_at_once(run: &RunTree, message: &InFlightMessage<'_>) -> bool {
+    let is_p1a = matches!(message.envelope.message, Message::P1a { .. });
+    is_p1a
+        && run
+            .step_at(message.sent_at_step)
+            .is_some_and(Step::retries_at_once)
 }
 
 /// Returns the leader that sent the latest ping, if only pings have been handled since.

@@ -86,7 +86,7 @@ fn first_command_completes_without_the_third_acceptor() {
     follow(&mut run, CommandSubmissionMode::Continuous, |world| {
         responses(world) == 1
     });
-    assert_eq!(run.world().acceptors()[2].state.ballot_num, None);
+    assert!(run.world().acceptors()[2].state.accepted.is_empty());
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //!
 //! It picks only a timer that helps, and never restarts a node or heals the network.
 
-use crate::protocol::{ClientId, CommandId, LeaderId, Message, ReplicaId};
+use crate::protocol::{ClientId, CommandId, LeaderId, ReplicaId};
 use crate::sim::{Action, World};
 
 use super::retry::{
@@ -11,7 +11,7 @@ use super::retry::{
 };
 use super::workload::{CommandSubmissionMode, clients_in_turn_order, command_to_retry, next_op};
 
-/// Returns the action that keeps the cluster going, assuming that no live message is deliverable.
+/// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
 /// `pinger` is the leader that has just sent a ping, if any. The result is `None` if there is
 /// nothing left to do, or if the cluster is stuck as it would be in timed mode.
@@ -95,8 +95,8 @@ pub(crate) fn is_before_first_election(world: &World) -> bool {
     leaders.all(|node| node.up && !node.state.has_scouted)
 }
 
-/// Returns the next step toward an election by one of `candidates`: a ping, its delivery to the
-/// idle leaders that ignore it, and then the timeout.
+/// Returns the next step toward an election by one of `candidates`: a ping that goes
+/// unanswered, and then the timeout.
 ///
 /// The first election needs no failure detector, and a lone leader has none.
 fn next_action_toward_election(
@@ -112,15 +112,7 @@ fn next_action_toward_election(
     if pinger != Some(candidate) {
         return Some(Action::Ping(candidate));
     }
-    let is_ping = |message: &Message| matches!(message, Message::Ping { .. });
-    let peers = world.cluster().leaders();
-    let ping = peers
-        .filter(|&peer| world.can_reach(candidate, peer))
-        .find_map(|peer| world.network().find_on_link(candidate, peer, is_ping));
-    Some(
-        ping.cloned()
-            .map_or(Action::Timeout(candidate), Action::Deliver),
-    )
+    Some(Action::Timeout(candidate))
 }
 
 /// Returns the retry that moves `command` forward while `leader` has nothing to do.
