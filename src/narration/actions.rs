@@ -1,6 +1,7 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
 use crate::protocol::StableField;
+use crate::sim::Detail;
 use crate::sim::{Action, ElectionReason, Envelope, OptionChange, Partition, SetChange, World};
 
 use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_names};
@@ -39,7 +40,10 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         }
         Action::Drop(envelope) => network_fault_label(view, "drops", envelope),
         Action::Duplicate(envelope) => network_fault_label(view, "duplicates", envelope),
-        Action::Request(client, op) => format!("{client} submits a command: {op}"),
+        Action::Request(client, op) => format!(
+            "{client} submits a command: {}",
+            view.notation(Detail::Full).op(op)
+        ),
         Action::RetryRequest(client, command) => {
             format!("{client} resubmits {}", view.command_name(*command))
         }

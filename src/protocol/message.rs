@@ -195,9 +195,11 @@ impl Message {
         }
     }
 
-    /// Returns `true` if this is an acceptor's reply with a ballot higher than that of the request.
+    /// Returns `true` if this is an acceptor's reply with a ballot other than that of the request.
+    /// The ballot is lower if a `p2a` has overtaken its `p1a`.
     pub fn is_rejection(&self) -> bool {
-        matches!(self, Self::P1b { .. } | Self::P2b { .. }) && self.ballot() > self.request_ballot()
+        matches!(self, Self::P1b { .. } | Self::P2b { .. })
+            && self.ballot() != self.request_ballot()
     }
 
     /// Returns `true` if the message stays within a leader's process, where it cannot be lost or

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use crate::protocol::{CommandId, Configuration, Message, PValue, SharedSet, Slot};
+use crate::protocol::{Op, OpResult};
 
 use super::BallotNum;
 use super::format::format_count;
@@ -15,9 +16,9 @@ pub enum Detail {
     Exact,
     /// The slides' notation: `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`, `p1b(0.1, 3 pvalues)`.
     Full,
-    /// Without spaces: `p2a(0.1,1,A)`, `p1b(0.1,[⟨0.0,1,A⟩])`, `p1b(0.1,2 pvalues)`.
+    /// Without spaces: `p2a(⟨0.1,1,A⟩)`, `p1b(0.1,[⟨0.0,1,A⟩])`, `p1b(0.1,2 pvalues)`.
     Compact,
-    /// Only what identifies the message: `p2a 0.1,1`, `p1b 0.1`. No level omits a ballot or a slot.
+    /// Only the ballot, the slot and the command: `p2a⟨0.1,1,A⟩`, `p1b(0.1)`, `response(A)`.
     Minimal,
 }
 
@@ -57,14 +58,55 @@ impl Notation<'_> {
 
     /// Returns `message` without its sender and receiver. See [`Detail`] for examples.
     pub fn message(self, message: &Message) -> String {
+        let max_pvalues = match self.detail {
+            Detail::Exact => usize::MAX,
+            Detail::Full => 2,
+            Detail::Compact | Detail::Minimal => 1,
+        };
+        self.message_listing(message, max_pvalues)
+    }
+
+    /// Like [`Self::message`], but lists up to `max_pvalues` of a `p1b` before it only counts them.
+    pub fn message_listing(self, message: &Message, max_pvalues: usize) -> String {
         let kind = message.kind();
-        let mut arguments = self.arguments(message);
-        match self.detail {
-            Detail::Exact => arguments.extend(implied_arguments(message)),
-            Detail::Full | Detail::Compact => {}
-            Detail::Minimal => return format!("{kind} {}", self.join(&arguments)),
+        let mut arguments = self.arguments(message, max_pvalues);
+        match (self.detail, message) {
+            (Detail::Exact, _) => arguments.extend(implied_arguments(message)),
+            (Detail::Minimal, Message::P2a { pvalue }) => {
+                return format!("{kind}{}", self.pvalue(*pvalue));
+            }
+            (Detail::Full | Detail::Compact | Detail::Minimal, _) => {}
         }
         format!("{kind}({})", self.join(&arguments))
+    }
+
+    /// Returns `put k1 v1`, or `put price “1.1”`.
+    pub fn op(self, op: &Op) -> String {
+        match op {
+            Op::Put { key, value } => format!("put {} {}", self.data(key), self.data(value)),
+            Op::Append { key, value } => format!("append {} {}", self.data(key), self.data(value)),
+            Op::Get { key } => format!("get {}", self.data(key)),
+            Op::Noop | Op::Reconfigure(_) => op.to_string(),
+        }
+    }
+
+    /// Returns the result of a command: `v1`, `“1.1”` or `ok`.
+    pub fn result(self, result: &OpResult) -> String {
+        match result {
+            OpResult::Value(value) => self.data(value),
+            OpResult::Absent | OpResult::Done | OpResult::TooLong => result.to_string(),
+        }
+    }
+
+    /// Returns a key or a value. On screen it is quoted if it has a capital or a period, because it
+    /// could then pass for a ballot, a node or a command.
+    pub(super) fn data(self, text: &str) -> String {
+        let resembles_notation =
+            text.contains(|char: char| char.is_ascii_uppercase() || char == '.');
+        if resembles_notation && self.detail != Detail::Exact {
+            return format!("“{text}”");
+        }
+        text.to_owned()
     }
 
     /// Returns `components` in angle brackets or, in the action language, in parentheses.
@@ -83,14 +125,14 @@ impl Notation<'_> {
         }
     }
 
-    fn arguments(self, message: &Message) -> Vec<String> {
+    fn arguments(self, message: &Message, max_pvalues: usize) -> Vec<String> {
         let ballot = || BallotNum(message.ballot()).to_string();
         let is_minimal = self.detail == Detail::Minimal;
         match message {
             Message::Request { command } => vec![self.command(*command)],
             Message::Response { command, .. } if is_minimal => vec![self.command(*command)],
             Message::Response { command, result } => {
-                vec![self.command(*command), result.to_string()]
+                vec![self.command(*command), self.result(result)]
             }
             Message::Propose { slot, command, .. } | Message::Decision { slot, command } => {
                 vec![slot.to_string(), self.command(*command)]
@@ -108,7 +150,7 @@ impl Notation<'_> {
             } if *gc_slot > Slot(0) => {
                 vec![
                     ballot(),
-                    self.pvalue_list(accepted),
+                    self.pvalue_list(accepted, max_pvalues),
                     format!("gc {gc_slot}"),
                 ]
             }
@@ -116,12 +158,11 @@ impl Notation<'_> {
                 accepted: pvalues, ..
             }
             | Message::Adopted { pvalues, .. } => {
-                vec![ballot(), self.pvalue_list(pvalues)]
+                vec![ballot(), self.pvalue_list(pvalues, max_pvalues)]
             }
             Message::P2a { pvalue } => match self.detail {
-                Detail::Exact | Detail::Compact => self.pvalue_components(*pvalue).into(),
-                Detail::Full => vec![self.pvalue(*pvalue)],
-                Detail::Minimal => vec![ballot(), pvalue.slot.to_string()],
+                Detail::Exact => self.pvalue_components(*pvalue).into(),
+                Detail::Full | Detail::Compact | Detail::Minimal => vec![self.pvalue(*pvalue)],
             },
             Message::P2b { to, .. } => vec![ballot(), to.slot.to_string()],
         }
@@ -135,12 +176,7 @@ impl Notation<'_> {
         ]
     }
 
-    fn pvalue_list(self, pvalues: &SharedSet<PValue>) -> String {
-        let max_listed = match self.detail {
-            Detail::Exact => usize::MAX,
-            Detail::Full => 2,
-            Detail::Compact | Detail::Minimal => 1,
-        };
+    fn pvalue_list(self, pvalues: &SharedSet<PValue>, max_listed: usize) -> String {
         if pvalues.len() > max_listed {
             return format_count(pvalues.len(), "pvalue", "pvalues");
         }

@@ -2,6 +2,7 @@
 
 use crate::narration::ViewOptions;
 use crate::protocol::{ClientBranch, ClientId, CommandId, HandlerBranch, Message};
+use crate::sim::Detail;
 use crate::sim::{Action, Step};
 
 use super::StepDescription;
@@ -22,7 +23,9 @@ pub(super) fn describe_client_step(
         ClientBranch::Response { command, .. } => {
             let name = view.command_name(command);
             StepDescription {
-                text: format!("{id} ignores a duplicate response to {name}."),
+                text: format!(
+                    "{id} already has a response to {name}. One replica's answer is enough."
+                ),
                 summary: format!("{id} ignores a duplicate"),
             }
         }
@@ -38,7 +41,10 @@ fn describe_submission(
     let name = view.command_name(command);
     match &step.action {
         Action::Request(_, op) => StepDescription {
-            text: format!("{id} submits command {name}: {op}."),
+            text: format!(
+                "{id} submits command {name}: {}.",
+                view.notation(Detail::Full).op(op)
+            ),
             summary: format!("{id} submits {name}"),
         },
         _ => StepDescription {
@@ -59,6 +65,7 @@ fn describe_response(
         unreachable!("a client gets its result only from a response");
     };
     let name = view.command_name(command);
+    let result = view.notation(Detail::Full).result(result);
     StepDescription {
         text: format!("{id} receives the response to {name}: {result}."),
         summary: format!("{id} gets its response to {name}"),

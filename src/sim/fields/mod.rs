@@ -110,7 +110,7 @@ impl FieldReader {
         let pairs = state
             .app
             .iter()
-            .map(|(key, value)| FieldValue::Text(format!("{key} = {value}")));
+            .map(|(key, value)| FieldValue::KeyValue(key.clone(), value.clone()));
         vec![
             (ProcessField::SlotIn, text(&state.slot_in)),
             (ProcessField::SlotOut, text(&state.slot_out)),
@@ -127,7 +127,7 @@ impl FieldReader {
         let responses = state
             .responses
             .iter()
-            .map(|(command, result)| FieldValue::Response(*command, result.to_string()));
+            .map(|(command, result)| FieldValue::Response(*command, result.clone()));
         vec![
             (ProcessField::Pending, self.list(pending)),
             (ProcessField::Responses, self.list(responses)),

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::protocol::OpResult;
 use crate::protocol::{AcceptorId, Ballot, CommandId, PValue, Slot};
 use crate::sim::format::comma_separated;
 use crate::sim::{BallotNum, Notation};
@@ -19,8 +20,10 @@ pub enum FieldValue {
     PValue(PValue),
     /// A proposal or a decision.
     InSlot(Slot, CommandId),
-    /// A command with its result, already formatted.
-    Response(CommandId, String),
+    /// A command with its result.
+    Response(CommandId, OpResult),
+    /// A key of a replica's state, with its value.
+    KeyValue(String, String),
     /// The elements of a sequence, a set or a map, in ascending order.
     List {
         /// The number of elements before the first of `entries`.
@@ -60,7 +63,10 @@ impl Notation<'_> {
                 self.tuple(&[slot.to_string(), self.command(*command)])
             }
             FieldValue::Response(command, result) => {
-                self.tuple(&[self.command(*command), result.clone()])
+                self.tuple(&[self.command(*command), self.result(result)])
+            }
+            FieldValue::KeyValue(key, value) => {
+                format!("{} = {}", self.data(key), self.data(value))
             }
             FieldValue::List { omitted, entries } => {
                 let entries: Vec<String> = entries.iter().map(|entry| self.value(entry)).collect();
