@@ -1,6 +1,7 @@
 //! Reports of invariant violations, for the header and for the narration.
 
 use crate::protocol::Phase;
+use crate::sim::Detail;
 use crate::sim::format::{comma_separated, format_ballot_num};
 use crate::sim::{CommandConflict, ConflictKind, Invariant, State, Violation, World};
 
@@ -52,15 +53,13 @@ impl SafetyStatus {
                     ConflictKind::Chosen => "chosen",
                     ConflictKind::Decided | ConflictKind::Learned(_) => "decided",
                 };
-                let (slot, code) = (conflict.slot, conflict.invariant().code());
-                format!("SAFETY VIOLATION: {names} {verb} for slot {slot} ({code})")
+                format!(
+                    "SAFETY VIOLATION: {names} {verb} for slot {}",
+                    conflict.slot
+                )
             }
-            Self::InvariantViolated(invariant) => {
-                format!("invariant violated: {invariant} ({})", invariant.code())
-            }
-            Self::ViolatedEarlier(invariant) => {
-                format!("violated earlier: {invariant} ({})", invariant.code())
-            }
+            Self::InvariantViolated(invariant) => format!("invariant violated: {invariant}"),
+            Self::ViolatedEarlier(invariant) => format!("violated earlier: {invariant}"),
         }
     }
 }
@@ -238,6 +237,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             write,
         } => {
             let [read, write] = [read, write].map(name);
+            let result = view.notation(Detail::Full).result(result);
             format!(
                 "{client} reads the old value {result}, although {write} completed before {read} began."
             )

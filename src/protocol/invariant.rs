@@ -83,6 +83,13 @@ invariants! {
         "a get reflects every write that had completed when it was submitted",
 }
 
+impl Invariant {
+    /// Returns the code, if the paper gives the invariant that label.
+    pub fn label_in_paper(self) -> Option<&'static str> {
+        Some(self.code()).filter(|code| !code.starts_with('D'))
+    }
+}
+
 /// Formats the name with spaces: `one command chosen`.
 impl fmt::Display for Invariant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -133,7 +133,7 @@ fn narration_names_the_commands_that_a_new_leader_must_repropose() {
     );
     assert_eq!(
         run.narrate(&notation(), "deliver A1>L1"),
-        "Ballot 0.1 has a majority. L1 must re-propose A and B for slots 1 and 2."
+        "L1 wins. It must propose A and B, because acceptors reported them."
     );
 }
 
@@ -160,7 +160,7 @@ fn conflicting_pvalues_are_compared_by_ballot() {
     let step = Run::new(RIVALS, &script).play("deliver A2>L0 p1b").unwrap();
     assert_eq!(
         narrate_step(&notation(), &step),
-        "L0 wins and must propose B: the highest vote reported is ⟨0.1, 1, B⟩."
+        "L0 wins. It must propose B: the highest vote reported is ⟨0.1, 1, B⟩."
     );
 }
 
@@ -190,7 +190,7 @@ fn long_lists_are_summarized_as_a_count() {
             &notation(),
             "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"
         ),
-        "Ballot 1.0 has a majority. L0 re-proposes 12 commands."
+        "L0 wins. It must propose 12 commands, because acceptors reported them."
     );
 }
 
@@ -270,7 +270,7 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
         format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
     let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();
     let actual = "Ballot 0.1 has a majority. L1 proposes B for slot 1.";
-    let correct = "L1 must propose A, not B, for slot 1.";
+    let correct = "L1 wins. It must propose A, not B, because A0 reported ⟨0.0, 1, A⟩.";
     let mut view = notation();
     assert_eq!(
         narrate_step(&view, &step),
@@ -321,7 +321,7 @@ fn new_leader_names_every_slot_that_it_must_propose_again() {
     );
     assert_eq!(
         run.narrate(&notation(), "deliver A1>L1"),
-        "Ballot 0.1 has a majority. L1 must re-propose A and B for slots 1 and 2."
+        "L1 wins. It must propose A and B, because acceptors reported them."
     );
 }
 
@@ -335,7 +335,7 @@ fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
     );
     assert_eq!(
         preview_action_narration(&notation(), &run.state, &run.action("deliver A1>L0")),
-        "Ballot 1.0 has a majority. L0 must propose A for slot 1."
+        "L0 wins. It must propose A, because A0 reported ⟨0.0, 1, A⟩."
     );
 }
 

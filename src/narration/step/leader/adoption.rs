@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use crate::narration::phrases::spell_count_with_noun;
 use crate::narration::step::{StepDescription, first_fitting_narration};
+use crate::protocol::AcceptorId;
 use crate::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message, PValue, Phase, Slot,
 };
-use crate::sim::format::format_count;
 
 use super::LeaderStepNarrator;
 
@@ -42,13 +42,10 @@ impl LeaderStepNarrator<'_> {
         // A slot whose configuration has not adopted the ballot gets no commander yet.
         let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
         obligations.retain(|obligation| slots.contains(&obligation.accepted.slot));
-        let is_own = |it: &ForcedProposal| it.own == Some(it.accepted.command);
         let text = match obligations[..] {
-            _ if obligations.iter().all(is_own) => {
-                self.narrate_own_proposals(ballot, &proposals, obligations.len())
-            }
+            [] => self.narrate_own_proposals(ballot, &proposals),
             [only] => self.narrate_one_forced_proposal(ballot, only),
-            _ => self.narrate_forced_proposals(ballot, &obligations),
+            _ => self.narrate_forced_proposals(&obligations),
         };
         StepDescription {
             text,
@@ -72,59 +69,60 @@ impl LeaderStepNarrator<'_> {
         format!("Ballot {ballot} has a {quorum}. {outcome}")
     }
 
-    /// Narrates a new leader that keeps its `proposals`, of which phase 1
-    /// reported `reported`.
-    fn narrate_own_proposals(
-        self,
-        ballot: Ballot,
-        proposals: &[(Slot, CommandId)],
-        reported: usize,
-    ) -> String {
+    /// Narrates a new leader on which phase 1 forces no command.
+    fn narrate_own_proposals(self, ballot: Ballot, proposals: &[(Slot, CommandId)]) -> String {
         let id = self.id;
         if proposals.is_empty() {
             return self.adopted_ballot_text(ballot, &format!("{id} is now active."));
         }
-        let verb = if reported == proposals.len() {
-            "re-proposes"
-        } else {
-            "proposes"
-        };
         let proposals = self.view.proposal_list(proposals);
-        self.adopted_ballot_text(ballot, &format!("{id} {verb} {proposals}."))
+        self.adopted_ballot_text(ballot, &format!("{id} proposes {proposals}."))
     }
 
     /// Narrates a new leader on which phase 1 forces several commands.
-    fn narrate_forced_proposals(self, ballot: Ballot, obligations: &[ForcedProposal]) -> String {
+    fn narrate_forced_proposals(self, obligations: &[ForcedProposal]) -> String {
         let Self { view, id, .. } = self;
-        let pvalues = obligations.iter().map(|obligation| obligation.accepted);
-        let proposals: Vec<_> = pvalues.map(|vote| (vote.slot, vote.command)).collect();
-        let proposals = view.proposal_list(&proposals);
-        let count = format_count(obligations.len(), "command", "commands");
-        let texts = [proposals, count]
-            .map(|what| self.adopted_ballot_text(ballot, &format!("{id} must re-propose {what}.")));
-        first_fitting_narration(texts)
+        let commands = view.command_list(obligations.iter().map(|it| it.accepted.command));
+        format!("{id} wins. It must propose {commands}, because acceptors reported them.")
     }
 
-    /// Narrates a new leader on which phase 1 forces one command.
+    /// Narrates a new leader on which phase 1 forces one command, and says which report does so.
     fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
         let Self { view, id, .. } = self;
         let ForcedProposal { accepted, own } = obligation;
-        let slot = accepted.slot;
-        let name = view.command_name(accepted.command);
-        let not_own = own.map_or_else(String::new, |own| {
+        let must_propose = format!(
+            "{id} wins. It must propose {}",
+            view.command_name(accepted.command)
+        );
+        let pvalue = view.pvalue_notation(accepted);
+        if self.highest_losing_vote(accepted).is_some() {
+            return format!("{must_propose}: the highest vote reported is {pvalue}.");
+        }
+        let replaced = own.filter(|own| *own != accepted.command);
+        let not_own = replaced.map_or(String::new(), |own| {
             format!(", not {}", view.command_name(own))
         });
+        let reporter = self
+            .reporter_of(ballot, accepted)
+            .map_or("an acceptor".to_owned(), |id| id.to_string());
+        first_fitting_narration([
+            format!("{must_propose}{not_own}, because {reporter} reported {pvalue}."),
+            format!("{must_propose}: {reporter} reported {pvalue}."),
+        ])
+    }
 
-        if self.highest_losing_vote(accepted).is_some() {
-            let pvalue = view.pvalue_notation(accepted);
-            format!("{id} wins and must propose {name}: the highest vote reported is {pvalue}.")
-        } else {
-            let comma = if own.is_some() { "," } else { "" };
-            self.adopted_ballot_text(
-                ballot,
-                &format!("{id} must propose {name}{not_own}{comma} for slot {slot}."),
-            )
-        }
+    /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`. Returns `None`
+    /// if the scout has already exited, and its count with it.
+    fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
+        let counted = self
+            .before
+            .scouts
+            .get(&ballot)?
+            .quorum(self.context())
+            .replies();
+        let (last, _) = self.step.delivered_reply()?;
+        let voters = self.step.after.history().voters(&pvalue);
+        counted.iter().chain([last]).find(|id| voters.contains(*id))
     }
 
     /// Returns the highest reported vote for another command in the slot of `winner`.
